@@ -6,7 +6,8 @@ import { configsOf } from "../plan/plan.ts";
 import type { ServiceConfig } from "../plan/service-config.ts";
 import { serviceEnvironment, showJoinedNodes } from "../status/initial-status.ts";
 import { type Outcome, type OutputOptions, report } from "../status/report.ts";
-import { isWaitingToBeAdded, readinessProblems, waitUntil } from "../status/service-status.ts";
+import { isWaitingToBeAdded, readinessProblems } from "../status/service-status.ts";
+import { waitForStartup } from "../status/startup-wait.ts";
 import { ServiceProcess } from "./service-process.ts";
 import { onShutdown } from "./shutdown.ts";
 
@@ -51,13 +52,12 @@ function processFor({ program, entries, nodeId }: ServiceConfig, paths: InstallP
 async function watch(outcome: Outcome, output: OutputOptions, stopped: AbortSignal): Promise<void> {
   const { plan } = outcome;
   for (const config of configsOf(plan))
-    await waitUntil(
-      readyTimeoutMs,
-      async () =>
-        stopped.aborted ||
-        (await readinessProblems(config))?.length === 0 ||
-        (await isWaitingToBeAdded(config)),
-    );
+    await waitForStartup({
+      readProblems: () => readinessProblems(config),
+      hasExited: () => stopped.aborted,
+      isWaitOver: async (respondingMs) =>
+        stopped.aborted || respondingMs > readyTimeoutMs || (await isWaitingToBeAdded(config)),
+    });
   if (stopped.aborted) return;
   await report(outcome, output);
   if (output.json === true) return;

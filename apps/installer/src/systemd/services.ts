@@ -26,8 +26,6 @@ export interface Unit {
   readonly pid: number;
   /** The start of its process, in Unix milliseconds; null without a process. */
   readonly startedAtMs: number | null;
-  /** Whether systemd reports it as failed. */
-  readonly hasFailed: boolean;
   readonly restarts: number;
 }
 
@@ -84,9 +82,14 @@ function readUnit(name: string): Unit {
     isMasked: fileState.startsWith("masked"),
     pid,
     startedAtMs: pid === 0 ? null : Date.now() - ageMs,
-    hasFailed: properties.ActiveState === "failed",
     restarts: Number(properties.NRestarts ?? 0),
   };
+}
+
+/** Whether the unit has stopped, failed or restarted since it was read. */
+export function hasExited({ name, restarts }: Unit): boolean {
+  const { ActiveState, NRestarts } = propertiesOf(name, "ActiveState", "NRestarts");
+  return ActiveState === "failed" || ActiveState === "inactive" || Number(NRestarts) > restarts;
 }
 
 export function propertiesOf(unit: string, ...names: readonly string[]): Readonly<Record<string, string>> {

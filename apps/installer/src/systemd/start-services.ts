@@ -16,11 +16,12 @@ import {
   runningDaemons,
   serviceUrl,
   usesEtcd,
-  waitUntil,
 } from "../status/service-status.ts";
+import { responseTimeoutMs, waitForStartup } from "../status/startup-wait.ts";
 import {
   driveUnits,
   dropInsOf,
+  hasExited,
   isOlderThan,
   maintenanceUnits,
   propertiesOf,
@@ -35,7 +36,7 @@ import {
 } from "./services.ts";
 import { type InstalledUnits, installUnits } from "./unit-files.ts";
 
-/** The slowest first checks take 20 s, or longer during training. */
+/** From the first response. The slowest first checks take 20 s, or longer during training. */
 const readyTimeoutMs = 60_000;
 
 interface Start {
@@ -216,23 +217,24 @@ async function waitForService(
   mayWait: boolean,
   hasPeers: boolean,
 ): Promise<readonly string[]> {
-  const now = (): Service => serviceOf(config.program, services());
-  const { restarts } = now();
-  let respondedAt: number | undefined;
-  await waitUntil(readyTimeoutMs, async () => {
-    const problems = await readinessProblems(config);
-    if (problems === null) return now().hasFailed || now().restarts > restarts;
-    respondedAt ??= performance.now();
-    if (problems.length === 0 || (await isWaitingToBeAdded(config))) return true;
-    return performance.now() - respondedAt > 8000 && (mayWait || (await migrationProblem(config)) !== null);
+  const service = serviceOf(config.program, services());
+  const problems = await waitForStartup({
+    readProblems: () => readinessProblems(config),
+    hasExited: () => hasExited(service),
+    isWaitOver: async (respondingMs) =>
+      respondingMs > readyTimeoutMs ||
+      (await isWaitingToBeAdded(config)) ||
+      (respondingMs > 8000 && (mayWait || (await migrationProblem(config)) !== null)),
   });
-  const [problems, service] = [await readinessProblems(config), now()];
-  if (problems === null)
+  if (typeof problems === "string")
     throw new RingRiftError(
       `${service.name} is not responding at ${serviceUrl(config)}. Recent log output:\n${recentLog(service)}`,
       {
         code: "SERVICE_FAILED",
-        nextStep: "Fix the error, then rerun this command.",
+        nextStep:
+          problems === "exited"
+            ? "Fix the error, then rerun this command."
+            : `It is still running after ${responseTimeoutMs / 60_000} minutes. If the host is overloaded, rerun this command to keep waiting.`,
       },
     );
   if (problems.length === 0 || (await isWaitingToBeAdded(config))) return [];
