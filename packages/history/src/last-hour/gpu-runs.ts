@@ -7,8 +7,14 @@ const byte: Column = { bytes: 1, encode: same, decode: same };
 /** Use, temperature, memory and watts. */
 const ofGpu: readonly Column[] = [byte, byte, byte, { ...byte, bytes: 2 }];
 const maxGpus = 64;
-/** nvidia-smi runs every 30 s and may take some seconds. */
-const nextRunSeconds = 45;
+const pollSeconds = { usual: 30, longest: 140, delay: 15 } as const;
+
+/** How long a sample stays current. The node's polling interval is the longest step that repeats. */
+function currentSeconds(times: readonly number[]): number {
+  const steps = times.slice(1).map((time, index) => time - (times[index] ?? time));
+  const polls = steps.filter((step) => step <= pollSeconds.longest).sort((a, b) => b - a);
+  return Math.max(pollSeconds.usual, polls[1] ?? 0) + pollSeconds.delay;
+}
 
 /** What nvidia-smi showed on one node in the last hour. */
 export class GpuRuns {
@@ -40,15 +46,20 @@ export class GpuRuns {
     });
   }
 
-  /** The last value of each of 60 minutes. The minute that has just begun shows the run before it. */
+  /** The last value of each of 60 minutes. A minute between two runs shows the run before it. */
   byMinute(wallSeconds: number): GpuHourAnswer["gpus"] {
     const firstMinute = Math.floor(wallSeconds / 60) - 59;
     return this.after(firstMinute * 60 - 1, wallSeconds).map(({ busId, at, use, celsius }) => {
+      const nextRunSeconds = currentSeconds(at);
+      const minuteOf = (time: number): number => Math.min(59, Math.floor(time / 60) - firstMinute);
       const minutesOf = (values: readonly (number | null)[]): (number | null)[] => {
         const minutes = new Array<number | null>(60).fill(null);
         for (const [index, time] of at.entries()) {
           const value = values[index] ?? null;
-          if (value !== null) minutes[Math.min(59, Math.floor(time / 60) - firstMinute)] = value;
+          if (value === null) continue;
+          minutes[minuteOf(time)] = value;
+          const next = at[index + 1] ?? wallSeconds;
+          if (next - time < nextRunSeconds) minutes.fill(value, minuteOf(time), minuteOf(next));
         }
         if (wallSeconds - (at.at(-1) ?? 0) < nextRunSeconds) minutes[59] ??= values.at(-1) ?? null;
         return minutes;

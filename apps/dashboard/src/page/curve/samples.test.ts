@@ -63,3 +63,8 @@ it.each([
 ])("gives a curve that begins at %s an axis of %i s", (first, seconds) => {
   expect(fittingAxis([120, 300, 600], first, 1000)).toEqual({ from: 1000 - seconds, to: 1000 });
 });
+
+it("draws no gaps when polling alternates between 30 s and 120 s", () => {
+  const at = [0, 120, 240, 270, 300, 330, 360];
+  expect(withGaps({ at, values: at }, { from: 0, to: 470 }).values).toEqual([...at, 360, null]);
+});

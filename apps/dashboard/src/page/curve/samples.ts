@@ -19,10 +19,16 @@ export function partOf(time: number, { from, to }: Axis): number {
   return Math.min(1, Math.max(0, (time - from) / (to - from)));
 }
 
+/** The maximum `nvidiaSmiInterval`, plus the time for the call. */
+const slowestPollSeconds = 140;
+
 /** The usual time from one value to the next. Checks run every 30 s or more often, unless somebody set that. */
 function stepOf({ at }: Samples): number {
   const steps = at.slice(1).map((time, index) => time - (at[index] ?? time));
-  return Math.max(30, steps.sort((a, b) => a - b)[Math.floor((steps.length - 1) / 2)] ?? 0);
+  steps.sort((a, b) => a - b);
+  // Slow polling speeds up while a job is paused, so a long step that repeats is not a gap.
+  const slow = steps.filter((step) => step <= slowestPollSeconds).at(-2) ?? 0;
+  return Math.max(30, slow / 2, steps[Math.floor((steps.length - 1) / 2)] ?? 0);
 }
 
 /** So many steps without a value are a gap. */
