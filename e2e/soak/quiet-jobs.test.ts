@@ -22,6 +22,21 @@ describe.each(Object.entries(witnessed))("where %s", (_, row) => {
   });
 });
 
+describe("at the longest nvidia-smi interval", () => {
+  const pollSeconds = 120;
+
+  it.each(Object.entries(habits))("a training with %s raises no alert", (_, habit) => {
+    expect(new WatchedJob({ ...habit, pollSeconds }).run(3600)).toEqual([]);
+  });
+
+  it.each(Object.entries(witnessed))("the verdict is as prompt when %s", (_, row) => {
+    for (const seconds of [300, 365])
+      expect(playBack({ ...row, habits: { ...row.habits, pollSeconds } }, seconds)).toSatisfy(
+        (delay) => Number(delay) <= 75,
+      );
+  });
+});
+
 describe("a hang", () => {
   it("is told where the GPUs have not trained long enough to show their usual power", () => {
     expect(trained(30).stop(hang)?.afterSeconds).toBeLessThanOrEqual(75);

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { loadConfig } from "@ringrift/config";
+import { nextRanks, readingOf, toNodeRuns } from "@ringrift/job-watch/test-kit";
 import type { Mesh } from "@ringrift/mesh";
 import { capturePath } from "@ringrift/probe-kit/test-kit";
 import { createClock, type ProgramContext } from "@ringrift/program";
@@ -21,9 +22,10 @@ function listGpus(count: number): void {
 }
 
 /** The checks of an agent that starts now, with its open faults of lost GPUs. */
-function startChecks(dataDir: string) {
+function startChecks(dataDir: string, env: Record<string, string> = {}, clock = createClock()) {
   const config = loadConfig("node-agent", {
     env: {
+      ...env,
       RINGRIFT_NVIDIA_SMI: fileURLToPath(new URL("nvidia-smi-replayer.mjs", fixtures)),
       RINGRIFT_KMSG: join(dataDir, "kernel.log"),
     },
@@ -45,7 +47,7 @@ function startChecks(dataDir: string) {
     report,
     onChange: () => {},
     wasLateSince: () => false,
-    clock: createClock(),
+    clock,
     log,
   });
   checks.start();
@@ -56,7 +58,7 @@ function startChecks(dataDir: string) {
       .full(nowSeconds())
       .faults?.filter(({ kind }) => kind === "gpu_lost")
       .map(({ subject }) => subject);
-  return { checks, gpuCheck, lost };
+  return { checks, report, gpuCheck, lost };
 }
 
 it("misses a GPU after a restart until the parts are accepted, which ends the fault before the next run", async () => {
@@ -85,4 +87,38 @@ it("misses a GPU after a restart until the parts are accepted, which ends the fa
 
   const third = startChecks(dataDir);
   await vi.waitFor(() => expect([third.gpuCheck(), third.lost()]).toEqual(["healthy", []]));
+});
+
+it("keeps a long nvidia-smi interval until a job's GPU becomes idle", async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), "host-checks-"));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  listGpus(1);
+  const start = nowSeconds();
+  let now = start;
+  const env = {
+    RINGRIFT_NVIDIA_SMI_INTERVAL: "2m",
+    RINGRIFT_HEALTH_CHECK_INTERVAL: "0.1",
+  };
+  const { checks, report } = startChecks(dataDir, env, { ...createClock(), nowSeconds: () => now });
+  const reportOf = (name: string) => report.checks().find(({ check }) => check === name);
+  const nextRun = (name: string): Promise<void> =>
+    vi.waitFor(() => {
+      checks.poll();
+      expect(reportOf(name)?.observedAt).toBe(now);
+    }, 10_000);
+  await nextRun("gpu");
+  for (let step = 0; step < 5; step += 1) {
+    now += 25;
+    await nextRun("gpu-memory");
+  }
+  expect(reportOf("gpu")?.observedAt).toBe(start);
+  expect(reportOf("gpu-memory")?.reason).not.toContain("no data");
+
+  const gpus = [{ busId: "gpu-0", utilizationRatio: 0, powerWatts: 70 }];
+  const readings = [readingOf(0, { status: null })];
+  report.setRuns(
+    toNodeRuns(nextRanks([], { readings, gpus, lastWords: () => null, outOfMemory: new Set() }, now), now),
+    now,
+  );
+  await nextRun("gpu");
 });

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { NodeAgentConfig } from "@ringrift/config";
+import { needsFreshGpuSamples } from "@ringrift/job-watch/internal";
 import { createValidationCheck } from "@ringrift/maintenance/internal";
 import { credentialFaults, credentialsReport, type Mesh } from "@ringrift/mesh";
 import type { MetricFamily } from "@ringrift/metrics";
@@ -17,7 +18,7 @@ import {
   type WatchedProbe,
   watchedProbe,
 } from "@ringrift/probes";
-import { createBootCheck } from "@ringrift/probes/internal";
+import { createBootCheck, defaultSmiIntervalSeconds } from "@ringrift/probes/internal";
 import type { ProgramContext } from "@ringrift/program";
 import { type HealthCheckable, HealthCheckBase } from "@ringrift/protocol";
 import { createAgentCheck } from "./agent-check.ts";
@@ -88,6 +89,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       parts,
       hostRoot: config.hostRoot,
       nvidiaSmi: config.nvidiaSmi,
+      nvidiaSmiIntervalSeconds: config.nvidiaSmiIntervalSeconds,
       expectedGpus: config.expectedGpus,
       kernelLog: config.kernelLog,
       isInPod: Boolean(process.env.KUBERNETES_SERVICE_HOST),
@@ -126,6 +128,8 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
     watched.set(probe, next);
     return next;
   }
+  const pollsSlowly = (config.nvidiaSmiIntervalSeconds ?? 0) > defaultSmiIntervalSeconds;
+  let gpuSampledAt = nowSeconds();
   const scheduled = new WeakMap<Probe, ScheduledCheck<ProbeOutcome>>();
   /** The same object for the same probe, so that a reload leaves it alone. */
   function toSchedule(probe: Probe): ScheduledCheck<ProbeOutcome> {
@@ -145,7 +149,9 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
         const forRepair = probes.includes(probe)
           ? report.lookAgainSeconds(probe.name, probe.keepsInterval)
           : undefined;
-        return Math.min(lookAgainSeconds, forRepair ?? lookAgainSeconds);
+        // The schedule can wait 1.5 intervals to return to its offset, which is too long for hang detection.
+        const longest = pollsSlowly && probe.name === "gpu" ? probe.intervalSeconds : lookAgainSeconds;
+        return Math.min(lookAgainSeconds, longest, forRepair ?? longest);
       },
     };
     scheduled.set(probe, check);
@@ -174,6 +180,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
   const runs = new CheckRuns();
   function addOutcome(outcome: ProbeOutcome): void {
     runs.recordSuccess();
+    if (outcome.report.check === "gpu") gpuSampledAt = nowSeconds();
     report.addOutcome(outcome, nowSeconds());
     metrics.observe(outcome.report);
   }
@@ -207,6 +214,8 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
     start: () => tellOnceDone(schedule.start()),
     poll: () => {
       for (const { name, isOutdated } of probes) if (isOutdated?.() === true) schedule.hasten(name);
+      const isSampleOld = pollsSlowly && nowSeconds() - gpuSampledAt >= defaultSmiIntervalSeconds;
+      if (isSampleOld && needsFreshGpuSamples(report.runs(), nowSeconds())) schedule.hasten("gpu");
       askForEvents();
     },
     reload: () => {

@@ -73,6 +73,7 @@ export interface HostReport {
   gpus(): readonly GpuStatus[];
   /** Whose work is on the GPUs, as far as that is known. */
   jobs(): readonly NodeJob[];
+  runs(): readonly NodeRun[];
   faults(): readonly OpenFault[];
   /** The kernel messages that name a process. */
   processErrors(): Required<Pick<ProbeOutcome, "gpuErrors" | "oomKills">>;
@@ -261,6 +262,7 @@ export function createHostReport(options: HostReportOptions): HostReport {
       ).checks,
     gpus: () => facts.gpus ?? [],
     jobs: () => facts.jobs ?? [],
+    runs: () => facts.runs ?? [],
     faults: () => facts.faults ?? [],
     processErrors: () => ({ gpuErrors: facts.gpuErrors ?? [], oomKills }),
     toSave: () => ({

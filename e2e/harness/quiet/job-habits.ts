@@ -46,6 +46,8 @@ export interface JobHabits {
   readonly stops: readonly (Stop & { readonly every: number })[];
   /** Four on two nodes unless given. */
   readonly ranks?: 1;
+  /** The agents' `nvidiaSmiInterval`. */
+  readonly pollSeconds?: number;
   readonly isNotebook?: boolean;
   /** Without `ringrift.py`. */
   readonly isSilent?: boolean;

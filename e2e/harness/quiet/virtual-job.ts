@@ -1,3 +1,4 @@
+import { needsFreshGpuSamples } from "@ringrift/job-watch/internal";
 import {
   type GpuSample,
   type KnownRank,
@@ -27,7 +28,7 @@ export class VirtualJob {
   readonly #agents = [0, 1].map(() => ({
     ranks: [] as readonly KnownRank[],
     gpus: [] as readonly GpuSample[],
-    sampleAt: 0,
+    sampledAt: 0,
   }));
   #step = 0;
   #stepAt: number;
@@ -61,8 +62,13 @@ export class VirtualJob {
     const agent = this.#agents[node];
     if (agent === undefined) return [];
     const numbers = [2 * node, 2 * node + 1].filter((rank) => rank < this.#world);
-    if (now >= agent.sampleAt) {
-      agent.sampleAt = now + sampleSeconds;
+    const age = now - agent.sampledAt;
+    const { pollSeconds = sampleSeconds } = this.#habits;
+    if (
+      age >= pollSeconds ||
+      (age >= sampleSeconds && needsFreshGpuSamples(toNodeRuns(agent.ranks, now), now))
+    ) {
+      agent.sampledAt = now;
       agent.gpus = numbers.map((rank) => {
         const { load, watts, memoryUse = null } = this.#signsOf(rank);
         return {

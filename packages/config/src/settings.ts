@@ -189,6 +189,18 @@ const fixedSettings = [
     programs: ["node-agent", "cli"],
     meaning: "nvidia-smi executable: a path, or a name on the PATH",
   }),
+  setting("NVIDIA_SMI_INTERVAL", {
+    property: "nvidiaSmiIntervalSeconds",
+    kind: "number",
+    unitSeconds: 1,
+    default: null,
+    min: 1,
+    // Servers suspect a hang after 180 s of uneven GPU load, so every node must be sampled within that time.
+    max: 120,
+    programs: ["node-agent"],
+    meaning:
+      "nvidia-smi polling interval, in seconds; if unset, 30 or healthCheckInterval, whichever is shorter",
+  }),
   setting("EXPECTED_GPUS", {
     kind: "integer",
     default: null,

@@ -21,7 +21,10 @@ export interface Check<Needs> extends Described {
 }
 
 /** A check at work on one host. */
-export interface Started extends Pick<Probe, "isSaidOutright" | "isOutdated" | "ready" | "close"> {
+export interface Started
+  extends Pick<Probe, "isSaidOutright" | "isOutdated" | "ready" | "close" | "keepsInterval"> {
+  /** Overrides the default interval of the check. */
+  readonly intervalSeconds?: number;
   check(signal: AbortSignal): Promise<Checked>;
   /** What cannot wait for the next run; null when there is nothing new. */
   poll?(): Promise<Checked | null>;

@@ -9,6 +9,7 @@ export type { LatestGpuReport } from "./nvidia/latest-gpu-report.ts";
 export { fileIn } from "./nvidia/linker-paths.ts";
 export { readMissingGpus } from "./nvidia/missing-gpus.ts";
 export { readGpuHardware } from "./nvidia/pci-devices.ts";
+export { defaultSmiIntervalSeconds } from "./nvidia/smi-interval.ts";
 export type { SmiReport } from "./nvidia/smi-parse.ts";
 export { parseSmi } from "./nvidia/smi-parse.ts";
 export { createSmi } from "./nvidia/smi-program.ts";

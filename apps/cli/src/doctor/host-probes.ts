@@ -2,6 +2,7 @@ import type { NodeAgentConfig } from "@ringrift/config";
 import { createProbes, gpuProcessRoot, runProbe } from "@ringrift/probes";
 import type { CheckReport, ServerClock, SignalState } from "@ringrift/protocol";
 import { type Finding, type FindingState, finding } from "./finding.ts";
+import { gpuPollingFinding } from "./gpu-polling.ts";
 import { checkProcessOwners } from "./process-owners.ts";
 
 const states: Readonly<Record<SignalState, FindingState>> = {
@@ -33,26 +34,33 @@ export function createHostProbes(config: NodeAgentConfig): HostProbes {
     isInPod: Boolean(process.env.KUBERNETES_SERVICE_HOST),
     timeoutSeconds: config.healthCheckTimeoutSeconds,
     clockOffsetSeconds: config.thresholds.CLOCK_OFFSET_SECONDS,
+    isSingleRun: true,
     serverClocks: () => clocks,
     nowSeconds,
   });
   /** The check's report, with what to do about its worst fault. */
-  async function run(name: string): Promise<CheckReport & { readonly action: string | undefined }> {
+  async function run(
+    name: string,
+  ): Promise<
+    CheckReport & { readonly action: string | undefined; readonly querySeconds: number | undefined }
+  > {
     const probe = probes.find((one) => one.name === name);
     if (probe === undefined) throw new Error(`unknown probe ${name}`);
-    const { report, faults } = await runProbe(probe, nowSeconds);
-    return { ...report, action: faults[0]?.action };
+    const { report, faults, querySeconds } = await runProbe(probe, nowSeconds);
+    return { ...report, action: faults[0]?.action, querySeconds };
   }
   return {
     gpus: async () => {
-      const { state, reason, action, details } = await run("gpu");
+      const { state, reason, action, details, querySeconds } = await run("gpu");
       const driver = typeof details.driverVersion === "string" ? `driver ${details.driverVersion}: ` : "";
       // The hardware is there, but its tool gives no data: the agent would see nothing.
       const failed = state === "unknown" ? "failed" : states[state];
       const nvidiaSmi = finding("nvidia-smi", failed, driver + reason, action);
+      const polling =
+        driver === "" || querySeconds === undefined ? [] : [gpuPollingFinding(querySeconds, config)];
       return state === "not_applicable"
         ? [nvidiaSmi]
-        : [nvidiaSmi, checkProcessOwners(gpuProcessRoot(config.hostRoot))];
+        : [nvidiaSmi, ...polling, checkProcessOwners(gpuProcessRoot(config.hostRoot))];
     },
     kernelLog: async () => {
       const { state, reason, action, details } = await run("kernel-log");

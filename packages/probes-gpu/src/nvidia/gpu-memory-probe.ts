@@ -8,14 +8,17 @@ import {
 } from "@ringrift/probe-kit/internal";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { judgeGpuMemory, type ProcessView } from "./gpu-memory.ts";
+import type { GpuRoster } from "./gpu-roster.ts";
 import type { LatestGpuReport } from "./latest-gpu-report.ts";
+import { intervalScale, type SmiInterval } from "./smi-interval.ts";
 
 /** An answer of nvidia-smi that is older says nothing of now. */
 const staleSeconds = 120;
 /** More than any real host lists. */
 const maxLookedAt = 512;
 
-export interface GpuMemoryOptions {
+export interface GpuMemoryOptions extends SmiInterval {
+  readonly roster?: Pick<GpuRoster, "requestQuery">;
   readonly latest: LatestGpuReport;
   /** This process' own view of processes, which is that of the nvidia-smi it starts. */
   readonly smiProcRoot: string;
@@ -35,7 +38,10 @@ export const gpuMemoryCheck: Check<GpuMemoryOptions> = {
   start,
 };
 
-function start({ latest, smiProcRoot: ownProcRoot, nowSeconds }: GpuMemoryOptions): Started {
+function start(options: GpuMemoryOptions): Started {
+  const { latest, roster, smiProcRoot: ownProcRoot, nowSeconds } = options;
+  const scale = intervalScale(options);
+  let faultyRuns = 0;
   /** Processes that have ended, with the time when that was seen. */
   let ended: ReadonlyMap<number, number> = new Map();
   return {
@@ -50,7 +56,7 @@ function start({ latest, smiProcRoot: ownProcRoot, nowSeconds }: GpuMemoryOption
             reason: "no NVIDIA GPUs found or expected",
           },
         };
-      if (report === null || nowSeconds() - at > staleSeconds)
+      if (report === null || nowSeconds() - at > staleSeconds * scale)
         return {
           judgement: {
             faults: [],
@@ -68,6 +74,9 @@ function start({ latest, smiProcRoot: ownProcRoot, nowSeconds }: GpuMemoryOption
         gone: new Set([...found.gone].filter((pid) => (ended.get(pid) ?? at) < at)),
       };
       const judgement = judgeGpuMemory(report.gpus, view);
+      faultyRuns = judgement.faults.length === 0 ? 0 : faultyRuns + 1;
+      // Otherwise, all the runs that confirm a fault could see the same sample.
+      if (scale > 1 && faultyRuns === 2) roster?.requestQuery();
       const measures = judgement.measures?.map((measure) => ({ ...measure, observedAt: at }));
       return { judgement: { ...judgement, measures: measures ?? [] } };
     },

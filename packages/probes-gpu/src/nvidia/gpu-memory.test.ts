@@ -7,6 +7,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { judgeGpuMemory, type ProcessView } from "./gpu-memory.ts";
 import { gpuMemoryCheck } from "./gpu-memory-probe.ts";
+import { createGpuRoster } from "./gpu-roster.ts";
 import { createLatestGpuReport } from "./latest-gpu-report.ts";
 import { parseSmi } from "./smi-parse.ts";
 
@@ -156,6 +157,28 @@ describe("the check of GPU memory", () => {
     mkdirSync(join(root, "2/comm"));
     expect(await statesOf(9, root)).toEqual(["healthy", "healthy"]);
   });
+
+  it.each([
+    [null, [0, 0, 0, 0]],
+    [120, [0, 1, 1, 1]],
+  ])(
+    "at interval %s, requests a sample only if confirmation needs one",
+    async (nvidiaSmiIntervalSeconds, expected) => {
+      const [latest, roster] = [createLatestGpuReport(), createGpuRoster()];
+      const probe = startCheck(gpuMemoryCheck, {
+        latest,
+        roster,
+        nvidiaSmiIntervalSeconds,
+        smiProcRoot: procTree(),
+        nowSeconds: now,
+      });
+      latest.set({ report: { ...report, gpus: [facts(40, { processes: [] })] }, absent: false, at: clock });
+      for (const requests of expected) {
+        await runProbe(probe, now);
+        expect(roster.queryRequests).toBe(requests);
+      }
+    },
+  );
 
   it("waits for the first answer of nvidia-smi, and does not take an old one", async () => {
     const latest = createLatestGpuReport();

@@ -26,13 +26,14 @@ import { createNvlinkWatch } from "./nvlink.ts";
 import { createOddGpus } from "./odd-gpus.ts";
 import { type GpuHardware, readGpuHardware } from "./pci-devices.ts";
 import { answerOf, gpusCalledLost, saysNoDevices, saysWrongLibraries } from "./smi-failure.ts";
+import { defaultSmiIntervalSeconds, intervalScale, type SmiInterval } from "./smi-interval.ts";
 import { inforomRemarks } from "./smi-notices.ts";
 import { parseSmi, type SmiReport } from "./smi-parse.ts";
 import { createSmi } from "./smi-program.ts";
 import { patience, SmiSilence } from "./smi-silence.ts";
 import { withStableNumbers } from "./stable-numbers.ts";
 
-export interface GpuProbeOptions extends GpuPresenceOptions, Clock {
+export interface GpuProbeOptions extends GpuPresenceOptions, Clock, SmiInterval {
   readonly nvidiaSmi: string;
   readonly expectedGpus: number | null;
   readonly latest: LatestGpuReport;
@@ -65,12 +66,12 @@ export const gpuCheck: Check<GpuProbeOptions> = {
   title: "NVIDIA GPUs",
   reads:
     "nvidia-smi -q -x, /sys/bus/pci/devices and /proc/driver/nvidia: GPU state; /proc: the owners of GPU processes",
-  intervalSeconds: 30,
+  intervalSeconds: defaultSmiIntervalSeconds,
   timeoutSeconds: standardSmiSeconds * patience.most + marginSeconds,
   cost: "one nvidia-smi call at a time, taking 0.1 s to several seconds; an extra call every hour, and every 5 minutes on NVLink systems",
   startsProgram: true,
   notes:
-    "A GPU is not reported as missing if it is passed through to a virtual machine, not exposed to the agent's container, or excluded by the driver. `N/A` values, MIG, power caps and disabled persistence mode are not faults. `ringrift scan` waits up to 80 s for nvidia-smi. The agent uses a 20 s timeout, then 80 s after the first timeout.",
+    "A GPU is not reported as missing if it is passed through to a virtual machine, not exposed to the agent's container, or excluded by the driver. `N/A` values, MIG, power caps and disabled persistence mode are not faults. `ringrift scan` waits up to 80 s for nvidia-smi. The agent uses a 20 s timeout, then 80 s after the first timeout. `nvidiaSmiInterval` changes the interval.",
   comparesParts: true,
   faults: [
     "gpu_lost",
@@ -172,6 +173,7 @@ export const gpuCheck: Check<GpuProbeOptions> = {
 function start(options: GpuProbeOptions): Started {
   const {
     nvidiaSmi,
+    nvidiaSmiIntervalSeconds: intervalSeconds = null,
     expectedGpus,
     procRoot,
     sysRoot,
@@ -199,6 +201,8 @@ function start(options: GpuProbeOptions): Started {
   let hadLinkFault = false;
   let remarksAskedAt = nowSeconds();
   let remarks = "";
+  /** Duration of the last query, if it finished. */
+  let querySeconds: number | undefined;
   const silence = new SmiSilence(smiTimeoutMs / 1000);
   let answeredRequests = roster.queryRequests;
 
@@ -207,6 +211,7 @@ function start(options: GpuProbeOptions): Started {
     const limitSeconds = options.isSingleRun ? maxSmiMs / 1000 : silence.limitSeconds(askedAt);
     const run = await callSmi(["-q", "-x"], signal, Math.round(limitSeconds * 1000));
     const hasAnswered = run.kind !== "timed_out" && run.kind !== "hung";
+    querySeconds = run.kind === "exited" ? nowSeconds() - askedAt : undefined;
     silence.note({ askedAt, endedAt: nowSeconds(), limitSeconds, hasAnswered });
     return run.kind === "timed_out" ? { ...run, afterSeconds: limitSeconds } : run;
   }
@@ -218,7 +223,12 @@ function start(options: GpuProbeOptions): Started {
       return nvlinks.lose();
     }
     const { gpus } = report;
-    if (silence.isSlow || !nvlinks.worthAsking || nowSeconds() - nvlinksAskedAt < nvlinkEverySeconds) return;
+    // A longer interval must not make a brief link problem last long enough to alert.
+    const hasProblem = gpus.some(
+      ({ uuid }) => nvlinks.fault(uuid) ?? nvlinks.errors(uuid) ?? nvlinks.unread(uuid),
+    );
+    const everySeconds = nvlinkEverySeconds * (hasProblem ? 1 : intervalScale(options));
+    if (silence.isSlow || !nvlinks.worthAsking || nowSeconds() - nvlinksAskedAt < everySeconds) return;
     nvlinksAskedAt = nowSeconds();
     const states = answerOf(await callSmi(["nvlink", "-s"], signal));
     if (states === null) return nvlinks.lose();
@@ -235,7 +245,7 @@ function start(options: GpuProbeOptions): Started {
   /** The report with what it leaves out: whether the fabric is in use, and what nvidia-smi says of damaged infoROMs. */
   async function withRemarks(bare: SmiReport, signal: AbortSignal): Promise<SmiReport> {
     const report = await withoutUnusedFabric(bare, hostRoot, signal);
-    if (!silence.isSlow && nowSeconds() - remarksAskedAt >= remarksEverySeconds) {
+    if (!silence.isSlow && nowSeconds() - remarksAskedAt >= remarksEverySeconds * intervalScale(options)) {
       remarksAskedAt = nowSeconds();
       remarks = inforomRemarks(answerOf(await callSmi([], signal)) ?? "");
     }
@@ -322,6 +332,7 @@ function start(options: GpuProbeOptions): Started {
     });
     return {
       judgement: judged.judgement,
+      querySeconds,
       gpus: judged.gpus,
       jobs: absent ? [] : jobs,
       resources: { gpuUtilizationRatio: judged.utilizationRatio },
@@ -330,6 +341,7 @@ function start(options: GpuProbeOptions): Started {
   }
 
   return {
+    ...(intervalSeconds === null ? {} : { intervalSeconds, keepsInterval: true }),
     isOutdated: () => answeredRequests !== roster.queryRequests,
     check(signal) {
       const run = check(signal);
