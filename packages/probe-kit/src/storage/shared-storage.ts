@@ -13,7 +13,7 @@ export const fileSystemStates = ["inherited", "damaged", "stopped", "aborted"] a
 export type FileSystemState = (typeof fileSystemStates)[number];
 
 /** A value that one check provides to the others. */
-export interface SharedValue<Value> {
+interface SharedValue<Value> {
   /** Replaced only when its content changes. */
   current: Value;
   /** Brings `current` up to date. Absent if the providing check is not running. Never rejects. */

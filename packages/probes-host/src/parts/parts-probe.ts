@@ -52,7 +52,7 @@ export const partsCheck: Check<PartsProbeOptions> = {
     "/sys/class/net, /sys/class/nvme, /sys/bus/pci and /proc: Ethernet ports, NVMe drives, mounts, memory size and CPUs, compared with the hardware baseline; PCI device drivers, PCIe link speed and width, and ACS redirection",
   intervalSeconds: 30,
   timeoutSeconds: 10,
-  cost: "under 1 ms",
+  cost: "about 3 ms with 8 NVMe drives",
   notes:
     "A missing or degraded component remains a fault until it recovers, is replaced (in the same slot or by the same model), or is accepted as the new baseline. The baseline excludes removable devices, cloud network disks, virtual functions, loop devices, bind mounts, automounts and container-owned resources. PCIe links and ACS settings are read every 10 minutes.",
   comparesParts: true,
