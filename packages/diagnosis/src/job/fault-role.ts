@@ -33,6 +33,7 @@ const roles: ReadonlyMap<string, FaultRole> = new Map<FaultKind, FaultRole>([
   ["port_hung", "network"],
   ["network_mount_down", "storage"],
   ["disk_hung", "storage"],
+  ["drive_missing", "storage"],
   ["disk_full", "storage"],
   ["filesystem_read_only", "storage"],
   ["filesystem_damaged", "storage"],
