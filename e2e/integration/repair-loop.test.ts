@@ -82,10 +82,11 @@ describe("an automatic repair", () => {
   test.each<Partial<VirtualRepairNode>>([
     { inspectionSeconds: 170 },
     { inspectionSeconds: 8, hasRebootCommand: true, unknownBeforeReboot: 3 },
-    { unknownBeforeTests: 30 },
+    { unknownBeforeTests: 3 },
   ])("retries on a slow node, and reboots it once: %j", async (host) => {
     const [cluster, node] = faulty(host);
-    await cluster.run(hour, () => lastDetail(cluster).includes("unknown"));
+    for (let round = 0; round < 1000 && !lastDetail(cluster).includes("unknown"); round += 1)
+      await cluster.run(2);
     expect(lastDetail(cluster)).toMatch(/unknown\. Retrying\.$/);
     await cluster.run(hour, () => cluster.repair()?.state !== "running");
     expect(cluster.repair()?.state).toBe("completed");

@@ -18,6 +18,7 @@ const rebootTimeoutSeconds = 45 * 60;
 const stepTimeoutSeconds = 20 * 60;
 /** An agent records why a job ended about 15 s after its exit. */
 const jobRecordSeconds = 30;
+const revalidationPauseSeconds = 60;
 
 /** The result of the leader's latest order for a node. */
 export interface Attempt {
@@ -141,7 +142,8 @@ function judgeValidation(facts: StepFacts): StepVerdict {
     const detail = validationText(validation);
     if (validation.result === null) return { state: "running", detail };
     if (isValidated(repair, node)) return { state: "done", detail };
-    if (validation.result.mayRetry && validation.bootId === node.bootId) return repeat(facts, detail);
+    if (validation.result.mayRetry && validation.bootId === node.bootId)
+      return revalidate(facts, detail, validation.finishedAt ?? 0);
     if (validation.result.outcome !== "passed")
       return failed(`${detail.replace(/[^.…]$/, "$&.")} ${validation.result.nextStep ?? ""}`.trim());
   }
@@ -152,6 +154,11 @@ function judgeValidation(facts: StepFacts): StepVerdict {
     faults: node.faults.filter(({ kind }) => kind !== "validation_failed"),
   });
   return problem === null ? order(facts) : waitFor(facts, problem);
+}
+
+function revalidate(facts: StepFacts, problem: string, finishedAt: number): StepVerdict {
+  const verdict = repeat(facts, problem);
+  return Math.abs(facts.now - finishedAt) < revalidationPauseSeconds ? { ...verdict, isDue: false } : verdict;
 }
 
 function healthProblem(node: RecoveryNode): string | null {
