@@ -164,6 +164,7 @@ export { gpuNumbers } from "./words/gpu-numbers.ts";
 export { jobAliases, jobOwnerOf, partialExitText } from "./words/job-text.ts";
 export {
   bandwidthText,
+  gpuSpeedText,
   outcomeLabels,
   problemText,
   repairStepLabels,

@@ -1,6 +1,7 @@
 import { durationText } from "@ringrift/protocol";
 import {
   bandwidthText,
+  gpuSpeedText,
   outcomeLabels,
   type ValidationOutcome,
   type ValidationResult,
@@ -11,7 +12,7 @@ const tones = { passed: "ok", failed: "critical", could_not_test: "warning" } as
 
 /** The outcome, each test, each GPU and the next steps. */
 export function validationScreen(result: ValidationResult): string {
-  const { tests, gpus, bandwidth } = result;
+  const { tests, gpus, bandwidth, notes = [] } = result;
   const steps = [...new Set([result, ...tests].flatMap(({ nextStep }) => nextStep ?? []))];
   const testRows = tests.map(({ name, outcome, seconds, summary, notes }) => [
     name,
@@ -24,6 +25,7 @@ export function validationScreen(result: ValidationResult): string {
     tests.length > 0 && table(["TEST", "RESULT", "TIME", "DETAILS"], testRows),
     gpus.length > 0 && gpuTable(gpus),
     bandwidth !== undefined && wrap(`Bus bandwidth: ${bandwidthText(bandwidth)}`, 0),
+    notes.length > 0 && notes.map((note) => wrap(`Note: ${note}`, 0)).join("\n"),
     steps.length > 0 && ["Next steps", ...steps.map((step) => wrap(step, 2))].join("\n"),
   ]
     .filter((section) => section !== false)
@@ -35,6 +37,7 @@ function gpuTable(gpus: ValidationResult["gpus"]): string {
     [
       { heading: "GPU", cell: ({ index }) => String(index ?? "-") },
       { heading: "RESULT", cell: ({ outcome }) => outcomeWord(outcome) },
+      ...(gpus.some(gpuSpeedText) ? [{ heading: "SPEED", cell: gpuSpeedText }] : []),
       { heading: "SERIAL", cell: ({ serial }) => serial ?? "" },
       { heading: "UUID", cell: ({ uuid }) => uuid ?? "", spare: 1 },
       {

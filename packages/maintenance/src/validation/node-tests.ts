@@ -82,6 +82,17 @@ function verdictOf(test: NodeTest, run: TestRun): Verdict {
       );
 }
 
+/** The tools' own errors do not point to MIG. */
+function explainMig(verdict: Verdict, gpus: readonly TestedGpu[]): Verdict {
+  const partitioned = gpus.filter(({ migEnabled }) => migEnabled).map(({ index }) => index);
+  if (verdict.outcome !== "could_not_test" || partitioned.length === 0) return verdict;
+  return {
+    ...verdict,
+    summary: `The test needs whole GPUs, but MIG is enabled on GPU ${partitioned.join(", ")}. ${verdict.summary}`,
+    nextStep: "Disable MIG for the validation, or replace this test with a site test in maintenance.yaml.",
+  };
+}
+
 function dcgmTest(config: DcgmConfig, gpus: readonly TestedGpu[], hostRoot: string): NodeTest {
   const { level, host, args, env, timeoutSeconds = dcgmTimeoutsSeconds[level - 1] ?? 0 } = config;
   // The test of a simulated host must not stop a diagnostic on the real machine.
@@ -105,7 +116,7 @@ function dcgmTest(config: DcgmConfig, gpus: readonly TestedGpu[], hostRoot: stri
       // Early releases of version 3 lack the option.
       return /PARSE ERROR.*--timeout/.test(run.stderr + run.stdout) && !signal.aborted ? await start() : run;
     },
-    judge: (run) => judgeDcgm(run, gpus, config),
+    judge: (run) => explainMig(judgeDcgm(run, gpus, config), gpus),
   };
 }
 
@@ -135,7 +146,7 @@ function ncclTest(config: NcclConfig, gpus: readonly TestedGpu[]): NodeTest {
     timeoutSeconds,
     run: (command, signal) =>
       runTestProcess({ argv: [...command, ...defaults, ...args], env, timeoutSeconds }, signal),
-    judge: (run) => judgeNccl(run, gpus, { ...config, parameters }),
+    judge: (run) => explainMig(judgeNccl(run, gpus, { ...config, parameters }), gpus),
   };
 }
 

@@ -7,6 +7,7 @@ export function gpusOf(count: number): readonly TestedGpu[] {
     uuid: `GPU-${index}`,
     serial: `165000${index}`,
     name: "H100",
+    busId: `0000:1${index}:00.0`,
   }));
 }
 
@@ -37,6 +38,16 @@ export function dcgm4({ second = {}, summary, serials = [] }: DcgmChanges = {}):
     "DCGM Diagnostic": { test_categories },
     entity_groups: [{ entity_group: "GPU", entities }],
   });
+}
+
+/** Level 3 of DCGM 4, with one GPU for each result of the given test. The other tests pass. */
+export function dcgmLevel3(test: string, results: readonly object[], summary?: object): string {
+  const tests = [...new Set(["memory", "pcie", "diagnostic", test])].map((name) => ({
+    name,
+    results: results.map((own, entity_id) => ({ entity_id, status: "Pass", ...(name === test && own) })),
+    test_summary: name === test ? summary : undefined,
+  }));
+  return JSON.stringify({ "DCGM Diagnostic": { test_categories: [{ category: "Hardware", tests }] } });
 }
 
 export function dcgmFailure(severity: number, category: number, warning = "Something is wrong."): object {

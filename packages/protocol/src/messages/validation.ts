@@ -30,6 +30,8 @@ const gpuResult = z
     serial: name.nullable(),
     outcome,
     summary: text.describe("Empty for a pass."),
+    gigaflops: z.number().min(0).optional().describe("Compute speed, from DCGM level 3 or 4."),
+    pcieBytesPerSecond: z.number().min(0).optional().describe("Host-to-GPU bandwidth, from DCGM."),
   })
   .meta({ id: "GpuResult" });
 export interface GpuResult extends Shape<typeof gpuResult> {}
@@ -43,6 +45,7 @@ export interface PeerBandwidth extends Shape<typeof peerBandwidthSchema> {}
 const bandwidth = z.object({
   busBytesPerSecond: z.number().min(0).describe("All-reduce bus bandwidth at the largest message size."),
   setup: text.describe("GPU model and count, and test parameters. Only equal setups are compared."),
+  hasMinimum: z.boolean().optional().describe("True if the node has a configured minimum."),
   peers: peerBandwidthSchema.optional().describe("Absent if there were too few comparable nodes."),
 });
 
@@ -54,6 +57,11 @@ export const validationResultSchema = z
     tests: z.array(testResult).max(validationLimits.tests),
     gpus: z.array(gpuResult).max(validationLimits.gpus),
     bandwidth: bandwidth.optional(),
+    notes: z
+      .array(text)
+      .max(validationLimits.notes)
+      .optional()
+      .describe("Health findings that do not change the outcome."),
     mayRetry: z.boolean().optional().describe("True if the node was only too busy or too slow to be tested."),
   })
   .meta({ id: "ValidationResult" });

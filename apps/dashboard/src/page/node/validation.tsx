@@ -2,6 +2,7 @@ import type { EventList, LiveHost } from "@ringrift/protocol";
 import {
   bandwidthText,
   type GpuResult,
+  gpuSpeedText,
   outcomeLabels,
   type TestResult,
   type Validation,
@@ -84,7 +85,7 @@ function Details({
 }: {
   of: Validation;
 }): JSX.Element {
-  const { nextStep = "", bandwidth, tests = [], gpus = [] } = result ?? {};
+  const { nextStep = "", bandwidth, tests = [], gpus = [], notes = [] } = result ?? {};
   return (
     <>
       {result === null && progress && (
@@ -98,6 +99,9 @@ function Details({
         {by && ` by ${by}`} · {span(startedAt, finishedAt ?? dataTime.value)}
       </p>
       {bandwidth && <p>All-reduce bandwidth: {bandwidthText(bandwidth)}</p>}
+      {notes.map((note) => (
+        <p key={note}>Note: {note}</p>
+      ))}
       {tests.length > 0 && (
         <Table<TestResult>
           isPart
@@ -142,6 +146,7 @@ function Details({
             columns={[
               { name: "GPU", value: ({ index, uuid }) => `GPU ${index ?? uuid ?? "unknown"}` },
               outcomeColumn,
+              ...(gpus.some(gpuSpeedText) ? [{ name: "Speed", value: gpuSpeedText }] : []),
               { name: "Serial number", value: ({ serial }) => serial ?? "unknown" },
               { name: "Details", isText: true, value: ({ summary }) => summary },
             ]}

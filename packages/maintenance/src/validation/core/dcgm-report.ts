@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { assignBlame } from "./dcgm-blame.ts";
 
 export interface DcgmWarning {
   readonly text: string;
@@ -18,6 +19,10 @@ export interface DcgmResult {
   /** In lowercase. */
   readonly status: string;
   readonly warnings: readonly DcgmWarning[];
+  /** Measurements and remarks. */
+  readonly info: string;
+  /** The status is `fail` only because of a problem elsewhere. */
+  readonly isCollateral?: boolean;
 }
 
 export interface DcgmReport {
@@ -57,6 +62,7 @@ const result = z.object({
     .union([z.array(warning), warning])
     .nullish()
     .transform((given) => [given ?? []].flat()),
+  info: z.union([z.string(), z.array(z.string()).transform((lines) => lines.join("\n"))]).catch(""),
   gpu_ids: ids.optional(),
   gpu_id: ids.optional(),
   entity_group: z.string().default("GPU"),
@@ -95,7 +101,7 @@ export function parseDcgmReport(output: string): DcgmReport | null {
     .flatMap(({ entities }) => entities);
   return {
     results: report.test_categories.flatMap(({ category, tests }) =>
-      tests.flatMap((each) => resultsOf(each, category === "Deployment")),
+      tests.flatMap((each) => assignBlame(resultsOf(each, category === "Deployment"))),
     ),
     runtimeError: report.runtime_error ?? null,
     serials: new Map(gpus.map((gpu) => [gpu.entity_id, gpu.serial_num])),
@@ -116,10 +122,11 @@ function resultsOf(
 ): DcgmResult[] {
   const common = { test: dcgmTestName(name), isSoftware };
   const own = results.map(
-    ({ status, warnings, ...entity }): DcgmResult => ({
+    ({ status, warnings, info, ...entity }): DcgmResult => ({
       ...common,
       status,
       warnings,
+      info,
       scope:
         entity.entity_group === "GPU"
           ? (entity.entity_id ?? entity.gpu_id ?? entity.gpu_ids ?? "all")
@@ -130,7 +137,9 @@ function resultsOf(
   const known = new Set(own.flatMap(({ warnings }) => warnings.map(({ text }) => text)));
   const warnings = summary.warnings.filter(({ text }) => !known.has(text));
   const isRepetition = warnings.length === 0 && own.some(({ status }) => status === summary.status);
-  return isRepetition ? own : [...own, { ...common, scope: "other", status: summary.status, warnings }];
+  return isRepetition
+    ? own
+    : [...own, { ...common, scope: "other", status: summary.status, warnings, info: "" }];
 }
 
 function embeddedJson(output: string): unknown {

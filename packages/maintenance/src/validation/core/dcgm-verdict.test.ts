@@ -1,5 +1,6 @@
+import fc from "fast-check";
 import { expect, it } from "vitest";
-import { dcgm4, dcgmFailure, gpusOf, output } from "../synthetic-output.test.kit.ts";
+import { dcgm4, dcgmFailure, dcgmLevel3, gpusOf, output } from "../synthetic-output.test.kit.ts";
 import { judgeDcgm } from "./dcgm-verdict.ts";
 import type { Verdict } from "./verdict.ts";
 
@@ -27,6 +28,21 @@ it.each([
   ["a setting that fails a hardware test", "could_not_test", "memory", dcgmFailure(5, 10)],
   ["a missing library", "could_not_test", "software", dcgmFailure(4, 4)],
   ["a failed CUDA call", "could_not_test", "memory", dcgmFailure(1, 6)],
+  ["an ECC error from CUDA", "failed", "memory", dcgmFailure(1, 6, "'uncorrectable ECC error encountered'")],
+  [
+    "a missing value taken for a count",
+    "could_not_test",
+    "memory",
+    dcgmFailure(2, 10, "Detected 9223372036854775794 errors"),
+  ],
+  ["an Xid of the test program", "could_not_test", "memory", dcgmFailure(4, 5, "Detected XID 31 for GPU 1")],
+  ["an Xid of the hardware", "failed", "memory", dcgmFailure(4, 5, "Detected XID 48 for GPU 1")],
+  [
+    "an allocation error without a category",
+    "could_not_test",
+    "memory",
+    { status: "Fail", warnings: "Couldn't allocate 75%" },
+  ],
   ["an unknown severity", "could_not_test", "memory", dcgmFailure(3, 0)],
   ["an unknown status", "could_not_test", "memory", { status: "Maybe" }],
   ["a skipped test", "could_not_test", "pcie", { status: "Skip" }],
@@ -83,7 +99,7 @@ it.each([
 
 it.each([
   ["Persistence Mode", [{ warnings: "the reason", error_severity: 5 }], "passed"],
-  ["Persistence Mode", ["the reason"], "passed"],
+  ["Persistence Mode", ["the reason, for GPU 0"], "passed"],
   ["Page Retirement/Row Remap", "the reason", "failed"],
 ])("reads version 3 with a failure of %s: %j", (name, warnings, outcome) => {
   const tests = [
@@ -98,4 +114,98 @@ it.each([
   const verdict = judge(JSON.stringify({ "DCGM GPU Diagnostic": { test_categories } }), 226);
   expect(verdict.outcome).toBe(outcome);
   expect(JSON.stringify(verdict)).toContain("the reason");
+});
+
+function judgeLevel3(text: string, code: number, models: readonly string[]): Verdict {
+  const gpus = gpusOf(models.length).map((gpu) => ({ ...gpu, name: models[gpu.index] ?? "" }));
+  return judgeDcgm(output(text, code), gpus, { level: 3, allowSkipped: [] });
+}
+const [fail, skip, twins] = [{ status: "Fail" }, { status: "Skip" }, ["A100", "A100"]];
+const replays = dcgmFailure(2, 13, "GPU 1 has too many PCIe replays");
+
+it.each<[string, object[], object?]>([
+  ["its own result", [fail, replays]],
+  ["every result", [replays, replays]],
+  ["the test's summary", [fail, fail], replays],
+  ["a shared result", [{ ...replays, entity_id: "0,1" }, fail]],
+])("blames only the GPU that is named in %s", (_, results, summary) => {
+  const verdict = judgeLevel3(dcgmLevel3("pcie", results, summary), 205, twins);
+  expect(outcomes(verdict)).toEqual(["failed", "could_not_test", "failed"]);
+  expect(verdict.summary).toMatch(/^GPU 1: .*replays/);
+});
+
+it.each([
+  [2, 10, "The memory copy utilization for the GPU: 1 is greater than 10%."],
+  [2, 4, "A library is unusable."],
+  [2, 8, "IMEX is not ready."],
+])("does not take severity %i in category %i for a defect: %s", (severity, category, text) => {
+  const verdict = judgeLevel3(
+    dcgmLevel3("nvbandwidth", [fail, dcgmFailure(severity, category, text)]),
+    205,
+    twins,
+  );
+  expect(verdict).toMatchObject({ outcome: "could_not_test", summary: expect.stringContaining(text) });
+});
+
+it.each([
+  ["nvbandwidth", "passed", [skip, skip], twins],
+  ["nvbandwidth", "passed", [skip, {}], ["L4", "H100"]],
+  ["nvbandwidth", "could_not_test", [skip, {}], twins],
+  ["nvbandwidth", "could_not_test", [{ ...dcgmFailure(5, 8), ...skip }, skip], twins],
+  ["pulse_test", "passed", [skip, skip], twins],
+  ["targeted_power", "passed", [skip, skip], ["NVIDIA H20", "NVIDIA H20"]],
+  ["targeted_power", "could_not_test", [skip, skip], ["NVIDIA H200", "NVIDIA H200"]],
+  ["diagnostic", "could_not_test", [skip, skip], twins],
+])("judges a skip of %s as %s: %j on %j", (test, outcome, results, models) => {
+  const verdict = judgeLevel3(dcgmLevel3(test, results), 0, models);
+  expect([verdict.outcome, verdict.notes?.join().includes("only for some")]).toEqual([
+    outcome,
+    outcome === "passed",
+  ]);
+});
+
+function judgeSpeeds(speeds: readonly number[], models = speeds.map(() => "A100")): Verdict {
+  const results = speeds.map((speed) => ({
+    info: [`calculated at approximately ${speed.toFixed(2)} gigaflops`],
+  }));
+  return judgeLevel3(dcgmLevel3("diagnostic", results), 0, models);
+}
+
+it.each([
+  [[100, 80], []],
+  [[100, 79], [1]],
+  [[0, 100, 100, 100], [0]],
+  [
+    [30, 30, 30, 100, 100],
+    [0, 1, 2],
+  ],
+  [[140, 100, 100, 100], []],
+])("among GPUs with %j GFLOPS, fails %j", (speeds, slow) => {
+  const { outcome, gpus = [] } = judgeSpeeds(speeds);
+  expect([...gpus].flatMap(([index, gpu]) => (gpu.outcome === "failed" ? index : []))).toEqual(slow);
+  expect(outcome).toBe(slow.length > 0 ? "failed" : "passed");
+});
+
+it("says when compute speed was not judged", () => {
+  for (const verdict of [judge(dcgm4()), judgeSpeeds([100]), judgeSpeeds([30, 100], ["L4", "H100"])])
+    expect(verdict).toMatchObject({ outcome: "passed", summary: expect.stringContaining("not judged") });
+  expect(judgeSpeeds([100, 100]).summary).not.toContain("not judged");
+});
+
+it("reads the figures of both versions among other remarks", () => {
+  fc.assert(
+    fc.property(fc.nat(1e7), fc.nat(900), fc.string(), fc.boolean(), (gigaflops, pcie, remark, isList) => {
+      const lines = [
+        `approximately ${gigaflops}.10 gigaflops`,
+        remark,
+        `Host to GPU bandwidth:\t\t${pcie}.00 GB/s`,
+      ];
+      const report = dcgmLevel3("pcie", [{ info: isList ? lines : lines.join(", ") }]);
+      expect(judgeLevel3(report, 0, ["A100"]).speeds?.get(0)).toEqual({
+        gigaflops,
+        pcieBytesPerSecond: pcie * 1e9,
+      });
+    }),
+    { seed: 1, numRuns: 50 },
+  );
 });

@@ -1,7 +1,9 @@
 import { counted } from "@ringrift/probe-kit/internal";
 import type { DcgmConfig } from "../../config/config-schema.ts";
+import { quotesHardwareError } from "./cuda-error.ts";
 import { type DcgmReport, type DcgmResult, dcgmTestName, parseDcgmReport } from "./dcgm-report.ts";
-import { warningKind } from "./dcgm-warning.ts";
+import { asksForIsolation, saysDisabled, warningKind } from "./dcgm-warning.ts";
+import { judgeGpuSpeed, parseGpuSpeed, speedCoverage } from "./gpu-speed.ts";
 import { textLines } from "./result-text.ts";
 import {
   type Finding,
@@ -20,6 +22,14 @@ type Settings = Pick<DcgmConfig, "level" | "allowSkipped">;
 const requiredFrom = { memory: 2, pcie: 2, diagnostic: 3, memtest: 4 };
 /** Separately installed, and reported as skipped otherwise. */
 const addOns = ["eud", "cpu_eud", "nccl_tests"];
+/** The tests that DCGM's model table leaves out, with the models. For the first three, these vary by release and board. */
+const modelSpecific: Readonly<Record<string, RegExp>> = {
+  nvbandwidth: /^/,
+  memory_bandwidth: /^/,
+  pulse: /^/,
+  targeted_power: /\bH20\b/,
+  pcie: /Quadro RTX [68]000/,
+};
 const exitCodes = { isolate: 205, diagnosticError: 226 };
 const startProblems: Readonly<Record<number, Finding>> = {
   198: untested(
@@ -49,7 +59,8 @@ export function judgeDcgm(output: ToolOutput, gpus: readonly TestedGpu[], settin
   const runProblem = judgeRun(output, report);
   if (report === null || report.results.length === 0)
     return runProblem ?? untested("DCGM ran no tests.", engineStep);
-  const optional = new Set([...addOns, ...settings.allowSkipped.map(dcgmTestName)]);
+  const notOffered = Object.keys(modelSpecific).filter((test) => isNotOffered(test, gpus, report));
+  const optional = new Set([...addOns, ...notOffered, ...settings.allowSkipped.map(dcgmTestName)]);
   const results = report.results.filter((result) => !(isSkipped(result) && optional.has(result.test)));
   const required = new Set(
     [
@@ -57,28 +68,45 @@ export function judgeDcgm(output: ToolOutput, gpus: readonly TestedGpu[], settin
       ...results.filter(({ scope }) => scope !== "other").map(({ test }) => test),
     ].filter((test) => !optional.has(test)),
   );
-  const owned = gpus.map((gpu) => ({
-    gpu,
-    own: results.filter((result) => concerns(result, gpu, gpus, report)),
-  }));
-  const unowned = results.filter((result) => !owned.some(({ own }) => own.includes(result)));
+  const owned = gpus.map((gpu) => {
+    const own = results.filter((result) => concerns(result, gpu, gpus, report));
+    return { gpu, own, speed: parseGpuSpeed(own.map(infoOf).join("\n")) };
+  });
+  const measured = owned.map(({ gpu, speed }) => ({ ...gpu, ...speed }));
+  const unowned = results.filter(
+    (result) => !result.isCollateral && !owned.some(({ own }) => own.includes(result)),
+  );
   const nodeProblem = worstProblem([...unowned.flatMap(problemsOf), ...(runProblem ? [runProblem] : [])]);
-  const byGpu = owned.map(({ gpu, own }) => ({
-    index: gpu.index,
-    ...judgeGpu(own, required, settings.level),
-  }));
-  const gpuProblem = worstProblem(byGpu);
+  const byGpu = owned.map(({ gpu, own, speed }) => {
+    const finding = judgeGpu(own, required, settings.level);
+    const slowness = judgeGpuSpeed({ ...gpu, ...speed }, measured);
+    const isCause = own.some((result) => !result.isCollateral && problemsOf(result).length > 0);
+    return {
+      index: gpu.index,
+      isCause,
+      ...(finding.outcome === "failed" ? finding : (slowness ?? finding)),
+    };
+  });
+  const gpuProblem = worstProblem(byGpu.toSorted((a, b) => Number(b.isCause) - Number(a.isCause)));
   const affected = byGpu.filter(({ outcome }) => outcome === gpuProblem?.outcome).length;
   const subject = `GPU ${gpuProblem?.index}${affected > 1 ? ` and ${affected - 1} more` : ""}`;
   const named = gpuProblem && { ...gpuProblem, summary: `${subject}: ${gpuProblem.summary}` };
   const problem = named?.outcome === "failed" ? named : (nodeProblem ?? named);
   return {
-    ...(problem ?? passed(`Level ${settings.level} diagnostics passed on ${counted(gpus.length, "GPU")}.`)),
+    ...(problem ??
+      passed(
+        `Level ${settings.level} diagnostics passed on ${counted(gpus.length, "GPU")}. ${speedCoverage(measured)}`,
+      )),
+    speeds: new Map(owned.map(({ gpu, speed }) => [gpu.index, speed])),
     notes: [
       ...(settings.level === 1 ? ["Level 1 checks only the software and puts no load on the GPUs."] : []),
       ...report.results
         .filter((result) => !results.includes(result))
-        .map(({ test }) => `The optional ${test} test was skipped.`),
+        .map(({ test }) =>
+          notOffered.includes(test)
+            ? `The ${test} test was skipped: DCGM offers it only for some GPU models.`
+            : `The optional ${test} test was skipped.`,
+        ),
       ...results.filter((result) => problemsOf(result).length === 0).flatMap(complaintsOf),
     ],
     // A problem of the whole node clears no GPU.
@@ -87,7 +115,9 @@ export function judgeDcgm(output: ToolOutput, gpus: readonly TestedGpu[], settin
 }
 
 function judgeRun({ code, stdout, stderr }: ToolOutput, report: DcgmReport | null): Finding | undefined {
-  if (code === exitCodes.isolate)
+  const warnings = report?.results.flatMap((result) => result.warnings) ?? [];
+  // The exit code only repeats a warning's severity, and the warning has been judged by its cause.
+  if (code === exitCodes.isolate && !warnings.some(asksForIsolation))
     return failed(`DCGM reports that a GPU must be isolated. ${report?.runtimeError ?? ""}`);
   const known = startProblems[code ?? 0];
   if (known !== undefined) return known;
@@ -97,15 +127,38 @@ function judgeRun({ code, stdout, stderr }: ToolOutput, report: DcgmReport | nul
       `dcgmi printed no readable diagnostic report (exit code ${code}). ${message ?? ""}`,
       `DCGM 3 or 4 is required. ${engineStep}`,
     );
+  if (quotesHardwareError(report.runtimeError ?? ""))
+    return failed(`DCGM hit a GPU error. ${report.runtimeError}`);
   if (report.runtimeError !== null)
     return untested(
       `DCGM could not run the diagnostic. ${message === undefined ? "" : `${message}; `}${report.runtimeError}`,
       engineStep,
     );
-  const isExplained = code === exitCodes.diagnosticError && report.results.flatMap(complaintsOf).length > 0;
+  const isExplained =
+    Object.values(exitCodes).includes(code ?? 0) && report.results.flatMap(complaintsOf).length > 0;
   return code === 0 || isExplained
     ? undefined
     : untested(`dcgmi exited with code ${code}. ${message ?? ""}`, engineStep);
+}
+
+/** DCGM gives no other reason for such a skip, and it applies to all GPUs of a model. */
+function isNotOffered(test: string, gpus: readonly TestedGpu[], report: DcgmReport): boolean {
+  const skips = report.results.filter((result) => result.test === test && isSkipped(result));
+  const lacking = gpus.filter((gpu) =>
+    skips.some((skip) => skip.scope === "all" || concerns(skip, gpu, gpus, report)),
+  );
+  const models = new Set(lacking.map(({ name }) => name));
+  return (
+    skips.length > 0 &&
+    skips.every(({ warnings }) => warnings.every(saysDisabled)) &&
+    gpus.every((gpu) => lacking.includes(gpu) === models.has(gpu.name)) &&
+    (lacking.length > 0 ? lacking : gpus).every(({ name }) => modelSpecific[test]?.test(name))
+  );
+}
+
+/** A test that was interrupted reports too low a speed. */
+function infoOf(result: DcgmResult): string {
+  return problemsOf(result).length === 0 ? result.info : "";
 }
 
 function isOfAnotherNode({ serials }: DcgmReport, gpus: readonly TestedGpu[]): boolean {
@@ -145,6 +198,10 @@ function judgeGpu(results: readonly DcgmResult[], required: ReadonlySet<string>,
 
 function problemsOf(result: DcgmResult): readonly Finding[] {
   const { test, status, isSoftware, warnings } = result;
+  if (result.isCollateral)
+    return isSoftware || problemsOf({ ...result, isCollateral: false }).length === 0
+      ? []
+      : [untested(`The ${test} test has no separate result for this GPU.`, fixStep)];
   const given = warnings.length === 0 && status === "fail" ? [{ text: "" }] : warnings;
   const problems = given.flatMap((warning) => {
     const kind = warningKind(warning, result);
@@ -165,7 +222,8 @@ function problemsOf(result: DcgmResult): readonly Finding[] {
   return problems;
 }
 
-function complaintsOf({ test, status, warnings }: DcgmResult): readonly string[] {
+function complaintsOf({ test, status, warnings, isCollateral }: DcgmResult): readonly string[] {
+  if (isCollateral) return [];
   if (warnings.length > 0) return warnings.map(({ text }) => text);
   return status === "pass" ? [] : [`The ${test} check reported "${status}".`];
 }

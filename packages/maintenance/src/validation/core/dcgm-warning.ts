@@ -1,3 +1,4 @@
+import { quotesHardwareError } from "./cuda-error.ts";
 import type { DcgmResult, DcgmWarning } from "./dcgm-report.ts";
 
 /**
@@ -11,34 +12,68 @@ type WarningKind = "hardware" | "configuration" | "inconclusive" | "advisory";
 // The numbers are those of DCGM's dcgm_errors.h.
 const severities = { monitor: 1, isolate: 2, triage: 4, configuration: 5, reset: 6 };
 const categories = { configuration: 3, library: 4, cuda: 6, eud: 7, software: 8, thermal: 9, internal: 16 };
-const throttlingViolation = 43;
+const errors = { throttling: 43, testDisabled: 48, ncclError: 129 };
+const softwareCategories: readonly unknown[] = [
+  categories.library,
+  categories.cuda,
+  categories.software,
+  categories.internal,
+];
 
 /** The deployment checks of version 3 that concern the hardware. */
 const hardwareChecks = /retirement|remap|inforom/;
 const zeroSeconds = /thermal violations?\D{1,80}0(?:\.0+)? seconds/i;
+/** Messages that DCGM files under hardware, although they show no defect. */
+const toolProblems = [
+  // nvbandwidth starts while DCGM's previous test is still running.
+  /memory copy utilization/i,
+  // DCGM's markers for a missing value, taken for a measurement.
+  /\b(?:9223372036\d*|14073748835533\d|14073748835532[89]|21474836[34]\d)\b/,
+  // The test program crashed.
+  /\bXID (?:13|31|43|45)\b/i,
+];
+/** For releases that report no category. */
+const softwareMessages =
+  /Error (?:using|calling) \w+ API|API call .{1,80} failed|(?:Couldn't|Cannot) (?:allocate|open library)|CUDA (?:context|device)|internal error|Could not query|Enforced power limit|link width|aborted early/i;
+
+export function asksForIsolation({ severity }: DcgmWarning): boolean {
+  return severity === severities.isolate;
+}
+
+export function saysDisabled({ id }: DcgmWarning): boolean {
+  return id === errors.testDisabled;
+}
 
 /** DCGM prints `Fail` for every kind of warning, so the status alone does not indicate a defect. */
-export function warningKind({ text, id, category, severity }: DcgmWarning, result: DcgmResult): WarningKind {
+export function warningKind(warning: DcgmWarning, result: DcgmResult): WarningKind {
+  const { text, id, severity } = warning;
   const isFailure = result.status === "fail";
   if (zeroSeconds.test(text)) return "advisory";
-  if (severity === undefined) return isFailure ? kindOfFailure(result) : "advisory";
+  if (isFailure && quotesHardwareError(text)) return "hardware";
+  if (id === errors.ncclError || toolProblems.some((problem) => problem.test(text)))
+    return isFailure ? "inconclusive" : "advisory";
+  if (severity === undefined) return isFailure ? kindOfFailure(text, result) : "advisory";
+  return kindOfCodes(warning, isFailure);
+}
+
+function kindOfCodes({ id, category, severity }: DcgmWarning, isFailure: boolean): WarningKind {
   if (severity === severities.configuration || category === categories.configuration) return "configuration";
   // A bad library has the severity "isolate", and a running X server "reset".
-  const isSoftware = category === categories.library || category === categories.software;
+  const isSoftware = softwareCategories.includes(category);
   if (severity === severities.isolate || severity === severities.reset)
     return isSoftware ? "inconclusive" : "hardware";
   if (!isFailure) return "advisory";
-  if (isSoftware || [categories.cuda, categories.eud, categories.internal].some((each) => each === category))
-    return "inconclusive";
+  if (isSoftware || category === categories.eud) return "inconclusive";
   // DCGM only asks to monitor a GPU that throttles under load, but it would slow down a whole training job.
-  if (severity === severities.triage || category === categories.thermal || id === throttlingViolation)
+  if (severity === severities.triage || category === categories.thermal || id === errors.throttling)
     return "hardware";
   return severity === severities.monitor ? "advisory" : "inconclusive";
 }
 
-/** Without a severity, the test that failed is the only clue. */
-function kindOfFailure({ test, isSoftware }: DcgmResult): WarningKind {
+/** Without a severity, the test and its message are the only clues. */
+function kindOfFailure(text: string, { test, isSoftware }: DcgmResult): WarningKind {
   // Version 4 combines all deployment checks into one.
   if (test === "software") return "inconclusive";
-  return isSoftware && !hardwareChecks.test(test) ? "configuration" : "hardware";
+  if (isSoftware && !hardwareChecks.test(test)) return "configuration";
+  return softwareMessages.test(text) ? "inconclusive" : "hardware";
 }

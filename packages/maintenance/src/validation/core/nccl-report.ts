@@ -16,6 +16,10 @@ export interface NcclReport {
   readonly hasWrongValues: boolean;
   /** The average is too far below NCCL_TESTS_MIN_BW. */
   readonly isTooSlow: boolean;
+  /** NCCL_TESTS_MIN_BW was set. */
+  readonly hasMinimum: boolean;
+  /** Of the NCCL library, such as 2.26.2. */
+  readonly version: string | null;
 }
 
 /** A row is printed in pieces, so a log line can land in the middle of it. */
@@ -46,7 +50,15 @@ export function parseNcclReport(output: string): NcclReport {
     isComplete: outOfBounds !== undefined && !rows.includes(null),
     hasWrongValues: Number(outOfBounds) > 0 || rows.some((row) => row?.hasWrongValues),
     isTooSlow: /Avg bus bandwidth *: *\S+ FAILED/.test(text),
+    hasMinimum: /Avg bus bandwidth *: *\S+ (?:OK|FAILED)/.test(text),
+    version: versionIn(output),
   };
+}
+
+function versionIn(output: string): string | null {
+  const match =
+    /nccl-library=(\d)(\d\d)(\d\d)\b/.exec(output) ?? /NCCL version (\d+)\.(\d+)\.(\d+)/.exec(output);
+  return match?.slice(1).map(Number).join(".") ?? null;
 }
 
 function rowOf(header: readonly string[], cells: readonly string[]): NcclRow | null {

@@ -54,3 +54,22 @@ it("reports no bandwidth for a single GPU", () => {
   });
   expect([verdict.outcome, verdict.bandwidth]).toEqual(["passed", undefined]);
 });
+
+it.each([
+  ["# nccl-library=22602", "an illegal memory access was encountered"],
+  ["NCCL version 2.26.2+cuda12.8", "unspecified launch failure"],
+])("does not take a crash for a defect, and names the version from: %s", (header, error) => {
+  expect(judge(`${header}\ngpu-1: Test CUDA failure '${error}'`, 2)).toMatchObject({
+    outcome: "could_not_test",
+    summary: expect.stringContaining("NCCL 2.26.2"),
+  });
+});
+
+it("records whether the bandwidth had to meet a minimum", () => {
+  const verdicts = [
+    judge(allReduce),
+    judge(allReduce, 0, 100),
+    judge(allReduce.replace("150.3", "150.3 OK")),
+  ];
+  expect(verdicts.map(({ bandwidth }) => bandwidth?.hasMinimum)).toEqual([undefined, true, true]);
+});

@@ -1,4 +1,5 @@
 import { byteText, counted } from "@ringrift/probe-kit/internal";
+import { quotesHardwareError } from "./cuda-error.ts";
 import { type NcclReport, parseNcclReport } from "./nccl-report.ts";
 import { resultText, textLines } from "./result-text.ts";
 import {
@@ -18,9 +19,8 @@ interface Settings {
 }
 
 const exitCodes = { timeout: 4, badResults: 7 };
-/** Other CUDA and NCCL errors are as likely to come from the installation. */
-const hardwareError =
-  /uncorrectable (?:ECC|NVLink) error|unspecified launch failure|illegal (?:memory access|instruction)|hardware stack error|GPU is lost/i;
+const kernelCrash =
+  /illegal (?:memory access|instruction)|launch failure|hardware stack error|misaligned address/i;
 const debugStep =
   "Run all_reduce_perf on the node with NCCL_DEBUG=WARN, and check the kernel log for Xid errors. Set library paths with nccl.env in maintenance.yaml.";
 const slowStep =
@@ -56,7 +56,11 @@ export function judgeNccl(output: ToolOutput, gpus: readonly TestedGpu[], settin
   const measured = `Bus bandwidth is ${Number((busBytesPerSecond / 1e9).toFixed(2))} GB/s across ${ranks} GPUs at ${byteText(sizeBytes)}`;
   const models = resultText([...new Set(gpus.map(({ name }) => name))].sort().join(" + "), 150);
   const rest = {
-    bandwidth: { busBytesPerSecond, setup: `${ranks} x ${models}, ${byteText(sizeBytes)}, ${parameters}` },
+    bandwidth: {
+      busBytesPerSecond,
+      setup: `${ranks} x ${models}, ${byteText(sizeBytes)}, ${parameters}`,
+      ...((minimum > 0 || report.hasMinimum) && { hasMinimum: true }),
+    },
     notes:
       ranksByHost.length > 1
         ? [`The test spanned ${ranksByHost.length} hosts, so its bandwidth also depends on the network.`]
@@ -71,11 +75,17 @@ export function judgeNccl(output: ToolOutput, gpus: readonly TestedGpu[], settin
 
 function judgeError({ code, stdout, stderr }: ToolOutput, report: NcclReport): Finding {
   const lines = textLines(`${stderr}\n${stdout}`);
-  const defect = lines.find((line) => hardwareError.test(line));
+  const defect = lines.find(quotesHardwareError);
   if (defect !== undefined) return failed(`The all-reduce hit a GPU error: ${defect}`);
   if (code === exitCodes.badResults && report.ranksByHost.length > 0)
     return failed("all_reduce_perf reported wrong values or low bandwidth.");
   if (code === exitCodes.timeout) return untested("The all-reduce timed out.", debugStep);
+  const crash = lines.find((line) => kernelCrash.test(line));
+  if (crash !== undefined)
+    return untested(
+      `The all-reduce crashed with NCCL ${report.version ?? "of an unknown version"}, which can be a software bug: ${crash}`,
+      "Upgrade NCCL and validate again. If the same build passes on an identical node, keep this one drained and have it inspected.",
+    );
   const message =
     lines.find((line) => /failure|NCCL WARN/.test(line)) ??
     lines

@@ -1,11 +1,18 @@
-import type { ValidationOutcome, ValidationResult } from "@ringrift/protocol/internal";
+import type { GpuResult, ValidationOutcome, ValidationResult } from "@ringrift/protocol/internal";
 
 export interface TestedGpu {
   readonly index: number;
   readonly uuid: string;
   readonly serial: string | null;
   readonly name: string;
+  readonly busId?: string;
+  readonly migEnabled?: boolean;
 }
+
+export type GpuSpeed = Pick<GpuResult, "gigaflops" | "pcieBytesPerSecond">;
+
+/** A slower GPU or node fails, because a distributed job runs at the speed of its slowest rank. */
+export const minPeerRatio = 0.8;
 
 /** What a test program left behind. */
 export interface ToolOutput {
@@ -19,6 +26,7 @@ export interface Finding {
   readonly outcome: ValidationOutcome;
   readonly summary: string;
   readonly nextStep?: string | undefined;
+  readonly mayRetry?: boolean;
 }
 
 /** The result of one test. Its texts are not yet bounded. */
@@ -26,6 +34,7 @@ export interface Verdict extends Finding {
   readonly notes?: readonly string[];
   /** By GPU index. Absent if the test does not tell GPUs apart. */
   readonly gpus?: ReadonlyMap<number, Finding>;
+  readonly speeds?: ReadonlyMap<number, GpuSpeed>;
   readonly bandwidth?: ValidationResult["bandwidth"];
 }
 
@@ -42,6 +51,11 @@ export function failed(summary: string, nextStep: string = repairStep): Finding 
 
 export function untested(summary: string, nextStep: string): Finding {
   return { outcome: "could_not_test", summary, nextStep };
+}
+
+/** The node was only too busy or too slow, so a repair validates it again. */
+export function postponed(summary: string, nextStep: string): Finding {
+  return { ...untested(summary, nextStep), mayRetry: true };
 }
 
 /** The first failure, or else the first finding that could not be tested. */
