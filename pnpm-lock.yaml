@@ -736,6 +736,9 @@ importers:
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit
+      '@ringrift/probes':
+        specifier: workspace:*
+        version: link:../probes
       '@ringrift/probes-gpu':
         specifier: workspace:*
         version: link:../probes-gpu

@@ -1,7 +1,9 @@
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { validateHost } from "@ringrift/maintenance";
 import { createValidationCheck, inspectHost } from "@ringrift/maintenance/internal";
+import { createHostParts, createProbes, runProbe } from "@ringrift/probes";
+import { createFault } from "@ringrift/protocol";
 import { type ValidationResult, validationResultSchema } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { type IdleHost, idleHost } from "../harness/hosts/idle-host.ts";
@@ -91,7 +93,7 @@ it("decides by open devices whether a host with lost GPUs is empty", async () =>
   const node = idleHost();
   node.host.submit(job);
   node.host.begin("lost");
-  expect((await inspectHost(node)).occupied).toContain("using GPUs");
+  expect((await inspectHost(node)).occupied).toContain("have GPUs open");
   node.host.endJobs();
   expect(await inspectHost(node)).toEqual({
     occupied: null,
@@ -99,7 +101,7 @@ it("decides by open devices whether a host with lost GPUs is empty", async () =>
     hostsServer: false,
     hasRebootCommand: false,
   });
-  expect(await validate(node)).toMatchObject(untested("nvidia-smi exited"));
+  expect(await validate(node)).toMatchObject({ outcome: "failed", tests: [] });
   rmSync(join(node.hostRoot, "proc/2"), { recursive: true });
   expect((await inspectHost(node)).occupied).toContain("unknown");
 });
@@ -132,4 +134,62 @@ it("assumes a drain only where no scheduler can be asked", async () => {
   expect(await validate(node)).toMatchObject(untested("kubelet"));
   expect(node.host.testCalls()).toEqual([]);
   expect((await validate(node, true)).outcome).toBe("passed");
+});
+
+it.each<[string, (node: IdleHost) => unknown]>([
+  [
+    "Xid 48",
+    ({ host }) =>
+      host.log(`NVRM: Xid (PCI:${host.gpus[1]?.busId.slice(0, -2)}): 48, An uncorrectable ECC error`),
+  ],
+  ["nvme0", ({ hostRoot }) => rmSync(join(hostRoot, "sys/class/nvme/nvme0"), { recursive: true })],
+])("fails a node on which the health checks find a fault after the tests: %s", async (fault, inject) => {
+  const node = idleHost();
+  node.host.setTests({ hangs: true });
+  const running = validate(node);
+  await node.started();
+  inject(node);
+  node.host.setTests({});
+  expect(await running).toMatchObject({ outcome: "failed", summary: expect.stringContaining(fault) });
+});
+
+it("includes the faults that the agent has recorded in this boot", async () => {
+  const node = idleHost();
+  const file = "var/lib/ringrift/node-agent/gpu-1/condition.json";
+  const faults = [
+    createFault("nvlink_errors", `gpu:${node.host.gpus[1]?.busId}`, "NVLink 14 keeps recovering"),
+  ];
+  node.write(file, JSON.stringify({ checks: { gpu: { faults } } }));
+  expect(await validate(node)).toMatchObject({
+    outcome: "failed",
+    gpus: [{ outcome: "passed" }, { outcome: "failed" }],
+  });
+  utimesSync(join(node.hostRoot, file), 0, 0);
+  expect(await validate(node)).toMatchObject({
+    outcome: "passed",
+    summary: expect.stringContaining("not judged"),
+  });
+});
+
+it("remembers what the agent knew: a drive and a logged error that are both gone", async () => {
+  const node = idleHost();
+  const directory = "var/lib/ringrift/node-agent/gpu-1";
+  const [kernelLog, kernelLogMemory] = [
+    join(node.hostRoot, "dev/kmsg"),
+    join(node.hostRoot, directory, "kernel-log.json"),
+  ];
+  const save = (saved: object): void => node.write(`${directory}/parts.json`, JSON.stringify(saved));
+  const parts = createHostParts({ load: () => null, save, flushed: async () => {} });
+  node.host.log("BUG: kernel NULL pointer dereference, address: 0000000000000008");
+  const probes = createProbes({ ...node, parts, kernelLog, kernelLogMemory });
+  await Promise.all(probes.map((probe) => runProbe(probe)));
+  for (const probe of probes) probe.close?.();
+  const saved = readFileSync(kernelLogMemory, "utf8");
+  node.write("dev/kmsg", "");
+  rmSync(join(node.hostRoot, "sys/class/nvme/nvme0"), { recursive: true });
+  expect(await validate(node)).toMatchObject({
+    outcome: "failed",
+    summary: expect.stringContaining("and 1 more"),
+  });
+  expect(readFileSync(kernelLogMemory, "utf8")).toBe(saved);
 });

@@ -1,6 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
-export { bootSeconds, createBootCheck } from "./boot-grace.ts";
+export { bootSeconds, createBootCheck, isStartupFault } from "./boot-grace.ts";
 export { type Check, type Clock, gpuReading, probeOf, reading, type Started } from "./check.ts";
 export {
   distinctFaults,
@@ -59,6 +59,7 @@ export {
   podDriveAdvice,
   type SharedStorage,
 } from "./storage/shared-storage.ts";
+export { isLoadEffect } from "./test-load.ts";
 export {
   claimantOf,
   claimDirectory,

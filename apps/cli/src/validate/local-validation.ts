@@ -1,4 +1,5 @@
 import { loadMaintenanceConfig, runLocalValidation } from "@ringrift/maintenance/internal";
+import { createCustomChecks, type Probe } from "@ringrift/probes";
 import { exitCodes } from "@ringrift/program";
 import { validationText } from "@ringrift/protocol/internal";
 import { type CommandLine, notice } from "../command-line.ts";
@@ -18,9 +19,10 @@ export async function validateLocally(line: CommandLine, assumeDrained: boolean)
       notice("Stopping the tests");
     });
   const startedAt = Date.now() / 1000;
-  notice(`Checking that ${config.nodeId} is idle`);
+  notice(`Checking that ${config.nodeId} is idle and healthy`);
+  const customChecks = (): readonly Probe[] => createCustomChecks(config, () => Date.now() / 1000).probes;
   const result = await runLocalValidation(
-    { ...config, assumeDrained },
+    { ...config, assumeDrained, customChecks },
     (progress) => notice(validationText({ progress, result: null })),
     interrupt.signal,
   );

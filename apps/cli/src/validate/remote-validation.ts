@@ -150,8 +150,8 @@ function resultsScreen(runs: readonly FollowedValidation[]): string {
         `${node}\n${validation?.result ? validationScreen(validation.result) : wrap(`${outcomeLabels.could_not_test}: ${error}`, 0)}`,
     );
   const rows = runs.map((run) => {
-    const { bandwidth, tests = [] } = run.validation?.result ?? {};
-    const notes = tests.flatMap((test) => test.notes.map((note) => `Note: ${note}`));
+    const { bandwidth, tests = [], notes: own = [] } = run.validation?.result ?? {};
+    const notes = [...tests.flatMap((test) => test.notes), ...own].map((note) => `Note: ${note}`);
     return [
       run.node,
       outcomeLabels[outcomeOf(run)],

@@ -58,6 +58,7 @@ export function createGpuSurvey({ hostRoot, nvidiaSmi, expectedGpus }: HostOptio
     return {
       gpus,
       missing,
+      isHung: run.kind === "hung" || run.kind === "timed_out",
       expected: Math.max(expectedGpus ?? 0, gpus.length + missing.length),
       problem: hasGpus && gpus.length === 0 ? `nvidia-smi ${problemOf(run)}` : null,
     };

@@ -9,6 +9,8 @@ export interface GpuSurvey {
   readonly expected: number;
   /** Why nvidia-smi listed nothing on a host that has GPUs. */
   readonly problem: string | null;
+  /** nvidia-smi did not finish. */
+  readonly isHung?: boolean;
 }
 
 export interface GpuUser {

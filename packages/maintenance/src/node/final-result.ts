@@ -6,12 +6,12 @@ import {
   type ValidationResult,
   validationLimits,
 } from "@ringrift/protocol/internal";
+import { minPeerRatio } from "../validation/core/verdict.ts";
 
-const minPeerRatio = 0.8;
-
-/** Adds the comparison with peers. A slow node fails, because a distributed job runs at the speed of its slowest node. */
+/** Adds the comparison with peers, or says that there was nothing to compare with. */
 export function comparedResult(result: ValidationResult, peers: PeerBandwidth | null): ValidationResult {
-  if (result.bandwidth === undefined || peers === null) return result;
+  if (result.bandwidth === undefined) return result;
+  if (peers === null) return result.bandwidth.hasMinimum ? result : withUnjudgedBandwidth(result);
   const bandwidth = { ...result.bandwidth, peers };
   if (bandwidth.busBytesPerSecond >= minPeerRatio * peers.medianBytesPerSecond)
     return { ...result, bandwidth };
@@ -21,7 +21,14 @@ export function comparedResult(result: ValidationResult, peers: PeerBandwidth | 
     nextStep: "Compare the node's NVLink status, PCIe links, power limits and driver version with its peers.",
   } as const;
   const tests = result.tests.map((test) => (test.name === "nccl" ? { ...test, ...failure } : test));
-  return { ...result, ...failure, tests, bandwidth };
+  return { ...result, ...failure, tests, bandwidth, mayRetry: undefined };
+}
+
+function withUnjudgedBandwidth(result: ValidationResult): ValidationResult {
+  if (result.outcome !== "passed") return result;
+  const remark =
+    " Bus bandwidth was not judged: there are no peers to compare with, and nccl.minBusBandwidthGBps is not set.";
+  return { ...result, summary: clip(result.summary, validationLimits.text - remark.length) + remark };
 }
 
 export function untestedResult(

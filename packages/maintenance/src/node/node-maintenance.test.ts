@@ -309,6 +309,7 @@ describe("a validation", () => {
       peers: median === null ? null : { nodes: 3, medianBytesPerSecond: median },
     });
     expect(await outcome()).toBe(expected);
+    expect(state.record.validation?.result?.summary.includes("not judged")).toBe(median === null);
   });
 
   it.each<[string, string | undefined, ValidationResult?]>([

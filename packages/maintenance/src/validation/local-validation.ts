@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ValidationProgress, ValidationResult } from "@ringrift/protocol/internal";
-import type { MaintenanceOptions } from "../config/maintenance-options.ts";
 import { hostSchedulers } from "../host/inspect-host.ts";
 import { createDrainCheck } from "../host/slurm-drain.ts";
+import { comparedResult } from "../node/final-result.ts";
 import { refusedValidation } from "./core/validation-result.ts";
+import type { HealthOptions } from "./host-health.ts";
 import { runValidation } from "./run-validation.ts";
 
-interface LocalOptions extends Omit<MaintenanceOptions, "dataDir"> {
+interface LocalOptions extends HealthOptions {
   /** Trusts the operator where the drain cannot be verified. It never overrides a scheduler's answer. */
   readonly assumeDrained: boolean;
 }
@@ -27,7 +28,8 @@ export async function runLocalValidation(
       "A kubelet is running, and a local validation cannot verify that the node is cordoned.",
       "Drain the node with kubectl and add --assume-drained, or run `ringrift validate NODE` through the servers.",
     );
-  if (!schedulers.includes("slurm")) return await runValidation(options, onProgress, signal);
+  if (!schedulers.includes("slurm"))
+    return comparedResult(await runValidation(options, onProgress, signal), null);
 
   const stop = new AbortController();
   const either = AbortSignal.any([signal, stop.signal]);
@@ -47,5 +49,5 @@ export async function runLocalValidation(
 
   const abort = (reason: unknown): void => stop.abort(reason);
   void watchDrain().then(abort, abort);
-  return await runValidation(options, onProgress, either).finally(() => stop.abort());
+  return comparedResult(await runValidation(options, onProgress, either).finally(() => stop.abort()), null);
 }

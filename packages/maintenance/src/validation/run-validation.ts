@@ -3,18 +3,14 @@ import { errorText, RingRiftError } from "@ringrift/protocol";
 import type { ValidationProgress, ValidationResult } from "@ringrift/protocol/internal";
 import type { MaintenanceConfig } from "../config/config-schema.ts";
 import { loadMaintenanceConfig } from "../config/maintenance-config.ts";
-import type { HostOptions } from "../config/maintenance-options.ts";
 import { createGpuSurvey, patientSurveyMs } from "../host/gpu-survey.ts";
 import { readOccupancy } from "../host/host-jobs.ts";
+import type { GpuSurvey } from "../host/occupancy.ts";
 import { lockValidation } from "../host/validation-lock.ts";
-import {
-  allGpus,
-  type FinishedTest,
-  judgePresence,
-  refusedValidation,
-  validationResult,
-} from "./core/validation-result.ts";
-import { type Finding, untested } from "./core/verdict.ts";
+import { type HealthVerdict, healthNotes, judgeHealth, type Phase } from "./core/health-verdict.ts";
+import { allGpus, type FinishedTest, judgePresence, validationResult } from "./core/validation-result.ts";
+import { type Finding, postponed, untested, worstProblem } from "./core/verdict.ts";
+import { createHealthReader, type HealthOptions } from "./host-health.ts";
 import { guardAgainstJobs } from "./job-guard.ts";
 import { type NodeTest, nodeTests, runNodeTest } from "./node-tests.ts";
 
@@ -27,13 +23,14 @@ const noGpus = untested(
 );
 
 /**
- * Runs the host's tests, unless it has a job, and stops them if one appears. The caller must keep the node drained.
+ * Runs the host's tests between two runs of its health checks, unless it has a job, and stops them if one appears.
+ * The caller must keep the node drained.
  * Never rejects: whatever prevents a test gives the outcome `could_not_test`.
  *
  * @param signal Its reason should be a sentence.
  */
 export async function runValidation(
-  options: HostOptions,
+  options: HealthOptions,
   onProgress: OnProgress,
   signal: AbortSignal,
 ): Promise<ValidationResult> {
@@ -47,7 +44,7 @@ export async function runValidation(
 }
 
 async function validate(
-  options: HostOptions,
+  options: HealthOptions,
   config: MaintenanceConfig,
   onProgress: OnProgress,
   outer: AbortSignal,
@@ -55,20 +52,34 @@ async function validate(
   const { hostRoot } = options;
   const host = { ...hostTrees(hostRoot), monitoringProcesses: config.monitoringProcesses };
   const survey = createGpuSurvey(options);
-  const before = await survey(patientSurveyMs, outer);
-  outer.throwIfAborted();
-  const occupied = await readOccupancy(host, before);
-  if (occupied !== null) return refusedValidation(occupied, retryStep);
-  const gpus = allGpus(before);
-  const absence = judgePresence(before, gpus);
-  if (absence !== undefined) return validationResult([], gpus, absence);
+  const readHealth = createHealthReader(options);
+  async function surveyIdleHost(): Promise<GpuSurvey> {
+    const found = await survey(patientSurveyMs, outer);
+    outer.throwIfAborted();
+    const occupied = await readOccupancy(host, found);
+    if (occupied !== null) throw busy(occupied);
+    return found;
+  }
+  const first = await surveyIdleHost();
+  const gpus = allGpus(first);
+  const problems: HealthVerdict[] = [];
+  const finished: FinishedTest[] = [];
+  let notes: readonly string[] = [];
+  const result = (): ValidationResult => validationResult(finished, gpus, worstProblem(problems), notes);
+
+  async function checkHealth(found: GpuSurvey, phase: Phase, signal: AbortSignal): Promise<void> {
+    const presence = judgePresence(found, gpus);
+    if (presence?.outcome === "failed") return void problems.unshift(presence);
+    const health = await readHealth(found, signal);
+    notes = healthNotes(health);
+    // The later findings come first, because they include the faults that have persisted.
+    problems.unshift(...[presence, judgeHealth(health, gpus, phase)].filter((each) => each !== undefined));
+  }
 
   const [abort, done] = [new AbortController(), new AbortController()];
   const signal = AbortSignal.any([outer, abort.signal]);
   const stop = (reason: unknown): void => abort.abort(reason);
-  const guarding = guardAgainstJobs(host, survey, stop, done.signal).catch(stop);
   const tests = nodeTests(config, gpus, hostRoot);
-  const finished: FinishedTest[] = [];
 
   async function run(test: NodeTest): Promise<Finding> {
     if (signal.aborted) return untested("Not run.", "");
@@ -87,6 +98,12 @@ async function validate(
   }
 
   try {
+    await checkHealth(first, "before", signal);
+    if (problems.some(({ allowsTests }) => !allowsTests)) return result();
+    // A job can have started during the checks.
+    await surveyIdleHost();
+    const onJob = (job: string): void => stop(busy(`Aborted. ${job}`));
+    const guarding = guardAgainstJobs(host, survey, onJob, done.signal).catch(stop);
     for (const test of tests) {
       const startedAt = performance.now();
       const verdict = await run(test);
@@ -95,20 +112,25 @@ async function validate(
     }
     done.abort();
     await guarding;
-    // The load can take a GPU off the bus without the last test noticing.
-    const after = await survey(patientSurveyMs, signal);
+    const last = await survey(patientSurveyMs, signal);
     signal.throwIfAborted();
-    return validationResult(finished, gpus, judgePresence(after, gpus));
+    await checkHealth(last, "after", signal);
   } catch (error) {
-    return validationResult(finished, gpus, problemOf(error, signal));
+    problems.push(problemOf(error, signal));
   } finally {
     done.abort();
   }
+  return result();
+}
+
+function busy(reason: string): RingRiftError {
+  return new RingRiftError(reason, { code: "NODE_BUSY", nextStep: retryStep });
 }
 
 function problemOf(error: unknown, { aborted, reason }: AbortSignal): Finding {
   const cause: unknown = aborted ? reason : error;
-  if (cause instanceof RingRiftError) return untested(cause.message, cause.nextStep ?? retryStep);
+  if (cause instanceof RingRiftError)
+    return (cause.code === "NODE_BUSY" ? postponed : untested)(cause.message, cause.nextStep ?? retryStep);
   return aborted
     ? untested(`Aborted. ${typeof cause === "string" ? cause : errorText(cause)}`, retryStep)
     : untested(`Failed to run the validation: ${errorText(cause)}`, "Run `ringrift doctor` on the node.");

@@ -3,9 +3,12 @@ import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import timers from "node:timers/promises";
 import * as probeKit from "@ringrift/probe-kit/internal";
+import { createFault, type Fault } from "@ringrift/protocol";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { GpuHost, gpu, gpuHolder, gpuJob, type HostChange, jobStep } from "../host/gpu-host.test.kit.ts";
 import { inspectHost } from "../host/inspect-host.ts";
+import type { HostHealth } from "./core/health-verdict.ts";
+import * as health from "./host-health.ts";
 import * as processes from "./test-process.ts";
 import { type ValidateHostOptions, validateHost } from "./validate-host.ts";
 
@@ -38,7 +41,18 @@ const until = (holds: () => boolean): Promise<void> =>
 
 /** The guards that are waiting for their next poll. Fake timers do not cover `node:timers/promises`. */
 const sleepers = new Set<{ remainingMs: number; wake(): void }>();
+const readHealth = vi.fn<health.ReadHealth>();
+const healthWith = (...faults: Fault[]): HostHealth => ({
+  faults,
+  agentFaults: [],
+  timedOut: [],
+  incomplete: [],
+  isBooting: false,
+});
 beforeEach(() => {
+  vi.spyOn(health, "createHealthReader").mockReturnValue(
+    readHealth.mockReset().mockResolvedValue(healthWith()),
+  );
   sleepers.clear();
   vi.spyOn(AbortSignal, "timeout").mockImplementation(() => new AbortController().signal);
   vi.spyOn(timers, "setTimeout").mockImplementation(async (remainingMs = 0, _, { signal } = {}) => {
@@ -75,6 +89,7 @@ async function start(changes: readonly HostChange[] = [], options: ValidateHostO
   return {
     host,
     stop,
+    result,
     async wait(seconds: number): Promise<void> {
       for (let second = 0; second < seconds; second += 1) {
         const guards = [...sleepers];
@@ -234,4 +249,47 @@ it("yields to a validation that claims the host at the same moment", async () =>
     summary: expect.stringContaining("Another validation"),
   });
   expect(await validateHost(host.options)).toMatchObject({ outcome: "passed" });
+});
+
+const broken = createFault("gpu_broken", "gpu:0000:11:00.0", "GPU 1 is broken");
+const linkDown = createFault("nvlink_down", broken.subject, "GPU 1 has an NVLink down");
+it.each([
+  ["a critical fault, without stressing the node", [broken], [], 0],
+  ["a warning, even if the tests hide it", [linkDown], [], 2],
+  ["a fault that the load has caused", [], [broken], 2],
+])("fails for %s", async (_, before, after, testCount) => {
+  for (const faults of [before, after]) readHealth.mockResolvedValueOnce(healthWith(...faults));
+  const { finish, result } = await start();
+  expect(await finish()).toEqual(["failed", testCount]);
+  expect((await result).gpus.map(({ outcome }) => outcome)).toEqual(["could_not_test", "failed"]);
+});
+
+it("starts no test beside a job that began during the health checks", async () => {
+  const host = new GpuHost(twoTests);
+  readHealth.mockImplementation(async () => {
+    host.change(gpuJob);
+    return healthWith();
+  });
+  expect(await validateHost(host.options)).toMatchObject({
+    outcome: "could_not_test",
+    tests: [],
+    mayRetry: true,
+  });
+});
+
+it.each<[string, boolean | undefined, HostChange]>([
+  ["a slow driver", true, { gpus: null }],
+  ["a job", true, jobStep],
+  ["an invalid configuration", undefined, { files: { "etc/ringrift/maintenance.yaml": "typo: 1" } }],
+])("after %s, allows a repair to retry: %s", async (_, mayRetry, change) => {
+  expect((await (await start([change])).result).mayRetry).toBe(mayRetry);
+});
+
+it("names MIG as the reason why a GPU test could not run", async () => {
+  const gpus = [gpu(), `<mig_mode><current_mig>Enabled</current_mig></mig_mode>${gpu()}`];
+  const { finish, result } = await start([
+    { gpus, files: { "etc/ringrift/maintenance.yaml": "dcgm: { path: ringrift-stand-in }" } },
+  ]);
+  await finish({ code: 226 });
+  expect((await result).summary).toContain("MIG is enabled on GPU 1");
 });

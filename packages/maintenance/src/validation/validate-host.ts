@@ -1,4 +1,5 @@
 import { hostname } from "node:os";
+import { join } from "node:path";
 import type { ValidationProgress, ValidationResult } from "@ringrift/protocol/internal";
 import { runLocalValidation } from "./local-validation.ts";
 
@@ -21,7 +22,8 @@ export interface ValidateHostOptions {
 }
 
 /**
- * Tests this host under load. Requires root. While it runs, the caller's child processes count as tests, not as jobs.
+ * Tests this host under load, and checks its health before and after. Requires root.
+ * While it runs, the caller's child processes count as tests, not as jobs.
  *
  * @throws if `hostRoot` has no readable /proc
  */
@@ -36,7 +38,15 @@ export function validateHost({
   signal = new AbortController().signal,
 }: ValidateHostOptions = {}): Promise<ValidationResult> {
   return runLocalValidation(
-    { maintenanceFile, expectedGpus, hostRoot, nvidiaSmi, nodeId, assumeDrained },
+    {
+      maintenanceFile,
+      expectedGpus,
+      hostRoot,
+      nvidiaSmi,
+      nodeId,
+      assumeDrained,
+      dataDir: join(hostRoot, "var/lib/ringrift"),
+    },
     onProgress,
     signal,
   );

@@ -12,6 +12,7 @@ import {
   type Finding,
   failed,
   passed,
+  postponed,
   type TestedGpu,
   untested,
   type Verdict,
@@ -25,16 +26,23 @@ export interface FinishedTest extends Verdict {
   readonly coversGpus: boolean;
 }
 
-/** @param problem Concerns the whole node, such as a refusal, an abort or a lost GPU. */
+/**
+ * @param problem Concerns the whole node, such as a refusal, an abort or a lost GPU.
+ * @param notes From the health checks.
+ */
 export function validationResult(
   tests: readonly FinishedTest[],
   gpus: readonly TestedGpu[],
   problem?: Verdict,
+  notes: readonly string[] = [],
 ): ValidationResult {
   const named = tests.map((test) => ({ ...test, summary: `${test.name}: ${test.summary}` }));
   const bandwidth = tests.find((test) => test.bandwidth !== undefined)?.bandwidth;
+  const overall = worstProblem([...(problem ? [problem] : []), ...named]) ?? withoutProblems(tests);
   return {
-    ...bounded(worstProblem([...(problem ? [problem] : []), ...named]) ?? withoutProblems(tests)),
+    ...bounded(overall),
+    ...(overall.mayRetry && { mayRetry: true }),
+    ...(notes.length > 0 && { notes: notesOf({ notes }) }),
     tests: tests.map(
       (test): TestResult => ({
         name: test.name,
@@ -65,11 +73,11 @@ export function allGpus({ gpus, missing }: GpuSurvey): readonly TestedGpu[] {
 
 /** @param before The GPUs that were present when the validation started. */
 export function judgePresence(
-  { gpus, missing, expected, problem }: GpuSurvey,
+  { gpus, missing, expected, problem, isHung }: GpuSurvey,
   before: readonly TestedGpu[],
 ): Verdict | undefined {
   if (problem !== null)
-    return untested(
+    return (isHung ? postponed : untested)(
       `The state of the GPUs is unknown: ${problem}.`,
       "Run `ringrift scan` on the node to check the driver.",
     );
@@ -104,7 +112,8 @@ function gpuResult(
   const otherwise = findings.length === 0 ? untested("No GPU test ran.", "") : passed("");
   const { outcome, summary } = bounded(problem?.gpus?.get(index) ?? worstProblem(findings) ?? otherwise);
   const label = (text: string | null): string | null => resultText(text ?? "", validationLimits.name) || null;
-  return { index, uuid: label(uuid), serial: label(serial), outcome, summary };
+  const speed = tests.find(({ speeds }) => speeds !== undefined)?.speeds?.get(index);
+  return { index, uuid: label(uuid), serial: label(serial), outcome, summary, ...speed };
 }
 
 function gpuFinding({ name, outcome, gpus }: FinishedTest, index: number): Finding {
@@ -121,7 +130,7 @@ function bounded({ outcome, summary, nextStep }: Finding): Finding {
   return { outcome, summary: resultText(summary), ...(nextStep && { nextStep: resultText(nextStep) }) };
 }
 
-function notesOf({ notes = [] }: Verdict): readonly string[] {
+function notesOf({ notes = [] }: Pick<Verdict, "notes">): readonly string[] {
   const all = [...new Set(notes.map((note) => resultText(note)))].filter((note) => note !== "");
   const shown = validationLimits.notes - 1;
   return all.length <= validationLimits.notes

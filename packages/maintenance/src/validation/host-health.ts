@@ -1,0 +1,85 @@
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { createBootCheck } from "@ringrift/probe-kit/internal";
+import { createProbes, type HostParts, type Probe, type ProbeOutcome, runProbe } from "@ringrift/probes";
+import { blocksUndrain } from "@ringrift/protocol/internal";
+import type { MaintenanceOptions } from "../config/maintenance-options.ts";
+import { untilAborted } from "../host/deadline.ts";
+import type { GpuSurvey } from "../host/occupancy.ts";
+import { readAgentFaults, readBaseline, withKernelLogState } from "./agent-state.ts";
+import type { HostHealth } from "./core/health-verdict.ts";
+
+export interface HealthOptions extends MaintenanceOptions {
+  /** The `kmsg` setting. */
+  readonly kernelLog?: string | null;
+  /** The worker has none: it must not run as root what the agent runs unprivileged. It uses the agent's results. */
+  readonly customChecks?: () => readonly Probe[];
+}
+
+export type ReadHealth = (survey: Pick<GpuSurvey, "isHung">, signal: AbortSignal) => Promise<HostHealth>;
+
+const confirmationMs = 3000;
+/** 3 times the default, for an overloaded node. */
+const timeoutSeconds = 15;
+
+/** Runs the checks of `ringrift scan`. A fault or a timeout counts only if a second run has it. */
+export function createHealthReader(options: HealthOptions): ReadHealth {
+  // Shared, so that a component that disappears during the tests is missed even without an agent.
+  let baseline: HostParts | undefined;
+
+  async function read(isHung: boolean, signal: AbortSignal): Promise<HostHealth> {
+    baseline ??= await readBaseline(options);
+    const outcomes = await runChecks(options, baseline, isHung, signal);
+    const names = (holds: (outcome: ProbeOutcome) => boolean): readonly string[] =>
+      outcomes.filter(holds).map(({ report }) => report.check);
+    return {
+      faults: outcomes.flatMap((outcome) =>
+        outcome.faults.filter((fault) => !isSlowDriver(outcome, fault.kind)),
+      ),
+      agentFaults: await readAgentFaults(options),
+      timedOut: names(({ report, gpus }) => report.details.hung === true || gpus === null),
+      incomplete: names(
+        ({ report, faults }) =>
+          report.state === "unknown" || faults.some(({ kind }) => kind === "check_gave_no_result"),
+      ),
+      isBooting: createBootCheck(join(options.hostRoot, "proc"))(),
+    };
+  }
+
+  return async ({ isHung = false }, signal) => {
+    const first = await untilAborted(read(isHung, signal), signal);
+    if (first.timedOut.length === 0 && !first.faults.some(blocksUndrain)) return first;
+    await sleep(confirmationMs, null, { signal });
+    return await untilAborted(read(isHung, signal), signal);
+  };
+}
+
+/** Each run gets new probes, because a probe reuses its NVLink status for minutes. */
+function runChecks(
+  options: HealthOptions,
+  parts: HostParts,
+  isHung: boolean,
+  signal: AbortSignal,
+): Promise<readonly ProbeOutcome[]> {
+  const { hostRoot, nvidiaSmi, expectedGpus, kernelLog = null, customChecks } = options;
+  return withKernelLogState(options, async (kernelLogMemory) => {
+    const isInPod = Boolean(process.env.KUBERNETES_SERVICE_HOST);
+    const host = { hostRoot, nvidiaSmi, expectedGpus, kernelLog, kernelLogMemory, parts, isInPod };
+    const probes = [
+      ...(customChecks?.() ?? []),
+      ...createProbes({ ...host, timeoutSeconds, isSingleRun: true }),
+    ];
+    // Another nvidia-smi would hang too, but the kernel log may have the cause.
+    const runs = probes.filter(({ name }) => !(isHung && name === "gpu")).map((probe) => runProbe(probe));
+    try {
+      return await untilAborted(Promise.all(runs), signal);
+    } finally {
+      for (const probe of probes) probe.close?.();
+    }
+  });
+}
+
+/** The agent needs several timeouts in a row to tell a hung driver from a slow one. */
+function isSlowDriver({ gpus }: ProbeOutcome, kind: string): boolean {
+  return gpus === null && kind === "gpu_driver_hung";
+}
