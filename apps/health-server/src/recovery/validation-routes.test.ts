@@ -1,4 +1,4 @@
-import { noRecovery } from "@ringrift/protocol";
+import { createFault, noRecovery } from "@ringrift/protocol";
 import { expect, it, vi } from "vitest";
 import { RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
 
@@ -91,3 +91,14 @@ it.each<[string, number, number, Change]>([
     expect([server.node.count("abort"), server.slurm.isDrained("gpu-1")]).toEqual([aborts, status !== 200]);
   },
 );
+
+it("sends the agent the faults that its own checks cannot find", async () => {
+  const server = await drained();
+  const kinds = ["node_differs", "disk_full"] as const;
+  server.node.report({
+    faults: kinds.map((kind) => ({ ...createFault(kind, "node", kind), ageSeconds: 0 })),
+  });
+  await server.tick(2);
+  await server.request("POST", "nodes/gpu-1/validate");
+  expect(server.node.orders).toMatchObject([{ type: "validate", clusterFaults: [{ kind: "node_differs" }] }]);
+});

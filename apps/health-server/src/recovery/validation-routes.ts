@@ -57,6 +57,7 @@ export function addValidationRoutes(app: EndpointsApp, parts: ValidationParts): 
         id,
         empty,
         operatorName(context, by).slice(0, 100),
+        parts.cluster.fleet().find((node) => node.id === id)?.faults,
       );
       return responseOf(id, maintenance.validation);
     },

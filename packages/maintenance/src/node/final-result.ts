@@ -1,6 +1,8 @@
 // core: pure
+import type { Fault } from "@ringrift/protocol";
 import {
   bandwidthText,
+  blocksUndrain,
   clip,
   type PeerBandwidth,
   type ValidationResult,
@@ -29,6 +31,21 @@ function withUnjudgedBandwidth(result: ValidationResult): ValidationResult {
   const remark =
     " Bus bandwidth was not judged: there are no peers to compare with, and nccl.minBusBandwidthGBps is not set.";
   return { ...result, summary: clip(result.summary, validationLimits.text - remark.length) + remark };
+}
+
+/** An inspection hold is only a note, because nothing but the undrain that follows a pass can end it. */
+export function withClusterFaults(result: ValidationResult, faults: readonly Fault[]): ValidationResult {
+  if (result.outcome !== "passed" || faults.length === 0) return result;
+  const { text, notes: maxNotes } = validationLimits;
+  const blocker = faults.find((fault) => fault.kind !== "inspection_required" && blocksUndrain(fault));
+  if (blocker !== undefined) {
+    const summary = clip(`The tests passed, but the node has a fault: ${blocker.summary}.`, text);
+    return { ...result, outcome: "failed", summary, nextStep: clip(blocker.action, text) };
+  }
+  const notes = faults.map(({ summary, action }) =>
+    clip(`Not covered by the tests: ${summary}. ${action}`, text),
+  );
+  return { ...result, notes: [...notes, ...(result.notes ?? [])].slice(0, maxNotes) };
 }
 
 export function untestedResult(

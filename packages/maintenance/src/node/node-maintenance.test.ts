@@ -1,5 +1,5 @@
 import { setImmediate as settle } from "node:timers/promises";
-import { RingRiftError } from "@ringrift/protocol";
+import { createFault, RingRiftError } from "@ringrift/protocol";
 import type { MaintenanceOrder, ValidationResult } from "@ringrift/protocol/internal";
 import { describe, expect, it, vi } from "vitest";
 import type { HostActions, HostInspection } from "../host-actions.ts";
@@ -255,6 +255,17 @@ describe("a validation", () => {
     const { execute, host } = startAgent(conditions);
     expect((await Promise.all(orders.map(execute))).at(-1)).toBe(code);
     expect(host.validate).toHaveBeenCalledTimes(code === undefined ? 1 : 0);
+  });
+
+  it.each([
+    ["node_differs", "failed"],
+    ["inspection_required", "passed"],
+  ] as const)("names the server's fault %s, and has %s", async (kind, expected) => {
+    const { execute, tests, outcome, state } = startAgent();
+    tests.resolve(passed);
+    await execute({ ...validate, clusterFaults: [createFault(kind, "node", "the reason")] });
+    expect(await outcome()).toBe(expected);
+    expect(JSON.stringify(state.record.validation)).toContain("the reason");
   });
 
   it("starts once, even if two leaders ask at once", async () => {

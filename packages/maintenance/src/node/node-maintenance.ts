@@ -11,7 +11,7 @@ import { type HostInspection, serverUnknown } from "../host-actions.ts";
 import { BackgroundInspection } from "./background-inspection.ts";
 import { untestedResult } from "./final-result.ts";
 import type { MaintenancePorts, MaintenanceRecord } from "./maintenance-record.ts";
-import { finishValidation, ValidationRun } from "./validation-run.ts";
+import { finishValidation, type ValidationOrder, ValidationRun } from "./validation-run.ts";
 
 /** An order that was delayed for longer may predate an undrain. */
 const approvalSeconds = 30;
@@ -68,7 +68,7 @@ export class NodeMaintenance {
   async execute(order: MaintenanceOrder): Promise<MaintenanceAnswer["rebootBy"]> {
     const run = "id" in order && order.id === this.#run?.id ? this.#run : null;
     if (order.type === "approve_reboot") return await this.#approveReboot(order);
-    if (order.type === "validate") await this.#validate(order.request);
+    if (order.type === "validate") await this.#validate(order);
     else if (order.type === "save_evidence") this.#saveEvidence(order.alert);
     else if (order.type === "reboot") this.#reboot(order.alert);
     else if (order.type === "cancel_reboot") await this.#cancelReboot(order.alert);
@@ -106,16 +106,16 @@ export class NodeMaintenance {
   }
 
   /** A second request joins the running validation. If the inspection is slow, a refusal becomes the validation's result. */
-  async #validate(request: ValidationRequest): Promise<void> {
+  async #validate(order: ValidationOrder): Promise<void> {
     if (this.#isValidating()) return;
     const inspection = this.#inspect();
     const isFinished = await inspection.finishesInTime();
     this.#inspection = null;
-    const admit = async (): Promise<void> => assertTestable(await inspection.result, request);
+    const admit = async (): Promise<void> => assertTestable(await inspection.result, order.request);
     if (isFinished) await admit();
     if (this.#isValidating()) return;
     this.#assertNoOwnWork();
-    this.#run = new ValidationRun(request, this.#ports, admit());
+    this.#run = new ValidationRun(order, this.#ports, admit());
   }
 
   #saveEvidence(alert: string): void {

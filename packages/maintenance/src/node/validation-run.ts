@@ -1,16 +1,18 @@
 import { once } from "node:events";
 import { errorText, RingRiftError } from "@ringrift/protocol";
 import type {
+  MaintenanceOrder,
   PeerBandwidth,
   Validation,
-  ValidationRequest,
   ValidationResult,
 } from "@ringrift/protocol/internal";
-import { comparedResult, untestedResult } from "./final-result.ts";
+import { comparedResult, untestedResult, withClusterFaults } from "./final-result.ts";
 import type { MaintenancePorts } from "./maintenance-record.ts";
 
 /** Only the leader sees an undrain, so tests must not continue without it. */
 const leaseSeconds = 120;
+
+export type ValidationOrder = Extract<MaintenanceOrder, { type: "validate" }>;
 
 /** One validation on an agent, from its first test to the stored result. */
 export class ValidationRun {
@@ -23,7 +25,11 @@ export class ValidationRun {
   #renewedAt: number;
 
   /** @param admission Rejects if the tests must not start. */
-  constructor(request: ValidationRequest, ports: MaintenancePorts, admission: Promise<void>) {
+  constructor(
+    { request, clusterFaults = [] }: ValidationOrder,
+    ports: MaintenancePorts,
+    admission: Promise<void>,
+  ) {
     this.id = request.id;
     this.#ports = ports;
     this.#renewedAt = ports.nowSeconds();
@@ -36,7 +42,7 @@ export class ValidationRun {
     };
     this.finished = this.#test(started, admission)
       .catch(resultOfError)
-      .then((result) => finishValidation(started, result, ports));
+      .then((result) => finishValidation(started, withClusterFaults(result, clusterFaults), ports));
   }
 
   renew(): void {

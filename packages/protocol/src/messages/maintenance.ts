@@ -1,7 +1,13 @@
 import { z } from "zod";
+import { faultSchema } from "../faults/fault.ts";
 import type { Shape } from "../shape.ts";
 import { schedulers } from "./recovery.ts";
-import { peerBandwidthSchema, validationRequestSchema, validationSchema } from "./validation.ts";
+import {
+  peerBandwidthSchema,
+  validationLimits,
+  validationRequestSchema,
+  validationSchema,
+} from "./validation.ts";
 
 const alert = z.string().max(20);
 const id = z.string().max(60);
@@ -33,7 +39,12 @@ export interface Maintenance extends Shape<typeof maintenanceSchema> {}
 
 /** No order contains a command, path or argument: those come from the node's own configuration. */
 export const maintenanceOrderSchema = z.discriminatedUnion("type", [
-  z.object({ type: z.literal("validate"), request: validationRequestSchema }),
+  z.object({
+    type: z.literal("validate"),
+    request: validationRequestSchema,
+    /** The faults that only servers know. Older agents ignore them. */
+    clusterFaults: z.array(faultSchema).max(validationLimits.notes).optional(),
+  }),
   /** Extends the lease of a running validation. */
   z.object({ type: z.literal("renew"), id }),
   z.object({ type: z.literal("compare"), id, peers: peerBandwidthSchema.nullable() }),

@@ -1,14 +1,22 @@
 import { randomBytes } from "node:crypto";
-import { type Drain, RingRiftError, schedulerNames } from "@ringrift/protocol";
+import { type Drain, type Fault, type FaultKind, RingRiftError, schedulerNames } from "@ringrift/protocol";
 import {
   type MaintenanceAnswer,
   type MaintenanceOrder,
   runOnText,
   shellWord,
+  validationLimits,
 } from "@ringrift/protocol/internal";
 import type { NodeRef, SchedulerInventory } from "@ringrift/scheduler/internal";
 import { keepOwn } from "../core/own-drain.ts";
 import type { RecoveryCluster } from "../leader-recovery.ts";
+
+/** They keep a node drained, and its own checks cannot find them. */
+const clusterKinds: ReadonlySet<string> = new Set<FaultKind>([
+  "node_differs",
+  "node_outdated",
+  "inspection_required",
+]);
 
 /** How a server reaches the schedulers and the agents. */
 export interface MaintenanceLinks {
@@ -55,10 +63,15 @@ export async function startValidation(
   node: string,
   empty: EmptyNode | null,
   by: string,
+  faults: readonly Fault[] = [],
 ): Promise<MaintenanceAnswer> {
   const { alert = null, scheduler = null } = empty?.drain ?? {};
+  const clusterFaults = faults
+    .filter(({ kind, severity }) => clusterKinds.has(kind) && severity !== "info")
+    .slice(0, validationLimits.notes);
   return await send(node, {
     type: "validate",
     request: { id: randomBytes(8).toString("hex"), by, alert, scheduler },
+    ...(clusterFaults.length > 0 && { clusterFaults }),
   });
 }
