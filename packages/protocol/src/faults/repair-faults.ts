@@ -5,7 +5,7 @@ export const repairFaults = faultsOfPart({
   validation_failed: {
     severity: "warning",
     meaning:
-      "The node failed an active test. The fault blocks automatic undraining, and lasts until a validation passes or an operator runs `ringrift accept NODE`.",
+      "The node failed an active test, or a health check before or after it. The fault blocks automatic undraining, and lasts until a validation passes or an operator runs `ringrift accept NODE`.",
     howToTell: "`ringrift node NODE` shows the result of each test and GPU.",
     action:
       "Drain the node and repair it, then run `ringrift validate NODE`. For a vendor ticket, run `sudo ringrift bundle` on the node.",
