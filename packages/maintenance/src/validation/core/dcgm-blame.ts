@@ -1,13 +1,16 @@
 // core: pure
-import type { DcgmResult, DcgmWarning } from "./dcgm-report.ts";
+import type { DcgmReport, DcgmResult, DcgmWarning } from "./dcgm-report.ts";
 
 /**
  * DCGM can mark a test as failed on every GPU, and name the cause in a message only.
  * This moves each message to the GPU that it names, and marks the failures that are left without a cause.
- *
- * @param results Those of one test.
  */
-export function assignBlame(results: readonly DcgmResult[]): readonly DcgmResult[] {
+export function assignBlame(report: DcgmReport): DcgmReport {
+  const byTest = Map.groupBy(report.results, ({ test }) => test);
+  return { ...report, results: [...byTest.values()].flatMap(assignWithinTest) };
+}
+
+function assignWithinTest(results: readonly DcgmResult[]): readonly DcgmResult[] {
   const split = results.flatMap((result) =>
     typeof result.scope === "string"
       ? result

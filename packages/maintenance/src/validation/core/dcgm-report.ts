@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { assignBlame } from "./dcgm-blame.ts";
 
 export interface DcgmWarning {
   readonly text: string;
@@ -101,7 +100,7 @@ export function parseDcgmReport(output: string): DcgmReport | null {
     .flatMap(({ entities }) => entities);
   return {
     results: report.test_categories.flatMap(({ category, tests }) =>
-      tests.flatMap((each) => assignBlame(resultsOf(each, category === "Deployment"))),
+      tests.flatMap((each) => resultsOf(each, category === "Deployment")),
     ),
     runtimeError: report.runtime_error ?? null,
     serials: new Map(gpus.map((gpu) => [gpu.entity_id, gpu.serial_num])),

@@ -1,6 +1,7 @@
 import { counted } from "@ringrift/probe-kit/internal";
 import type { DcgmConfig } from "../../config/config-schema.ts";
 import { quotesHardwareError } from "./cuda-error.ts";
+import { assignBlame } from "./dcgm-blame.ts";
 import { type DcgmReport, type DcgmResult, dcgmTestName, parseDcgmReport } from "./dcgm-report.ts";
 import { asksForIsolation, saysDisabled, warningKind } from "./dcgm-warning.ts";
 import { judgeGpuSpeed, parseGpuSpeed, speedCoverage } from "./gpu-speed.ts";
@@ -50,7 +51,8 @@ const fixStep = "Fix the problem that DCGM reports, then validate again.";
 
 /** Judges `dcgmi diag -j`. A GPU passes only if each test of the level has passed on it. */
 export function judgeDcgm(output: ToolOutput, gpus: readonly TestedGpu[], settings: Settings): Verdict {
-  const report = parseDcgmReport(output.stdout);
+  const parsed = parseDcgmReport(output.stdout);
+  const report = parsed && assignBlame(parsed);
   if (report !== null && isOfAnotherNode(report, gpus))
     return untested(
       "DCGM tested GPUs whose serial numbers are not this node's.",
