@@ -1,4 +1,5 @@
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -66,4 +67,18 @@ it("serves a private socket, and aborts the test when the listener stops", async
   stop.abort();
   expect(await result).toMatchObject({ outcome: "could_not_test" });
   expect(written(host, "stopped")).toBe("yes");
+});
+
+it("reports a blocked read as unknown, and leaves no worker behind", async () => {
+  const host = hostRunning("", { "proc/7/stat": `7 (node) D 1 7 7${" 0".repeat(20)}` });
+  execFileSync("mkfifo", [join(host.hostRoot, "proc/7/cmdline")]);
+  const worker = spawn(process.execPath, [
+    join(import.meta.dirname, "maintenance-worker.ts"),
+    JSON.stringify(host),
+  ]);
+  onTestFinished(() => void worker.kill("SIGKILL"));
+  const exited = once(worker, "exit");
+  const actions = workerClient(async () => ({ input: worker.stdout, output: worker.stdin, ifFailed: "" }));
+  expect(await actions.inspect()).toMatchObject({ hostsServer: null });
+  await exited;
 });
