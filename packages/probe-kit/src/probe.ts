@@ -24,7 +24,7 @@ export interface ProbeOutcome {
   readonly gpus?: readonly GpuStatus[] | null;
   /** Whose work is on the GPUs; null is unknown. */
   readonly jobs?: readonly NodeJob[] | null;
-  /** How long `nvidia-smi -q -x` took, if it finished. */
+  /** @internal How long `nvidia-smi -q -x` took, if it finished. */
   readonly querySeconds?: number | undefined;
   readonly resources?: Partial<NodeResources>;
   /** The last errors of GPUs in the kernel log, oldest first. */

@@ -21,6 +21,8 @@ export type ReadHealth = (survey: Pick<GpuSurvey, "isHung">, signal: AbortSignal
 const confirmationMs = 3000;
 /** 3 times the default, for an overloaded node. */
 const timeoutSeconds = 15;
+/** With that timeout, the GPU check omits its NVLink queries after a slower call. */
+const slowQuerySeconds = 60;
 
 /** Runs the checks of `ringrift scan`. A fault or a timeout counts only if a second run has it. */
 export function createHealthReader(options: HealthOptions): ReadHealth {
@@ -38,10 +40,7 @@ export function createHealthReader(options: HealthOptions): ReadHealth {
       ),
       agentFaults: await readAgentFaults(options),
       timedOut: names(({ report, gpus }) => report.details.hung === true || gpus === null),
-      incomplete: names(
-        ({ report, faults }) =>
-          report.state === "unknown" || faults.some(({ kind }) => kind === "check_gave_no_result"),
-      ),
+      incomplete: names(isIncomplete),
       isBooting: createBootCheck(join(options.hostRoot, "proc"))(),
     };
   }
@@ -77,6 +76,15 @@ function runChecks(
       for (const probe of probes) probe.close?.();
     }
   });
+}
+
+function isIncomplete({ report, faults, querySeconds = 0 }: ProbeOutcome): boolean {
+  return (
+    report.state === "unknown" ||
+    report.details.unchecked !== undefined ||
+    querySeconds > slowQuerySeconds ||
+    faults.some(({ kind }) => kind === "check_gave_no_result")
+  );
 }
 
 /** The agent needs several timeouts in a row to tell a hung driver from a slow one. */

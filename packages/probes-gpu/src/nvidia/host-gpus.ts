@@ -130,6 +130,7 @@ function judgeListed(observation: GpuObservation, report: SmiReport): GpuJudgeme
         : { reason: unchecked === undefined ? `${counted} healthy` : `${counted} found; ${unchecked}` }),
       details: {
         driverVersion: report.driverVersion,
+        ...(unchecked && { unchecked }),
         expected: expectedGpus,
         listed: listed.length,
         notListed: (hardware.pciGpus ?? []).map((gpu) => gpu.busId).filter((id) => !present.has(id)),

@@ -1,5 +1,5 @@
 // core: pure
-import { isLoadEffect, isStartupFault } from "@ringrift/probe-kit/internal";
+import { distinctFaults, isLoadEffect, isStartupFault } from "@ringrift/probe-kit/internal";
 import type { Fault, FaultKind } from "@ringrift/protocol";
 import { blocksUndrain } from "@ringrift/protocol/internal";
 import { failed, postponed, type TestedGpu, type Verdict } from "./verdict.ts";
@@ -46,8 +46,7 @@ export function judgeHealth(
     blocksUndrain(fault) && !ignoredKinds.has(fault.kind) && !(phase === "after" && isLoadEffect(fault));
   // The agent has until the end of the tests to notice a recent fix.
   const recorded = phase === "after" ? health.agentFaults.filter(counts) : [];
-  const found = health.faults.filter(counts);
-  const all = [...found, ...recorded.filter((fault) => isAgentOnly(fault) && !isAmong(found, fault))];
+  const all = distinctFaults([...health.faults.filter(counts), ...recorded.filter(isAgentOnly)]);
   const settled = all
     .filter((fault) => !(health.isBooting && isStartupFault(fault)))
     .sort((a, b) => urgencyOf(b) - urgencyOf(a));
@@ -107,10 +106,6 @@ function failure(
 
 function isAgentOnly({ kind }: Fault): boolean {
   return agentOnlyKinds.has(kind) || kind.startsWith("custom:");
-}
-
-function isAmong(faults: readonly Fault[], { kind, subject }: Fault): boolean {
-  return faults.some((other) => other.kind === kind && other.subject === subject);
 }
 
 function urgencyOf({ kind, severity }: Fault): number {
