@@ -104,10 +104,14 @@ export const ordinaryTroubles: Readonly<Record<string, Trouble>> = {
       host.change("usr/share/nvidia-smi/links", (text) =>
         text.replace("Link 0: 26.562 GB/s", "Link 0: <inactive>"),
       ),
-    end: (host) =>
+    end: (host) => {
       host.change("usr/share/nvidia-smi/links", (text) =>
         text.replace("Link 0: <inactive>", "Link 0: 26.562 GB/s"),
-      ),
+      );
+      host.change("usr/share/nvidia-smi/link-errors", (text) =>
+        text.replace(/(?<=Recovery Errors: )\d+/, (count) => String(Number(count) + 1)),
+      );
+    },
   },
   "three programs fail on all GPUs": {
     seconds: 3,
