@@ -52,7 +52,7 @@ export function createGpuSurvey({ hostRoot, nvidiaSmi, expectedGpus }: HostOptio
     const missing =
       gpus.length === 0
         ? []
-        : await withDeadline(Math.min(driverFileTimeoutMs, timeoutMs / 4), (deadline) =>
+        : await withDeadline(driverFileTimeoutMs, (deadline) =>
             readMissingGpus(hardware, listed, { procRoot, devRoot: "/dev" }, deadline),
           ).catch(() => unlisted);
     return {
