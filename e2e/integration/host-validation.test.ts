@@ -150,7 +150,11 @@ it.each<[string, (node: IdleHost) => unknown]>([
   await node.started();
   inject(node);
   node.host.setTests({});
-  expect(await running).toMatchObject({ outcome: "failed", summary: expect.stringContaining(fault) });
+  expect(await running).toMatchObject({
+    outcome: "failed",
+    summary: expect.stringContaining(fault),
+    nextStep: expect.not.stringMatching(/BUS_ID|NODE/),
+  });
 });
 
 it("includes the faults that the agent has recorded in this boot", async () => {
@@ -192,4 +196,17 @@ it("remembers what the agent knew: a drive and a logged error that are both gone
     summary: expect.stringContaining("and 1 more"),
   });
   expect(readFileSync(kernelLogMemory, "utf8")).toBe(saved);
+});
+
+it("notices a job that only a slow nvidia-smi can show", async () => {
+  const node = idleHost();
+  node.host.setTests({ hangs: true });
+  const running = validate(node);
+  await node.started();
+  const listed = `<process_info><pid>${node.host.startProcess("python3")}</pid></process_info>`;
+  node.write(
+    "usr/bin/nvidia-smi",
+    `#!/bin/sh\nsleep 5\nsed 's|<processes>|&${listed}|' '${node.hostRoot}/usr/share/nvidia-smi/query'`,
+  );
+  expect(await running).toMatchObject(untested("(python3) is using a GPU"));
 });

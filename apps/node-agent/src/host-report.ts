@@ -20,8 +20,8 @@ import {
   type ThresholdValues,
   unknownFacts,
 } from "@ringrift/protocol";
+import { namedAction } from "@ringrift/protocol/internal";
 import { eventOfFault, eventsOfGpuErrors } from "./host-events.ts";
-import { namedAction } from "./named-action.ts";
 
 export interface HostReportOptions {
   readonly nodeId: string;

@@ -170,6 +170,7 @@ export {
   repairStepLabels,
   validationText,
 } from "./words/maintenance-text.ts";
+export { namedAction } from "./words/named-action.ts";
 export { byNodeSeverity } from "./words/node-order.ts";
 export { podJobId, podJobName, rendezvousName } from "./words/pod-job.ts";
 export { repairAdvice } from "./words/repair-advice.ts";

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createBootCheck } from "@ringrift/probe-kit/internal";
 import { createProbes, type HostParts, type Probe, type ProbeOutcome, runProbe } from "@ringrift/probes";
-import { blocksUndrain } from "@ringrift/protocol/internal";
+import { blocksUndrain, namedAction } from "@ringrift/protocol/internal";
 import type { MaintenanceOptions } from "../config/maintenance-options.ts";
 import { untilAborted } from "../host/deadline.ts";
 import type { GpuSurvey } from "../host/occupancy.ts";
@@ -12,6 +12,7 @@ import type { HostHealth } from "./core/health-verdict.ts";
 export interface HealthOptions extends MaintenanceOptions {
   /** The `kmsg` setting. */
   readonly kernelLog?: string | null;
+  readonly processPatterns?: readonly string[];
   /** The worker has none: it must not run as root what the agent runs unprivileged. It uses the agent's results. */
   readonly customChecks?: () => readonly Probe[];
 }
@@ -35,9 +36,9 @@ export function createHealthReader(options: HealthOptions): ReadHealth {
     const names = (holds: (outcome: ProbeOutcome) => boolean): readonly string[] =>
       outcomes.filter(holds).map(({ report }) => report.check);
     return {
-      faults: outcomes.flatMap((outcome) =>
-        outcome.faults.filter((fault) => !isSlowDriver(outcome, fault.kind)),
-      ),
+      faults: outcomes
+        .flatMap((outcome) => outcome.faults.filter((fault) => !isSlowDriver(outcome, fault.kind)))
+        .map((fault) => ({ ...fault, action: namedAction(fault.action, options.nodeId, fault.subject) })),
       agentFaults: await readAgentFaults(options),
       timedOut: names(({ report, gpus }) => report.details.hung === true || gpus === null),
       incomplete: names(isIncomplete),
@@ -60,13 +61,13 @@ function runChecks(
   isHung: boolean,
   signal: AbortSignal,
 ): Promise<readonly ProbeOutcome[]> {
-  const { hostRoot, nvidiaSmi, expectedGpus, kernelLog = null, customChecks } = options;
+  const { hostRoot, nvidiaSmi, expectedGpus, kernelLog = null, processPatterns = [], customChecks } = options;
   return withKernelLogState(options, async (kernelLogMemory) => {
     const isInPod = Boolean(process.env.KUBERNETES_SERVICE_HOST);
     const host = { hostRoot, nvidiaSmi, expectedGpus, kernelLog, kernelLogMemory, parts, isInPod };
     const probes = [
       ...(customChecks?.() ?? []),
-      ...createProbes({ ...host, timeoutSeconds, isSingleRun: true }),
+      ...createProbes({ ...host, processPatterns, timeoutSeconds, isSingleRun: true }),
     ];
     // Another nvidia-smi would hang too, but the kernel log may have the cause.
     const runs = probes.filter(({ name }) => !(isHung && name === "gpu")).map((probe) => runProbe(probe));

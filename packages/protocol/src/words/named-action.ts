@@ -1,7 +1,7 @@
 // core: pure
-import { shellWord } from "@ringrift/protocol/internal";
+import { shellWord } from "../untrusted/shell-word.ts";
 
-/** The commands of an advice with the names of this node and GPU, so that they can be copied and work on any host. */
+/** Fills in the node and GPU in a recommended action, so that its commands can be copied and run on any host. */
 export function namedAction(action: string, nodeId: string, subject: string): string {
   const named = action
     .replace(/(?<=ringrift (?:accept|validate) )NODE\b/g, () => shellWord(nodeId))
