@@ -90,6 +90,7 @@ describe("the fabric of a GPU", () => {
         {
           summary: expect.stringContaining("NVLink clique differs"),
           action: expect.stringContaining("rack"),
+          drainAdvice: "keep_drained",
         },
       ],
       [],

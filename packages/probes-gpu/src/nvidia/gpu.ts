@@ -141,7 +141,7 @@ function fabricFaults(facts: GpuFacts, alike: readonly GpuFacts[], { subject, na
   if (fault === null) return [];
   const severity = fault.broken ? "critical" : "warning";
   const summary = `${name}: ${fault.reason}`;
-  const more = isSuperchip(facts) ? { action: askRack } : {};
+  const more = isSuperchip(facts) ? { action: askRack, drainAdvice: "keep_drained" as const } : {};
   return [
     withWholeText(createFault("nvlink_fabric_error", subject, summary, { severity, ...more }), summary),
   ];
