@@ -11,7 +11,7 @@ export {
   withWholeText,
 } from "./check-faults.ts";
 export { noValues } from "./confirmed-gpu.ts";
-export { CounterHistory } from "./counter-history.ts";
+export { CounterHistory, recurrence } from "./counter-history.ts";
 export { earlierRunsLeft } from "./earlier-runs.ts";
 export { type NamedGpu, nameGpu } from "./gpu-name.ts";
 export { createHost, type Host, startChecks } from "./host.ts";

@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { createHostParts, runProbe, watchedProbe } from "@ringrift/probe-kit";
 import { createProgramRunner } from "@ringrift/probe-kit/internal";
 import { capturePath, startCheck } from "@ringrift/probe-kit/test-kit";
+import { createFault } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { gpuCheck } from "./gpu-probe.ts";
 import { createGpuRoster } from "./gpu-roster.ts";
@@ -330,4 +331,36 @@ describe("createProgramRunner", () => {
     expect(run).toMatchObject({ kind: "exited", code: 2 });
     expect(run.kind === "exited" ? run.stdout : "").toContain("-q; echo $HOME");
   });
+});
+
+it.each([
+  ["3 quiet hours", [505, 505, 505, 505, 505, 505, 505], "1111100"],
+  ["a counter reset", [505, 0, 0, 0], "1110"],
+])("keeps a warning about NVLink errors across an agent restart, until %s", async (_, counts, expected) => {
+  const places = gpuHost();
+  const [smi, uuid] = [join(places.procRoot, "../smi"), "GPU-00000000-0000-0000-0000-000000000000"];
+  const install = (count: number): void =>
+    writeFileSync(
+      smi,
+      `#!/bin/sh
+case "$*" in
+  "-q -x") sed 's/>GPU-[^<]*</>${uuid}</' "${capture("h100-sxm5-v13.xml")}" ;;
+  "nvlink -s") echo 'GPU 0: H100 (UUID: ${uuid})\nLink 0: 26.562 GB/s' ;;
+  *) echo 'GPU 0: H100 (UUID: ${uuid})\nLink 0: Recovery Errors: ${count}' ;;
+esac`,
+      { mode: 0o755 },
+    );
+  install(0);
+  const busId = (await runProbe(probe(smi, null, patientMs, { procRoot: "/nowhere", sysRoot: "/nowhere" })))
+    .gpus?.[0]?.busId;
+  const openBefore = [createFault("nvlink_errors", `gpu:${busId}`, "NVLink 0 keeps recovering")];
+  const watched = watchedProbe(probe(smi, null, patientMs, places), { nowSeconds, openBefore });
+  let isOpen = "";
+  for (const count of counts) {
+    install(count);
+    isOpen += Number((await watched.run()).faults.some(({ kind }) => kind === "nvlink_errors"));
+    clock += 3600;
+  }
+  // Any such fault clears only at the third run without it.
+  expect(isOpen).toBe(expected);
 });

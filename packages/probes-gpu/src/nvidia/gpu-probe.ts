@@ -199,6 +199,8 @@ function start(options: GpuProbeOptions): Started {
   const oddGpus = createOddGpus();
   let nvlinksAskedAt = Number.NEGATIVE_INFINITY;
   let hadLinkFault = false;
+  /** The GPUs whose NVLink errors this agent has seen itself, and can therefore also clear. */
+  const withLinkErrors = new Set<string>();
   let remarksAskedAt = nowSeconds();
   let remarks = "";
   /** Duration of the last query, if it finished. */
@@ -269,6 +271,15 @@ function start(options: GpuProbeOptions): Started {
     return await readMissingGpus(hardware, named, { procRoot, devRoot }, signal);
   }
 
+  /** Keeps the NVLink warnings from before an agent restart open until the new history can judge them. */
+  function inheritedLinkErrors(report: SmiReport | null, now: number): NonNullable<Checked["isUndecided"]> {
+    const gpus = report?.gpus ?? [];
+    for (const { uuid } of gpus) if (nvlinks.errors(uuid) !== null) withLinkErrors.add(uuid);
+    const unproven = gpus.filter(({ uuid }) => !withLinkErrors.has(uuid) && nvlinks.lacksHistory(uuid, now));
+    return ({ kind, subject }) =>
+      kind === "nvlink_errors" && unproven.some(({ busId }) => subject === `gpu:${busId}`);
+  }
+
   async function check(signal: AbortSignal): Promise<Checked> {
     answeredRequests = roster.queryRequests;
     const noAnswer = { report: null, absent: false };
@@ -332,6 +343,7 @@ function start(options: GpuProbeOptions): Started {
     });
     return {
       judgement: judged.judgement,
+      isUndecided: inheritedLinkErrors(report, seenAt),
       querySeconds,
       gpus: judged.gpus,
       jobs: absent ? [] : jobs,

@@ -1,5 +1,5 @@
 // core: pure
-import { CounterHistory } from "@ringrift/probe-kit/internal";
+import { CounterHistory, recurrence } from "@ringrift/probe-kit/internal";
 import {
   countersOf,
   isDamage,
@@ -29,13 +29,19 @@ interface Tracked {
 export class NvlinkHistory {
   readonly #counters = new CounterHistory();
   #recurring = new Map<string, Tracked & LinkFinding>();
+  /** The GPUs that had errors in the first sample, until their counters are reset. */
+  #first: { readonly at: number; readonly uuids: Set<string> } | null = null;
 
   observe(gpus: ReadonlyMap<string, LinkErrors>, now: number): void {
+    if (gpus.size > 0) this.#first ??= { at: now, uuids: new Set(gpus.keys()) };
+    for (const [uuid, links] of gpus)
+      if (!countersOf(links).some(({ kind, count }) => isTracked(kind) && count > 0))
+        this.#first?.uuids.delete(uuid);
     const tracked = new Map<string, Tracked>(this.#recurring);
     for (const [uuid, links] of gpus)
       for (const { link, kind, count } of countersOf(links)) {
         const unit = linkEvents[kind];
-        if (unit === undefined && !isDamage(kind)) continue;
+        if (!isTracked(kind)) continue;
         const key = `${uuid}/${link}/${kind}`;
         this.#counters.observe(key, count, now, unit === undefined ? nvlinkErrorsPerEvent : 1);
         tracked.set(key, { uuid, link, unit: unit ?? `${kind.replaceAll("_", " ")} errors` });
@@ -47,7 +53,15 @@ export class NvlinkHistory {
     }
   }
 
+  isTooShort(uuid: string, now: number): boolean {
+    return this.#first?.uuids.has(uuid) === true && now - this.#first.at < recurrence.quietSeconds;
+  }
+
   findings(uuid: string): LinkFinding[] {
     return [...this.#recurring.values()].filter((finding) => finding.uuid === uuid);
   }
+}
+
+function isTracked(kind: NvlinkErrorKind): boolean {
+  return kind in linkEvents || isDamage(kind);
 }

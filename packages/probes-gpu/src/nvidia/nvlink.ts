@@ -141,6 +141,8 @@ export interface NvlinkWatch {
   /** Links of a GPU whose state could not be read; null when all were, or there are none. */
   unread(uuid: string): string | null;
   hasUnfamiliarState(uuid: string): boolean;
+  /** Whether errors that recurred before this agent started may still do so. Its history begins empty. */
+  lacksHistory(uuid: string, now: number): boolean;
   measures(labels: { readonly gpu: string; readonly uuid: string }): Measure[];
 }
 
@@ -257,6 +259,7 @@ export function createNvlinkWatch(parts: HostParts): NvlinkWatch {
       const links = (current.get(uuid) ?? []).filter((link) => link.active === null && !link.isUnfamiliar);
       return links.length === 0 ? null : `NVLink ${links.map(({ link }) => link).join(", ")}`;
     },
+    lacksHistory: (uuid, now) => history.isTooShort(uuid, now),
     hasUnfamiliarState: (uuid) => (current.get(uuid) ?? []).some((link) => link.isUnfamiliar),
     measures: (labels) => {
       const links = current.get(labels.uuid) ?? [];
