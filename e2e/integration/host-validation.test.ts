@@ -19,6 +19,13 @@ async function validate(node: IdleHost, assumeDrained = false): Promise<Validati
   return validationResultSchema.parse(await validateHost({ ...node, assumeDrained }));
 }
 
+function setFailedRecoveries({ host, write }: IdleHost, count: number): void {
+  write(
+    "usr/share/nvidia-smi/link-errors",
+    `GPU 1: H100 (UUID: ${host.gpus[1]?.uuid})\nLink 0: Link recovery failed events: ${count}`,
+  );
+}
+
 it("runs the configured tests, and reports each test and GPU", async () => {
   const node = idleHost();
   node.host.setTests({ failingGpus: [1] });
@@ -142,9 +149,11 @@ it.each<[string, (node: IdleHost) => unknown]>([
     ({ host }) =>
       host.log(`NVRM: Xid (PCI:${host.gpus[1]?.busId.slice(0, -2)}): 48, An uncorrectable ECC error`),
   ],
+  ["failed to recover", (node) => setFailedRecoveries(node, 4)],
   ["nvme0", ({ hostRoot }) => rmSync(join(hostRoot, "sys/class/nvme/nvme0"), { recursive: true })],
 ])("fails a node on which the health checks find a fault after the tests: %s", async (fault, inject) => {
   const node = idleHost();
+  setFailedRecoveries(node, 3);
   node.host.setTests({ hangs: true });
   const running = validate(node);
   await node.started();

@@ -8,6 +8,7 @@ import { untilAborted } from "../host/deadline.ts";
 import type { GpuSurvey } from "../host/occupancy.ts";
 import { readAgentFaults, readBaseline, withKernelLogState } from "./agent-state.ts";
 import type { HostHealth } from "./core/health-verdict.ts";
+import { failedRecoveries } from "./core/link-recoveries.ts";
 
 export interface HealthOptions extends MaintenanceOptions {
   /** The `kmsg` setting. */
@@ -29,15 +30,18 @@ const slowQuerySeconds = 60;
 export function createHealthReader(options: HealthOptions): ReadHealth {
   // Shared, so that a component that disappears during the tests is missed even without an agent.
   let baseline: HostParts | undefined;
+  let initial: readonly ProbeOutcome[] | undefined;
 
   async function read(isHung: boolean, signal: AbortSignal): Promise<HostHealth> {
     baseline ??= await readBaseline(options);
     const outcomes = await runChecks(options, baseline, isHung, signal);
+    initial ??= outcomes;
     const names = (holds: (outcome: ProbeOutcome) => boolean): readonly string[] =>
       outcomes.filter(holds).map(({ report }) => report.check);
     return {
       faults: outcomes
         .flatMap((outcome) => outcome.faults.filter((fault) => !isSlowDriver(outcome, fault.kind)))
+        .concat(failedRecoveries(initial, outcomes))
         .map((fault) => ({ ...fault, action: namedAction(fault.action, options.nodeId, fault.subject) })),
       agentFaults: await readAgentFaults(options),
       timedOut: names(({ report, gpus }) => report.details.hung === true || gpus === null),

@@ -64,16 +64,17 @@ async function validate(
   const gpus = allGpus(first);
   const problems: HealthVerdict[] = [];
   const finished: FinishedTest[] = [];
-  let notes: readonly string[] = [];
+  const notes: string[] = [];
   const result = (): ValidationResult => validationResult(finished, gpus, worstProblem(problems), notes);
 
   async function checkHealth(found: GpuSurvey, phase: Phase, signal: AbortSignal): Promise<void> {
-    const presence = judgePresence(found, gpus);
+    const presence: HealthVerdict | undefined = judgePresence(found, gpus);
     if (presence?.outcome === "failed") return void problems.unshift(presence);
     const health = await readHealth(found, signal);
-    notes = healthNotes(health);
-    // The later findings come first, because they include the faults that have persisted.
-    problems.unshift(...[presence, judgeHealth(health, gpus, phase)].filter((each) => each !== undefined));
+    notes.push(...healthNotes(health, phase));
+    // A warning that was already there is reported as such, unless something worse has followed.
+    for (const problem of [judgeHealth(health, gpus, phase), presence])
+      if (problem !== undefined) problems[problem.allowsTests ? "push" : "unshift"](problem);
   }
 
   const [abort, done] = [new AbortController(), new AbortController()];

@@ -42,9 +42,10 @@ it("does not blame the neighbors of a lost GPU", () => {
 });
 
 it("notes other warnings, and the checks without a result", () => {
-  const faults = [fault("drive_failing"), fault("gpu_slowed")];
-  expect(healthNotes({ ...healthy, faults, incomplete: ["kernel-log"] })).toEqual([
+  const faults = [fault("drive_failing"), fault("swapping"), fault("gpu_slowed")];
+  expect(healthNotes({ ...healthy, faults, incomplete: ["kernel-log"] }, "after")).toEqual([
     expect.stringContaining("kernel-log"),
     expect.stringContaining("drive_failing"),
+    expect.stringContaining("gpu_slowed"),
   ]);
 });

@@ -28,6 +28,7 @@ const agentOnlyKinds: ReadonlySet<string> = new Set<FaultKind>([
   "nvlink_errors",
   "gpu_odd",
   "gpu_pcie_slow",
+  "gpu_pcie_lanes_missing",
   "port_flapping",
   "disk_hung",
   "process_missing",
@@ -68,13 +69,14 @@ export function judgeHealth(
 }
 
 /** What does not change the outcome, but an operator should know before undraining. */
-export function healthNotes({ faults, incomplete }: HostHealth): readonly string[] {
+export function healthNotes({ faults, incomplete }: HostHealth, phase: Phase): readonly string[] {
   const warnings = faults.filter(
     (fault) =>
       fault.severity === "warning" &&
       fault.kind !== "check_gave_no_result" &&
       !blocksUndrain(fault) &&
-      !isLoadEffect(fault),
+      // A power brake that outlasts the load is worth a note.
+      (phase === "before" || !isLoadEffect(fault) || fault.kind === "gpu_slowed"),
   );
   return [
     ...(incomplete.length > 0
