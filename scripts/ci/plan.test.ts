@@ -19,12 +19,14 @@ it("CI calls the README's test command", () => {
   expect(commandsOf()).toContain(/^npx .*? test\b/m.exec(readme)?.[0]);
 });
 
-it("--full runs the default steps, and every other suite once", () => {
+it("--full runs the default steps, and every other suite once, except vm", () => {
   expect(commandsOf("--full")).toEqual(expect.arrayContaining(commandsOf()));
   const projects = commandsOf("--full")
     .join(" ")
     .match(/(?<=--project=)\S+/g);
-  expect(projects?.sort()).toEqual(suites.flatMap(({ name, tier }) => (tier === "test" ? [] : name)).sort());
+  expect(projects?.sort()).toEqual(
+    suites.flatMap(({ name, tier }) => (tier === "test" || name === "vm" ? [] : name)).sort(),
+  );
 });
 
 it.each([1, 3, 10])("%i shards run the default steps and every other file exactly once", (count) => {

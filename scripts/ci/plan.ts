@@ -27,7 +27,9 @@ Without arguments: lint, types, layering, docs, build and these suites:
   ${namesOf([...ofTier("test"), ...ofTier("ci")])}
 --full adds:
   ${namesOf(ofTier("full"))}
---shard I/N runs part I of N of that, such as 2/${shardCount}. Shard 1 includes the default run.`;
+--shard I/N runs part I of N of that, such as 2/${shardCount}. Shard 1 includes the default run.
+Only by name:
+  ${namesOf(ofTier("named"))}`;
 
 /** What `.ci/run` does with these arguments. Null when they are invalid. */
 export function planRun(

@@ -3,8 +3,8 @@ import type { PrerequisiteName } from "./prerequisites.ts";
 /** A set of test files. Each suite is a Vitest project of the same name. */
 export interface Suite {
   readonly name: string;
-  /** The first command that runs it: `pnpm test`, `.ci/run` or `.ci/run --full`. */
-  readonly tier: "test" | "ci" | "full";
+  /** The first command that runs it: `pnpm test`, `.ci/run`, `.ci/run --full` or `.ci/run NAME`. */
+  readonly tier: "test" | "ci" | "full" | "named";
   /** Globs, relative to the repository root. */
   readonly include: readonly string[];
   readonly exclude?: readonly string[];
@@ -293,4 +293,13 @@ export const suites: readonly Suite[] = [
   },
   // It checks detection times, which a server extends under CPU pressure.
   { name: "chaos", tier: "full", include: soak("one-truth"), needs: [], isExclusive: true },
+  // Emulation needs a whole core for about 20 minutes.
+  {
+    name: "vm",
+    tier: "named",
+    include: ["e2e/vm/*.test.ts"],
+    needs: ["root", "x86-64", "/dev/net/tun", "qemu-system-x86_64", "debootstrap", "mke2fs", "ip", "ps"],
+    pack: "pack:all",
+    isExclusive: true,
+  },
 ];

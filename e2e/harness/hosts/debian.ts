@@ -159,8 +159,7 @@ function groupTrees(): readonly string[] {
 }
 
 /** The files of a fresh Debian. They take a minute to install, so later tests use them again. */
-export function debian(packages: string): string {
-  const release = /^VERSION_CODENAME=(.*)$/m.exec(readFileSync("/etc/os-release", "utf8"))?.[1] ?? "stable";
+export function debian(packages: string, release: string = hostRelease()): string {
   const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache");
   const root = join(cache, "ringrift-debian", `${release}-${hash("sha256", packages).slice(0, 8)}`);
   if (existsSync(root)) return root;
@@ -178,6 +177,10 @@ export function debian(packages: string): string {
   // Several files of tests may come here at once.
   run("flock", `${root}.lock`, "sh", "-e", "-c", install, "sh", root, mirror());
   return root;
+}
+
+function hostRelease(): string {
+  return /^VERSION_CODENAME=(.*)$/m.exec(readFileSync("/etc/os-release", "utf8"))?.[1] ?? "stable";
 }
 
 /** Where this machine itself gets its packages from. */

@@ -1,0 +1,2 @@
+faults:
+  gpu_lost: { recovery: repair }
