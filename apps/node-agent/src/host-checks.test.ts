@@ -17,6 +17,7 @@ const nowSeconds = (): number => Date.now() / 1000;
 
 /** A host whose nvidia-smi lists this many GPUs. */
 function listGpus(count: number): void {
+  onTestFinished(() => void vi.unstubAllEnvs());
   vi.stubEnv("NVIDIA_SMI_REPLAY_FILE", capturePath("xml/v12-mig.xml"));
   vi.stubEnv("NVIDIA_SMI_REPLAY_GPUS", String(count));
 }
@@ -64,7 +65,6 @@ function startChecks(dataDir: string, env: Record<string, string> = {}, clock = 
 it("misses a GPU after a restart until the parts are accepted, which ends the fault before the next run", async () => {
   const dataDir = mkdtempSync(join(tmpdir(), "host-checks-"));
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
-  onTestFinished(() => void vi.unstubAllEnvs());
   writeFileSync(join(dataDir, "kernel.log"), "");
   listGpus(8);
   const first = startChecks(dataDir);
