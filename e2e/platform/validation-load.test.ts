@@ -70,7 +70,9 @@ it.each([
   expect(await validate(node).exited).toBe(0);
 });
 
-it("finds the host empty despite a hung nvidia-smi and the driver's daemons", patient, async () => {
+it("finds the host empty despite a hung nvidia-smi and the driver's daemons", {
+  timeout: 180_000,
+}, async () => {
   const node = idleHost();
   node.host.hang(true);
   const pid = node.host.startProcess("nvidia-persiste");
