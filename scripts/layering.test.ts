@@ -54,7 +54,7 @@ describe("the floor plan", () => {
 
   it("refuses a dependency on an app", () => {
     addPackage("packages/orchestrator", "@ringrift/orchestrator", ["@ringrift/cli"], { "index.ts": "" });
-    expect(found()).toEqual([expect.stringContaining("may not depend on @ringrift/cli (rank 6)")]);
+    expect(found()).toEqual([expect.stringContaining("may not depend on @ringrift/cli (rank 7)")]);
   });
 
   it("refuses a package without a rank", () => {
