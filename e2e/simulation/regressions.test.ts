@@ -94,3 +94,18 @@ test("a scenario has the same outcome each time", async () => {
   });
   expect(await runScenario(crash)).toEqual(await runScenario(crash));
 });
+
+test.each([
+  [60, ["gpu_lost"], true],
+  [400, ["gpu_lost", "repair_failed"], false],
+])(
+  "a node that is unresponsive for %i s during its validation notifies only %j",
+  async (seconds, kinds, returns) => {
+    const steps = [loseGpu, step("validation", "disconnect", { how: "silent", seconds })];
+    const { violation, timeline } = await runScenario({ ...scenario(steps), tailSeconds: 380 });
+    const text = timeline.join("\n");
+    expect(violation, text).toBeFalsy();
+    expect([...new Set(text.match(/gpu_lost|node_down|repair_failed/g))], text).toEqual(kinds);
+    expect(text.includes("undrain of gpu-a"), text).toBe(returns);
+  },
+);

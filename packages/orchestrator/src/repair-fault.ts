@@ -1,6 +1,6 @@
 // core: pure
 import { createFault, faultCatalog, type LinkState, type OpenFault } from "@ringrift/protocol";
-import { clip, isRebooting, type Repair, shellWord } from "@ringrift/protocol/internal";
+import { clip, isRebooting, type Repair, repairStallSeconds, shellWord } from "@ringrift/protocol/internal";
 
 const absences: ReadonlySet<string> = new Set([
   "node_down",
@@ -27,6 +27,11 @@ export function withRepairFault(
     // Without a reboot, an outage has its own cause, and its alert may be firing.
     return [{ ...fault, ageSeconds }, ...(repair.rebootAt === undefined ? faults : others)];
   }
+  // By then, the repair has either continued or raised its own alert.
+  if (repair.state === "running" && (last.step === "validate" || last.step === "undrain"))
+    return faults.map((fault) =>
+      fault.kind === "node_down" ? { ...fault, alertAfterSeconds: repairStallSeconds + 30 } : fault,
+    );
   if (!isRebooting(repair) || link === "alive") return faults;
   return [
     { ...createFault("node_rebooting", "node", "rebooting for an automatic repair"), ageSeconds },

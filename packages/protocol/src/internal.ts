@@ -115,6 +115,7 @@ export {
   type Repair,
   type RepairStep,
   type RepairStepName,
+  repairStallSeconds,
   repairSteps,
 } from "./messages/repair.ts";
 export {

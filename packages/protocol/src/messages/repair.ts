@@ -36,3 +36,6 @@ export function isRebooting({ state, steps }: Repair): boolean {
   const last = steps.at(-1);
   return state === "running" && last?.step === "reboot" && last.state === "running";
 }
+
+/** How long a rebooted node may be unresponsive before its repair fails. Its validation lease is as long. */
+export const repairStallSeconds = 120;

@@ -37,7 +37,8 @@ it.each<[string, string, Partial<NodeHealth>]>([
   ["has been silent for 599 s", "validate waiting", { link: "down", state: "unknown", lastSeenSeconds: 599 }],
   ["has been silent for 600 s", "validate failed", { link: "down", state: "unknown", lastSeenSeconds: 600 }],
   ["is restarting its agent", "validate waiting", { link: "left", state: "offline" }],
-  ["has crashed", "validate failed", { link: "down", state: "offline" }],
+  ["has stalled", "validate waiting", { link: "down", state: "offline", lastSeenSeconds: 119 }],
+  ["has crashed", "validate failed", { link: "down", state: "offline", lastSeenSeconds: 120 }],
 ])("a rebooted node that %s reaches '%s'", async (_, stage, report) => {
   const [node, cluster] = await repairAt("reboot running");
   node.boot();

@@ -6,6 +6,7 @@ import {
   type Repair,
   type RepairStep,
   type RepairStepName,
+  repairStallSeconds,
   runOnText,
   unknownBoot,
   validationText,
@@ -174,9 +175,14 @@ function inspectionHold({ node }: StepFacts): StepVerdict | null {
   return hold === undefined ? null : failed(hold.action);
 }
 
-/** A crash under load fails the repair at once, so that it does not also raise `node_down`. */
+/** A node that is booting or under test load can miss heartbeats without having crashed. */
 function lostContact({ node: { link, state, lastSeenSeconds } }: StepFacts): StepVerdict | null {
-  if (link === "down" && state === "offline") return failed("The node stopped responding after its reboot.");
+  if (
+    link === "down" &&
+    state === "offline" &&
+    (lastSeenSeconds ?? Number.POSITIVE_INFINITY) >= repairStallSeconds
+  )
+    return failed("The node stopped responding after its reboot.");
   return (lastSeenSeconds ?? 0) >= 600 ? failed("The agent stopped after the reboot.") : null;
 }
 
