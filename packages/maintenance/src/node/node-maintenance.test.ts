@@ -130,6 +130,14 @@ describe("a reboot", () => {
     expect([await execute(approve), await execute(approve)]).toEqual([expected, "REBOOT_REPEATED"]);
   });
 
+  it("inspects the host again for each retry, which remains possible after a cancellation", async () => {
+    const { execute, host, state } = startAgent();
+    host.reboot.mockRejectedValue(new RingRiftError("Busy.", { code: "NODE_BUSY" }));
+    for (const order of [approve, reboot, approve]) await execute(order);
+    await execute({ type: "cancel_reboot", alert: "a1" });
+    expect([host.inspect.mock.calls.length, state.record.reboot?.mayRetry]).toEqual([2, true]);
+  });
+
   it("is approved once per alert, even if two leaders ask at once", async () => {
     const { execute } = startAgent();
     expect(await Promise.all([approve, approve].map(execute))).toEqual(["node", "REBOOT_REPEATED"]);

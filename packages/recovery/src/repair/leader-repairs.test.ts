@@ -1,3 +1,4 @@
+import { RingRiftError } from "@ringrift/protocol";
 import { describe, expect, it, vi } from "vitest";
 import { alert, type Change, failCall, otherAlert, repairAt, stageOf } from "./stages.test.kit.ts";
 
@@ -121,4 +122,47 @@ it("returns the approval and retries if the scheduler times out just after it", 
   cluster.onCall = () => undefined;
   await cluster.run(60);
   expect(node.reboots).toBe(1);
+});
+
+it.each<[string, number, Change]>([
+  ["nothing changes", 2, () => undefined],
+  ["repairs were disabled", 1, (_, cluster) => Object.assign(cluster, { mode: "act" })],
+  [
+    "too many nodes are unavailable",
+    1,
+    (_, { nodes }) => nodes.slice(1).map((other) => other.report({ link: "down", state: "offline" })),
+  ],
+])("after a reboot that the node has postponed, and if %s, requests %i in all", async (_, count, change) => {
+  const [node, cluster] = await repairAt("reboot running");
+  node.record({ reboot: { alert, error: "GPU usage is unknown.", mayRetry: true } });
+  change(node, cluster);
+  await cluster.tick(2);
+  expect(node.count("approve_reboot")).toBe(count);
+});
+
+it.each([
+  [false, 2],
+  [true, 1],
+])("validates a busy node again, unless it has restarted: %s", async (hasRestarted, count) => {
+  const [node, cluster] = await repairAt("validate running");
+  node.amendValidation({
+    result: { outcome: "could_not_test", summary: "Busy.", tests: [], gpus: [], mayRetry: true },
+  });
+  if (hasRestarted) node.boot();
+  await cluster.run(90);
+  expect(node.count("validate")).toBe(count);
+});
+
+it("collects a pending inspection before it turns to another node", async () => {
+  const [node, cluster] = await repairAt("reboot waiting", { drainedShare: 1 });
+  const [, other = node] = cluster.nodes;
+  failCall(cluster, "approve_reboot", "NODE_BUSY");
+  other.loseGpu();
+  await cluster.run(200);
+  expect(stageOf(cluster, other.id)).toBe("reboot waiting");
+  cluster.onCall = () => undefined;
+  const pending = new RingRiftError("Unknown.", { code: "INSPECTION_PENDING" });
+  const spies = [node, other].map((each) => vi.spyOn(each, "receive").mockRejectedValue(pending));
+  for (let round = 0; round < 4; round += 1) await cluster.tick(10);
+  expect(spies.map(({ mock }) => mock.calls.length).sort()).toEqual([0, 4]);
 });
