@@ -72,7 +72,7 @@ const faults = "loseGpu loseGpu fault fault fault recover recover recover";
 const repair = (disturbances: string): fc.Arbitrary<Step[]> =>
   fc
     .tuple(
-      steps("startJob silence hardwareError overload", soon, 2),
+      steps("startJob silence hardwareError", soon, 2),
       steps("loseGpu", soon, 1, 1),
       steps(disturbances, duringRepair, 8),
     )
