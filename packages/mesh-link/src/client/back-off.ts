@@ -7,7 +7,7 @@
 export interface BackOff {
   readonly firstMs: number;
   readonly capMs: number;
-  /** Where the host answers, and nothing listens there. */
+  /** For a host that responds, but whose server is not running. */
   readonly ofEnded?: BackOff;
 }
 

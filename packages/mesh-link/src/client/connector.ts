@@ -85,7 +85,8 @@ export class Connector {
 
   #waitAfter({ busy, retryAfterMs, refusedByHost }: ClientSocket, cause: RefusalReason | "closed"): number {
     const { backOff, random } = this.#options;
-    if (busy) return retryAfterMs ?? backOffMs(busyBackOff, this.#turnedAway, random());
+    // A starting server also responds with 503, and its peers must reach it within `listenFirstMs`.
+    if (busy) return retryAfterMs ?? backOffMs(backOff.ofEnded ?? busyBackOff, this.#turnedAway, random());
     // A slow server may be faster soon. One that refuses will refuse again.
     if (cause !== "closed" && cause !== "handshake_timeout")
       return backOffMs(refusedBackOff, this.#failures, random());

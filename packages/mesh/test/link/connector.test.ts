@@ -1,30 +1,26 @@
-import { once } from "node:events";
+import { EventEmitter, once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { StartNumber } from "@ringrift/consensus/internal";
-import { Connector, type Link } from "@ringrift/mesh-link/internal";
+import {
+  Connector,
+  type Link,
+  listenFirstMs,
+  refuseUpgrade,
+  serverBackOff,
+} from "@ringrift/mesh-link/internal";
 import { frameVersion, oldestFrameVersion } from "@ringrift/protocol";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { eventually, LocalCluster } from "../local-cluster.ts";
 
-it("calls to a process that had ended do not put off the call that finds the end of the next one", async () => {
-  const cluster = new LocalCluster();
-  onTestFinished(() => cluster.close());
-  await cluster.reserve(1);
-  const { mesh, options } = await cluster.server(1);
-  const door = createServer().on("upgrade", (request, socket, head) =>
-    mesh.handleUpgrade(request, socket, head),
-  );
-  await once(door.listen(0, "127.0.0.1"), "listening");
-  const { port } = door.address() as AddressInfo;
-  await once(door.close(), "close");
-  let refusals = 0;
-  const links: Link[] = [];
+type Options = ConstructorParameters<typeof Connector>[0];
+
+function startConnector(cluster: LocalCluster, port: number, changes: Partial<Options>): Connector {
   const connector = new Connector({
     url: `ws://127.0.0.1:${port}/mesh`,
     voter: () => null,
     local: {
-      clusterId: options.clusterId,
+      clusterId: "test",
       role: "agent",
       nodeId: "gpu-7",
       instance: "00000000-0000-4000-8000-000000000000",
@@ -32,7 +28,7 @@ it("calls to a process that had ended do not put off the call that finds the end
       voters: [],
       start: new StartNumber(0),
       programVersion: "1",
-      timing: { heartbeatMs: options.heartbeatIntervalMs, election: null },
+      timing: { heartbeatMs: 200, election: null },
       versions: { oldest: oldestFrameVersion, newest: frameVersion },
       credentials: { keyring: cluster.keyring, tls: null },
     },
@@ -42,14 +38,63 @@ it("calls to a process that had ended do not put off the call that finds the end
     backOff: { firstMs: 4, capMs: 1e9, ofEnded: { firstMs: 4, capMs: 4 } },
     random: () => 0.5,
     admit: () => null,
+    onLink: () => undefined,
+    onConnectionRefused: () => undefined,
+    onPeerRefused: () => undefined,
+    ...changes,
+  });
+  onTestFinished(() => connector.stop());
+  connector.start();
+  return connector;
+}
+
+it("a server retries a starting peer before that peer can lead alone", async () => {
+  const cluster = new LocalCluster();
+  onTestFinished(() => cluster.close());
+  const starting = createServer().on("upgrade", (_, socket) =>
+    refuseUpgrade(socket, "503 Service Unavailable"),
+  );
+  await once(starting.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void starting.close());
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const retries = new EventEmitter();
+  const longestDelay = (): number => {
+    retries.emit("scheduled");
+    return 0.999;
+  };
+  startConnector(cluster, (starting.address() as AddressInfo).port, {
+    backOff: serverBackOff,
+    random: longestDelay,
+  });
+  const timers = vi.spyOn(globalThis, "setTimeout");
+  onTestFinished(() => timers.mockRestore());
+  for (let attempt = 0; attempt < 6; attempt += 1) {
+    await once(retries, "scheduled");
+    expect(timers.mock.lastCall?.[1]).toBeLessThan(listenFirstMs);
+    vi.advanceTimersByTime(listenFirstMs);
+  }
+});
+
+it("calls to a process that had ended do not put off the call that finds the end of the next one", async () => {
+  const cluster = new LocalCluster();
+  onTestFinished(() => cluster.close());
+  await cluster.reserve(1);
+  const { mesh } = await cluster.server(1);
+  const door = createServer().on("upgrade", (request, socket, head) =>
+    mesh.handleUpgrade(request, socket, head),
+  );
+  await once(door.listen(0, "127.0.0.1"), "listening");
+  const { port } = door.address() as AddressInfo;
+  await once(door.close(), "close");
+  let refusals = 0;
+  const links: Link[] = [];
+  const connector = startConnector(cluster, port, {
     onLink: (link) => links.push(link),
     onConnectionRefused: () => {
       refusals += 1;
     },
-    onPeerRefused: () => undefined,
   });
-  onTestFinished(() => connector.stop());
-  connector.start();
   await eventually("20 calls are refused", () => refusals >= 20);
   door.listen(port, "127.0.0.1");
   await eventually("it is connected", () => links.length > 0);
