@@ -40,7 +40,7 @@ function setUp() {
   vi.spyOn(maintenance, "createValidationCheck").mockReturnValue(() => state.isTesting);
   const clock = { ...createClock(), nowSeconds: () => state.now };
   const startAgent = (dataDir: string = hostRoot) => {
-    const host = { set: vi.fn(), setFaults: vi.fn(), emit: vi.fn() };
+    const host = { set: vi.fn(), setFaults: vi.fn(), emit: vi.fn(), report: { faults: () => [] } };
     const memory = { files: createStateFiles(dataDir, { clock, onProblem: vi.fn() }) };
     return {
       host,

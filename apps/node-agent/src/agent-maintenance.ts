@@ -9,6 +9,7 @@ import {
   type MaintenanceRecord,
   maintenanceRecordSchema,
   NodeMaintenance,
+  withAgentFaults,
 } from "@ringrift/maintenance/internal";
 import type { Clock } from "@ringrift/program";
 import { createFault, RingRiftError } from "@ringrift/protocol";
@@ -64,9 +65,13 @@ export function createAgentMaintenance(
   }
 
   if (bootId !== null) host.set({ bootId });
+  const actions = createHostActions(config);
   const maintenance = new NodeMaintenance({
     ...clock,
-    host: createHostActions(config),
+    host: {
+      ...actions,
+      validate: async (...args) => withAgentFaults(await actions.validate(...args), host.report.faults()),
+    },
     bootId,
     record: () => record,
     update,

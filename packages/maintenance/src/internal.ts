@@ -12,6 +12,7 @@ export { listProcesses, schedulersAmong } from "./host/host-processes.ts";
 export { inspectHost } from "./host/inspect-host.ts";
 export { createValidationCheck } from "./host/validation-lock.ts";
 export type { HostActions, HostInspection } from "./host-actions.ts";
+export { withAgentFaults } from "./node/final-result.ts";
 export { type MaintenanceRecord, maintenanceRecordSchema } from "./node/maintenance-record.ts";
 export { NodeMaintenance } from "./node/node-maintenance.ts";
 export { runLocalValidation } from "./validation/local-validation.ts";

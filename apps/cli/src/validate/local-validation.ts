@@ -1,9 +1,10 @@
-import { loadMaintenanceConfig, runLocalValidation } from "@ringrift/maintenance/internal";
+import { loadMaintenanceConfig, runLocalValidation, withAgentFaults } from "@ringrift/maintenance/internal";
 import { createCustomChecks, type Probe } from "@ringrift/probes";
 import { exitCodes } from "@ringrift/program";
 import { validationText } from "@ringrift/protocol/internal";
 import { type CommandLine, notice } from "../command-line.ts";
 import { validationScreen } from "../screens/validation-screen.ts";
+import { fetchAgentFaults } from "./agent-faults.ts";
 import { validationExitCodes } from "./exit-code.ts";
 
 /** Runs `ringrift validate --local`, prints the result and sets the exit code. */
@@ -21,11 +22,12 @@ export async function validateLocally(line: CommandLine, assumeDrained: boolean)
   const startedAt = Date.now() / 1000;
   notice(`Checking that ${config.nodeId} is idle and healthy`);
   const customChecks = (): readonly Probe[] => createCustomChecks(config, () => Date.now() / 1000).probes;
-  const result = await runLocalValidation(
+  const tested = await runLocalValidation(
     { ...config, assumeDrained, customChecks },
     (progress) => notice(validationText({ progress, result: null })),
     interrupt.signal,
   );
+  const result = tested.outcome === "passed" ? withAgentFaults(tested, await fetchAgentFaults(line)) : tested;
   const isInterrupted = interrupt.signal.aborted && result.outcome === "could_not_test";
   const exitCode = isInterrupted ? exitCodes.interrupted : validationExitCodes[result.outcome];
   line.print({

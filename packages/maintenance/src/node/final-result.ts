@@ -8,6 +8,7 @@ import {
   type ValidationResult,
   validationLimits,
 } from "@ringrift/protocol/internal";
+import { judgeHealth } from "../validation/core/health-verdict.ts";
 import { minPeerRatio } from "../validation/core/verdict.ts";
 
 /** Adds the comparison with peers, or says that there was nothing to compare with. */
@@ -46,6 +47,15 @@ export function withClusterFaults(result: ValidationResult, faults: readonly Fau
     clip(`Not covered by the tests: ${summary}. ${action}`, text),
   );
   return { ...result, notes: [...notes, ...(result.notes ?? [])].slice(0, maxNotes) };
+}
+
+/** The tests read the agent's faults from a file, which omits daemons and is outdated while it is unwritable. */
+export function withAgentFaults(result: ValidationResult, agentFaults: readonly Fault[]): ValidationResult {
+  const health = { agentFaults, faults: [], timedOut: [], incomplete: [], isBooting: false };
+  const problem = judgeHealth(health, [], "after");
+  if (result.outcome !== "passed" || problem === undefined) return result;
+  const { summary, nextStep } = untestedResult(problem.summary, problem.nextStep);
+  return { ...result, outcome: problem.outcome, summary, nextStep, mayRetry: problem.mayRetry };
 }
 
 export function untestedResult(

@@ -32,7 +32,6 @@ const agentOnlyKinds: ReadonlySet<string> = new Set<FaultKind>([
   "port_flapping",
   "disk_hung",
   "process_missing",
-  "daemon_stuck",
 ]);
 /** They say nothing about the host. */
 const ignoredKinds: ReadonlySet<string> = new Set<FaultKind>(["validation_failed", "drill", "stage_failing"]);
@@ -107,7 +106,7 @@ function failure(
 }
 
 function isAgentOnly({ kind }: Fault): boolean {
-  return agentOnlyKinds.has(kind) || kind.startsWith("custom:");
+  return agentOnlyKinds.has(kind) || kind.startsWith("custom:") || kind.startsWith("daemon_");
 }
 
 function urgencyOf({ kind, severity }: Fault): number {
