@@ -32,7 +32,7 @@ import { NodeBoots } from "./node-boots.ts";
 import { countsOn, isAgentRefused, isAgentStopped, nodeHealth, noFullReportSeconds } from "./node-health.ts";
 import { withPodAdvice } from "./pod-advice.ts";
 import { eventReason } from "./reason.ts";
-import { inspectionFaults, withRepairFault } from "./repair-fault.ts";
+import { inspectionFaults, withRepairFault, withStallDelay } from "./repair-fault.ts";
 import { RetiredNodes } from "./retired-nodes.ts";
 import type { AlertRules } from "./rules/alert-rule.ts";
 import { RuleFaults } from "./rules/rule-faults.ts";
@@ -460,6 +460,7 @@ export class HealthCheckOrchestrator {
     const retired = this.#retired.of(record.id);
     const found = this.#foundFaults(record);
     const whole = found.length === 0 ? record : { ...record, faults: [...record.faults, ...found] };
+    const repair = this.#repairOf?.(record.id);
     return nodeHealth(whole, {
       state: this.#stateOf(record),
       why: retired?.reason ?? this.#providersDown.get(record.provider ?? "") ?? "",
@@ -469,11 +470,12 @@ export class HealthCheckOrchestrator {
         withRepairFault(
           [...faults, ...inspectionFaults(record.id, this.#heldFaultsOf(record.id))],
           record.link,
-          this.#repairOf?.(record.id),
+          repair,
           this.#nowSeconds,
         ),
       hasFreshReport: isLinked ? this.#isFresh(record) : isAgentStopped(record) && countsOn(record),
-      changed: (fault) => this.rules.changed(this.#isInPod ? withPodAdvice(fault, record.id) : fault),
+      changed: (fault) =>
+        withStallDelay(this.rules.changed(this.#isInPod ? withPodAdvice(fault, record.id) : fault), repair),
     });
   }
 

@@ -27,16 +27,19 @@ export function withRepairFault(
     // Without a reboot, an outage has its own cause, and its alert may be firing.
     return [{ ...fault, ageSeconds }, ...(repair.rebootAt === undefined ? faults : others)];
   }
-  // By then, the repair has either continued or raised its own alert.
-  if (repair.state === "running" && (last.step === "validate" || last.step === "undrain"))
-    return faults.map((fault) =>
-      fault.kind === "node_down" ? { ...fault, alertAfterSeconds: repairStallSeconds + 30 } : fault,
-    );
   if (!isRebooting(repair) || link === "alive") return faults;
   return [
     { ...createFault("node_rebooting", "node", "rebooting for an automatic repair"), ageSeconds },
     ...others,
   ];
+}
+
+/** Delays `node_down` after a repair's reboot until the repair has either continued or raised its own alert. */
+export function withStallDelay(fault: OpenFault, repair: Repair | undefined): OpenFault {
+  if (fault.kind !== "node_down" || repair?.state !== "running") return fault;
+  const step = repair.steps.at(-1)?.step;
+  if (step !== "validate" && step !== "undrain") return fault;
+  return { ...fault, alertAfterSeconds: Math.max(fault.alertAfterSeconds ?? 0, repairStallSeconds + 30) };
 }
 
 /** The fault that keeps a node drained after a reboot or expiry has hidden these faults. */

@@ -1,3 +1,4 @@
+import { noRules } from "@ringrift/orchestrator";
 import { createFault, noRecovery } from "@ringrift/protocol";
 import type { Repair, RepairStep } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
@@ -40,6 +41,22 @@ it.each([{ link: "down" }, { link: "left" }, { link: "down", hostAnswers: true }
     expect(notified(host)).toEqual(["repair_failed"]);
   },
 );
+
+it("a stall during a repair's validation raises no alert, even with a shorter delay in the rules", () => {
+  const host = createHost({ members: [member("a")] });
+  host.overview.orchestrator.setRules({ ...noRules, faults: new Map([["node_down", { afterSeconds: 5 }]]) });
+  for (const second of [0, 1000]) {
+    host.at(second);
+    host.report("a");
+  }
+  setRepair(host, "running", "validate");
+  for (let silent = 10; silent <= 200; silent += 10) {
+    host.mesh.members = [member("a", { link: "down", lastSeenSeconds: silent })];
+    host.at(1000 + silent);
+    if (silent === 120) expect(host.names()).not.toContain("ALERT_FIRING");
+  }
+  expect(host.names()).toContain("ALERT_FIRING");
+});
 
 it.each([0, 10, 200])(
   "a repair that fails its validation notifies once, with the cause (agent started at %d s)",
