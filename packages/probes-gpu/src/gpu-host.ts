@@ -7,7 +7,7 @@ import type { SmiInterval } from "./nvidia/smi-interval.ts";
 export interface GpuOptions extends HostOptions {
   /** Path or name of the executable. Default: `nvidia-smi`. */
   readonly nvidiaSmi?: string;
-  /** The interval of the `gpu` probe. Above the default of 30, NVLink queries slow down in proportion. */
+  /** @internal The interval of the `gpu` probe. Above the default of 30, NVLink queries slow down in proportion. */
   readonly nvidiaSmiIntervalSeconds?: number | null;
   /** Groups GPU processes into jobs. Without it, the jobs are unknown. */
   readonly readJobs?: GpuJobs;

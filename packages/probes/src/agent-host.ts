@@ -9,7 +9,7 @@ import { createSystemHost, type SystemHost } from "@ringrift/probes-host/interna
 export interface ProbeOptions extends HostProbeOptions, KernelLogProbeOptions {
   /** Path or name of the nvidia-smi program. */
   readonly nvidiaSmi: string;
-  /** The interval of the `gpu` probe. Above the default of 30, NVLink queries slow down in proportion. */
+  /** @internal The interval of the `gpu` probe. Above the default of 30, NVLink queries slow down in proportion. */
   readonly nvidiaSmiIntervalSeconds?: number | null;
   /** How many GPUs this host should have; null when it is not set. */
   readonly expectedGpus: number | null;

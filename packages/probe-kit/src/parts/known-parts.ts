@@ -14,6 +14,7 @@ export interface Part {
   readonly model: string;
   /** Its performance: a rate, bytes, or just 1. 0 is a part that does not work; null is unknown. */
   readonly size: number | null;
+  /** @internal */
   readonly use?: DriveUse | undefined;
 }
 
