@@ -81,6 +81,16 @@ const repair = (disturbances: string): fc.Arbitrary<Step[]> =>
     );
 
 const failovers = "crashLeader crashLeader stopLeader electionOutage";
+/** A notification is in flight too briefly for random timing. */
+const stopWhileNotifying = (steps: Step[]): Step[] =>
+  steps.flatMap((step) =>
+    step.action === "stopLeader"
+      ? [
+          { after: step.after, action: "loseGpu", node: 1, component: 0 },
+          { ...step, after: "notification" },
+        ]
+      : step,
+  );
 const muting = "acknowledge silence unsilence";
 const absences =
   "fault recover shutDown shutDown shutDownRack cutPower cutPower disconnect depart drain forget toggleRetired";
@@ -100,7 +110,11 @@ export const scenarios: fc.Arbitrary<Scenario> = fc.oneof(
   profile(steps(`${faults} ${failovers} ${all}`, anyTime, 20), [1, 3], [400, 1100]),
   profile(steps(faults, soon, 12), [1], [200]),
   profile(steps(`${faults} ${muting} receiverOutage`, soon, 20), [1], [200, 200, 1100]),
-  profile(steps(`${faults} ${muting} ${failovers} receiverOutage`, soon, 15), [1, 3, 3], [200, 200, 1100]),
+  profile(
+    steps(`${faults} ${muting} ${failovers} receiverOutage`, soon, 15).map(stopWhileNotifying),
+    [1, 3, 3],
+    [200, 200, 1100],
+  ),
   profile(steps(`${absences} ${muting}`, anyTime, 12), [1], [420]),
   profile(steps(`${absences} ${failovers}`, anyTime, 10), [1, 3], [420]),
   profile(repair(all), [1, 1, 3], [450]),
