@@ -69,7 +69,7 @@ it("stores a reboot approval before it responds, so that a restart allows no sec
 
 it("approves no reboot without a writable data directory", async () => {
   const { startAgent, bootFile } = setUp();
-  await expect(startAgent(bootFile).answer(approve)).rejects.toMatchObject({ code: "REBOOT_UNAVAILABLE" });
+  await expect(startAgent(bootFile).answer(approve)).rejects.toMatchObject({ code: "NODE_BUSY" });
 });
 
 it.each(["empty", "missing"])("approves no reboot if the boot ID is %s", async (problem) => {
@@ -130,7 +130,7 @@ it("approves no reboot while its record is unreadable, and then restores the app
   const restore = makeUnreadable(path);
   const agent = startAgent(dirname(path));
   for (const alert of ["a1", "a2"])
-    await expect(agent.answer({ ...approve, alert })).rejects.toMatchObject({ code: "REBOOT_UNAVAILABLE" });
+    await expect(agent.answer({ ...approve, alert })).rejects.toMatchObject({ code: "NODE_BUSY" });
   vi.spyOn(actions, "validate").mockRejectedValue(new Error("inconclusive"));
   await agent.answer(validate);
   await vi.waitFor(() => expect(agent.host.emit).toHaveBeenCalled());

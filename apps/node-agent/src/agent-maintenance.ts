@@ -86,10 +86,7 @@ export function createAgentMaintenance(
       if (order.type === "approve_reboot" && file.readProblem() !== null)
         throw new RingRiftError(
           `The agent cannot rule out an earlier reboot approval. ${file.readProblem()}`,
-          {
-            code: "REBOOT_UNAVAILABLE",
-            nextStep: "Reboot the node manually.",
-          },
+          { code: "NODE_BUSY" },
         );
       const executed = maintenance.execute(order);
       const rebootBy = await (order.type === "abort" ? within(abortWaitMs, executed) : executed);

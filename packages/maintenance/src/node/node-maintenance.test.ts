@@ -20,13 +20,13 @@ const measured = (busBytesPerSecond: number): ValidationResult => ({
 
 interface Conditions extends Partial<HostInspection> {
   readonly bootId?: string | null;
-  readonly diskProblem?: string;
+  readonly diskProblem?: string | undefined;
   readonly record?: MaintenanceRecord;
 }
 
 /** An agent on an idle Slurm node. Its tests and support bundles run until they are settled. */
 function startAgent({ bootId = "first", diskProblem, record = { version: 1 }, ...found }: Conditions = {}) {
-  const state = { now: 1000, record };
+  const state = { now: 1000, record, diskProblem };
   const [tests, bundle] = [Promise.withResolvers<ValidationResult>(), Promise.withResolvers<string>()];
   const host = {
     inspect: vi.fn<HostActions["inspect"]>(async () => ({
@@ -46,7 +46,7 @@ function startAgent({ bootId = "first", diskProblem, record = { version: 1 }, ..
     record: () => state.record,
     update: async (change) => {
       state.record = { ...state.record, ...change };
-      return diskProblem ?? null;
+      return state.diskProblem ?? null;
     },
   });
   return {
@@ -89,7 +89,7 @@ describe("a reboot", () => {
     ],
     ["the node hosts a server", "REBOOT_UNAVAILABLE", { hostsServer: true }],
     ["a server cannot be ruled out yet", "NODE_BUSY", { hostsServer: null }],
-    ["the approval cannot be stored", "REBOOT_UNAVAILABLE", { diskProblem: "The disk is full." }],
+    ["the approval cannot be stored", "NODE_BUSY", { diskProblem: "The disk is full." }],
     ["a job is running", "NODE_BUSY", { occupied: "A job is running." }],
     ["a validation is running", "NODE_BUSY", {}, validate],
     ["a support bundle is being saved", "NODE_BUSY", {}, saveEvidence],
@@ -109,6 +109,14 @@ describe("a reboot", () => {
     expect(host.reboot).not.toHaveBeenCalled();
   });
 
+  it("is approved once when a full disk has space again", async () => {
+    const { execute, state } = startAgent({ diskProblem: "The disk is full." });
+    await execute(approve);
+    expect(state.record.reboot).toMatchObject({ error: expect.stringContaining("full"), mayRetry: true });
+    state.diskProblem = undefined;
+    expect([await execute(approve), await execute(approve)]).toEqual(["node", "REBOOT_REPEATED"]);
+  });
+
   it("needs a new approval after 30 s", async () => {
     const { execute, wait, host } = startAgent();
     await execute(approve);
@@ -123,7 +131,7 @@ describe("a reboot", () => {
     ["WORKER_UNAVAILABLE", "node"],
     ["WORKER_FAILED", "REBOOT_REPEATED"],
     ["REBOOT_FAILED", "REBOOT_REPEATED"],
-  ])("is approved again only if its command has certainly not run: %s", async (code, expected) => {
+  ])("is approved again only if its command has not started: %s", async (code, expected) => {
     const { execute, host } = startAgent();
     host.reboot.mockRejectedValue(new RingRiftError("Simulated failure.", { code }));
     for (const order of [approve, reboot]) await execute(order);
@@ -293,6 +301,38 @@ describe("a validation", () => {
     expect(isAborted()).toBe(false);
     wait(1);
     expect(isAborted()).toBe(true);
+  });
+
+  it.each([
+    ["could_not_test", false, true],
+    ["could_not_test", true, undefined],
+    ["failed", false, undefined],
+  ] as const)(
+    "that outlasts its lease and ends as %s (aborted first: %s) may be retried: %s",
+    async (outcome, isAborted, mayRetry) => {
+      const agent = startAgent();
+      await agent.execute(validate);
+      if (isAborted) void agent.execute({ type: "abort", id: "v1", reason: "Undrained." });
+      agent.wait(120);
+      agent.tests.resolve({ ...passed, outcome });
+      expect([await agent.outcome(), agent.state.record.validation?.result?.mayRetry]).toEqual([
+        outcome,
+        mayRetry,
+      ]);
+    },
+  );
+
+  it.each([
+    ["WORKER_UNAVAILABLE", true],
+    ["WORKER_FAILED", undefined],
+  ])("may be retried after %s: %s", async (code, mayRetry) => {
+    const { execute, host, outcome, state } = startAgent();
+    host.validate.mockRejectedValue(new RingRiftError("Simulated failure.", { code }));
+    await execute(validate);
+    expect([await outcome(), state.record.validation?.result?.mayRetry]).toEqual([
+      "could_not_test",
+      mayRetry,
+    ]);
   });
 
   it.each([

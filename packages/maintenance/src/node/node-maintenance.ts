@@ -15,7 +15,7 @@ import { finishValidation, type ValidationOrder, ValidationRun } from "./validat
 
 /** An order that was delayed for longer may predate an undrain. */
 const approvalSeconds = 30;
-/** After these errors, the reboot command has certainly not run. */
+/** These errors precede the reboot command. Its boot ID check keeps a stalled worker and a retry from rebooting twice. */
 const notStarted = ["NODE_BUSY", "WORKER_UNAVAILABLE"];
 
 type RebootRequest = Extract<MaintenanceOrder, { type: "approve_reboot" }>;
@@ -158,7 +158,12 @@ export class NodeMaintenance {
     if (inspection.occupied !== null) throw busy(inspection.occupied, "");
     if (inspection.hostsServer === null) throw busy(serverUnknown, "");
     const problem = await update({ reboot: { alert } });
-    if (problem !== null) throw unavailable(`The agent cannot record the reboot. ${problem}`);
+    if (problem !== null) {
+      const refusal = busy(`The agent cannot record the reboot. ${problem}`, "");
+      // The leader may have seen the approval in the node's report.
+      this.#reportRebootError(alert, refusal);
+      throw refusal;
+    }
     const by = inspection.hasRebootCommand ? "node" : "scheduler";
     this.#approval = { ...request, by, previous, expiresAt: nowSeconds() + approvalSeconds };
     return by;
@@ -176,16 +181,18 @@ export class NodeMaintenance {
   }
 
   #reboot(alert: string): void {
-    const { host, update, nowSeconds } = this.#ports;
+    const { host, nowSeconds } = this.#ports;
     const { by, bootId, expiresAt } = this.#takeApproval(alert);
     if (by !== "node") throw unavailable("The node's maintenance configuration has no rebootCommand.");
-    function report(cause: unknown): void {
-      const mayRetry = cause instanceof RingRiftError && notStarted.includes(cause.code);
-      const error = clip(problemText(cause), validationLimits.text);
-      void update({ reboot: { alert, error, ...(mayRetry && { mayRetry }) } });
-    }
+    const report = (cause: unknown): void => this.#reportRebootError(alert, cause);
     if (nowSeconds() > expiresAt) report(busy("Not rebooted. The approval had expired.", ""));
     else host.reboot(bootId).catch(report);
+  }
+
+  #reportRebootError(alert: string, cause: unknown): void {
+    const mayRetry = cause instanceof RingRiftError && notStarted.includes(cause.code);
+    const error = clip(problemText(cause), validationLimits.text);
+    void this.#ports.update({ reboot: { alert, error, ...(mayRetry && { mayRetry }) } });
   }
 }
 

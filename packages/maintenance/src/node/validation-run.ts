@@ -23,6 +23,7 @@ export class ValidationRun {
   readonly #abort = new AbortController();
   readonly #peers = Promise.withResolvers<PeerBandwidth | null>();
   #renewedAt: number;
+  #isLeaseExpired = false;
 
   /** @param admission Rejects if the tests must not start. */
   constructor(
@@ -42,6 +43,7 @@ export class ValidationRun {
     };
     this.finished = this.#test(started, admission)
       .catch(resultOfError)
+      .then((result) => (this.#isLeaseExpired ? retryable(result) : result))
       .then((result) => finishValidation(started, withClusterFaults(result, clusterFaults), ports));
   }
 
@@ -59,8 +61,9 @@ export class ValidationRun {
   }
 
   tick(): void {
-    if (this.#ports.nowSeconds() - this.#renewedAt >= leaseSeconds)
-      this.abort(`The leader or the scheduler was unreachable for ${leaseSeconds} s.`);
+    if (this.#abort.signal.aborted || this.#ports.nowSeconds() - this.#renewedAt < leaseSeconds) return;
+    this.#isLeaseExpired = true;
+    this.abort(`The leader or the scheduler was unreachable for ${leaseSeconds} s.`);
   }
 
   async #test(started: Validation, admission: Promise<void>): Promise<ValidationResult> {
@@ -70,7 +73,7 @@ export class ValidationRun {
     try {
       await Promise.race([admission, once(signal, "abort")]);
     } catch (error) {
-      return { ...resultOfError(error), mayRetry: true };
+      return retryable(resultOfError(error));
     }
     if (signal.aborted) return untestedResult(`Aborted. ${signal.reason}`);
     const result = await host.validate(
@@ -93,7 +96,13 @@ export class ValidationRun {
 }
 
 function resultOfError(error: unknown): ValidationResult {
-  return untestedResult(errorText(error), error instanceof RingRiftError ? error.nextStep : undefined);
+  const known = error instanceof RingRiftError ? error : undefined;
+  const result = untestedResult(errorText(error), known?.nextStep);
+  return known?.code === "WORKER_UNAVAILABLE" ? retryable(result) : result;
+}
+
+function retryable(result: ValidationResult): ValidationResult {
+  return result.outcome === "could_not_test" ? { ...result, mayRetry: true } : result;
 }
 
 export function finishValidation(

@@ -57,7 +57,7 @@ it("reassembles messages wherever their bytes are split", async () => {
 it("accepts a lost worker as a reboot only after the command has started", async () => {
   await replying('{"type":"rebooting"}\n').reboot("a");
   await expect(replying("").reboot("a")).rejects.toMatchObject({
-    code: "WORKER_FAILED",
+    code: "WORKER_UNAVAILABLE",
     nextStep: "Read the log.",
   });
 });
@@ -76,7 +76,10 @@ it.each<[string, (actions: HostActions) => Promise<unknown>]>([
   const [input, output] = [new PassThrough(), new PassThrough()];
   input.write('{"type":"rebooting"}\n');
   await Promise.all([
-    expect(call(clientOf(input, output))).rejects.toThrow("did not respond"),
+    expect(call(clientOf(input, output))).rejects.toMatchObject({
+      code: "WORKER_FAILED",
+      message: expect.stringContaining("did not respond"),
+    }),
     once(output, "close"),
     vi.advanceTimersByTimeAsync(240_000),
   ]);

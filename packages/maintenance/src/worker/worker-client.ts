@@ -45,15 +45,14 @@ async function exchange(
   { onProgress, signal }: Observer,
 ): Promise<Response> {
   let timer: NodeJS.Timeout | undefined;
-  let problem = "exited without a result";
+  let timeout: string | null = null;
   let isRebooting = false;
   const ask = (message: Request): void => {
     send(output, message);
     const seconds = timeoutSeconds[message.type];
     if (seconds === null) return;
     timer = setTimeout(() => {
-      problem = `did not respond within ${seconds} s`;
-      isRebooting = false;
+      timeout = `did not respond within ${seconds} s`;
       input.destroy();
     }, seconds * 1000);
   };
@@ -67,9 +66,9 @@ async function exchange(
       else if (response.type === "rebooting") isRebooting = true;
       else return response;
     }
-    if (isRebooting) return { type: "reboot" };
-    throw new RingRiftError(`The maintenance worker ${problem}.`, {
-      code: "WORKER_FAILED",
+    if (isRebooting && timeout === null) return { type: "reboot" };
+    throw new RingRiftError(`The maintenance worker ${timeout ?? "exited without a result"}.`, {
+      code: request.type === "reboot" && !isRebooting ? "WORKER_UNAVAILABLE" : "WORKER_FAILED",
       nextStep: ifFailed,
     });
   } finally {

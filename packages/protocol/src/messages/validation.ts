@@ -62,7 +62,10 @@ export const validationResultSchema = z
       .max(validationLimits.notes)
       .optional()
       .describe("Health findings that do not change the outcome."),
-    mayRetry: z.boolean().optional().describe("True if the node was only too busy or too slow to be tested."),
+    mayRetry: z
+      .boolean()
+      .optional()
+      .describe("True if the node was only too busy or too slow to be tested, or lost contact."),
   })
   .meta({ id: "ValidationResult" });
 export interface ValidationResult extends Shape<typeof validationResultSchema> {}
