@@ -69,7 +69,7 @@ it("stores a reboot approval before it responds, so that a restart allows no sec
 
 it("approves no reboot without a writable data directory", async () => {
   const { startAgent, bootFile } = setUp();
-  await expect(startAgent(bootFile).answer(approve)).rejects.toMatchObject({ code: "NODE_BUSY" });
+  await expect(startAgent(bootFile).answer(approve)).rejects.toMatchObject({ code: "APPROVAL_NOT_SAVED" });
 });
 
 it.each(["empty", "missing"])("approves no reboot if the boot ID is %s", async (problem) => {

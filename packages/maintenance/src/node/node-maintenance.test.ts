@@ -89,7 +89,7 @@ describe("a reboot", () => {
     ],
     ["the node hosts a server", "REBOOT_UNAVAILABLE", { hostsServer: true }],
     ["a server cannot be ruled out yet", "NODE_BUSY", { hostsServer: null }],
-    ["the approval cannot be stored", "NODE_BUSY", { diskProblem: "The disk is full." }],
+    ["the approval cannot be stored", "APPROVAL_NOT_SAVED", { diskProblem: "The disk is full." }],
     ["a job is running", "NODE_BUSY", { occupied: "A job is running." }],
     ["a validation is running", "NODE_BUSY", {}, validate],
     ["a support bundle is being saved", "NODE_BUSY", {}, saveEvidence],

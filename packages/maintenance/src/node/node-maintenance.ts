@@ -16,7 +16,7 @@ import { finishValidation, type ValidationOrder, ValidationRun } from "./validat
 /** An order that was delayed for longer may predate an undrain. */
 const approvalSeconds = 30;
 /** These errors precede the reboot command. Its boot ID check keeps a stalled worker and a retry from rebooting twice. */
-const notStarted = ["NODE_BUSY", "WORKER_UNAVAILABLE"];
+const notStarted = ["NODE_BUSY", "WORKER_UNAVAILABLE", "APPROVAL_NOT_SAVED"];
 
 type RebootRequest = Extract<MaintenanceOrder, { type: "approve_reboot" }>;
 
@@ -159,7 +159,9 @@ export class NodeMaintenance {
     if (inspection.hostsServer === null) throw busy(serverUnknown, "");
     const problem = await update({ reboot: { alert } });
     if (problem !== null) {
-      const refusal = busy(`The agent cannot record the reboot. ${problem}`, "");
+      const refusal = new RingRiftError(`The agent cannot record the reboot. ${problem}`, {
+        code: "APPROVAL_NOT_SAVED",
+      });
       // The leader may have seen the approval in the node's report.
       this.#reportRebootError(alert, refusal);
       throw refusal;

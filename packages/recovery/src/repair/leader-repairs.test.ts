@@ -92,6 +92,18 @@ it("does not reboot if the agent's response contains no approval", async () => {
   expect([node.reboots, stageOf(cluster)]).toEqual([0, "reboot failed"]);
 });
 
+it("retries for 20 minutes an approval that the agent reports but cannot save", async () => {
+  const [node, cluster] = await repairAt("reboot waiting");
+  vi.spyOn(node, "receive").mockImplementation(async () => {
+    node.report({ maintenance: { ...node.health().maintenance, reboot: { alert } } });
+    throw new RingRiftError("The disk is full.", { code: "APPROVAL_NOT_SAVED" });
+  });
+  await cluster.run(1100);
+  expect(stageOf(cluster)).toBe("reboot waiting");
+  await cluster.run(200);
+  expect([stageOf(cluster), node.reboots]).toEqual(["reboot failed", 0]);
+});
+
 it("sends no further order while one is pending", async () => {
   const [node, cluster] = await repairAt("reboot waiting");
   const receive = vi.spyOn(node, "receive").mockReturnValue(new Promise(() => undefined));

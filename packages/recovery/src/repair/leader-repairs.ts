@@ -99,6 +99,8 @@ export class LeaderRepairs {
       // The last refusal says more than an inspection without a result.
       if (error instanceof RingRiftError && error.code === "INSPECTION_PENDING")
         return { result: "refused", detail: previous?.detail ?? error.message, isPending: true };
+      if (error instanceof RingRiftError && error.code === "APPROVAL_NOT_SAVED")
+        return { result: "postponed", detail: error.message };
       const isPermanent = error instanceof RingRiftError && permanentErrors.has(error.code);
       if (isPermanent || error instanceof SchedulerError) this.#options.onFailure?.();
       return { result: isPermanent ? "failed" : "refused", detail: problemText(error) };
