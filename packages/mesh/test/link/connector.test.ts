@@ -56,8 +56,6 @@ it("a server retries a starting peer before that peer can lead alone", async () 
   );
   await once(starting.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void starting.close());
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-  onTestFinished(() => void vi.useRealTimers());
   const retries = new EventEmitter();
   const longestDelay = (): number => {
     retries.emit("scheduled");
@@ -69,10 +67,9 @@ it("a server retries a starting peer before that peer can lead alone", async () 
   });
   const timers = vi.spyOn(globalThis, "setTimeout");
   onTestFinished(() => timers.mockRestore());
-  for (let attempt = 0; attempt < 6; attempt += 1) {
+  for (let attempt = 0; attempt < 4; attempt += 1) {
     await once(retries, "scheduled");
     expect(timers.mock.lastCall?.[1]).toBeLessThan(listenFirstMs);
-    vi.advanceTimersByTime(listenFirstMs);
   }
 });
 
