@@ -28,6 +28,14 @@ export interface EventLogOptions {
   readonly jobErrors?: JobErrorDetail;
 }
 
+/** Times are Unix timestamps. */
+export interface HistoryCoverage {
+  /** Why events from this time on may be missing. Undefined if they are complete. */
+  incomplete(since?: number): string | undefined;
+  /** When the uninterrupted history begins; 0 if unknown. */
+  recordedSince(): number;
+}
+
 /**
  * The log works without a disk that hangs. The events on that disk are missing until the next
  * start.
@@ -50,6 +58,9 @@ export class EventLog extends HealthCheckBase {
   /** Own events until it is known where the log of the earlier run ends; null from then on. */
   #early: RecordedEvent[] | null = [];
   readonly #opened = Promise.withResolvers<void>();
+
+  /** @internal A server's repair replaces it. */
+  coverage: HistoryCoverage = { incomplete: () => undefined, recordedSince: () => 0 };
 
   constructor(options: EventLogOptions) {
     super();

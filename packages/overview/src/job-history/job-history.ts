@@ -22,7 +22,7 @@ export interface JobHistorySources {
   readonly index: JobIndex<StoredJob> | undefined;
 }
 
-type Found = Pick<PastJobList, "jobs" | "truncated">;
+type Found = Pick<PastJobList, "jobs" | "truncated" | "incomplete" | "recordedSince">;
 
 /** The attempts that have ended and match the query. Filters apply before the limit. */
 export async function findPastJobs(
@@ -33,12 +33,19 @@ export async function findPastJobs(
 ): Promise<Found> {
   const filter = { ...query, since: Math.max(query.since ?? 0, now - jobHistorySeconds) };
   await sources.eventLog.opened;
+  const { coverage } = sources.eventLog;
+  // A repair can finish during the query, and the query can reveal damage.
+  const incompleteBefore = coverage.incomplete(filter.since);
   const { stored, isComplete } =
     (await fromIndex(sources.index, filter, limit + 1, isOpen)) ??
     (await fromEvents(sources, filter, isOpen));
+  const incomplete = coverage.incomplete(filter.since) ?? incompleteBefore;
+  const recordedSince = coverage.recordedSince();
   return {
     jobs: stored.slice(0, limit).map(({ job }) => job),
-    truncated: stored.length > limit || !isComplete,
+    truncated: stored.length > limit || !isComplete || incomplete !== undefined,
+    ...(incomplete !== undefined && { incomplete }),
+    ...(recordedSince > Math.max(0, filter.since) && { recordedSince }),
   };
 }
 

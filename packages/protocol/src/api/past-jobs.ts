@@ -3,7 +3,7 @@ import { verdicts } from "../messages/log-finding.ts";
 import { jobOwnerSchema } from "../messages/node-job.ts";
 import { lossSchema } from "../messages/node-run.ts";
 import type { Shape } from "../shape.ts";
-import { answer } from "./answer.ts";
+import { answer, incompleteHistory } from "./answer.ts";
 import { savedStepSchema } from "./jobs.ts";
 
 const maybeNumber = z.number().nullable();
@@ -42,6 +42,8 @@ export const pastJobListSchemaName = "ringrift.past-jobs/1";
 export const pastJobListSchema = answer("PastJobList", pastJobListSchemaName, {
   jobs: z.array(pastJob).describe("One entry per attempt, most recent first."),
   truncated: z.boolean().optional().describe("True if older matching jobs may have been omitted."),
+  incomplete: incompleteHistory,
+  recordedSince: z.number().optional().describe("When the history begins, if within the last 30 days."),
   timestamp: z.number(),
 });
 /** The answer of `GET /v1/past-jobs`: jobs that ended in the last 30 days. */
