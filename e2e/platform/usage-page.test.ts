@@ -114,7 +114,7 @@ it("downloads the server's CSV, but not a proxy's sign-in page", async () => {
   const page = await openReport();
   const button = page.getByRole("region", { name: "GPU-hours by job" }).getByText("Download CSV");
   const [download] = await Promise.all([page.waitForEvent("download"), button.click()]);
-  expect(download.suggestedFilename()).toBe("gpu-usage-by-job-2026-11-02-to-2026-11-02.csv");
+  expect(download.suggestedFilename()).toBe("gpu-usage-by-job-2026-11-02T0000Z-to-2026-11-02T0330Z.csv");
   expect(readFileSync(await download.path(), "utf8")).toMatch(/job.*,.*idle/);
   await page.route(/usage\.csv/, (route) => route.fulfill({ contentType: "text/html", body: "Sign in" }));
   await button.click();

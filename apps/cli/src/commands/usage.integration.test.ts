@@ -35,7 +35,7 @@ it("exports the CSV of the first upgraded server, with notes on stderr", async (
   expect(await ringrift([older.url, current.url], ...args)).toEqual({
     code: 0,
     stdout: csv,
-    stderr: "Note: No scheduler is connected.\n",
+    stderr: "Period: 2026-11-02 00:00 to 03:30 UTC\nNote: No scheduler is connected.\n",
   });
 });
 

@@ -1,6 +1,7 @@
 import { exitCodes } from "@ringrift/program";
 import { RingRiftError } from "@ringrift/protocol";
 import {
+  periodText,
   priceFormat,
   readPrice,
   type Usage,
@@ -106,5 +107,6 @@ async function printCsv(line: CommandLine, report: FirstAnswer<Usage>, query: Us
     (server) => getCsv(`/v1/usage.csv?${usageParameters(query)}`, { ...server, timeoutMs }),
   );
   process.stdout.write(process.stdout.isTTY ? csv.split(/\r?\n/).map(cleanText).join("\n") : csv);
+  notice(`Period: ${periodText(report.value.from, report.value.to)}`);
   for (const { text } of report.value.notes) notice(`Note: ${text}`);
 }

@@ -6,7 +6,7 @@ import { Problem } from "../form.tsx";
 
 /** Exports the displayed period. A plain link would save an error or a proxy's sign-in page as the file. */
 export function CsvButton({
-  usage: { from, to, price },
+  usage: { from, to, price, stepSeconds: step },
   by,
 }: {
   usage: Usage;
@@ -19,12 +19,15 @@ export function CsvButton({
     setBusy(true);
     setProblem("");
     try {
-      const query = `from=${from}&to=${to}${by === null ? "" : `&by=${by}`}${price === null ? "" : `&price=${price}`}`;
+      // Rounding would drop a first or last step that is only partly recorded.
+      const query = `from=${from - (from % step)}&to=${Math.ceil(to / step) * step}${by === null ? "" : `&by=${by}`}${price === null ? "" : `&price=${price}`}`;
       const href = URL.createObjectURL(await getCsv(`v1/usage.csv?${query}`));
-      const days = [from, to].map((at) => new Date(at * 1000).toISOString().slice(0, 10)).join("-to-");
+      const period = [from, to]
+        .map((at) => new Date(at * 1000).toISOString().replace(/:(\d+):.*/, "$1Z"))
+        .join("-to-");
       Object.assign(document.createElement("a"), {
         href,
-        download: `gpu-usage-${by === null ? "" : `by-${by}-`}${days}.csv`,
+        download: `gpu-usage-${by === null ? "" : `by-${by}-`}${period}.csv`,
       }).click();
       setTimeout(() => URL.revokeObjectURL(href), 60_000);
     } catch (error) {
