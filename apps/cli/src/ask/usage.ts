@@ -17,9 +17,14 @@ export function usageParameters(query: UsageQuery): URLSearchParams {
   );
 }
 
-export function fetchUsage(line: CommandLine, query: UsageQuery): Promise<FirstAnswer<Usage>> {
-  // Grouping a year of jobs takes longer than the default timeout.
-  const timeoutMs = Math.max(line.timeoutMs, query.by === "job" ? 30_000 : 0);
+/** The server rejects a query that would take longer. */
+const reportTimeoutMs = 30_000;
+
+export function fetchUsage(
+  line: CommandLine,
+  query: UsageQuery,
+  timeoutMs: number = Math.max(line.timeoutMs, reportTimeoutMs),
+): Promise<FirstAnswer<Usage>> {
   return askUpgraded(line, "GPU usage reports", (server) =>
     getAnswer(`/v1/usage?${usageParameters(query)}`, usageSchema, { ...server, timeoutMs }),
   );
@@ -28,7 +33,7 @@ export function fetchUsage(line: CommandLine, query: UsageQuery): Promise<FirstA
 /** Null if the job has no records or usage is unavailable, which must not hide the job's other details. */
 export async function fetchJobUsage(line: CommandLine, job: string): Promise<Usage | null> {
   try {
-    const { value } = await fetchUsage(line, { job });
+    const { value } = await fetchUsage(line, { job }, line.timeoutMs);
     return value.total === null ? null : value;
   } catch (error) {
     if (error instanceof RingRiftError) return null;

@@ -2,6 +2,7 @@ import { type EndpointsApp, pastSeconds, QueryError, routeAdder, wholeNumber } f
 import { type UsageNote, usageGroupings, usageSchema } from "@ringrift/protocol/internal";
 import { type UsageQuery, type UsageStore, usageCsv, usageReport } from "@ringrift/usage/internal";
 import { z } from "zod";
+import { ExportStreams, streamBody } from "./export-streams.ts";
 
 const defaultSeconds = 7 * 86_400;
 const maxExportRows = 250_000;
@@ -20,7 +21,7 @@ const parameters = {
     .string()
     .min(1, "expected a job ID")
     .optional()
-    .describe("Cover only this job: its ID, array task ID or `kind:id`."),
+    .describe("Cover only this job: its ID, array ID, array task ID or `kind:id`."),
   price: z
     .string()
     .regex(/^\d*\.?\d{1,20}$/, priceText)
@@ -42,9 +43,11 @@ export function addUsageRoutes(app: EndpointsApp, parts: UsageRouteParts): void 
   const { store, hasNode } = parts;
   const addRoute = routeAdder(app, "cluster", {
     USAGE_EXPORT_TOO_LARGE: { status: 400, title: "Invalid query", field: "from" },
+    USAGE_QUERY_TOO_LARGE: { status: 400, title: "Invalid query", field: "from" },
     default: { status: 503, title: "Usage unavailable" },
   });
-  function queryOf(given: Given, limit: number): UsageQuery {
+  const streams = new ExportStreams();
+  function queryOf(given: Given, limit: number, signal: AbortSignal): UsageQuery {
     const now = parts.wallSeconds();
     const {
       by,
@@ -56,7 +59,7 @@ export function addUsageRoutes(app: EndpointsApp, parts: UsageRouteParts): void 
     if (from >= to) throw new QueryError("from", "The start of the period must be before its end.");
     if (job !== undefined && (by ?? "job") !== "job")
       throw new QueryError("by", `One job's usage cannot be grouped by ${by}.`);
-    return { from, to, now, by, job, price, limit, hasNode };
+    return { from, to, now, by, job, price, limit, hasNode, signal };
   }
   const unavailable = "The usage database is currently unavailable.";
   addRoute("GET /v1/usage", {
@@ -67,8 +70,8 @@ export function addUsageRoutes(app: EndpointsApp, parts: UsageRouteParts): void 
       limit: wholeNumber(1, 1000).optional().describe("Maximum number of rows. Defaults to 100."),
     },
     answers: { 200: usageSchema, 503: unavailable },
-    handle: async (given) => {
-      const report = await usageReport(store, queryOf(given, given.limit ?? 100));
+    handle: async (given, { req }) => {
+      const report = await usageReport(store, queryOf(given, given.limit ?? 100, req.raw.signal));
       return { ...report, notes: [...report.notes, ...parts.notes()] };
     },
   });
@@ -77,13 +80,26 @@ export function addUsageRoutes(app: EndpointsApp, parts: UsageRouteParts): void 
     role: "viewer",
     parameters,
     answers: {
-      200: { meaning: "All rows of the grouping, or without one, the time series.", texts: ["text/csv"] },
+      200: {
+        meaning:
+          "All rows of the grouping, or without one, the time series. The `RingRift-Period` header states the recorded period.",
+        texts: ["text/csv"],
+      },
       503: unavailable,
     },
-    handle: async (given, context) =>
-      context.body(await usageCsv(store, queryOf(given, maxExportRows)), 200, {
+    handle: async (given, context) => {
+      const response = context.env?.outgoing;
+      if (response !== undefined) streams.admit(response);
+      const { from, to, chunks } = await usageCsv(
+        store,
+        queryOf(given, maxExportRows, context.req.raw.signal),
+      );
+      const period = [from, to].map((at) => new Date(at * 1000).toISOString().replace(/\.\d+/, ""));
+      return context.body(streamBody(chunks, response), 200, {
         "content-type": "text/csv; charset=utf-8",
         "content-disposition": `attachment; filename="gpu-usage${given.by === undefined ? "" : `-by-${given.by}`}.csv"`,
-      }),
+        "ringrift-period": period.join("/"),
+      });
+    },
   });
 }

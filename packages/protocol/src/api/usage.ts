@@ -71,7 +71,11 @@ const offender = z.object({
 export interface RepeatOffender extends Shape<typeof offender> {}
 
 const note = z.object({
-  code: z.string().describe("`no_data`, `partial_period`, `stale`, `no_scheduler` or `scheduler_failed`."),
+  code: z
+    .string()
+    .describe(
+      "`no_data`, `partial_period`, `rounded_period`, `stale`, `no_scheduler` or `scheduler_failed`.",
+    ),
   text: z.string(),
 });
 export interface UsageNote extends Shape<typeof note> {}
@@ -81,7 +85,7 @@ export const usageSchema = answer("Usage", usageSchemaName, {
   from: z
     .number()
     .describe(
-      "Start of the recorded time. The period is widened to whole hours or, for older data, UTC days.",
+      "Start of the recorded time. Both ends are rounded down to the hour or, for older data, to the nearest UTC day.",
     ),
   to: z.number().describe("End of the recorded time in the period."),
   price: z.number().nullable().describe("Per GPU-hour, in any currency."),

@@ -31,3 +31,24 @@ export function coveringBlocks(ids: readonly number[], from: number, to: number)
   const days = new Set(ids.filter((id) => isDay(id) && dayOf(id) >= from && dayOf(id) + daySeconds <= to));
   return ids.filter((id) => (isDay(id) ? days.has(id) : id >= from && id < to && !days.has(dayId(id))));
 }
+
+/** Unix timestamps. The end is exclusive. */
+export interface Period {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** A client's "now" is slightly old on arrival. */
+const presentSeconds = 10;
+/** Midnight is a multiple of this in every time zone. */
+const zoneSeconds = 900;
+
+/**
+ * Rounds a start or an end to the stored resolution, so adjacent periods neither overlap nor leave a gap. The
+ * nearest UTC day keeps the date of a local midnight.
+ */
+export function roundBoundary(time: number, now: number): number {
+  if (time < hourlySince(now)) return Math.max(retainedSince(now), dayOf(time + daySeconds / 2));
+  const isPresent = time >= now || time > now - Math.min(presentSeconds, now % zoneSeconds);
+  return isPresent ? Math.ceil(now / hourSeconds) * hourSeconds : hourOf(time);
+}

@@ -1,6 +1,7 @@
 // core: pure
 import { durationText } from "@ringrift/protocol";
 import { amountText, type UsageNote } from "@ringrift/protocol/internal";
+import { daySeconds, hourlyDays, hourlySince, retainedSince } from "../ledger/periods.ts";
 import type { Amounts } from "../ledger/rows.ts";
 import { toHours } from "./amounts.ts";
 import type { Selection, UsageQuery } from "./selection.ts";
@@ -19,13 +20,23 @@ export function notesOf(
   const note = (code: string, text: string): void => void notes.push({ code, text });
   const recorded = headers.reduce((sum, header) => sum + header.recorded, 0);
   const until = latest?.until ?? now;
-  // Widening can move the start to before both the request and the first record.
+  // Rounding can move the start to before both the request and the first record.
   const start = Math.max(from, Math.min(requested, headers[0]?.since ?? from));
-  if (total === null) note("no_data", noDataText(job, to >= now));
+  if (from === to && to > retainedSince(now))
+    note(
+      "no_data",
+      `The period is shorter than the resolution of the records: hours, or UTC days after ${hourlyDays} days. Select a longer one.`,
+    );
+  else if (total === null) note("no_data", noDataText(job, to >= now));
   else if (job === undefined && Math.min(to, until) - start - recorded > staleSeconds)
     note(
       "partial_period",
       `Records cover only ${durationText(recorded)} of the requested period. The rest is in no class.`,
+    );
+  if (total !== null && from < hourlySince(now) && to < now && to % daySeconds !== 0)
+    note(
+      "rounded_period",
+      `The start is rounded to a UTC day, but the end only once it is ${hourlyDays} days old. For this report to add up with later ones, use UTC dates, such as 2026-12-01Z.`,
     );
   if (now - until > staleSeconds && to > until)
     note(

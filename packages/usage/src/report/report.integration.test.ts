@@ -1,3 +1,4 @@
+import { text } from "node:stream/consumers";
 import type { JobOwner } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import {
@@ -40,7 +41,9 @@ it("selects a job by each of its IDs, and exports its name as text", async () =>
   );
   for (const job of ["5", "slurm:5", "4_1"]) expect(await totals(store, 1, { job })).toEqual({ idle: 8 });
   expect((await report(store, 1, { job: "6" })).total).toBeNull();
-  const lines = (await usageCsv(store, queryAt(1, { by: "job", price: 2 }))).split("\r\n");
+  const lines = (await text((await usageCsv(store, queryAt(1, { by: "job", price: 2 }))).chunks)).split(
+    "\r\n",
+  );
   expect(lines[1]).toBe("5,slurm,4_1,'=1+1,ada,0,0,0,0,8,0,8,0,0,0,16");
   await expect(usageCsv(store, queryAt(1, { by: "job", limit: 1 }))).rejects.toMatchObject({
     code: "USAGE_EXPORT_TOO_LARGE",
@@ -58,7 +61,7 @@ it("states what the totals do not cover", async () => {
   expect(await codes(0, 4)).toEqual(["partial_period", "stale", "no_scheduler"]);
 });
 
-it("does not call a period incomplete because it was widened to a whole hour", async () => {
+it("does not call a period incomplete because it was rounded to a whole hour", async () => {
   const store = openStore();
   await record(store, [0.5, 1], [node("a")]);
   expect((await report(store, 1, { from: at(0.75) })).notes).toEqual([]);

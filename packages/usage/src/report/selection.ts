@@ -1,101 +1,83 @@
-import { jobKinds } from "@ringrift/protocol";
 import { type UsageGrouping, usageClasses } from "@ringrift/protocol/internal";
 import type { BlockHeader } from "../ledger/block.ts";
-import {
-  coveringBlocks,
-  dayOf,
-  daySeconds,
-  hourlySince,
-  hourOf,
-  hourSeconds,
-  isDay,
-  retainedSince,
-} from "../ledger/periods.ts";
-import { sections } from "../ledger/rows.ts";
-import { type SumQuery, totalSql } from "../store/sums.ts";
-import type { Snapshot } from "../store/usage-store.ts";
-import type { ReportContext } from "./amounts.ts";
+import { daySeconds, hourlySince, hourSeconds, type Period, roundBoundary } from "../ledger/periods.ts";
+import { type Column, gpuSeconds, type Row } from "../ledger/rows.ts";
+import type { RankQuery } from "../store/ranking.ts";
+import { blocksOf, type Scope, sumScope } from "../store/scan.ts";
+import { totalSql } from "../store/sums.ts";
+import type { Reader } from "../store/usage-store.ts";
+import { faultSeconds, type ReportContext } from "./amounts.ts";
+import { jobScope } from "./job-scope.ts";
 
 export interface UsageQuery extends ReportContext {
   readonly from: number;
   readonly to: number;
   readonly now: number;
   readonly by?: UsageGrouping | undefined;
-  /** A job's ID, array task ID or `kind:id`. */
+  /** A job's ID, array ID, array task ID or `kind:id`. */
   readonly job?: string | undefined;
   readonly limit: number;
+  readonly signal?: AbortSignal;
 }
 
-/** What a query reads. */
-export interface Selection {
-  /** Widened to the stored resolution. */
-  readonly from: number;
-  readonly to: number;
+/** What a query reads. The period is rounded to the stored resolution. */
+export interface Selection extends Period {
+  /** The part of the period that has records. */
+  readonly recorded: Period;
   readonly headers: readonly BlockHeader[];
-  readonly blocks: readonly number[];
-  readonly jobKeys: readonly string[] | undefined;
+  readonly jobs: Scope;
   readonly stepSeconds: number;
-  readonly series: SumQuery;
-  readonly table: (SumQuery & { readonly section: UsageGrouping }) | null;
+  readonly series: Scope & { readonly group: string };
+  readonly table: Table | null;
 }
 
-export async function select(snapshot: Snapshot, query: UsageQuery): Promise<Selection> {
+interface Table extends RankQuery {
+  readonly section: UsageGrouping;
+  readonly columns: readonly Column[];
+}
+
+export async function select(reader: Reader, query: UsageQuery): Promise<Selection> {
   const { now, job, limit } = query;
-  const ids = snapshot.headers.map(({ id }) => id);
-  const hourly = hourlySince(now);
-  const start = Math.max(query.from, retainedSince(now));
-  const from = start < hourly ? dayOf(start) : hourOf(start);
-  const endStep = query.to < hourly ? daySeconds : hourSeconds;
-  const to = Math.ceil(Math.min(query.to, now) / endStep) * endStep;
-  const blocks = coveringBlocks(ids, from, to);
-  const isHourly = (blocks[0] ?? from) >= hourly;
+  const period = { from: roundBoundary(query.from, now), to: roundBoundary(query.to, now) };
+  const jobs: Scope = job === undefined ? { ...period, section: "job" } : await jobScope(reader, period, job);
+  const snapshot = await reader();
+  const blocks = blocksOf(snapshot, period);
+  const headers = snapshot.headers.filter(({ id }) => blocks.includes(id));
+  const isHourly = (blocks[0] ?? period.from) >= hourlySince(now);
   const stepSeconds = isHourly ? hourSeconds : daySeconds;
-  const keys = job === undefined ? undefined : await jobKeys(snapshot, blocks, job);
   const by = job === undefined ? query.by : "job";
   return {
-    from,
-    to,
-    blocks,
-    headers: snapshot.headers.filter(({ id }) => blocks.includes(id)),
-    jobKeys: keys,
+    ...period,
+    recorded: {
+      from: headers[0]?.since ?? Math.min(period.from, now),
+      to: headers.at(-1)?.until ?? Math.min(period.to, now),
+    },
+    headers,
+    jobs,
     stepSeconds,
     series: {
+      ...jobs,
       section: job === undefined ? "cluster" : "job",
-      blocks: isHourly
-        ? coveringBlocks(
-            ids.filter((id) => !isDay(id)),
-            from,
-            to,
-          )
-        : blocks,
-      keys,
+      isHourly,
       group: `block - block % ${stepSeconds}`,
     },
     table:
       by === undefined
         ? null
         : {
+            ...jobs,
             section: by,
-            blocks,
-            keys,
             limit,
             columns: [...usageClasses, "lost", "failed", "unmarked", "incidents"],
-            group: by === "fault" ? "label" : "key",
-            order: `unavailable + hung + idle + lost desc, ${totalSql} desc`,
+            order: ["sum(unavailable + hung + idle + lost)", `sum(${totalSql})`],
           },
   };
 }
 
-async function jobKeys(
-  { run }: Snapshot,
-  blocks: readonly number[],
-  name: string,
-): Promise<readonly string[]> {
-  const arrayId = /^(?:slurm:)?(\d+_\d+)$/.exec(name)?.[1];
-  if (arrayId === undefined) return [name, ...jobKinds.map((kind) => `${kind}:${name}`)];
-  const sql = `select key from amount where block in (select value from json_each(?))
-    and section = ${sections.indexOf("job")} and instr(label, ?) order by block desc limit 1`;
-  // Quotes inside a job's name are escaped, so only the field itself matches.
-  const [found] = await run([{ sql, values: [JSON.stringify(blocks), `"arrayId":"${arrayId}"`] }]);
-  return (found?.key ?? []).map(String);
+/** Faults are stored per node but listed by name, so they cannot be ranked by key. */
+export async function faultRows(reader: Reader, { from, to, columns }: Table): Promise<Row[]> {
+  const rows = await sumScope(reader, { from, to, columns, section: "fault", group: "label" });
+  return rows.sort(
+    (a, b) => faultSeconds(b) - faultSeconds(a) || gpuSeconds(b) - gpuSeconds(a) || (a.key < b.key ? -1 : 1),
+  );
 }

@@ -1,11 +1,13 @@
 import { RingRiftError } from "@ringrift/protocol";
 import { type UsageAmounts, type UsageGrouping, usageClasses } from "@ringrift/protocol/internal";
+import type { Period } from "../ledger/periods.ts";
 import type { Row } from "../ledger/rows.ts";
-import { readSums } from "../store/sums.ts";
+import { pagesOf, rankKeys, readPage } from "../store/ranking.ts";
+import { sumScope } from "../store/scan.ts";
 import type { UsageStore } from "../store/usage-store.ts";
 import { amountsOf, rowOf } from "./amounts.ts";
 import { type Cell, csvLine } from "./csv-line.ts";
-import { select, type UsageQuery } from "./selection.ts";
+import { faultRows, select, type UsageQuery } from "./selection.ts";
 
 const keyHeadings: Readonly<Record<UsageGrouping | "time", readonly string[]>> = {
   time: ["start"],
@@ -21,20 +23,40 @@ const amountHeadings = [
   "cost",
 ];
 
+interface UsageExport extends Period {
+  /** Each chunk is read on demand, so a slow client holds no lock. */
+  readonly chunks: AsyncGenerator<string>;
+}
+
 /** The table as CSV, or without a grouping, the time series. @throws RingRiftError rather than omit rows */
-export async function usageCsv(store: UsageStore, query: UsageQuery): Promise<string> {
-  const [by, sums] = await store.query(async (snapshot) => {
-    const { table, series } = await select(snapshot, query);
-    return [table?.section ?? "time", await readSums(snapshot, table ?? series)] as const;
-  });
-  if (sums.omitted > 0)
-    throw new RingRiftError(`The export has more than ${query.limit.toLocaleString("en-US")} rows.`, {
-      code: "USAGE_EXPORT_TOO_LARGE",
-      nextStep: "Export shorter periods.",
-    });
-  let text = csvLine([...keyHeadings[by], ...amountHeadings]);
-  for await (const page of sums.pages()) text += page.map((row) => csvLine(cellsOf(by, row, query))).join("");
-  return text;
+export function usageCsv(store: UsageStore, query: UsageQuery): Promise<UsageExport> {
+  return store.query(async (reader) => {
+    const { table, series, recorded } = await select(reader, query);
+    if (table === null || table.section === "fault") {
+      const rows = table === null ? await sumScope(reader, series) : await faultRows(reader, table);
+      return { ...recorded, chunks: chunksOf(table?.section ?? "time", [async () => rows], query) };
+    }
+    const { ranked, omitted } = await rankKeys(reader, { ...table, needsAll: true });
+    if (omitted > 0)
+      throw new RingRiftError(`The export has more than ${query.limit.toLocaleString("en-US")} rows.`, {
+        code: "USAGE_EXPORT_TOO_LARGE",
+        nextStep: "Export shorter periods.",
+      });
+    const pages = Array.from(
+      pagesOf(ranked),
+      (page) => () => store.query((next) => readPage(next, table, page), query.signal),
+    );
+    return { ...recorded, chunks: chunksOf(table.section, pages, query) };
+  }, query.signal);
+}
+
+async function* chunksOf(
+  by: UsageGrouping | "time",
+  pages: readonly (() => Promise<readonly Row[]>)[],
+  query: UsageQuery,
+): AsyncGenerator<string> {
+  yield csvLine([...keyHeadings[by], ...amountHeadings]);
+  for (const read of pages) yield (await read()).map((row) => csvLine(cellsOf(by, row, query))).join("");
 }
 
 function cellsOf(by: UsageGrouping | "time", row: Row, query: UsageQuery): Cell[] {

@@ -5,89 +5,79 @@ import {
   usageSchemaName,
   type Verdict,
 } from "@ringrift/protocol/internal";
-import { coveringBlocks, dayOf, daySeconds, isDay } from "../ledger/periods.ts";
-import { overflowKey, type Row, sumOf } from "../ledger/rows.ts";
-import { allRows, readRows, readSums } from "../store/sums.ts";
-import { jobLossIndex, type Snapshot, type UsageStore } from "../store/usage-store.ts";
+import { dayOf, daySeconds, isDay } from "../ledger/periods.ts";
+import { sumOf } from "../ledger/rows.ts";
+import { rankKeys, readRanked } from "../store/ranking.ts";
+import { sumScope } from "../store/scan.ts";
+import type { Reader, Snapshot, UsageStore } from "../store/usage-store.ts";
 import { amountsOf, lostWorkOf, nodeLink, rowOf } from "./amounts.ts";
-import { largestLosses, maxLosses } from "./losses.ts";
+import { costliestJobs } from "./costliest-jobs.ts";
+import { largestLosses } from "./losses.ts";
 import { notesOf } from "./notes.ts";
 import { findRepeatOffenders } from "./repeat-offenders.ts";
-import { type Selection, select, type UsageQuery } from "./selection.ts";
+import { faultRows, type Selection, select, type UsageQuery } from "./selection.ts";
 
 const offenderDays = 30;
 const faultColumns = ["unavailable", "hung", "lost", "unmarked", "incidents"] as const;
 
 /** The response of `GET /v1/usage`. @throws RingRiftError */
 export function usageReport(store: UsageStore, query: UsageQuery): Promise<Usage> {
-  return store.query(async (snapshot) => {
+  return store.query(async (reader) => {
     const { price, job, now } = query;
-    const selection = await select(snapshot, query);
-    const { blocks, headers, table, stepSeconds } = selection;
-    const series = await readRows(snapshot, selection.series);
+    const selection = await select(reader, query);
+    const { from, to, stepSeconds } = selection;
+    const series = await sumScope(reader, selection.series);
     const total = series.length === 0 ? null : sumOf(series);
-    const sums = table && (await readSums(snapshot, table));
     const isCluster = job === undefined;
-    const verdicts = isCluster
-      ? await readRows(snapshot, { section: "verdict", blocks, order: "lost desc" })
-      : [];
+    const verdicts = isCluster ? await sumScope(reader, { from, to, section: "verdict" }) : [];
+    const table = await tableOf(reader, selection, query);
     const faults = isCluster
-      ? await readRows(snapshot, { section: "fault", blocks, columns: faultColumns })
+      ? await sumScope(reader, { from, to, section: "fault", columns: faultColumns })
       : [];
     return {
       schema: usageSchemaName,
-      from: headers[0]?.since ?? selection.from,
-      to: headers.at(-1)?.until ?? Math.max(selection.from, Math.min(query.to, now)),
+      ...selection.recorded,
       price,
       total: total && amountsOf(total, price),
-      lostWork: verdicts.map((row) => ({ verdict: row.key as Verdict, ...lostWorkOf(row) })),
-      losses: largestLosses(await costliestJobs(snapshot, selection), faults, query),
-      repeatOffenders: isCluster ? await repeatOffenders(snapshot, selection, query) : [],
+      lostWork: verdicts
+        .sort((a, b) => b.lost - a.lost)
+        .map((row) => ({ verdict: row.key as Verdict, ...lostWorkOf(row) })),
+      losses: largestLosses(await costliestJobs(reader, selection.jobs), faults, query),
+      repeatOffenders: isCluster ? await repeatOffenders(reader, selection, query) : [],
       stepSeconds,
       series: series.map((row) => ({ at: Number(row.key), hours: amountsOf(row, null).hours })),
-      by: table?.section ?? null,
-      rows:
-        table !== null && sums !== null
-          ? (await allRows(sums)).map((row) => rowOf(table.section, row, query))
-          : [],
-      omittedRows: sums?.omitted ?? 0,
-      notes: notesOf(query, selection, total, await latestRecord(snapshot, now)),
+      ...table,
+      notes: notesOf(query, selection, total, await latestRecord(await reader(), now)),
       timestamp: now,
     };
-  });
+  }, query.signal);
 }
 
-/**
- * Avoids adding up every job. The largest rows give a lower bound for the last listed loss. In n blocks, rows
- * below 1/2n of that bound add up to less than half of it, so a job's larger rows must supply the other half.
- */
-async function costliestJobs(snapshot: Snapshot, { blocks, jobKeys }: Selection): Promise<Row[]> {
-  const { loss, condition } = jobLossIndex;
-  const jobs = `amount indexed by jobLoss where block = blocks.value and ${condition} and key != '${overflowKey}'`;
-  const lastListed = `order by 1 desc limit 1 offset ${maxLosses - 1}`;
-  const sql = `with blocks as materialized (
-      select value, coalesce((select ${loss} from ${jobs} ${lastListed}), 0) as cutoff from json_each(?) as blocks),
-    bound as (select max(${loss}) as loss from blocks cross join ${jobs} and ${loss} >= max(1, cutoff) group by key ${lastListed}),
-    half as materialized (select coalesce((select loss from bound), 1) / 2.0 as loss)
-    select key from blocks cross join ${jobs} and ${loss} >= (select loss from half) / ?
-    group by key having sum(${loss}) >= (select loss from half)`;
-  const values = [JSON.stringify(blocks), blocks.length];
-  const keys = jobKeys ?? ((await snapshot.run([{ sql, values }]))[0]?.key ?? []).map(String);
-  return await readRows(snapshot, { section: "job", blocks, keys, order: `${loss} desc`, limit: maxLosses });
+async function tableOf(
+  reader: Reader,
+  { table }: Selection,
+  query: UsageQuery,
+): Promise<Pick<Usage, "by" | "rows" | "omittedRows">> {
+  if (table === null) return { by: null, rows: [], omittedRows: 0 };
+  const { section: by, limit } = table;
+  const ranking = by === "fault" ? null : await rankKeys(reader, table);
+  const rows =
+    ranking === null ? await faultRows(reader, table) : await readRanked(reader, table, ranking.ranked);
+  return {
+    by,
+    rows: rows.slice(0, limit).map((row) => rowOf(by, row, query)),
+    omittedRows: ranking?.omitted ?? Math.max(0, rows.length - limit),
+  };
 }
 
 async function repeatOffenders(
-  snapshot: Snapshot,
+  reader: Reader,
   { to }: Selection,
   { hasNode }: UsageQuery,
 ): Promise<RepeatOffender[]> {
-  const blocks = coveringBlocks(
-    snapshot.headers.map(({ id }) => id),
-    dayOf(to) - offenderDays * daySeconds,
-    to,
-  );
+  const from = dayOf(to) - offenderDays * daySeconds;
   const columns = ["jobs", "failures", "jobSeconds", "jobShares"] as const;
-  const rows = await readRows(snapshot, { section: "node", blocks, columns, where: "jobs > 0" });
+  const rows = await sumScope(reader, { from, to, section: "node", columns, where: "jobs > 0" });
   return findRepeatOffenders(
     rows.map(({ key, jobs, failures, jobSeconds, jobShares }) => ({
       node: key,

@@ -53,9 +53,7 @@ async function deriveDay(snapshot: Snapshot, id: number, hours: readonly BlockHe
   const blocks = hours.map((hour) => hour.id);
   // If a section overflows, the smallest rows lose their names.
   for (const section of sections)
-    for await (const page of (
-      await readSums(snapshot, { section, blocks, order: `${totalSql} + lost desc` })
-    ).pages())
+    for await (const page of readSums(snapshot, { section, blocks, order: `${totalSql} + lost desc` }))
       for (const row of page) addAmounts(day.rows.row(section, row.key, row.label), row);
   await snapshot.run(writeSteps(day));
 }

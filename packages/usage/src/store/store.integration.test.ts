@@ -64,9 +64,9 @@ it("keeps the totals of deleted hours, and gives them to a new server", async ()
   const period = { from: at(30), to: at(200.5) };
   expect(await report(a, 300, period)).toMatchObject({
     from: at(24),
-    to: at(201),
+    to: at(200),
     stepSeconds: 86_400,
-    total: { gpuHours: 8 * 177 },
+    total: { gpuHours: 8 * 176 },
   });
   expect(await report(b, 300, period)).toEqual(await report(a, 300, period));
   expect(await readCounters(b)).toEqual(await readCounters(a));

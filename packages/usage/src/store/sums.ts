@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type { SqlStep } from "@ringrift/history/internal";
 import { usageClasses } from "@ringrift/protocol/internal";
 import { type Column, columns, type Row, type Section, sections } from "../ledger/rows.ts";
 import type { Snapshot } from "./usage-store.ts";
@@ -7,7 +8,7 @@ export const totalSql: string = usageClasses.join(" + ");
 /** Parsing a page takes about 5 ms. */
 const pageRows = 2000;
 
-export interface SumQuery {
+interface SumQuery {
   readonly section: Section;
   readonly blocks: readonly number[];
   /** The others are returned as 0. */
@@ -15,59 +16,61 @@ export interface SumQuery {
   readonly keys?: readonly string[] | undefined;
   /** SQL, never user input: the key of the result, a condition on stored rows, and the order of the sums. */
   readonly group?: string;
-  readonly where?: string;
+  readonly where?: string | undefined;
   readonly order?: string;
-  readonly limit?: number;
+  /** A condition on the key. */
+  readonly slice?: SqlStep;
 }
 
-export interface Sums {
-  /** Rows beyond the limit. */
-  readonly omitted: number;
-  /** Yields to the event loop between pages, because a blocked leader loses its lease. */
-  pages(): AsyncGenerator<readonly Row[]>;
-}
-
-/** Adds up one section over some blocks. */
-export async function readSums({ run }: Snapshot, query: SumQuery): Promise<Sums> {
-  const {
-    section,
-    blocks,
-    keys,
-    columns: summed = columns,
-    group = "key",
-    where = "true",
-    order = "name",
-    limit = -1,
-  } = query;
-  const fields = columns.map((name) => `'${name}', ${summed.includes(name) ? name : 0}`);
-  const label = section === "job" || section === "fault" ? "max(label)" : "''";
-  const sql = `with sums as materialized (
-      select ${group} as name, ${label} as label, ${summed.map((name) => `sum(${name}) as ${name}`)} from amount
-      where block in (select value from json_each(?)) and section = ${sections.indexOf(section)} and ${where}
-      ${keys === undefined ? "" : "and key in (select value from json_each(?))"} group by name),
-    ranked as (
-      select row_number() over () - 1 as rank, json from (
-        select json_object('key', cast(name as text), 'label', label, ${fields}) as json from sums order by ${order}, name limit ?))
-    select '[' || group_concat(json order by rank) || ']' as page, (select count(*) from sums) as count from ranked group by rank / ${pageRows}`;
-  const values = [JSON.stringify(blocks), ...(keys === undefined ? [] : [JSON.stringify(keys)]), limit];
-  const [{ page = [], count = [] } = {}] = await run([{ sql, values }]);
+/** The stored rows of a query, to follow `from`. */
+export function rowsSql({
+  section,
+  blocks,
+  keys,
+  where = "true",
+  slice,
+}: Omit<SumQuery, "order">): Required<Pick<SqlStep, "sql" | "values">> {
   return {
-    omitted: limit < 0 ? 0 : Math.max(0, Number(count[0] ?? 0) - limit),
-    async *pages() {
-      for (const json of page) {
-        yield JSON.parse(String(json));
-        await nextTurn();
-      }
-    },
+    sql: `amount where block in (select value from json_each(?)) and section = ${sections.indexOf(section)} and ${where}
+      and ${slice?.sql ?? "true"} ${keys === undefined ? "" : "and key in (select value from json_each(?))"}`,
+    values: [
+      JSON.stringify(blocks),
+      ...(slice?.values ?? []),
+      ...(keys === undefined ? [] : [JSON.stringify(keys)]),
+    ],
   };
 }
 
-export async function allRows(sums: Sums): Promise<Row[]> {
-  const rows: Row[] = [];
-  for await (const page of sums.pages()) rows.push(...page);
-  return rows;
+export function sumsSql({
+  section,
+  columns: summed = columns,
+}: Pick<SumQuery, "section" | "columns">): string {
+  const label = section === "job" || section === "fault" ? "max(label)" : "''";
+  return `${label} as label, ${summed.map((name) => `sum(${name}) as ${name}`)}`;
+}
+
+/** A `Row` from `name` and the results of `sumsSql`. */
+export function rowJson({ columns: summed = columns }: Pick<SumQuery, "columns">): string {
+  const fields = columns.map((name) => `'${name}', ${summed.includes(name) ? name : 0}`);
+  return `json_object('key', cast(name as text), 'label', label, ${fields})`;
+}
+
+/** Adds up one section in one statement. Yields to the event loop between pages, because a blocked leader loses its lease. */
+export async function* readSums({ run }: Snapshot, query: SumQuery): AsyncGenerator<readonly Row[]> {
+  const { group = "key", order = "name" } = query;
+  const rows = rowsSql(query);
+  const sql = `with sums as materialized (select ${group} as name, ${sumsSql(query)} from ${rows.sql} group by name),
+    ranked as (select row_number() over () - 1 as rank, json from (select ${rowJson(query)} as json from sums order by ${order}, name limit -1))
+    select '[' || group_concat(json order by rank) || ']' as page from ranked group by rank / ${pageRows}`;
+  const [{ page = [] } = {}] = await run([{ sql, values: rows.values }]);
+  for (const json of page) {
+    yield JSON.parse(String(json));
+    await nextTurn();
+  }
 }
 
 export async function readRows(snapshot: Snapshot, query: SumQuery): Promise<Row[]> {
-  return await allRows(await readSums(snapshot, query));
+  const rows: Row[] = [];
+  for await (const page of readSums(snapshot, query)) rows.push(...page);
+  return rows;
 }

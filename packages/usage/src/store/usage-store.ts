@@ -3,6 +3,7 @@ import { RingRiftError } from "@ringrift/protocol";
 import { type Block, type BlockHeader, packRows, unpackBlock } from "../ledger/block.ts";
 import { dayId, supersedes } from "../ledger/periods.ts";
 import { columns, sections } from "../ledger/rows.ts";
+import { QueryQueue } from "./query-queue.ts";
 
 const formatVersion = 1;
 const headerColumns = ["id", "observed", "revision", "nonce", "since", "until", "recorded"] as const;
@@ -21,8 +22,6 @@ const schema = `
   create table counter (name text primary key, expired real not null default 0, published real not null default 0)`;
 const headerFields = headerColumns.map((name) => `'${name}', ${name}`).join();
 
-const maxQueuedQueries = 32;
-
 interface UsageStoreOptions {
   readonly path: string;
   readonly spareBytes?: number;
@@ -36,12 +35,14 @@ export interface Snapshot {
   readonly headers: readonly BlockHeader[];
 }
 
+/** Returns the snapshot for a query's next statement. Writes can run between two calls. */
+export type Reader = () => Promise<Snapshot>;
+
 /** `usage.db`, accessed on its own thread. Every method can throw `HistoryError`. */
 export class UsageStore {
   readonly #file: HistoryFile;
   #lastAccess: Promise<unknown> = Promise.resolve();
-  #lastQuery: Promise<unknown> = Promise.resolve();
-  #queries = 0;
+  readonly #queries = new QueryQueue<Snapshot>((use) => this.exclusive(use));
   #isClosed = false;
 
   constructor(options: UsageStoreOptions) {
@@ -69,21 +70,9 @@ export class UsageStore {
     return result;
   }
 
-  /** Like `exclusive`, in a queue of its own, so that a write waits for at most one query. */
-  async query<Result>(use: (snapshot: Snapshot) => Promise<Result>): Promise<Result> {
-    if (this.#queries >= maxQueuedQueries)
-      throw new RingRiftError("Too many usage queries are waiting.", {
-        code: "USAGE_UNAVAILABLE",
-        nextStep: "Try again shortly.",
-      });
-    this.#queries += 1;
-    const result = this.#lastQuery.then(() => this.exclusive(use));
-    this.#lastQuery = result
-      .catch(() => undefined)
-      .then(() => {
-        this.#queries -= 1;
-      });
-    return await result;
+  /** @throws RingRiftError if it is canceled or takes too long */
+  query<Result>(use: (reader: Reader) => Promise<Result>, signal?: AbortSignal): Promise<Result> {
+    return this.#queries.run(use, signal);
   }
 
   headers(): Promise<readonly BlockHeader[]> {
