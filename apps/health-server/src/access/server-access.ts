@@ -5,8 +5,8 @@ import { addSignIn, type EndpointsApp } from "@ringrift/endpoints";
 import { type AccessPolicy, TokenFiles, type TrustedProxy } from "@ringrift/endpoints/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { Overview } from "@ringrift/overview";
-import { type ProgramContext, WatchedFiles } from "@ringrift/program";
-import { AuditLog } from "../audit/audit-log.ts";
+import { createStateFile, type ProgramContext, WatchedFiles } from "@ringrift/program";
+import { AuditLog, auditFilesSchema } from "../audit/audit-log.ts";
 import { addAuditRoute } from "../audit/audit-route.ts";
 import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 import { loadProxy } from "./proxy-files.ts";
@@ -42,7 +42,20 @@ export class ServerAccess {
     this.watchedFiles = new WatchedFiles([apiTokenFile, viewerTokenFile, proxySecretFile, proxyCertFile]);
     this.#files = new TokenFiles(config, (text) => log.warn(text));
     this.#proxy = loadProxy(config);
-    const audit = new AuditLog({ ...clock, nodeId, directory: join(dataDir, "audit"), mesh, log });
+    const knownFiles = createStateFile(join(dataDir, "audit-files.json"), {
+      schema: auditFilesSchema,
+      times: [],
+      clock,
+      onProblem: (problem) => log.error(problem),
+    });
+    const audit = new AuditLog({
+      ...clock,
+      nodeId,
+      directory: join(dataDir, "audit"),
+      mesh,
+      log,
+      knownFiles,
+    });
     this.#audit = audit;
     mesh.onEvent((event) => audit.onMeshEvent(event));
     tasks.every("audit_replication", tickMs, () => audit.tick());

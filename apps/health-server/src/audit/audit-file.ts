@@ -1,4 +1,5 @@
-import { writeFile } from "node:fs/promises";
+import { type Stats, statSync } from "node:fs";
+import { readFile, stat, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { readIfExistsSync, replaceFile, retryLoad } from "@ringrift/files";
 import { makeDataFolder } from "@ringrift/program";
@@ -10,12 +11,16 @@ const entriesPerChunk = 500;
 
 /** An audit table that is persisted as JSON Lines. Writes never block a request. */
 export class AuditFile {
-  table: AuditTable;
+  readonly table: AuditTable;
+  /** As of the last load. */
+  unreadableLines = 0;
   readonly #path: string;
   readonly #limit: number;
   readonly #warn: (text: string) => void;
   #pending: AuditEntry[] = [];
   #lines = 0;
+  /** Identifies the file as this process left it. */
+  #signature = "";
   /** False if the file may end in a partial line. */
   #endsCleanly = true;
   #writing: Promise<void> | null = null;
@@ -33,6 +38,10 @@ export class AuditFile {
   /** False while the table lacks the stored entries. */
   get isLoaded(): boolean {
     return this.#readProblem === null;
+  }
+
+  get isEmpty(): boolean {
+    return this.#lines === 0;
   }
 
   problem(): string | null {
@@ -54,10 +63,32 @@ export class AuditFile {
     await this.#writing;
   }
 
+  /** Writes entries again if the file was deleted, replaced or edited. Never rejects. */
+  async verify(): Promise<void> {
+    if (this.table.size > 0) this.#writing ??= this.#write();
+    await this.#writing;
+  }
+
+  async #requeueLost(): Promise<void> {
+    const signature = signatureOf(await stat(this.#path).catch(unlessMissing));
+    if (!this.isLoaded || signature === this.#signature) return;
+    const text = (await readFile(this.#path, "utf8").catch(unlessMissing)) ?? "";
+    const stored = new Set(this.#merge(text).map(keyOf));
+    const queued = this.#pending.length;
+    this.#pending = this.table.all().filter((entry) => !stored.has(keyOf(entry)));
+    this.#signature = signature;
+    if (this.#pending.length > queued)
+      this.#warn(`Entries were removed from ${this.#path}. Writing them again.`);
+  }
+
   async #write(): Promise<void> {
     try {
       await makeDataFolder(dirname(this.#path));
-      while (this.#pending.length > 0) await this.#append(this.#pending.slice(0, entriesPerChunk));
+      await this.#requeueLost();
+      while (this.#pending.length > 0)
+        await this.#append(this.#pending.slice(0, entriesPerChunk)).finally(async () => {
+          this.#signature = signatureOf(await stat(this.#path).catch(unlessMissing));
+        });
       this.#writeProblem = null;
     } catch (error) {
       const problem = `Failed to write the audit log to ${this.#path}: ${errorText(error)}.`;
@@ -91,6 +122,7 @@ export class AuditFile {
   #load(): void {
     try {
       this.#restore(readIfExistsSync(this.#path) ?? "");
+      if (this.#lines > 0) this.#signature = signatureOf(statSync(this.#path));
     } catch (error) {
       this.#readProblem = `Failed to read the audit log from ${this.#path}: ${errorText(error)}.`;
       this.#warn(this.#readProblem);
@@ -100,18 +132,34 @@ export class AuditFile {
   }
 
   #restore(text: string): void {
+    const { length } = this.#merge(text);
+    this.#readProblem = null;
+    this.unreadableLines = this.#lines - length;
+    if (this.unreadableLines > 0)
+      this.#warn(`Skipped unreadable lines in ${this.#path}: ${this.unreadableLines}.`);
+  }
+
+  /** Adds the file's entries to the table, and returns them. */
+  #merge(text: string): readonly AuditEntry[] {
     const lines = text.split("\n").filter((line) => line !== "");
     const entries = lines.flatMap((line) => parseLine(line) ?? []);
-    // A table accepts each source's entries only in order.
-    const newer = this.table.all();
-    this.table = new AuditTable(this.#limit);
-    for (const entry of [...entries, ...newer]) this.table.add(entry);
-    this.#readProblem = null;
+    for (const entry of entries) this.table.add(entry);
     this.#lines = lines.length;
     this.#endsCleanly &&= text === "" || text.endsWith("\n");
-    if (entries.length < lines.length)
-      this.#warn(`Skipped unreadable lines in ${this.#path}: ${lines.length - entries.length}.`);
+    return entries;
   }
+}
+
+function keyOf({ source, seq }: AuditEntry): string {
+  return `${source} ${seq}`;
+}
+
+function signatureOf(stats: Stats | undefined): string {
+  return stats === undefined ? "" : `${stats.ino} ${stats.size} ${stats.mtimeMs}`;
+}
+
+function unlessMissing(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== "ENOENT") throw error;
 }
 
 function* chunks(entries: readonly AuditEntry[]): Generator<string> {

@@ -11,7 +11,10 @@ let root = "";
 let now = 0;
 const logs = new Map<string, AuditLog>();
 const inFlight: (() => void)[] = [];
+const knownFiles = new Map<string, Record<string, number>>();
+let sentEntries = 0;
 beforeEach(() => {
+  knownFiles.clear();
   root = mkdtempSync(join(tmpdir(), "ringrift-audit-"));
 });
 afterEach(async () => {
@@ -28,8 +31,13 @@ function open(nodeId: string, limit: number = 1000): AuditLog {
     log: { info: () => undefined, error: () => undefined },
     wallSeconds: () => ++now,
     limits: { change: limit, node: limit, session: limit, refusal: limit },
+    knownFiles: {
+      load: () => knownFiles.get(nodeId) ?? null,
+      save: (value) => knownFiles.set(nodeId, value),
+    },
     mesh: {
       sendAudit: (message, to) => {
+        if (message.kind === "entries") sentEntries += message.entries.length;
         const text = encodeFrame({ type: "audit", message });
         expect(Buffer.byteLength(text)).toBeLessThan(maxFrameBytes);
         expect(decodeFrame(text)).toHaveProperty("type", "audit");
@@ -203,4 +211,74 @@ it("does not compact a file that is writable but unreadable", async () => {
   }
   vi.restoreAllMocks();
   expect(readFileSync(join(root, "a/change.v1.jsonl"), "utf8")).toContain('"old"');
+});
+
+const five = ["1", "2", "3", "4", "5"];
+const fileOf = (nodeId: string): string => join(root, nodeId, "change.v1.jsonl");
+
+async function replicateFive(): Promise<void> {
+  const [a, b] = [open("a"), open("b")];
+  for (const summary of five) a.record(record("change", summary));
+  settle();
+  await Promise.all([a.flush(), b.flush()]);
+}
+
+function editLines(nodeId: string, indexes: readonly number[], text: string): void {
+  const lines = readFileSync(fileOf(nodeId), "utf8").split("\n");
+  writeFileSync(
+    fileOf(nodeId),
+    lines.map((line, index) => (indexes.includes(index) ? text : line)).join("\n"),
+  );
+}
+
+function settleForSeconds(): void {
+  for (let tick = 0; tick < 5; tick += 1) settle();
+}
+
+const damages: readonly [string, () => void][] = [
+  ["a damaged first line", () => editLines("a", [0], "\0")],
+  ["a damaged last line", () => editLines("a", [4], "\0")],
+  ["deleted lines", () => editLines("a", [1, 3], "")],
+  ["a deleted directory", () => rmSync(join(root, "a"), { recursive: true })],
+];
+
+it.each(damages)("reports %s until a peer has restored the entries", async (_, damage) => {
+  await replicateFive();
+  damage();
+  const log = open("a");
+  expect(log.incomplete("change", 0)).toContain("incomplete");
+  expect(log.incomplete("session", 0)).toBeNull();
+  settleForSeconds();
+  expect(log.incomplete("change", 0)).toBeNull();
+  await log.flush();
+  expect(summaries(open("a"))).toEqual(five);
+});
+
+it.each(damages)("repairs %s from memory while it is running", async (_, damage) => {
+  await replicateFive();
+  damage();
+  await logs.get("a")?.flush();
+  expect(summaries(open("a"))).toEqual(five);
+});
+
+it("keeps reporting an entry that no server has, without requesting it in a loop", async () => {
+  await replicateFive();
+  editLines("a", [1, 3], "");
+  editLines("b", [1], "");
+  const [log] = [open("a"), open("b")];
+  settleForSeconds();
+  sentEntries = 0;
+  settleForSeconds();
+  expect([summaries(log), sentEntries]).toEqual([["1", "3", "4", "5"], 0]);
+  expect(log.incomplete("change", 0)).toContain("restored: 1.");
+});
+
+it("neither reports nor restores trimmed entries", () => {
+  const [a, b] = [open("a", 10), open("b")];
+  for (let index = 1; index <= 40; index += 1) b.record(record("change", `${index}`));
+  settleForSeconds();
+  sentEntries = 0;
+  a.endRateWindow();
+  settleForSeconds();
+  expect([summaries(a)[0], sentEntries, a.incomplete("change", 0)]).toEqual(["31", 0, null]);
 });

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { RefusalLimit, type SessionClaim } from "@ringrift/endpoints/internal";
 import type { Mesh, MeshEvent } from "@ringrift/mesh";
-import type { ProgramContext } from "@ringrift/program";
+import type { ProgramContext, StateFile } from "@ringrift/program";
 import {
   type AuditCategory,
   type AuditMessage,
@@ -11,7 +11,9 @@ import {
   maxAuditSummaryLength,
   singleLine,
 } from "@ringrift/protocol/internal";
+import { z } from "zod";
 import { AuditFile } from "./audit-file.ts";
+import { AuditRepair } from "./audit-repair.ts";
 import type { AuditTable } from "./audit-table.ts";
 
 const retention: Readonly<Record<AuditCategory, number>> = {
@@ -22,6 +24,11 @@ const retention: Readonly<Record<AuditCategory, number>> = {
 };
 const announcementsPerTick = 20;
 const recordsPerAgent = 30;
+/** A pull gets no response if nothing is missing, so a copy counts as finished after this many quiet ticks. */
+const quietTicks = 3;
+
+/** The categories that have stored entries, each with the time at which its file was found missing, or 0. */
+export const auditFilesSchema = z.record(z.string(), z.number());
 
 export interface AuditLogOptions {
   readonly nodeId: string;
@@ -29,6 +36,7 @@ export interface AuditLogOptions {
   readonly mesh: Pick<Mesh, "sendAudit">;
   readonly log: Pick<ProgramContext["log"], "info" | "error">;
   readonly wallSeconds: () => number;
+  readonly knownFiles?: Pick<StateFile<Record<string, number>>, "load" | "save">;
   readonly limits?: typeof retention;
 }
 
@@ -40,6 +48,11 @@ export class AuditLog {
   readonly #startedAt: number;
   readonly #refusals = new RefusalLimit();
   readonly #agentRecords = new Map<string, number>();
+  readonly #repairs = new Map(auditCategories.map((category) => [category, new AuditRepair()]));
+  /** The remaining quiet ticks of each category that is being copied. */
+  readonly #copying = new Map<AuditCategory, number>();
+  #lostAt: Readonly<Record<string, number>>;
+  #ticksWithPeers = 0;
   /** Since the last tick. */
   #appended = 0;
   /** The servers that the last pull was sent to. */
@@ -57,6 +70,9 @@ export class AuditLog {
       session: open("session"),
       refusal: open("refusal"),
     };
+    this.#lostAt = options.knownFiles?.load() ?? {};
+    for (const [category, { isLoaded, isEmpty }] of Object.entries(this.#files))
+      if (isLoaded && isEmpty && category in this.#lostAt) this.#setLostAt(category, options.wallSeconds());
   }
 
   record(record: AuditRecord, host: string = this.#options.nodeId): void {
@@ -75,7 +91,10 @@ export class AuditLog {
   }
 
   onMeshEvent(event: MeshEvent): void {
-    if (event.type === "connected" && event.role === "server") this.tick();
+    if (event.type === "connected" && event.role === "server") {
+      for (const repair of this.#repairs.values()) repair.restart();
+      this.tick();
+    }
     if (event.type !== "audit") return;
     const { message, nodeId, role } = event;
     if (role === "server") this.#replicate(message, nodeId);
@@ -85,12 +104,36 @@ export class AuditLog {
   /** Call it every second. */
   tick(): void {
     this.#appended = 0;
-    for (const category of auditCategories) this.peers = this.#pull(category);
+    for (const category of auditCategories) {
+      this.peers = this.#pull(category);
+      this.#copying.set(category, Math.max(0, (this.#copying.get(category) ?? 0) - 1));
+      for (const peer of this.peers) {
+        const positions = this.#repairs.get(category)?.positions(this.table(category), peer);
+        if (positions) this.#options.mesh.sendAudit({ kind: "pull", category, positions }, peer);
+      }
+    }
+    if (this.peers.length > 0) this.#ticksWithPeers += 1;
+  }
+
+  /** Why entries of a category from this time on may be missing. Null if none are known to be. */
+  incomplete(category: AuditCategory, since: number): string | null {
+    const { table, unreadableLines } = this.#files[category];
+    const prefix = `The ${category} category is incomplete`;
+    const lostAt = this.#lostAt[category] ?? 0;
+    const missing = table.missing();
+    if (this.#copying.get(category)) return `${prefix}: it is being copied from the other servers.`;
+    if (lostAt > since)
+      return `${prefix} before ${new Date(lostAt * 1000).toISOString()}: its file was lost.`;
+    if (missing > 0) return `${prefix}. Lost entries that have not been restored: ${missing}.`;
+    return unreadableLines > 0 && this.#ticksWithPeers <= quietTicks
+      ? `The ${category} category may be incomplete. Unreadable lines in its file: ${unreadableLines}.`
+      : null;
   }
 
   /** Records the suppressed refusals and resets the rate limits. Call it every minute. */
   endRateWindow(): void {
     this.#agentRecords.clear();
+    for (const [category, repair] of this.#repairs) if (this.table(category).missing() > 0) repair.restart();
     for (const record of this.#refusals.flush()) this.#append(record, this.#options.nodeId);
   }
 
@@ -103,7 +146,14 @@ export class AuditLog {
   }
 
   async flush(): Promise<void> {
-    await Promise.all(Object.values(this.#files).map((file) => file.flush()));
+    await Promise.all(Object.values(this.#files).map((file) => file.verify()));
+    for (const [category, { isEmpty }] of Object.entries(this.#files))
+      if (!isEmpty && this.#lostAt[category] === undefined) this.#setLostAt(category, 0);
+  }
+
+  #setLostAt(category: string, time: number): void {
+    this.#lostAt = { ...this.#lostAt, [category]: time };
+    this.#options.knownFiles?.save(this.#lostAt);
   }
 
   /** An agent must not be able to displace changes, end sessions or flood the log. */
@@ -149,8 +199,11 @@ export class AuditLog {
       if (page.entries.length > 0) this.#options.mesh.sendAudit({ kind: "entries", category, ...page }, peer);
       return;
     }
+    this.#repairs.get(category)?.onPage(this.table(category), peer, message.entries);
     // A page of known entries means that another pull is already ahead.
     const isUseful = message.entries.length === 0 || this.#files[category].add(message.entries) > 0;
+    if (message.entries.length > 0 && isUseful) this.#copying.set(category, message.hasMore ? quietTicks : 0);
+    if (message.entries.some(({ at }) => at < (this.#lostAt[category] ?? 0))) this.#setLostAt(category, 0);
     if (message.hasMore && isUseful) this.#pull(category, peer);
   }
 }

@@ -76,5 +76,6 @@ function gaps(
       ? `The ${category} category has reached its retention limit and starts at ${new Date(from * 1000).toISOString()}.`
       : [];
   });
-  return [...absent, ...trimmed, audit.problem() ?? []].flat();
+  const incomplete = categories.flatMap((category) => audit.incomplete(category, since) ?? []);
+  return [...absent, ...incomplete, ...trimmed, audit.problem() ?? []].flat();
 }

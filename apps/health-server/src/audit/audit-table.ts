@@ -8,7 +8,14 @@ const pageLength = 64 * 1024;
 /** Trimming sorts all entries, so it is done in batches. */
 const slack = 1.1;
 
-/** The newest entries of one category. Each source's entries must be added in order. */
+/** Missing sequence numbers of a source, inclusive. */
+export interface Gap {
+  readonly source: string;
+  readonly first: number;
+  readonly last: number;
+}
+
+/** The newest entries of one category. */
 export class AuditTable {
   readonly #limit: number;
   #bySource = new Map<string, AuditEntry[]>();
@@ -31,14 +38,37 @@ export class AuditTable {
     return this.#size >= this.#limit ? this.#oldestAt : null;
   }
 
-  /** False for an entry that is already known. */
+  /** False for an entry that is already known, or was trimmed. */
   add(entry: AuditEntry): boolean {
-    if (entry.seq <= this.position(entry.source)) return false;
-    this.#positions.delete(entry.source);
-    this.#positions.set(entry.source, entry.seq);
+    if (entry.seq <= this.position(entry.source)) {
+      const list = this.#bySource.get(entry.source) ?? [];
+      if (list[indexOf(list, entry.seq)]?.seq === entry.seq || entry.at <= (this.completeSince ?? 0))
+        return false;
+    } else {
+      this.#positions.delete(entry.source);
+      this.#positions.set(entry.source, entry.seq);
+    }
     this.#insert(entry);
     if (this.#size > this.#limit * slack) this.#trim();
     return true;
+  }
+
+  /** In ascending order for each source. A gap at the start can also be due to retention. */
+  gaps(): Gap[] {
+    return [...this.#bySource].flatMap(([source, list]) => {
+      const isConsecutive = (list.at(-1)?.seq ?? 0) - (list[0]?.seq ?? 0) < list.length;
+      return (isConsecutive ? list.slice(0, 1) : list).flatMap(({ seq }, index) => {
+        const first = (list[index - 1]?.seq ?? 0) + 1;
+        return first < seq ? { source, first, last: seq - 1 } : [];
+      });
+    });
+  }
+
+  /** The number of entries that are known to be lost. */
+  missing(): number {
+    return this.gaps()
+      .filter(({ first }) => first > 1 || this.completeSince === null)
+      .reduce((sum, { first, last }) => sum + last - first + 1, 0);
   }
 
   position(source: string): number {
@@ -66,7 +96,7 @@ export class AuditTable {
     for (const [source] of this.positions().toReversed()) {
       const list = this.#bySource.get(source) ?? [];
       const position = known.get(source) ?? 0;
-      for (const entry of list.slice(list.findLastIndex(({ seq }) => seq <= position) + 1)) {
+      for (const entry of list.slice(indexOf(list, position + 1))) {
         length += JSON.stringify(entry).length;
         if (length > pageLength) return { entries, hasMore: true };
         entries.push(entry);
@@ -78,7 +108,7 @@ export class AuditTable {
   #insert(entry: AuditEntry): void {
     const list = this.#bySource.get(entry.source) ?? [];
     this.#bySource.set(entry.source, list);
-    list.push(entry);
+    list.splice(indexOf(list, entry.seq), 0, entry);
     this.#endedSessions.add(entry.endedSession);
     this.#oldestAt = Math.min(this.#oldestAt, entry.at);
     this.#size += 1;
@@ -93,4 +123,15 @@ export class AuditTable {
     this.#size = 0;
     for (const entry of all) if (!deleted.has(entry)) this.#insert(entry);
   }
+}
+
+/** The index of the first entry at or after a sequence number. */
+function indexOf(list: readonly AuditEntry[], seq: number): number {
+  let [low, high] = [0, list.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((list[middle]?.seq ?? 0) < seq) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
