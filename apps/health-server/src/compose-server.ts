@@ -11,6 +11,7 @@ import type { WorkScheduler } from "@ringrift/scheduler/internal";
 import { ServerAccess } from "./access/server-access.ts";
 import type { ServerConnection } from "./connect-server.ts";
 import { NodeDepartures } from "./departures/node-departures.ts";
+import { historyDamage } from "./history/history-damage.ts";
 import { startHistory } from "./history/server-history.ts";
 import { hostSetup } from "./join/host-setup.ts";
 import { BaselineRequests } from "./nodes/baseline-requests.ts";
@@ -200,6 +201,7 @@ export async function composeServer(
       files: cluster.problem() ?? outage.problem() ?? storage.scheduledNodes.problem(),
       history: store.problem() ?? access.problem() ?? usage.problem(),
       damaged,
+      lostHistory: store.replica && historyDamage(store.replica, clock.wallSeconds()),
     });
   tasks.every("self_check", selfCheckMs, selfCheck);
   baselines.addTasks(tasks);

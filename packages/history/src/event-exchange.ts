@@ -6,9 +6,8 @@ import {
   type NodeRole,
   type RecordedEvent,
 } from "@ringrift/protocol";
+import { type EventPage, eventsOf, pageOf } from "./core/event-pages.ts";
 import type { EventLog } from "./event-log.ts";
-
-type Sent<Type extends HistoryMessage["type"]> = Extract<HistoryMessage, { type: Type }>;
 
 export interface EventExchangeOptions {
   readonly log: EventLog;
@@ -19,13 +18,6 @@ export interface EventExchangeOptions {
   /** Milliseconds between two messages to one program: a server that lacks a year of events must still answer others. 20 unless given. */
   readonly pauseMs?: number;
 }
-
-/** Clocks that differ by less count as the same, and the times of their events stay as they are. */
-const sameClockSeconds = 5;
-/** A frame must hold all events of one message. */
-const maxDataLength = 100_000;
-/** Events with more data are no events of ours, and would fill the disks of all servers. */
-const maxEventLength = 8_000;
 
 /**
  * Gives each server every event that any of them, or a living agent, has. A program sends what it records at once. Whatever gets
@@ -78,33 +70,21 @@ export class EventExchange {
     const { log, wallSeconds, send } = this.#options;
     // A disk that does not answer now is asked again when the servers compare next.
     const found = await log.ofStart(emitter, start, after, maxSentEvents).catch(() => []);
-    const events = fitting(found);
-    const last = events.at(-1);
+    const page = pageOf({ emitter, start, upTo: after }, found, wallSeconds());
     // What is not stored yet was sent when it came.
-    if (last === undefined) return;
-    const more = found.length === maxSentEvents || events.length < found.length;
-    const sentAt = wallSeconds();
-    const upTo = last.number;
-    send(
-      { type: "events", sentAt, emitter, start, after, upTo, events: events.map(withoutStart), more },
-      peer,
-    );
+    if (page !== null) send(page, peer);
   }
 
-  #take(peer: string, { emitter, start, after, upTo, events, more, sentAt }: Sent<"events">): void {
+  #take(peer: string, page: EventPage): void {
+    const { emitter, start, after, upTo, more } = page;
     const { log, wallSeconds } = this.#options;
     const own = log.known.upTo(emitter, start);
-    const now = wallSeconds();
     if (after > own) {
       // Something between was lost.
       this.#sendHave([{ emitter, start, upTo: own }], peer);
       return;
     }
-    const ahead = Math.abs(now - sentAt) < sameClockSeconds ? 0 : now - sentAt;
-    const taken = events
-      .filter(({ number, data }) => number <= upTo && JSON.stringify(data).length <= maxEventLength)
-      .map((event) => ({ ...event, emitter, start, time: event.time + ahead }));
-    if (upTo > own) log.take(taken, { emitter, start, upTo });
+    if (upTo > own) log.take(eventsOf(page, wallSeconds()), { emitter, start, upTo });
     if (more)
       this.#soon(() => this.#sendHave([{ emitter, start, upTo: log.known.upTo(emitter, start) }], peer));
   }
@@ -124,41 +104,11 @@ export class EventExchange {
     const { send, wallSeconds } = this.#options;
     let rest = this.#recorded;
     this.#recorded = [];
-    while (rest.length > 0) {
-      const events = fitting(rest.slice(0, maxSentEvents));
-      const [first] = events;
-      const last = events.at(-1);
-      if (first === undefined || last === undefined) return;
-      rest = rest.slice(events.length);
-      const { emitter, start, number } = first;
-      const sentAt = wallSeconds();
-      send(
-        {
-          type: "events",
-          sentAt,
-          emitter,
-          start,
-          after: number - 1,
-          upTo: last.number,
-          events: events.map(withoutStart),
-          more: false,
-        },
-        null,
-      );
+    for (let [first] = rest; first !== undefined; [first] = rest) {
+      const page = pageOf({ ...first, upTo: first.number - 1 }, rest.slice(0, maxSentEvents), wallSeconds());
+      if (page === null) return;
+      rest = rest.slice(page.events.length);
+      send({ ...page, more: false }, null);
     }
   }
-}
-
-/** As many of the first events as fit into one message, at least one. */
-function fitting(events: readonly RecordedEvent[]): readonly RecordedEvent[] {
-  let length = 0;
-  const end = events.findIndex((event, index) => {
-    length += JSON.stringify(event.data).length;
-    return index > 0 && length > maxDataLength;
-  });
-  return end === -1 ? events : events.slice(0, end);
-}
-
-function withoutStart({ number, time, epoch, name, data }: RecordedEvent): Sent<"events">["events"][number] {
-  return { number, time, epoch, name, data };
 }

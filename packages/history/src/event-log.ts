@@ -10,7 +10,7 @@ import {
 import { type JobErrorDetail, maskEvent } from "@ringrift/protocol/internal";
 import { findEvents } from "./core/event-filter.ts";
 import { KnownStarts } from "./core/known-starts.ts";
-import type { EventQuery, EventStore, StoredBefore } from "./event-store.ts";
+import type { EventQuery, EventStore, QueuedEvent, StoredBefore } from "./event-store.ts";
 
 export interface EventLogOptions {
   /** The node id of this program, and a number that is higher than that of each earlier start. */
@@ -36,10 +36,7 @@ export interface HistoryCoverage {
   recordedSince(): number;
 }
 
-/**
- * The log works without a disk that hangs. The events on that disk are missing until the next
- * start.
- */
+/** The log starts without a disk that hangs, and adds the stored bounds once they are readable. */
 const openMs = 10_000;
 
 /**
@@ -53,6 +50,8 @@ export class EventLog extends HealthCheckBase {
   readonly #newest: ListedEvent[] = [];
   readonly #listeners = new Set<() => void>();
   readonly #ownListeners = new Set<(event: RecordedEvent) => void>();
+  readonly #backfillListeners = new Set<(events: readonly RecordedEvent[]) => void>();
+  #isLoaded = false;
   #lastSeq = 0;
   #lastNumber = 0;
   /** Own events until it is known where the log of the earlier run ends; null from then on. */
@@ -61,6 +60,8 @@ export class EventLog extends HealthCheckBase {
 
   /** @internal A server's repair replaces it. */
   coverage: HistoryCoverage = { incomplete: () => undefined, recordedSince: () => 0 };
+  /** @internal Received events from before this time are history rather than news. */
+  backfillBefore = (): number => Number.NEGATIVE_INFINITY;
 
   constructor(options: EventLogOptions) {
     super();
@@ -73,21 +74,38 @@ export class EventLog extends HealthCheckBase {
    */
   async open(): Promise<void> {
     const opening = this.#options.store.open();
-    if (!(opening instanceof Promise)) {
-      this.#begin(opening);
-      return;
-    }
-    const hung = new AbortController();
-    const nothing = sleep(openMs, { lastSeq: 0, starts: [] }, { signal: hung.signal, ref: false });
-    nothing.catch(() => undefined);
-    // The store has logged what it could not read. The log works without it.
-    this.#begin(await Promise.race([opening, nothing]).catch(() => ({ lastSeq: 0, starts: [] })));
-    hung.abort();
+    if (opening instanceof Promise) {
+      const hung = new AbortController();
+      const timeout = sleep(openMs, undefined, { signal: hung.signal, ref: false });
+      // The store has logged what it could not read. The log works without it.
+      await Promise.race([opening.then((stored) => this.#load(stored)), timeout]).catch(() => undefined);
+      hung.abort();
+    } else this.#load(opening);
+    this.#begin();
   }
 
-  #begin({ lastSeq, starts }: StoredBefore): void {
+  /** @internal False while the store has not been read. */
+  get isLoaded(): boolean {
+    return this.#isLoaded;
+  }
+
+  /** @internal Reads the store if `open` could not. Never rejects. */
+  async retryOpen(): Promise<void> {
+    const { store } = this.#options;
+    try {
+      if (!this.#isLoaded) this.#load(await store.open());
+    } catch {
+      // The store reports its own problem.
+    }
+  }
+
+  #load({ lastSeq, starts }: StoredBefore): void {
     for (const start of starts) this.#known.raise(start);
-    this.#lastSeq = lastSeq;
+    this.#lastSeq = Math.max(this.#lastSeq, lastSeq);
+    this.#isLoaded = true;
+  }
+
+  #begin(): void {
     const early = this.#early ?? [];
     this.#early = null;
     const last = early.at(-1);
@@ -132,10 +150,53 @@ export class EventLog extends HealthCheckBase {
    */
   take(events: readonly RecordedEvent[], known: KnownStart): void {
     const upTo = this.#known.upTo(known.emitter, known.start);
+    this.#accept(
+      events.filter(({ number }) => number > upTo),
+      known,
+      upTo,
+    );
+  }
+
+  /** @internal Like `take`, but it also stores events below the bound, which the store may have lost. */
+  restore(events: readonly RecordedEvent[], known: KnownStart): void {
+    const { emitter, start } = known;
+    if (this.#known.isForgotten(emitter, start)) this.#backfill(events);
+    else this.#accept(events, known, this.#known.upTo(emitter, start));
+  }
+
+  /** @internal Calls `listener` with past events that are new to this process. Subscribers do not get them. */
+  onBackfilled(listener: (events: readonly RecordedEvent[]) => void): void {
+    this.#backfillListeners.add(listener);
+  }
+
+  #accept(events: readonly RecordedEvent[], known: KnownStart, seenUpTo: number): void {
+    const before = this.backfillBefore();
+    const { past = [], live = [] } = Object.groupBy(events, ({ number, time }) =>
+      number <= seenUpTo || time < before ? "past" : "live",
+    );
+    this.#backfill(past);
     this.#add(
-      events.filter(({ number }) => number > upTo).map((event) => maskEvent(event)),
+      live.map((event) => maskEvent(event)),
       known,
     );
+    const unseen = past.filter(({ number }) => number > seenUpTo);
+    if (unseen.length > 0) for (const listener of this.#backfillListeners) listener(unseen);
+  }
+
+  /** Stores events at the position of their time, so that they are neither streamed nor listed as the newest. */
+  #backfill(events: readonly RecordedEvent[]): void {
+    if (events.length === 0) return;
+    const { store, wallSeconds } = this.#options;
+    const now = wallSeconds();
+    this.#lastSeq = Math.max(this.#lastSeq, Math.floor(now * 1000));
+    const placed = events.map(
+      (event): QueuedEvent => ({
+        ...maskEvent(event),
+        seq: Math.max(1, Math.floor(Math.min(event.time, now) * 1000)),
+        isBackfill: true,
+      }),
+    );
+    store.append(placed, []);
   }
 
   /** The newest events, which are in memory. */
@@ -149,7 +210,7 @@ export class EventLog extends HealthCheckBase {
     const [first] = this.#newest;
     if (after !== undefined && (after >= this.#lastSeq || (first !== undefined && after >= first.seq)))
       return findEvents(this.#newest, query);
-    return this.#masked(await this.#options.store.query(query));
+    return this.masked(await this.#options.store.query(query));
   }
 
   /** Events of one start, numbered above `after`, for another program. */
@@ -159,7 +220,7 @@ export class EventLog extends HealthCheckBase {
     after: number,
     limit: number,
   ): Promise<readonly RecordedEvent[]> {
-    return this.#masked(await this.#options.store.ofStart(emitter, start, after, limit));
+    return this.masked(await this.#options.store.ofStart(emitter, start, after, limit));
   }
 
   /** Calls `listener` whenever there are new events. Returns a function that ends this. */
@@ -182,7 +243,8 @@ export class EventLog extends HealthCheckBase {
     return { emitter, start };
   }
 
-  #masked<Event extends RecordedEvent>(events: readonly Event[]): Event[] {
+  /** @internal */
+  masked<Event extends RecordedEvent>(events: readonly Event[]): Event[] {
     return events.map((event) => maskEvent(event, this.#options.jobErrors));
   }
 
@@ -198,7 +260,7 @@ export class EventLog extends HealthCheckBase {
     if (problem === null) this.recordSuccess();
     else this.recordError(problem);
     if (listed.length === 0) return;
-    this.#newest.push(...this.#masked(listed));
+    this.#newest.push(...this.masked(listed));
     this.#newest.splice(0, this.#newest.length - inMemory);
     for (const listener of this.#listeners) listener();
   }

@@ -18,6 +18,11 @@ export interface EventQuery extends EventFilter {
   readonly limit: number;
 }
 
+export interface QueuedEvent extends ListedEvent {
+  /** True if it belongs near its `seq`, before events that are already stored. */
+  readonly isBackfill?: boolean;
+}
+
 /** What an earlier run stored. */
 export interface StoredBefore {
   /** Highest `seq`; 0 before the first event. */

@@ -1,5 +1,7 @@
 // For RingRift packages only. These names can change in any version.
 
+export { HistoryRepair } from "./repair/history-repair.ts";
+export type { Replica } from "./repair/replica.ts";
 export { createHistoryFile, type HistoryFile } from "./store/history-file.ts";
 export type { JobIndex, JobProjection } from "./store/job-index.ts";
 export type { JobFilter, JobRecord, JobSpan } from "./store/job-table.ts";

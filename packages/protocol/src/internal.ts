@@ -79,6 +79,7 @@ export { type AuditMessage, firstVersionWithAudit, maxAuditSources } from "./mes
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
 export { decodeLabelSets } from "./messages/frame-codec.ts";
+export type { HistoryState, StoredStart } from "./messages/history-message.ts";
 export {
   type JobOutcome,
   type LinkedFault,

@@ -1,5 +1,6 @@
 import { EventExchange, LastHour } from "@ringrift/history";
-import type { Mesh } from "@ringrift/mesh";
+import { HistoryRepair } from "@ringrift/history/internal";
+import type { Mesh, MeshEvent } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
 import type { ServerStorage } from "../storage/server-storage.ts";
 import type { TaskRunner } from "../tasks/task-runner.ts";
@@ -12,7 +13,7 @@ const sampleIntervalMs = 15_000;
 
 export interface HistoryParts {
   readonly storage: Pick<ServerStorage, "events" | "store" | "jobs">;
-  readonly mesh: Pick<Mesh, "onEvent" | "sendHistory">;
+  readonly mesh: Pick<Mesh, "onEvent" | "sendHistory" | "servers" | "status">;
   readonly overview: Overview;
   readonly tasks: TaskRunner;
 }
@@ -21,19 +22,40 @@ export interface HistoryParts {
 export function startHistory({ storage, mesh, overview, tasks }: HistoryParts): LastHour {
   const { events, store } = storage;
   const { wallSeconds } = overview;
-  const exchange = new EventExchange({
-    log: events,
-    send: (message, to) => mesh.sendHistory(message, to),
-    wallSeconds,
-  });
+  const link = { log: events, send: mesh.sendHistory.bind(mesh), wallSeconds };
+  const exchange = new EventExchange(link);
+  const repair =
+    store.replica &&
+    new HistoryRepair({
+      ...link,
+      replica: store.replica,
+      serverCount: () => mesh.servers().length,
+      connectedAgents: () =>
+        mesh
+          .status()
+          .members.flatMap(({ id, role, link }) => (role === "agent" && link === "alive" ? id : [])),
+    });
+  const receive = async ({
+    nodeId,
+    role,
+    message,
+  }: Extract<MeshEvent, { type: "history" }>): Promise<void> => {
+    await events.opened;
+    const rest = repair === undefined ? message : repair.receive(nodeId, role, message);
+    if (rest !== null) await exchange.receive(nodeId, role, rest);
+  };
   const lastHour = new LastHour();
   mesh.onEvent((event) => {
-    if (event.type === "connected" && event.role === "server") void exchange.greet(event.nodeId);
-    else if (event.type === "history") void exchange.receive(event.nodeId, event.role, event.message);
+    if (event.type === "connected" && event.role === "server") {
+      void exchange.greet(event.nodeId);
+      repair?.onServerConnected(event.nodeId);
+    } else if (event.type === "history") void receive(event);
     else if (event.type === "report") lastHour.take(event.nodeId, event.report, wallSeconds());
   });
   const averages = new MinuteAverages(lastHour);
   tasks.every("event_replication", syncIntervalMs, () => exchange.tick());
+  const repairTask = tasks.every("history_repair", syncIntervalMs, () => repair?.tick());
+  void events.opened.then(repairTask.runNow);
   // Queries update it too, so this only keeps them fast. The store reports its own problems.
   const jobIndex = tasks.every("job_index", syncIntervalMs, (task) =>
     storage.jobs.update().catch(task.reportFailure),

@@ -8,13 +8,13 @@ import {
   noRules,
 } from "@ringrift/orchestrator";
 import type { Clock } from "@ringrift/program";
-import type { ListedEvent } from "@ringrift/protocol";
+import type { RecordedEvent } from "@ringrift/protocol";
 
 export interface ServerRulesOptions {
   /** Null where the user has no rules. */
   readonly file: string | null;
   readonly orchestrator: HealthCheckOrchestrator;
-  readonly events: Pick<EventLog, "opened" | "lastSeq" | "newest" | "query" | "subscribe">;
+  readonly events: Pick<EventLog, "opened" | "lastSeq" | "newest" | "query" | "subscribe" | "onBackfilled">;
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
   readonly warn: (text: string) => void;
 }
@@ -38,6 +38,7 @@ export class ServerRules {
     this.#options = options;
     this.load();
     options.events.subscribe(() => this.#countNew());
+    options.events.onBackfilled((events) => this.#count(events));
   }
 
   get current(): AlertRules {
@@ -79,7 +80,7 @@ export class ServerRules {
     this.#count(events.newest.filter(({ seq }) => seq > after));
   }
 
-  #count(events: readonly ListedEvent[]): void {
+  #count(events: readonly RecordedEvent[]): void {
     const { orchestrator, clock } = this.#options;
     const aheadSeconds = clock.wallSeconds() - clock.nowSeconds();
     orchestrator.rules.takeEvents(

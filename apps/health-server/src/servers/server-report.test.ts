@@ -40,12 +40,13 @@ it.each([
 it.each([
   [{ damaged: ["nodes.json"] }, {}],
   [{}, { damagedFiles: ["vote.json"] }],
-])("a file that was damaged at the start is a fault for one day: %j %j", (problems, vote) => {
+])("a damaged file is a fault for one day from its discovery: %j %j", (problems, vote) => {
   const { update } = server();
-  expect(update(daySeconds - 1, problems, vote)).toEqual([
+  update(2 * daySeconds, problems, vote);
+  expect(update(3 * daySeconds - 1, problems, vote)).toEqual([
     expect.stringContaining("replaced an unusable state file"),
   ]);
-  expect(update(daySeconds, problems, vote)).toEqual([]);
+  expect(update(3 * daySeconds, problems, vote)).toEqual([]);
 });
 
 it("checks its credentials once a minute, and immediately after a reload", () => {

@@ -10,6 +10,7 @@ import {
   type NodeReport,
   type ThresholdValues,
 } from "@ringrift/protocol";
+import type { HistoryDamage } from "../history/history-damage.ts";
 
 /** A fixed interval makes consecutive failures count like those of other checks. */
 const checkIntervalSeconds = 60;
@@ -23,8 +24,9 @@ export interface HostProblems {
   readonly files: string | null;
   /** Why events cannot be stored. */
   readonly history: string | null;
-  /** Descriptions of the files that were corrupt at startup. */
+  /** Descriptions of the files that were corrupt, in the order of their discovery. */
   readonly damaged: readonly string[];
+  readonly lostHistory?: HistoryDamage | null | undefined;
 }
 
 export interface ServerReportOptions {
@@ -43,6 +45,7 @@ export class ServerReport {
   #check: CheckReport | null = null;
   #checkedAt = Number.NEGATIVE_INFINITY;
   #seq = 0;
+  #damage = { count: 0, foundAt: Number.NEGATIVE_INFINITY };
   /** Whether a job has recently polled this server's training gate. */
   gateAsked = false;
 
@@ -90,9 +93,9 @@ export class ServerReport {
 
   #hostFaults(
     vote: MeshStatus["elector"],
-    { address, files, history, damaged }: HostProblems,
+    { address, files, history, lostHistory, damaged }: HostProblems,
   ): readonly Fault[] {
-    const { clock, startedAt } = this.#options;
+    const { clock } = this.#options;
     const faults: Fault[] = [];
     const add = (kind: FaultKind, summary: string, evidence: string): void => {
       faults.push(createFault(kind, "node", summary, { evidence }));
@@ -107,7 +110,11 @@ export class ServerReport {
     else if (history !== null) add("server_cannot_save", "The server cannot save its history", history);
     if (address !== null) add("address_missing", "The server cannot listen on its address", address);
     const lost = [...(vote?.damagedFiles ?? []), ...damaged];
-    if (lost.length > 0 && clock.nowSeconds() - startedAt < damageShownSeconds)
+    if (lost.length > this.#damage.count) this.#damage = { count: lost.length, foundAt: clock.nowSeconds() };
+    const recent = clock.nowSeconds() - this.#damage.foundAt < damageShownSeconds ? lost : [];
+    if (lostHistory)
+      add("server_file_damaged", lostHistory.summary, [lostHistory.evidence, ...recent].join(" "));
+    else if (recent.length > 0)
       add("server_file_damaged", "The server replaced an unusable state file with a new one", lost.join(" "));
     return faults;
   }

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { HealthServerConfig } from "@ringrift/config";
 import { createSqliteStore, EventLog, type SqliteStore } from "@ringrift/history";
@@ -44,7 +45,13 @@ export function openServerStorage(
     log.error(problem);
     if (during === "load") damaged.push(problem);
   };
-  const store = createSqliteStore({ path: join(dataDir, "history.db"), spareBytes, onProblem });
+  const store = createSqliteStore({
+    path: join(dataDir, "history.db"),
+    spareBytes,
+    // `historyDamage` reports a replaced database.
+    onProblem: (problem) => log.error(problem),
+    replica: { isExpected: existsSync(join(dataDir, "cluster.json")) },
+  });
   return {
     dataDir,
     damaged,

@@ -1,7 +1,7 @@
 // core: pure
 import type { KnownStart, ListedEvent } from "@ringrift/protocol";
 import { maxEmitters, startsPerEmitter } from "../core/known-starts.ts";
-import type { EventQuery } from "../event-store.ts";
+import type { EventQuery, QueuedEvent } from "../event-store.ts";
 import { isLate } from "./schema.ts";
 import type { SqlColumns, SqlStep, SqlValue } from "./sqlite-worker.ts";
 
@@ -9,7 +9,7 @@ import type { SqlColumns, SqlStep, SqlValue } from "./sqlite-worker.ts";
 export const eventsPerOrder = 100;
 
 export interface AppendOptions {
-  readonly events: readonly ListedEvent[];
+  readonly events: readonly QueuedEvent[];
   readonly starts: readonly KnownStart[];
   /** Seconds since 1970. */
   readonly now: number;
@@ -24,6 +24,52 @@ const startId = `(select id from start where emitter = ${wordId} and start = ?)`
 const insertEvent = `insert into event (seq, start, number, time, name, node, epoch, data)
   select max(?, coalesce((select max(seq) from event), 0) + 1), ${startId}, ?, ?, ${wordId}, ${wordId}, ${wordId}, ?
   where true on conflict (start, number) do nothing`;
+
+/** Finds a free `seq` behind the previous event of its start. The steps double, because a burst can fill a long range. */
+const insertPastEvent = `insert into event (seq, start, number, time, name, node, epoch, data)
+  with recursive given (seq, start, number) as materialized (select ?, ${startId}, ?),
+    probe (seq, step) as (
+      select coalesce((select event.seq + 1 from event where event.start = given.start and event.number = given.number - 1
+        and +event.seq between given.seq and given.seq + 60000), given.seq), 1 from given
+      union all select seq + 1 + abs(random() % step), step * 2 from probe
+        where exists (select 1 from event where event.seq = probe.seq))
+  select (select max(seq) from probe), start, number, ?, ${wordId}, ${wordId}, ${wordId}, ? from given
+  where true on conflict (start, number) do nothing`;
+
+/** The events of the last 31 days that were inserted before others, where the job index's cursor can miss them. */
+export const createBackfillQueue: readonly SqlStep[] = [
+  { sql: "create table if not exists backfilled (seq integer primary key)" },
+  {
+    sql: `create trigger if not exists eventBackfilled after insert on event
+      when (select max(seq) from event) - new.seq between 1 and 31 * 86400000 begin
+      insert into backfilled values (new.seq) on conflict do nothing; end`,
+  },
+];
+
+export function backfilledStep(limit: number): SqlStep {
+  return { sql: "select seq from backfilled order by seq limit ?", values: [limit] };
+}
+
+export function dequeueBackfilledStep(seqs: readonly number[]): SqlStep {
+  return { sql: "delete from backfilled where seq = ?", each: [seqs] };
+}
+
+function insertStep(sql: string, events: readonly ListedEvent[]): SqlStep {
+  return {
+    sql,
+    each: [
+      events.map(({ seq }) => seq),
+      events.map(({ emitter }) => emitter),
+      events.map(({ start }) => start),
+      events.map(({ number }) => number),
+      events.map(({ time }) => time),
+      events.map(({ name }) => name),
+      events.map(nodeOf),
+      events.map(({ epoch }) => epoch),
+      events.map(({ data }) => JSON.stringify(data)),
+    ],
+  };
+}
 
 /** Both values are the new bound. The first part is quick, and false for as long as a gap stays. */
 const hasAllUpTo = `exists (select 1 from event where start = start.id and number = coalesce(upTo, 0) + 1)
@@ -43,6 +89,7 @@ export function appendSteps({ events, starts, now, lacksEvents }: AppendOptions)
   }
   const allStarts = [...startsOfEvents.values(), ...starts];
   const emitters = allStarts.map(({ emitter }) => emitter);
+  const { past = [], live = [] } = Object.groupBy(events, ({ isBackfill }) => (isBackfill ? "past" : "live"));
   const bounds = starts.map(({ upTo }) => upTo);
   return [
     { sql: "insert or ignore into word (text) values (?)", each: [[...words]] },
@@ -50,20 +97,8 @@ export function appendSteps({ events, starts, now, lacksEvents }: AppendOptions)
       sql: `insert or ignore into start (emitter, start) values (${wordId}, ?)`,
       each: [emitters, allStarts.map(({ start }) => start)],
     },
-    {
-      sql: insertEvent,
-      each: [
-        events.map(({ seq }) => seq),
-        events.map(({ emitter }) => emitter),
-        events.map(({ start }) => start),
-        events.map(({ number }) => number),
-        events.map(({ time }) => time),
-        events.map(({ name }) => name),
-        nodes,
-        events.map(({ epoch }) => epoch),
-        events.map(({ data }) => JSON.stringify(data)),
-      ],
-    },
+    ...(past.length === 0 ? [] : [...createBackfillQueue, insertStep(insertPastEvent, past)]),
+    insertStep(insertEvent, live),
     {
       sql: `update start set usedAt = ?, upTo = max(coalesce(upTo, 0), ?) where id = ${startId}
         ${lacksEvents ? `and ${hasAllUpTo}` : ""}`,
@@ -163,12 +198,21 @@ function listsUntil(until: number | undefined): readonly Conditions[] {
   ];
 }
 
-/** One page of the events of a start, above `after` and up to where all of them are known. */
-export function ofStartStep(emitter: string, start: number, after: number, limit: number): SqlStep {
+/** One page of the events of a start, above `after` and by default up to where all of them are known. */
+export function ofStartStep(
+  emitter: string,
+  start: number,
+  after: number,
+  limit: number,
+  reach: "known" | "stored" = "known",
+): SqlStep {
   const conditions: Conditions = [
     [`start = ${startId}`, [emitter, start]],
     ["number > ?", after],
-    [`number <= (select upTo from start where id = ${startId})`, [emitter, start]],
+    [
+      `number <= (select upTo from start where id = ${startId})`,
+      reach === "known" ? [emitter, start] : undefined,
+    ],
   ];
   return selectEvents([conditions], "number asc", limit);
 }
@@ -224,7 +268,7 @@ function nodeOf({ data }: Pick<ListedEvent, "data">): string | null {
   return typeof data.nodeId === "string" ? data.nodeId : null;
 }
 
-function rowsOf<Row>(
+export function rowsOf<Row>(
   columns: SqlColumns | undefined,
   read: (at: (name: string) => SqlValue) => Row,
 ): readonly Row[] {

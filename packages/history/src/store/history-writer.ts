@@ -25,6 +25,7 @@ export interface HistoryWriter {
 export interface HistoryWriterOptions {
   readonly file: HistoryFile;
   readonly recent: RecentEvents;
+  readonly replica?: { readonly isPending: boolean; save(): Promise<void> } | undefined;
   readonly retryMs: number;
   readonly onProblem: (problem: string) => void;
   /** Called after each time that everything was written. */
@@ -39,7 +40,7 @@ const rowsPerOrder = 2000;
 const lastWritesMs = 3000;
 
 export function createHistoryWriter(options: HistoryWriterOptions): HistoryWriter {
-  const { file, recent, retryMs, onProblem, onWritten } = options;
+  const { file, recent, replica, retryMs, onProblem, onWritten } = options;
   const bounds = new Map<string, KnownStart>();
   const minutes: HistoryMinute[] = [];
   let droppedMinutes = 0;
@@ -56,10 +57,11 @@ export function createHistoryWriter(options: HistoryWriterOptions): HistoryWrite
     // What else is appended in this turn goes with it.
     await new Promise((resolve) => setImmediate(resolve));
     try {
-      while (recent.waiting > 0 || bounds.size > 0 || minutes.length > 0) {
+      do {
+        await replica?.save();
         await writeEvents();
         await writeMinutes();
-      }
+      } while (recent.waiting > 0 || bounds.size > 0 || minutes.length > 0);
       // Nothing waited, but the file could not be opened or read: is that over?
       if (failure !== null) await run([], () => {});
       onWritten();
@@ -76,9 +78,8 @@ export function createHistoryWriter(options: HistoryWriterOptions): HistoryWrite
     const starts = events.length < recent.waiting ? [] : [...bounds.values()].slice(0, eventsPerOrder);
     const limited = starts.map((known) => recent.limited(known));
     const now = Date.now() / 1000;
-    await run(appendSteps({ events, starts: limited, now, lacksEvents: file.lacksEvents() }), () =>
-      recent.refuse(events),
-    );
+    const lacksEvents = replica?.isPending ?? file.lacksEvents();
+    await run(appendSteps({ events, starts: limited, now, lacksEvents }), () => recent.refuse(events));
     recent.stored(events);
     for (const known of starts) if (bounds.get(keyOf(known)) === known) bounds.delete(keyOf(known));
   }
@@ -120,8 +121,8 @@ export function createHistoryWriter(options: HistoryWriterOptions): HistoryWrite
       failure = sentenceOf(error);
       if (isFirst) onProblem(failure);
     }
-    clearTimeout(retry);
-    retry = setTimeout(() => {
+    // Repeated failures must not postpone the retry.
+    retry ??= setTimeout(() => {
       retry = undefined;
       start();
     }, retryMs).unref();

@@ -1,5 +1,12 @@
 import type { ListedEvent } from "@ringrift/protocol";
-import { eventsIn, ofSeqsStep, queryStep } from "./event-table.ts";
+import {
+  backfilledStep,
+  createBackfillQueue,
+  dequeueBackfilledStep,
+  eventsIn,
+  ofSeqsStep,
+  queryStep,
+} from "./event-table.ts";
 import { HistoryError } from "./history-error.ts";
 import type { HistoryFile } from "./history-file.ts";
 import type { HistoryWriter } from "./history-writer.ts";
@@ -46,23 +53,32 @@ export function createJobIndex<Body>(
 
   /** False when there are no further events. */
   async function applyBatch(): Promise<boolean> {
-    const cursor = (await file.run([...createJobTables, cursorStep])).at(-1);
+    const [queue, cursor] = (
+      await file.run([...createJobTables, ...createBackfillQueue, backfilledStep(eventsPerBatch), cursorStep])
+    ).slice(-2);
     if ((cursor?.version?.[0] ?? version) !== version) {
       await file.run(discardSteps);
       return true;
     }
     const after = Number(cursor?.seq?.[0] ?? 0);
-    const events = eventsIn(
+    const next = eventsIn(
       (await file.run([queryStep({ names, after, limit: eventsPerBatch }, null, eventsPerBatch)]))[0],
     );
-    const last = events.at(-1);
-    if (last === undefined) return false;
+    const backfilled = (queue?.seq ?? []).map(Number);
+    if (next.length + backfilled.length === 0) return false;
+    const behind = eventsIn((await file.run([ofSeqsStep(backfilled.filter((seq) => seq <= after))]))[0]);
+    const events = [...behind.filter(({ name }) => names.includes(name)), ...next];
     const [known] = await file.run([overlappingStep(spansOf(events))]);
     const seqs = (known?.events ?? []).flatMap((list): number[] => JSON.parse(String(list)));
     const earlier = seqs.length === 0 ? [] : eventsIn((await file.run([ofSeqsStep(seqs)]))[0]);
     const ids = (known?.id ?? []).map(Number);
-    await file.run(replaceSteps(ids, compose([...earlier, ...events]), { version, seq: last.seq }));
-    return events.length === eventsPerBatch;
+    const distinct = new Map([...earlier, ...events].map((event) => [event.seq, event]));
+    const records = compose([...distinct.values()].sort((a, b) => a.seq - b.seq));
+    await file.run([
+      ...replaceSteps(ids, records, { version, seq: next.at(-1)?.seq ?? after }),
+      dequeueBackfilledStep(backfilled),
+    ]);
+    return Math.max(next.length, backfilled.length) === eventsPerBatch;
   }
 
   return {

@@ -1,19 +1,22 @@
 // core: pure
 import type { KnownStart, ListedEvent } from "@ringrift/protocol";
 import { fitsFilter } from "../core/event-filter.ts";
-import type { EventQuery } from "../event-store.ts";
+import type { EventQuery, QueuedEvent } from "../event-store.ts";
 
 /** The last events in memory: those that wait until they are stored, and stored ones for when the file cannot be read. */
 export class RecentEvents {
   readonly #limit: number;
-  #events: ListedEvent[] = [];
+  #events: QueuedEvent[] = [];
   /** How many at the end of the list are not stored. */
   #waiting = 0;
   #dropped = 0;
   /** Of each start with a dropped event, the lowest dropped number. */
   readonly #gaps = new Map<string, number>();
 
-  constructor(limit: number) {
+  readonly #onOverflow: ((dropped: readonly QueuedEvent[]) => void) | undefined;
+
+  constructor(limit: number, onOverflow?: (dropped: readonly QueuedEvent[]) => void) {
+    this.#onOverflow = onOverflow;
     this.#limit = limit;
   }
 
@@ -36,6 +39,12 @@ export class RecentEvents {
     if (gone.length <= stored) return;
     this.#waiting -= gone.length - stored;
     this.#drop(gone.slice(stored));
+    this.#onOverflow?.(gone.slice(stored));
+  }
+
+  /** A repair has taken over the dropped events. */
+  forgetGaps(): void {
+    this.#gaps.clear();
   }
 
   #drop(events: readonly ListedEvent[]): void {
@@ -47,7 +56,7 @@ export class RecentEvents {
   }
 
   /** The oldest events that wait. */
-  next(count: number): readonly ListedEvent[] {
+  next(count: number): readonly QueuedEvent[] {
     const from = this.#events.length - this.#waiting;
     return this.#events.slice(from, from + count);
   }
@@ -82,7 +91,8 @@ export class RecentEvents {
   select(query: EventQuery, which: "waiting" | "all"): readonly ListedEvent[] {
     const { after = -Infinity } = query;
     const events = which === "all" ? this.#events : this.next(this.#waiting);
-    return events.filter((event) => event.seq > after && fitsFilter(event, query));
+    // A backfilled event can be a duplicate, and its `seq` is not final.
+    return events.filter((event) => !event.isBackfill && event.seq > after && fitsFilter(event, query));
   }
 }
 

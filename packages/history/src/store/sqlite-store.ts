@@ -1,5 +1,6 @@
 import type { HistoryAnswer } from "@ringrift/protocol";
 import type { EventStore } from "../event-store.ts";
+import { Replica, type ReplicaOptions } from "../repair/replica.ts";
 import { createEventReader } from "./event-reader.ts";
 import { hasHours, type Layout, layoutIn, layoutStep } from "./growth.ts";
 import { HistoryError } from "./history-error.ts";
@@ -40,6 +41,8 @@ export interface SqliteStore extends EventStore {
   runs(query: RunsQuery): Promise<{ readonly from: number; readonly runs: readonly MinuteRun[] }>;
   /** For RingRift's servers only; it can change in any version. */
   jobIndex<Body>(projection: JobProjection<Body>): JobIndex<Body>;
+  /** @internal Present with the `replica` option. */
+  readonly replica?: Replica | undefined;
 }
 
 export interface SqliteStoreOptions {
@@ -56,6 +59,8 @@ export interface SqliteStoreOptions {
   readonly timeLimitMs?: number;
   /** What failed is tried again after this; 10 s unless set. */
   readonly retryMs?: number;
+  /** @internal Tracks lost events for a repair from other servers. */
+  readonly replica?: ReplicaOptions;
 }
 
 /** Events in memory; they take a few megabytes. */
@@ -73,7 +78,9 @@ const mostRuns = 200_000;
  */
 export function createSqliteStore(options: SqliteStoreOptions): SqliteStore {
   const { path, maxBytes = 2e9, timeLimitMs = 10_000, retryMs = 10_000, onProblem } = options;
-  const recent = new RecentEvents(recentLimit);
+  const recent = new RecentEvents(recentLimit, (dropped) =>
+    dropped.every(({ isBackfill }) => isBackfill) ? replica?.onGap() : replica?.onLoss(),
+  );
 
   const file = createHistoryFile({
     path,
@@ -85,12 +92,16 @@ export function createSqliteStore(options: SqliteStoreOptions): SqliteStore {
     retryMs,
     onReplaced: (problem) => {
       recent.storeAgain();
+      replica?.onReplaced(problem);
       onProblem(problem, "load");
     },
   });
   const trimmer = createTrimmer(file, maxBytes);
   const reader = createEventReader(file, recent);
+  const replica: Replica | undefined =
+    options.replica && new Replica({ ...options.replica, file, recent, writer: () => writer });
   const writer = createHistoryWriter({
+    replica,
     file,
     recent,
     retryMs,
@@ -102,12 +113,14 @@ export function createSqliteStore(options: SqliteStoreOptions): SqliteStore {
   return {
     open: async () => {
       try {
+        await replica?.load();
         return await reader.before();
       } catch (error) {
         writer.failed(error);
         throw error;
       }
     },
+    replica,
     append: writer.append,
     addMinute: writer.addMinute,
     query: reader.query,

@@ -54,10 +54,10 @@ export const programFaults = faultsOfPart({
     title: "Server state file corrupted",
     severity: "warning",
     meaning:
-      "The server found a corrupt state file. It renamed the file and recovered the state from the other servers.",
+      "The server replaced a corrupt or missing file, or dropped events that it could not store. It recovers what the other servers have.",
     howToTell: "`ringrift node SERVER` identifies the file.",
     action:
-      "This is expected after a downgrade. Otherwise, check the disk that holds the server's data directory. The fault clears after 24 hours.",
+      "This is expected after a downgrade. Otherwise, check the disk that holds the server's data directory. The fault clears once lost history has been restored, and otherwise 24 hours after the damage.",
   },
   address_missing: {
     title: "Listen address unavailable",

@@ -29,9 +29,31 @@ const knownStart = z.object({ emitter: id, start, upTo: count });
 /** Up to which number a program has all events of one start of an emitter. */
 export interface KnownStart extends Shape<typeof knownStart> {}
 
+const historyState = z.object({
+  /** When the uninterrupted history begins; 0 for a database from an older version. */
+  since: z.number(),
+  /** Whether it begins with a loss, rather than with a new server. */
+  isLoss: z.boolean(),
+  /** True until the database has been filled from the other servers. */
+  isPending: z.boolean(),
+});
+export interface HistoryState extends Shape<typeof historyState> {}
+
+const storedStart = knownStart.extend({ time: z.number() });
+/** The number and time of a start's last stored event. */
+export interface StoredStart extends Shape<typeof storedStart> {}
+
 export const historyMessageSchema = z.discriminatedUnion("type", [
   /** What the sender has. The other side answers with `events`, or with its own `have`. */
-  z.object({ type: z.literal("have"), starts: z.array(knownStart).max(maxKnownStarts) }),
+  z.object({
+    type: z.literal("have"),
+    starts: z.array(knownStart).max(maxKnownStarts),
+    /** Requests `replica`, with the stored starts before this position. Versions up to 0.2.0 ignore both fields. */
+    repair: z.object({ listBefore: count.optional() }).optional(),
+    replica: historyState
+      .extend({ starts: z.array(storedStart).max(maxKnownStarts), next: count.nullable() })
+      .optional(),
+  }),
   /** All events of one start above `after` and up to `upTo` that are still stored. */
   z.object({
     type: z.literal("events"),
