@@ -6,7 +6,7 @@ import { z } from "zod";
 import { getAnswer } from "../ask/client.ts";
 import type { CommandLine } from "../command-line.ts";
 
-const anyResponse = z.looseObject({ truncated: z.boolean().optional() });
+const anyResponse = z.looseObject({ truncated: z.boolean().optional(), incomplete: z.string().optional() });
 
 /** The effective settings, and what the servers know. Other nodes are included only in a server host's bundle. */
 export function clusterCollectors(
@@ -20,6 +20,7 @@ export function clusterCollectors(
     collect: async () => {
       const { value } = await line.ask((server) => getAnswer(path, anyResponse, server));
       const content = Buffer.from(`${JSON.stringify(value, null, 2)}\n`);
+      if (value.incomplete !== undefined) return { status: "truncated", detail: value.incomplete, content };
       return value.truncated === true
         ? { status: "truncated", detail: "most recent events only", content }
         : { status: "collected", content };

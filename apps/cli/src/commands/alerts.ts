@@ -67,7 +67,8 @@ export function addAlerts(program: Command, line: CommandLine): void {
           { open, more: moreText(listed.length - shown.length, { limit }) },
         );
       line.print({ json: { ...value, alerts: shown }, screen });
-      if (value.truncated) notice("Older resolved alerts are omitted. Use a later --since, or --node.");
+      if (value.incomplete !== undefined) notice(`warning: ${value.incomplete}`);
+      else if (value.truncated) notice("Older resolved alerts are omitted. Use a later --since, or --node.");
     });
 }
 

@@ -139,8 +139,15 @@ async function* rowsOf(reader: EventReader, options: Options, newest: number): A
 }
 
 async function* pagesOf(reader: EventReader, options: Options, newest: number): AsyncGenerator<EventList> {
-  if (isWhole(options)) yield* reader.all();
-  else yield await reader.newest(Math.min(options.limit ?? newest, mostPerPage));
+  const pages = isWhole(options)
+    ? reader.all()
+    : [await reader.newest(Math.min(options.limit ?? newest, mostPerPage))];
+  let incomplete: string | undefined;
+  for await (const page of pages) {
+    incomplete ??= page.incomplete;
+    yield page;
+  }
+  if (incomplete !== undefined) notice(`warning: ${incomplete}`);
 }
 
 /** One JSON document, written page by page, since all events of a year may not fit into memory. */
@@ -148,17 +155,19 @@ async function printDocument(pages: AsyncIterable<EventList>): Promise<void> {
   let before = "";
   let lastSeq = 0;
   let truncated = false;
+  let incomplete = "";
   for await (const page of pages) {
     if (before === "") before = `{"schema":${JSON.stringify(page.schema)},"events":[\n`;
     lastSeq = page.lastSeq;
     truncated = page.truncated === true;
+    if (page.incomplete !== undefined) incomplete = `"incomplete":${JSON.stringify(page.incomplete)},`;
     for (const event of page.events) {
       process.stdout.write(before + JSON.stringify(event));
       before = ",\n";
     }
   }
   process.stdout.write(
-    `${before === ",\n" ? "\n" : before}],${truncated ? '"truncated":true,' : ""}"lastSeq":${lastSeq}}\n`,
+    `${before === ",\n" ? "\n" : before}],${truncated ? '"truncated":true,' : ""}${incomplete}"lastSeq":${lastSeq}}\n`,
   );
 }
 

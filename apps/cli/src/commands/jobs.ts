@@ -13,7 +13,7 @@ import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { filteredNodes } from "../ask/node-names.ts";
 import { fetchJobUsage } from "../ask/usage.ts";
-import { type Answer, type CommandLine, examples } from "../command-line.ts";
+import { type Answer, type CommandLine, examples, notice } from "../command-line.ts";
 import { jobDetailScreen } from "../screens/job-screen.ts";
 import { jobNodesTable, jobScreen, jobsScreen } from "../screens/jobs-screen.ts";
 import { earlierAttemptsScreen, pastJobScreen, pastJobsScreen } from "../screens/past-job-screen.ts";
@@ -56,6 +56,7 @@ async function fetchPastJobs(
   );
   const path = `/v1/past-jobs${given.length === 0 ? "" : `?${new URLSearchParams(given)}`}`;
   const { value } = await line.ask((server) => getAnswer(path, pastJobListSchema, server));
+  if (value.incomplete !== undefined) notice(`warning: ${value.incomplete}`);
   return value;
 }
 
@@ -81,10 +82,10 @@ async function printPastJobs(line: CommandLine, filter: RowFilter): Promise<void
   const screen =
     rows.length === 0 && isFiltered
       ? "No ended jobs match the filters."
-      : pastJobsScreen(rows, value.timestamp);
+      : pastJobsScreen(rows, value.timestamp, value);
   const notes = [
     ...(more > 0 ? [`and ${more} more`] : []),
-    ...(value.truncated
+    ...(value.truncated && value.incomplete === undefined
       ? ["Older jobs are omitted. Narrow the list with --bad or --node, or run: ringrift job ID"]
       : []),
   ];

@@ -1,4 +1,4 @@
-import { durationText, figureText, jobText, type PastJob } from "@ringrift/protocol";
+import { durationText, figureText, jobText, type PastJob, type PastJobList } from "@ringrift/protocol";
 import type { JobDiagnosis } from "@ringrift/protocol/internal";
 import { adviceText, counted, nameText } from "./job-screen.ts";
 import { age, columnTable, dateTime, signed, wrap } from "./table.ts";
@@ -67,8 +67,17 @@ export function earlierAttemptsScreen(
 }
 
 /** The screen of `ringrift jobs --ended`. */
-export function pastJobsScreen(jobs: readonly PastJob[], now: number): string {
-  if (jobs.length === 0) return "No jobs ended in the last 30 days.";
+export function pastJobsScreen(
+  jobs: readonly PastJob[],
+  now: number,
+  { truncated, recordedSince }: Pick<PastJobList, "truncated" | "recordedSince"> = {},
+): string {
+  if (jobs.length === 0) {
+    if (truncated) return "No ended jobs were found in the available history.";
+    return recordedSince === undefined
+      ? "No jobs ended in the last 30 days."
+      : `No jobs ended since records began at ${dateTime(recordedSince)}.`;
+  }
   return columnTable<PastJob>(
     [
       { heading: "JOB", cell: jobText },

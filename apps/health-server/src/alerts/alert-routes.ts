@@ -53,6 +53,7 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
       const past = since === undefined ? null : await resolvedAlerts(since, node);
       const rows = past === null ? open.filter(isOpen) : withResolved(open, past.rows);
       const list = listOf(rows.filter((row) => node === undefined || row.node === node));
+      if (past?.incomplete !== undefined) return { ...list, truncated: true, incomplete: past.incomplete };
       return past?.truncated ? { ...list, truncated: true } : list;
     },
   });

@@ -10,14 +10,20 @@ export interface ResolvedAlerts {
   readonly rows: readonly AlertRow[];
   /** True if older ones were omitted. */
   readonly truncated: boolean;
+  /** Why some may be missing. */
+  readonly incomplete?: string | undefined;
 }
 
 /** The alerts that were resolved since a time (a Unix timestamp), from their events. */
 export async function readResolvedAlerts(
-  log: Pick<EventLog, "query">,
+  log: Pick<EventLog, "query" | "coverage">,
   since: number,
   filter: Pick<EventFilter, "node" | "kind"> = {},
 ): Promise<ResolvedAlerts> {
   const events = await log.query({ names, since, ...filter, limit: maxEvents + 1 });
-  return { rows: pastAlerts(events.slice(-maxEvents)), truncated: events.length > maxEvents };
+  return {
+    rows: pastAlerts(events.slice(-maxEvents)),
+    truncated: events.length > maxEvents,
+    incomplete: log.coverage.incomplete(since),
+  };
 }

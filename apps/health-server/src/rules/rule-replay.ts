@@ -23,7 +23,7 @@ import { describeRule, type TestedRule } from "./tested-rule.ts";
 
 export interface ReplayParts {
   readonly store: Pick<SqliteStore, "runs">;
-  readonly events: Pick<EventLog, "query">;
+  readonly events: Pick<EventLog, "query" | "coverage">;
   /** The open alerts; null while this server does not know them. */
   readonly alerts: () => readonly AlertRow[] | null;
   readonly nodes: () => readonly LabelledNode[];
@@ -67,7 +67,7 @@ export async function replayRule(
     nodeCount: total(() => 1),
     nodes: nodes.sort((a, b) => b.alerts - a.alerts || b.seconds - a.seconds).slice(0, mostNodes),
     prometheus: found.prometheus,
-    note: found.note,
+    note: `${found.note} ${parts.events.coverage.incomplete(found.from) ?? ""}`.trim(),
   };
 }
 

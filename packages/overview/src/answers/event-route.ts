@@ -8,7 +8,7 @@ import {
   wholeNumber,
 } from "@ringrift/endpoints";
 import type { EventLog, EventQuery } from "@ringrift/history";
-import { eventListSchema, eventListSchemaName, toCloudEvent } from "@ringrift/protocol";
+import { type EventList, eventListSchema, eventListSchemaName, toCloudEvent } from "@ringrift/protocol";
 import type { SSEStreamingApi } from "hono/streaming";
 import type { Overview } from "../overview.ts";
 import { placeAfter, resumeAfter, streamId } from "./event-place.ts";
@@ -53,16 +53,8 @@ export function addEventRoute(app: EndpointsApp, { events, identity }: Overview)
       // `JOB_ENDED` reports the same end.
       const ofNames = names?.length ? { names } : { exceptName: "JOB_OUTCOME" };
       const asked = { after, since, until, node, ...ofNames, limit };
-      if (context.req.header("accept")?.includes("text/event-stream") !== true) {
-        const found = await events.query({ ...asked, limit: limit + 1 });
-        const page = after === undefined ? found.slice(-limit) : found.slice(0, limit);
-        return {
-          schema: eventListSchemaName,
-          events: page,
-          truncated: found.length > limit,
-          lastSeq: events.lastSeq,
-        };
-      }
+      if (context.req.header("accept")?.includes("text/event-stream") !== true)
+        return await listEvents(events, asked);
       const resumed = lastId === undefined ? undefined : resumeAfter(lastId, identity.id, events.lastSeq);
       if (resumed === null)
         throw new QueryError(
@@ -76,6 +68,22 @@ export function addEventRoute(app: EndpointsApp, { events, identity }: Overview)
       );
     },
   });
+}
+
+async function listEvents(events: EventLog, query: EventQuery): Promise<EventList> {
+  const { after, since, limit } = query;
+  const found = await events.query({ ...query, limit: limit + 1 });
+  const page = after === undefined ? found.slice(-limit) : found.slice(0, limit);
+  // A full page of the newest events does not reach further back than its first one.
+  const from = after === undefined && found.length > limit ? page[0]?.time : (after ?? 0) / 1000;
+  const incomplete = events.coverage.incomplete(Math.max(since ?? 0, from ?? 0));
+  return {
+    schema: eventListSchemaName,
+    events: page,
+    truncated: found.length > limit,
+    ...(incomplete !== undefined && { incomplete }),
+    lastSeq: events.lastSeq,
+  };
 }
 
 /**

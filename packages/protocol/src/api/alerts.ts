@@ -2,7 +2,7 @@ import { z } from "zod";
 import { faultSchema } from "../faults/fault.ts";
 import { alertStates, resolutionFields } from "../messages/alert.ts";
 import type { Shape } from "../shape.ts";
-import { answer } from "./answer.ts";
+import { answer, incompleteHistory } from "./answer.ts";
 
 const seconds = z.number();
 
@@ -76,6 +76,7 @@ export const alertListSchemaName = "ringrift.alerts/1";
 export const alertListSchema = answer("AlertList", alertListSchemaName, {
   alerts: z.array(alertRowSchema).describe("Most severe first."),
   truncated: z.boolean().optional().describe("True if older resolved alerts were omitted."),
+  incomplete: incompleteHistory,
   timestamp: seconds,
 });
 /** The answer of `GET /v1/alerts`: open alerts, and with `since` those resolved from then on. */

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
-import { answer } from "./answer.ts";
+import { answer, incompleteHistory } from "./answer.ts";
 
 export const listedEventSchema = z
   .object({
@@ -24,6 +24,7 @@ export const eventListSchema = answer("EventList", eventListSchemaName, {
   /** In the order in which this program got them. */
   events: z.array(listedEventSchema),
   truncated: z.boolean().optional().describe("True if `limit` omitted matching events."),
+  incomplete: incompleteHistory,
   lastSeq: z.number().describe("`seq` of the newest event, or 0 if there are none."),
 });
 /** The answer of `GET /v1/events`. Data is not checked: the server may know more events. */

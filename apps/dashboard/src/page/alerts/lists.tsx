@@ -5,6 +5,7 @@ import { jobLink, nodeLink, view } from "../address.ts";
 import { useAnswer } from "../ask.ts";
 import { Choices } from "../choices.tsx";
 import { Problem } from "../form.tsx";
+import { Incomplete } from "../incomplete.tsx";
 import { now, runbookLink } from "../live.ts";
 import { Sign } from "../sign.tsx";
 import { count, span, timeText } from "../words.ts";
@@ -81,10 +82,13 @@ export function Over({ search, openNow }: { search: string; openNow: string }): 
         <Choices name="past" label="Time range" of={pasts} chosen={chosen} />
       </div>
       <Problem text={problem} />
-      {value?.truncated && (
+      <Incomplete of={value} />
+      {value?.truncated && !value.incomplete && (
         <p class="dim">Older alerts are omitted. Choose a shorter time range, or open a node.</p>
       )}
-      {over?.length === 0 && <p class="dim">No alerts were resolved in this time range.</p>}
+      {over?.length === 0 && !value?.incomplete && (
+        <p class="dim">No alerts were resolved in this time range.</p>
+      )}
       <ul class="log">
         {over
           ?.slice(0, most)

@@ -7,6 +7,7 @@ import { useAnswer } from "../ask.ts";
 import { daySeconds } from "../curve/history.ts";
 import { EventNode, eventNode, eventText, eventTone } from "../event-text.tsx";
 import { JobName } from "../host/work.tsx";
+import { Incomplete } from "../incomplete.tsx";
 import { home, summary } from "../live.ts";
 import { Sign } from "../sign.tsx";
 import { capitalized, count, counted, timeText } from "../words.ts";
@@ -130,7 +131,8 @@ export function Lately({ most }: { most: number }): JSX.Element {
         </a>
       </div>
       {problem !== "" && <p class="critical">{problem}</p>}
-      {value !== null && lines.length === 0 && (
+      <Incomplete of={value} />
+      {value !== null && !value.incomplete && lines.length === 0 && (
         <p class="dim">{at === null ? "No events yet." : "No events within 15 minutes of this time."}</p>
       )}
       <ol class="log">

@@ -19,6 +19,7 @@ import { nodeHeadline } from "../home/headline.ts";
 import { Needs } from "../home/needs.tsx";
 import { GpuRows } from "../host/gpu-rows.tsx";
 import { gpusOf, useRecent } from "../host/hour.ts";
+import { Incomplete } from "../incomplete.tsx";
 import { dataTime } from "../live.ts";
 import { DaemonsTable } from "../pages/daemons.tsx";
 import { EventsTable } from "../pages/events.tsx";
@@ -180,6 +181,7 @@ function LastEvents({ path }: { path: string }): JSX.Element {
     <p class="dim">{problem || "Loading…"}</p>
   ) : (
     <>
+      <Incomplete of={value} />
       <EventsTable isPart events={value.events} />
       {value.truncated && <p class="dim">Showing the latest 100 events.</p>}
     </>

@@ -13,6 +13,7 @@ import type { JSX } from "preact";
 import { Advice } from "../advice.tsx";
 import { useAnswer } from "../ask.ts";
 import { Problem } from "../form.tsx";
+import { Incomplete } from "../incomplete.tsx";
 import { dataTime } from "../live.ts";
 import { outcomeTones, Sign } from "../sign.tsx";
 import { type Column, Table } from "../table.tsx";
@@ -65,6 +66,7 @@ export function ValidationCard({
           <Details of={each} />
         </details>
       ))}
+      <Incomplete of={value} />
       {value?.truncated && <p class="dim">Showing the latest 10 results.</p>}
       <Problem text={problem} />
     </section>

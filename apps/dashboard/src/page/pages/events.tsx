@@ -4,6 +4,7 @@ import { view } from "../address.ts";
 import { Advice } from "../advice.tsx";
 import { useAnswer } from "../ask.ts";
 import { EventNode, eventNode, eventText, eventTone } from "../event-text.tsx";
+import { Incomplete } from "../incomplete.tsx";
 import { Sign } from "../sign.tsx";
 import { type Column, Table } from "../table.tsx";
 import { timeText } from "../words.ts";
@@ -42,6 +43,7 @@ export function EventsPage(): JSX.Element {
       <p class="dim">
         <Advice text="Showing up to the latest 1,000 events. For older events, run `ringrift events --since 7d`" />
       </p>
+      <Incomplete of={answer.value} />
       <EventsTable events={answer.value?.events ?? []} />
     </Page>
   );

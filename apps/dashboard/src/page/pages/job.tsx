@@ -22,6 +22,7 @@ import type { Headline } from "../home/headline.ts";
 import { Answers, handledText, Told } from "../home/needs.tsx";
 import { GpuRows } from "../host/gpu-rows.tsx";
 import { useRecent } from "../host/hour.ts";
+import { Incomplete } from "../incomplete.tsx";
 import { Diagnosis } from "../job/diagnosis.tsx";
 import { PastTime } from "../job/past-time.tsx";
 import { RankMap } from "../job/rank-map.tsx";
@@ -54,8 +55,9 @@ export function JobPage({ id }: { id: string }): JSX.Element {
   const attempts = (title: string): JSX.Element => (
     <section class="card" aria-labelledby="attempts">
       <h2 id="attempts">
-        {title} {past?.truncated && <small>older ones omitted</small>}
+        {title} {past?.truncated && !past.incomplete && <small>older ones omitted</small>}
       </h2>
+      <Incomplete of={past} />
       <PastJobsTable jobs={ended} />
     </section>
   );
@@ -78,12 +80,15 @@ export function JobPage({ id }: { id: string }): JSX.Element {
   const isSearching = (past === null && pastProblem === "") || (usage === null && ledger.problem === "");
   if (answer.isNotFound && !isSearching && usage?.total) return <LedgerJob id={id} usage={usage} />;
   return (
-    <Page
-      title={`Job ${id}`}
-      answer={answer.isNotFound && isSearching ? { value: null, problem: "" } : answer}
-    >
-      {null}
-    </Page>
+    <>
+      <Page
+        title={`Job ${id}`}
+        answer={answer.isNotFound && isSearching ? { value: null, problem: "" } : answer}
+      >
+        {null}
+      </Page>
+      {answer.isNotFound && <Incomplete of={past} />}
+    </>
   );
 }
 

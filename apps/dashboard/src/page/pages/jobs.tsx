@@ -16,6 +16,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { jobLink, nodeLink } from "../address.ts";
 import { useAnswer } from "../ask.ts";
+import { Incomplete } from "../incomplete.tsx";
 import { now } from "../live.ts";
 import { Sign } from "../sign.tsx";
 import { type Column, Table } from "../table.tsx";
@@ -196,7 +197,12 @@ function PastJobs(): JSX.Element {
     <section class="card" aria-labelledby="ended">
       <div class="head">
         <h2 id="ended">
-          Ended <small>in the last 30 days</small>
+          Ended{" "}
+          <small>
+            {value?.recordedSince && !value.jobs.some(({ endedAt }) => endedAt < (value.recordedSince ?? 0))
+              ? `since records began at ${timeText(value.recordedSince)}`
+              : "in the last 30 days"}
+          </small>
         </h2>
         <input
           type="search"
@@ -210,8 +216,11 @@ function PastJobs(): JSX.Element {
         </button>
       </div>
       {problem !== "" && <p class="critical">{problem}</p>}
-      {value !== null && <PastJobsTable jobs={value.jobs} />}
-      {value?.truncated && <p class="dim">Older jobs are omitted. Search for a job to find it.</p>}
+      <Incomplete of={value} />
+      {value !== null && (value.jobs.length > 0 || !value.incomplete) && <PastJobsTable jobs={value.jobs} />}
+      {value?.truncated && !value.incomplete && (
+        <p class="dim">Older jobs are omitted. Search for a job to find it.</p>
+      )}
     </section>
   );
 }
