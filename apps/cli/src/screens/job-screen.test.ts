@@ -167,5 +167,7 @@ Check gpu-1 for faults.
       /^job 4711 +llama-sft +■ failed +2 h ago +8 +9100 +rank 3/,
     );
     expect(pastJobsScreen([], now)).toBe("No jobs ended in the last 30 days.");
+    expect(pastJobsScreen([], now, { truncated: true })).toContain("in the available history");
+    expect(pastJobsScreen([], now, { recordedSince: now })).toContain("since records began");
   });
 });
