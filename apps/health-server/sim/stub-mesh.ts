@@ -31,6 +31,8 @@ export function stubMesh(
     sendHistory: ignore,
     sendReport: ignore,
     sendUsage: ignore,
+    succession: () => ({ peers: [], eligible: [], votesNeeded: 1, isParticipating: true }),
+    yieldTo: ignore,
     syncNodes: ignore,
     ...operations,
   };

@@ -36,6 +36,10 @@ export class BuiltinBackend extends GatedElector<MeshElector> {
     return true;
   }
 
+  yieldTo(voter: string): void {
+    if (this.isActive) this.inner.transferTo(voter);
+  }
+
   protected announcement(): Pick<Announcement, "store" | "state"> {
     const { list, copy } = this.inner;
     return { store: null, state: this.isActive ? copy && { from: "builtin", list, copy } : this.local.state };

@@ -13,6 +13,8 @@ import type { ElectorStore, StoreContent } from "./store.ts";
 type Write = Extract<EtcdPlan, { change: unknown }>;
 
 const writeRetryMs = 1_000;
+/** How long a server stands aside for a successor: in all, and once the leader key is free. */
+const yieldMs = { total: 20_000, leaderless: 3_000 };
 const writeMessages: Readonly<Record<Write["type"], string>> = {
   create: "created the server list in etcd",
   register: "registered this server in etcd",
@@ -31,6 +33,7 @@ export class EtcdBackend extends GatedElector {
   #hasSeenCluster = false;
   #nextWriteAt = 0;
   #blockedAt = 0;
+  #yieldsUntil = Number.NEGATIVE_INFINITY;
 
   constructor(inner: Elector, store: ElectorStore, address: ServerAddress, options: GateOptions) {
     super(inner, options);
@@ -65,6 +68,11 @@ export class EtcdBackend extends GatedElector {
     return true;
   }
 
+  yieldTo(): void {
+    this.#yieldsUntil = this.options.now() + yieldMs.total;
+    this.step();
+  }
+
   protected announcement(): Pick<Announcement, "store" | "state"> {
     return { store: this.#store.content()?.id ?? null, state: this.local.state };
   }
@@ -90,8 +98,10 @@ export class EtcdBackend extends GatedElector {
     }
     if (content.value !== null) this.local.update(stored);
     this.setList(stored.list);
+    const now = this.options.now();
+    if (content.leader === null) this.#yieldsUntil = Math.min(this.#yieldsUntil, now + yieldMs.leaderless);
     // A migration relies on the leader having a copy of each change.
-    const mayLead = this.canSave && !this.defers();
+    const mayLead = this.canSave && !this.defers() && now >= this.#yieldsUntil;
     this.#store.setVoters(votersOf(stored.list).filter((voter) => voter !== self || mayLead));
   }
 

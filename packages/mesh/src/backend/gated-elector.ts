@@ -85,6 +85,8 @@ export abstract class GatedElector<Inner extends Elector = Elector> implements E
   protected abstract announcement(): Pick<Announcement, "store" | "state">;
   /** Resolves to false if the built-in election handles the change. */
   abstract changeServers(change: ServersChange): Promise<boolean>;
+  /** Leaves the leadership to another voter. Unlike after `resign`, this server can lead again. */
+  abstract yieldTo(voter: string): void;
 
   get kind(): ElectorKind {
     return this.inner.kind;

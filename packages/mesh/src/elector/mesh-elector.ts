@@ -120,6 +120,11 @@ export class MeshElector extends DurableVoter implements Elector {
     while (!succeeded() && now() < deadline) await sleep(5);
   }
 
+  /** Does nothing unless this server leads and that voter responds. */
+  transferTo(voter: string): void {
+    this.step({ type: "transfer", unwanted: votersOf(this.list).filter((id) => id !== voter) });
+  }
+
   protected onStep(): void {
     if (this.#write !== null && settleWrite(this.#write, this.able()?.state ?? null, this.refusal?.why))
       this.#write = null;

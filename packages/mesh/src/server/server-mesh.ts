@@ -3,6 +3,18 @@ import type { Revocations, UsageMessage } from "@ringrift/protocol/internal";
 import type { Mesh } from "../mesh.ts";
 import type { ClusterFeature } from "./cluster-features.ts";
 
+/** Which servers could lead instead of this one, by node ID. */
+export interface Succession {
+  /** The other listed servers that are connected. */
+  readonly peers: readonly string[];
+  /** Those of them that `yieldTo` accepts. */
+  readonly eligible: readonly string[];
+  /** Null unless the servers vote. */
+  readonly votesNeeded: number | null;
+  /** Whether this server takes part in elections. */
+  readonly isParticipating: boolean;
+}
+
 /** The internal operations that only a server's mesh has. */
 export interface ServerMesh extends Mesh {
   /**
@@ -11,6 +23,9 @@ export interface ServerMesh extends Mesh {
    * @throws MeshError `SERVER_TOO_OLD`, naming the servers
    */
   assertUpgraded(feature: ClusterFeature): void;
+  succession(): Succession;
+  /** A leader hands over to this server. With etcd, the followers must call it first, so that they do not compete. */
+  yieldTo(nodeId: string): void;
   /** Without `to`, sends it to all other servers that support it. */
   sendUsage(message: UsageMessage, to?: string): void;
   /** Disconnects, rejects and forgets revoked agents. Call it before `start`. `read` must return the same map until it changes. */

@@ -43,6 +43,7 @@ import {
 } from "@ringrift/protocol/internal";
 import type { AgreedView } from "../agreed.ts";
 import { createBackend, viewSource } from "../backend/create-backend.ts";
+import type { GatedElector } from "../backend/gated-elector.ts";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { WaitingElector } from "../elector/waiting-elector.ts";
@@ -63,7 +64,7 @@ import { RefusedNodes } from "./refused-nodes.ts";
 import type { Standing } from "./roster.ts";
 import { ServerInbox } from "./server-inbox.ts";
 import { ServerLinks } from "./server-links.ts";
-import type { ServerMesh } from "./server-mesh.ts";
+import type { ServerMesh, Succession } from "./server-mesh.ts";
 import { StatusPublisher } from "./status-publisher.ts";
 
 const wholeVerdictMs = 10_000;
@@ -95,6 +96,7 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
    * leader.
    */
   readonly #ballots: MeshElector | null;
+  readonly #gate: GatedElector | null;
   readonly #links: ServerLinks;
   readonly #publisher: StatusPublisher;
   readonly #proposals: Proposals;
@@ -155,6 +157,7 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
     const { elector, ballots, gate } = backend;
     this.#elector = elector;
     this.#ballots = ballots;
+    this.#gate = gate;
     this.#waiting = backend.custom;
     const { now } = clock;
     const [memberTable, hub, refusals, dropped] = [
@@ -440,6 +443,24 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
       code: "NOT_LEADER",
       nextStep: "Send the request to the leader.",
     });
+  }
+
+  succession(): Succession {
+    const { leader, quorum, cannotSave } = this.#elector.view();
+    const voters = this.#local.voters.filter((voter) => voter !== this.#voter && this.#links.has(voter));
+    const differing = this.#list.views.differences();
+    const nodeIdOf = (voter: string): string => this.#memberTable.nodeIdOf(voter);
+    return {
+      peers: voters.map(nodeIdOf),
+      eligible: this.#gate === null ? [] : voters.filter((voter) => !differing.has(voter)).map(nodeIdOf),
+      votesNeeded: this.#ballots === null ? null : quorum.need,
+      isParticipating: leader !== null && quorum.held && cannotSave !== true,
+    };
+  }
+
+  yieldTo(nodeId: string): void {
+    const voter = this.#local.voters.find((each) => this.#memberTable.nodeIdOf(each) === nodeId);
+    if (voter !== undefined && voter !== this.#voter) this.#gate?.yieldTo(voter);
   }
 
   assertUpgraded(feature: ClusterFeature): void {
