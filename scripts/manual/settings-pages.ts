@@ -15,7 +15,7 @@ const topics: Readonly<Record<string, RegExp>> = {
   Network: /(?:Host|Port|Url)$/,
   "Authentication and TLS": /^mesh|tls|token/i,
   "Single sign-on": /^proxy/,
-  "Storage and logging": /^(?:dataDir|log)/,
+  "Storage and logging": /^(?:dataDir|diskBudget|log)/,
   "Health checks": /^(?:healthCheck|expectedGpus|hostRoot|managed|nvidiaSmi|kmsg|processPatterns)/,
   "Custom checks and rules": /^(?:checks|metrics|rules)/,
   "Jobs, stages and daemons": /^(?:job|readJob|pySpy|runs|stages)|daemons/i,

@@ -4,7 +4,7 @@ import { type SavedOverview, savedOverviewSchema } from "@ringrift/overview";
 import type { StateFile } from "@ringrift/program";
 import { savedScheduledNodesSchema } from "@ringrift/recovery/internal";
 import type { UsageStore } from "@ringrift/usage/internal";
-import type { ServerStorage } from "../src/storage/server-storage.ts";
+import type { ServerDisk, ServerStorage } from "../src/storage/server-storage.ts";
 import { after, now } from "./virtual-clock.ts";
 
 const writeSeconds = 0.05;
@@ -13,9 +13,21 @@ const never = (): Promise<never> => new Promise(() => undefined);
 /** A server's state files and events, which outlive its restarts. Metric history, job records and usage are not stored. */
 export class SimulatedDisk {
   readProblem: string | null = null;
+  /** The latest period in which less than the reserve was free. */
+  fullSince = 0;
+  fullUntil = 0;
   readonly #files = new Map<string, unknown>();
   readonly #events = new MemoryStore();
   #crashes = 0;
+
+  get isFull(): boolean {
+    return now() < this.fullUntil;
+  }
+
+  fill(seconds: number): void {
+    if (!this.isFull) this.fullSince = now();
+    this.fullUntil = Math.max(this.fullUntil, now() + seconds);
+  }
 
   /** Discards the writes in progress, and all later ones of the same process. */
   crash(): void {
@@ -23,10 +35,13 @@ export class SimulatedDisk {
   }
 
   open(nodeId: string, dataDir: string): ServerStorage {
+    const disk = this.#space();
     const store: SqliteStore = Object.assign(this.#events, {
       addMinute: () => undefined,
       series: never,
       runs: never,
+      space: disk.history,
+      problem: () => (this.isFull ? "The disk is full." : null),
       jobIndex: () => jobs,
     });
     const jobs = { update: async () => undefined, find: async () => [] };
@@ -44,8 +59,26 @@ export class SimulatedDisk {
       scheduledNodes: this.#file("scheduled-nodes", savedScheduledNodesSchema.parse),
       store,
       jobs,
+      disk,
+      handover: this.#file("handover", (saved) => saved),
       usage: usage as UsageStore,
       events: new EventLog({ emitter: nodeId, start: Date.now(), store, wallSeconds: now }),
+    };
+  }
+
+  #space(): ServerDisk {
+    const probe = async (): Promise<void> => undefined;
+    const database = { size: never, shrink: never, rebuild: never, probe };
+    return {
+      volume: {
+        reserveBytes: 64e6,
+        space: async () => ({ volumeBytes: 1e9, freeBytes: this.isFull ? 30e6 : 1e9 }),
+        stored: never,
+        deleteBadCopy: never,
+        probe,
+      },
+      history: { ...database, drop: never, dropped: never },
+      usage: { ...database, foldJobs: never, foldedUntil: never },
     };
   }
 

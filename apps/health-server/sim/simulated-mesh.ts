@@ -36,6 +36,8 @@ interface Peer {
 
 /** The whole mesh: membership, replication and requests to agents. The caller decides who leads. */
 export class SimulatedMesh {
+  /** Called when a leader has stepped down in favor of another server. */
+  onHandover: (from: string, to: string) => void = () => undefined;
   readonly #serverIds: readonly string[];
   readonly #lagSeconds: number;
   readonly #peers = new Set<Peer>();
@@ -110,6 +112,17 @@ export class SimulatedMesh {
         peer.table = table;
       },
       assertLeader: () => assert(this.#leader === peer, "NOT_LEADER"),
+      succession: () => {
+        const peers = [...this.#peers].flatMap((other) => (other === peer ? [] : other.id));
+        const votesNeeded = Math.floor(servers.length / 2) + 1;
+        return { peers, eligible: peers, votesNeeded, isParticipating: this.#leader !== null };
+      },
+      yieldTo: (successor) => {
+        if (this.#leader !== peer) return;
+        for (const deliver of peer.inFlight.splice(0)) deliver();
+        this.elect(null);
+        this.onHandover(id, successor);
+      },
       publishView: (view) => {
         if (this.#leader === peer && this.#peers.size > 1)
           this.#send(peer, { type: "view", view: leaderViewSchema.parse(view) });

@@ -22,7 +22,11 @@ import { connectSchedulers } from "./recovery/server-schedulers.ts";
 import { ServerRules } from "./rules/server-rules.ts";
 import { createServerApp } from "./server-app.ts";
 import { ServerReport } from "./servers/server-report.ts";
+import { budgetCheck } from "./storage/budget-status.ts";
+import { DiskBudget } from "./storage/disk-budget.ts";
 import { createClusterSaver, type ServerStorage } from "./storage/server-storage.ts";
+import { StorageHandover } from "./storage/storage-handover.ts";
+import { WriteProbe } from "./storage/write-probe.ts";
 import { TaskRunner, tickMs } from "./tasks/task-runner.ts";
 import { ServerUsage } from "./usage/server-usage.ts";
 
@@ -34,6 +38,7 @@ const reachabilityMs = 4000;
 const slurmDetectionMs = 60_000;
 /** The mesh's whole status is long in a large cluster. */
 const selfCheckMs = 3000;
+const diskBudgetMs = 10_000;
 const maxStopDelayMs = 2000;
 const stopPollMs = 50;
 
@@ -79,6 +84,7 @@ export async function composeServer(
     thresholds,
     clock,
   });
+  const budget = new DiskBudget({ ...clock, disk: storage.disk, settingBytes: config.diskBudgetBytes, log });
   const lateLoad = Promise.withResolvers<SavedOverview>();
   const saved = cluster.load(lateLoad.resolve);
   const connection = await connect(report, saved?.decided?.at);
@@ -163,10 +169,10 @@ export async function composeServer(
     report.gateAsked = overview.wasGateAsked();
     const full = report.full();
     overview.applyReport(nodeId, full);
-    mesh.sendReport(full);
+    mesh.sendReport({ ...full, storage: handover.report() });
   });
   addEvaluationTask(tasks, overview);
-  const lastHour = startHistory({ storage, mesh, overview, tasks });
+  const lastHour = startHistory({ storage, mesh, overview, budget, tasks });
   const access = new ServerAccess(config, context, {
     mesh: asServerMesh(mesh),
     overview,
@@ -174,6 +180,7 @@ export async function composeServer(
     dataDir: storage.dataDir,
   });
   const usage = new ServerUsage({
+    roomBytes: () => budget.roomBytes,
     store: storage.usage,
     schedulers,
     mesh: asServerMesh(mesh),
@@ -193,13 +200,24 @@ export async function composeServer(
     lastHour,
     tasks,
     usage,
+    budget,
+  });
+  const isBusy = (): boolean => notifier.isSending || tasks.isRunning("repairs");
+  const historyProblem = (): string | null => store.problem() ?? access.problem() ?? usage.problem();
+  const handover: StorageHandover = new StorageHandover({
+    mesh: asServerMesh(mesh),
+    probe: new WriteProbe(storage.disk, clock.nowSeconds),
+    file: storage.handover,
+    context,
+    hasProblem: () => (cluster.problem() ?? historyProblem()) !== null,
+    isBusy,
   });
   let addressProblem = (): string | null => null;
   const selfCheck = (): void =>
     report.update(meshStatus(), {
       address: addressProblem(),
       files: cluster.problem() ?? outage.problem() ?? storage.scheduledNodes.problem(),
-      history: store.problem() ?? access.problem() ?? usage.problem(),
+      history: historyProblem(),
       damaged,
       lostHistory: store.replica && historyDamage(store.replica, clock.wallSeconds()),
     });
@@ -208,7 +226,14 @@ export async function composeServer(
   tasks.every("slurm_detection", slurmDetectionMs, () => schedulers.detectSlurm());
   departures.addTasks(tasks);
   usage.addTasks(tasks);
+  // Before the repairs, which count as running for the rest of their tick.
+  handover.addTasks(tasks);
   recovery.addTasks(tasks);
+  // The databases report their own problems.
+  tasks.every("disk_budget", diskBudgetMs, async (task) => {
+    await budget.enforce().catch(task.reportFailure);
+    report.diskBudget = budget.status && budgetCheck(budget.status);
+  });
   tasks.every("host_reachability", reachabilityMs, () =>
     reachability.probe(agentsDown(connection, overview)),
   );
@@ -241,8 +266,8 @@ export async function composeServer(
     },
     stop: async (closeListener) => {
       tasks.stop();
+      budget.stop();
       // Otherwise the next leader would repeat the notification, or lose an approved reboot.
-      const isBusy = (): boolean => notifier.isSending || tasks.isRunning("repairs");
       for (let waited = 0; waited < maxStopDelayMs && isBusy(); waited += stopPollMs) await sleep(stopPollMs);
       schedulers.close();
       cluster.save(overview.toSave());

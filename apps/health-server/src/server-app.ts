@@ -39,6 +39,8 @@ import { addRunbookRoutes } from "./runbooks/runbook-route.ts";
 import { addServerRoutes } from "./servers/server-routes.ts";
 import { startStackSampling } from "./stacks/stack-sampling.ts";
 import { addStacksRoute } from "./stacks/stacks-route.ts";
+import { budgetFamilies } from "./storage/budget-status.ts";
+import type { DiskBudget } from "./storage/disk-budget.ts";
 import type { ServerStorage } from "./storage/server-storage.ts";
 import { taskFamilies } from "./tasks/task-metrics.ts";
 import type { TaskRunner } from "./tasks/task-runner.ts";
@@ -58,6 +60,7 @@ interface AppParts {
   readonly recovery: ServerRecovery;
   readonly lastHour: LastHour;
   readonly usage: ServerUsage;
+  readonly budget: DiskBudget;
   readonly tasks: TaskRunner;
 }
 
@@ -82,6 +85,7 @@ export function createServerApp(
     recovery,
     lastHour,
     usage,
+    budget,
     tasks,
   }: AppParts,
 ): ServerApp {
@@ -96,6 +100,7 @@ export function createServerApp(
     families: [
       overview.families,
       () => usage.families(),
+      () => budgetFamilies(budget.status),
       () => taskFamilies(tasks.stats()),
       () => processMetrics.families(),
     ],
@@ -146,7 +151,7 @@ export function createServerApp(
     isRetired: (id) => overview.orchestrator.getNodeHealth(id)?.retired != null,
     wallSeconds,
   });
-  addHistoryRoute(app, { store, lastHour, wallSeconds });
+  addHistoryRoute(app, { store, lastHour, wallSeconds, budget });
   addDaemonRoutes(app, decisionParts);
   addStacksRoute(app, decisionParts);
   startStackSampling(tasks, decisionParts);

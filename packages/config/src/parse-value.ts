@@ -32,6 +32,8 @@ export function parseValue(entry: Setting, text: string, isSecure = false): Pars
       return parseNumber(entry, trimmed, false);
     case "integer":
       return parseNumber(entry, trimmed, true);
+    case "size":
+      return parseSize(entry, trimmed);
     case "choice":
       return parseChoice(entry, trimmed);
     case "flag":
@@ -79,6 +81,14 @@ function parseNumber(entry: Setting, text: string, whole: boolean): Parsed {
   const inRange = value >= (entry.min ?? -Infinity) && value <= (entry.max ?? Infinity);
   if (!inRange || (whole && !Number.isInteger(value))) return refuse(entry);
   return accept(value);
+}
+
+/** Bytes, or a number with a decimal or binary unit, also as Kubernetes spells them. */
+function parseSize(entry: Setting, text: string): Parsed {
+  const [, digits, prefix = " ", binary] =
+    /^(\d+(?:\.\d+)?)\s*(?:([kmgt])(i)?)?b?$/.exec(text.toLowerCase()) ?? [];
+  const bytes = Math.round(Number(digits) * (binary ? 1024 : 1000) ** " kmgt".indexOf(prefix));
+  return Number.isSafeInteger(bytes) && bytes >= (entry.min ?? 0) ? accept(bytes) : refuse(entry);
 }
 
 function parseFlag(entry: Setting, text: string): Parsed {

@@ -12,6 +12,8 @@ export interface ValueOfKind {
   port: number;
   number: number;
   integer: number;
+  /** In bytes. */
+  size: number;
   choice: string;
   /** True or false, where the option alone means true. */
   flag: boolean;
@@ -90,6 +92,8 @@ export function acceptedText(entry: Setting): string {
       return `a number from ${entry.min} to ${entry.max}${entry.unitSeconds === undefined ? "" : ", or an equivalent duration with a unit"}`;
     case "integer":
       return `an integer from ${entry.min} to ${entry.max}`;
+    case "size":
+      return `a size of at least ${(entry.min ?? 0) / 2 ** 20}MiB, such as 800MB or 5GiB`;
     case "choice":
       return `one of ${(entry.choices ?? []).join(", ")}`;
     case "flag":

@@ -326,6 +326,15 @@ const fixedSettings = [
     meaning:
       "treat a clean shutdown of the agent as a permanent departure: the node is forgotten without an alert",
   }),
+  setting("DISK_BUDGET", {
+    property: "diskBudgetBytes",
+    kind: "size",
+    default: "5GiB",
+    min: 32 * 2 ** 20,
+    programs: ["health-server"],
+    meaning:
+      "disk space for history, GPU usage and the audit log, beyond which old detail is dropped; reduced automatically to fit the volume",
+  }),
   setting("GPU_HOUR_PRICE", {
     kind: "number",
     default: null,

@@ -100,6 +100,7 @@ export {
   type MaintenanceOrder,
   maintenanceSchema,
 } from "./messages/maintenance.ts";
+export type { StorageReport } from "./messages/node-report.ts";
 export { maxChecksPerReport } from "./messages/node-report.ts";
 export type { RankStack } from "./messages/node-run.ts";
 export {

@@ -1,6 +1,7 @@
 import type { GpuStatus, JobOwner } from "@ringrift/protocol";
 import type { UsageMessage } from "@ringrift/protocol/internal";
 import type { SampledNode } from "./sample/sample-nodes.ts";
+import { BufferedBlocks } from "./store/buffered-blocks.ts";
 import { UsageReplication } from "./store/replication.ts";
 import type { UsageStore } from "./store/usage-store.ts";
 
@@ -71,9 +72,10 @@ export function reportedNode(id: string, now: number, workloads: readonly Worklo
 
 /** One round of replication. @param deliver Returns false to drop the message. */
 export async function replicate(
-  stores: readonly UsageStore[],
+  stores: readonly (UsageStore | BufferedBlocks)[],
   now: number,
   deliver: (message: UsageMessage) => boolean = () => true,
+  roomBytes: number = 0,
 ): Promise<void> {
   const queue: (() => Promise<void>)[] = [];
   let elapsed = 0;
@@ -83,7 +85,13 @@ export async function replicate(
         if (index !== from && Number(to ?? index) === index && deliver(message))
           queue.push(() => peer.receive(String(from), message));
     };
-    return new UsageReplication({ store, send, nowSeconds: () => elapsed, wallSeconds: () => now });
+    return new UsageReplication({
+      store: store instanceof BufferedBlocks ? store : new BufferedBlocks(store),
+      roomBytes: () => roomBytes,
+      send,
+      nowSeconds: () => elapsed,
+      wallSeconds: () => now,
+    });
   });
   for (const server of servers) await server.announce();
   do {

@@ -5,7 +5,7 @@ import * as history from "@ringrift/history/internal";
 import type { JobOwner, PastJob } from "@ringrift/protocol";
 import { type Usage, usageSchema, type Verdict } from "@ringrift/protocol/internal";
 import { onTestFinished, vi } from "vitest";
-import { UsageRecorder } from "./recorder.ts";
+import { type BlockStore, UsageRecorder } from "./recorder.ts";
 import type { UsageQuery } from "./report/selection.ts";
 import { usageReport } from "./report/usage-report.ts";
 import type { NodeSample } from "./sample/sample.ts";
@@ -67,7 +67,7 @@ export function memoryStore(): UsageStore {
 
 /** Samples at these hours with a new recorder, as after a restart. */
 export async function record(
-  store: UsageStore,
+  store: BlockStore,
   hours: readonly number[],
   nodes: readonly NodeSample[],
   maxGapHours: number = 48,

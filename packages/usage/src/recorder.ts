@@ -9,15 +9,17 @@ import type { UsageStore } from "./store/usage-store.ts";
 
 const maxUnsavedBlocks = 3;
 
+export type BlockStore = Pick<UsageStore, "headers" | "get" | "put">;
+
 /**
  * Writes the ledger on the leader. After `flush` it holds no state, so any server can continue from its
  * own copy. Calls must not overlap, and throw `HistoryError` while the database is unusable.
  */
 export class UsageRecorder {
-  readonly #store: UsageStore;
+  readonly #store: BlockStore;
   readonly #unsaved = new Map<number, Block>();
 
-  constructor(store: UsageStore) {
+  constructor(store: BlockStore) {
     this.#store = store;
   }
 

@@ -86,6 +86,7 @@ export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> 
         ...connections.map(({ connection }) => connection),
         ...securityFindings(connections.flatMap(({ security }) => security ?? [])),
         ...electionFindings(connections.flatMap(({ election }) => election ?? [])),
+        ...connections.flatMap(({ diskBudget }) => diskBudget ?? []),
         ...drainFindings(connections.map(({ draining }) => draining)),
         ...nodeName(config.nodeId, namesakes, port.agent),
         clocks.length > 0
@@ -120,6 +121,7 @@ interface ServerChecks {
   readonly draining: DrainingServer | null;
   readonly election: ServerElection | null;
   readonly security: ServerSecurity | null;
+  readonly diskBudget?: Finding;
 }
 
 async function checkServer(
@@ -142,6 +144,7 @@ async function checkServer(
     return { connection, security, clock: null, namesake: null, draining: null, election: null };
   const schedulers = await pages.schedulers();
   const election = await pages.election();
+  const budget = await pages.diskBudget(serverId);
   return {
     connection,
     security,
@@ -149,6 +152,9 @@ async function checkServer(
     namesake: await pages.memberOf(nodeId),
     draining: schedulers && { id: serverId, schedulers },
     election: election && { id: serverId, election },
+    ...(budget?.state === "degraded" && {
+      diskBudget: finding("disk budget", "warning", `${serverId}: ${budget.reason}`),
+    }),
   };
 }
 

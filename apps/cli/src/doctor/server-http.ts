@@ -1,6 +1,7 @@
 import { type HttpClient, readBody } from "@ringrift/http-client";
 import type { RefusalReason, ServerAddress } from "@ringrift/mesh";
 import {
+  type CheckReport,
   drainListSchema,
   leaderAnswerSchema,
   nodeDetailSchema,
@@ -66,6 +67,14 @@ export class ServerPages {
   async memberOf(nodeId: string): Promise<KnownMember | null> {
     const parsed = nodeDetailSchema.safeParse(await this.#json(`/v1/nodes/${encodeURIComponent(nodeId)}`));
     return parsed.data?.node ?? null;
+  }
+
+  /** Null if the server cannot be queried, or is too old to have a disk budget. */
+  async diskBudget(serverId: string): Promise<Pick<CheckReport, "state" | "reason"> | null> {
+    const { data } = nodeDetailSchema.safeParse(
+      await this.#json(`/v1/nodes/${encodeURIComponent(serverId)}`),
+    );
+    return data?.node.checks.find(({ check }) => check === "disk-budget") ?? null;
   }
 
   /** The job schedulers that the server has found on its host; null where it does not say it, as older ones. */

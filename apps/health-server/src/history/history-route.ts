@@ -8,17 +8,23 @@ import {
   nodeHourSchema,
   nodeHourSchemaName,
 } from "@ringrift/protocol";
+import { droppedNote } from "../storage/budget-status.ts";
+import type { DiskBudget } from "../storage/disk-budget.ts";
 
 const daySeconds = 86_400;
 
 export interface HistoryParts {
   readonly store: Pick<SqliteStore, "series">;
   readonly lastHour: LastHour;
+  readonly budget: Pick<DiskBudget, "status">;
   readonly wallSeconds: () => number;
 }
 
 /** Adds the routes that serve time series for charts. */
-export function addHistoryRoute(app: EndpointsApp, { store, lastHour, wallSeconds }: HistoryParts): void {
+export function addHistoryRoute(
+  app: EndpointsApp,
+  { store, lastHour, wallSeconds, budget }: HistoryParts,
+): void {
   const addRoute = routeAdder(app, "cluster", {
     HISTORY_UNKNOWN_SERIES: { status: 400, title: "Invalid query", field: "series" },
     default: { status: 503, title: "History unavailable" },
@@ -61,7 +67,12 @@ export function addHistoryRoute(app: EndpointsApp, { store, lastHour, wallSecond
         throw new QueryError("from", "Parameters from and to must be Unix timestamps, with from before to.");
       const known = Object.keys(node === undefined ? clusterSeries : nodeSeries);
       const names = series === undefined ? known : series.split(",").filter((name) => name !== "");
-      return { schema: historySchemaName, ...(await store.series({ from, to, names, node })) };
+      const incomplete = droppedNote(
+        budget.status,
+        node === undefined ? ["clusterMinute"] : ["nodeMinute", "nodeHour"],
+        from,
+      );
+      return { schema: historySchemaName, ...(await store.series({ from, to, names, node })), incomplete };
     },
   });
 }

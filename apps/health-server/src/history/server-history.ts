@@ -2,6 +2,8 @@ import { EventExchange, LastHour } from "@ringrift/history";
 import { HistoryRepair } from "@ringrift/history/internal";
 import type { Mesh, MeshEvent } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
+import { droppedNote } from "../storage/budget-status.ts";
+import type { DiskBudget } from "../storage/disk-budget.ts";
 import type { ServerStorage } from "../storage/server-storage.ts";
 import type { TaskRunner } from "../tasks/task-runner.ts";
 import { MinuteAverages } from "./minute-averages.ts";
@@ -15,11 +17,12 @@ export interface HistoryParts {
   readonly storage: Pick<ServerStorage, "events" | "store" | "jobs">;
   readonly mesh: Pick<Mesh, "onEvent" | "sendHistory" | "servers" | "status">;
   readonly overview: Overview;
+  readonly budget: Pick<DiskBudget, "status">;
   readonly tasks: TaskRunner;
 }
 
 /** Replicates events, keeps each node's last hour of metrics, and stores one-minute averages. */
-export function startHistory({ storage, mesh, overview, tasks }: HistoryParts): LastHour {
+export function startHistory({ storage, mesh, overview, budget, tasks }: HistoryParts): LastHour {
   const { events, store } = storage;
   const { wallSeconds } = overview;
   const link = { log: events, send: mesh.sendHistory.bind(mesh), wallSeconds };
@@ -35,6 +38,11 @@ export function startHistory({ storage, mesh, overview, tasks }: HistoryParts): 
           .status()
           .members.flatMap(({ id, role, link }) => (role === "agent" && link === "alive" ? id : [])),
     });
+  const { coverage } = events;
+  events.coverage = {
+    incomplete: (since = 0) => coverage.incomplete(since) ?? droppedNote(budget.status, ["event"], since),
+    recordedSince: () => coverage.recordedSince(),
+  };
   const receive = async ({
     nodeId,
     role,

@@ -48,6 +48,7 @@ export class ServerReport {
   #damage = { count: 0, foundAt: Number.NEGATIVE_INFINITY };
   /** Whether a job has recently polled this server's training gate. */
   gateAsked = false;
+  diskBudget: CheckReport | null = null;
 
   constructor(options: ServerReportOptions) {
     this.#options = options;
@@ -83,7 +84,7 @@ export class ServerReport {
       sentAt: clock.wallSeconds(),
       version,
       startedAt,
-      checks: this.#check === null ? [] : [this.#check],
+      checks: [this.#check, this.diskBudget].filter((check) => check !== null),
       state: this.#condition.state(now),
       faults: this.#condition.faults(now),
       gateAsked: this.gateAsked,

@@ -2,19 +2,27 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { HealthServerConfig } from "@ringrift/config";
 import { createSqliteStore, EventLog, type SqliteStore } from "@ringrift/history";
-import type { JobIndex } from "@ringrift/history/internal";
+import type { HistorySpace, JobIndex } from "@ringrift/history/internal";
 import { type SavedOutage, savedOutageSchema } from "@ringrift/notify";
 import type { Overview, SavedOverview } from "@ringrift/overview";
 import { jobProjection, type StoredJob } from "@ringrift/overview/internal";
 import { type Clock, createStateFile, type ProgramContext, type StateFile } from "@ringrift/program";
 import { type SavedScheduledNodes, savedScheduledNodesSchema } from "@ringrift/recovery/internal";
-import { UsageStore } from "@ringrift/usage/internal";
+import { type UsageSpace, UsageStore, usageSpace } from "@ringrift/usage/internal";
+import { z } from "zod";
 import { type ClusterFile, createClusterFile } from "./cluster-file.ts";
+import { type DataVolume, openDataVolume } from "./data-volume.ts";
+import type { Handover } from "./handover-policy.ts";
 import { provideSortDirectory } from "./sort-directory.ts";
 
-/** Reserved for the election state on the same disk: a server that cannot save it does not vote. */
-const spareBytes = 64 * 1024 * 1024;
 const saveIntervalSeconds = 10;
+
+/** The space that a server's data takes. */
+export interface ServerDisk {
+  readonly volume: DataVolume;
+  readonly history: HistorySpace;
+  readonly usage: UsageSpace;
+}
 
 /** A server's persistent state, except for its election state. */
 export interface ServerStorage {
@@ -32,6 +40,9 @@ export interface ServerStorage {
   readonly events: EventLog;
   readonly jobs: JobIndex<StoredJob>;
   readonly usage: UsageStore;
+  readonly disk: ServerDisk;
+  /** The cluster's latest handover by a leader that could not store. */
+  readonly handover: StateFile<Handover>;
 }
 
 export function openServerStorage(
@@ -45,8 +56,17 @@ export function openServerStorage(
     log.error(problem);
     if (during === "load") damaged.push(problem);
   };
+  const volume = openDataVolume(dataDir);
+  const spareBytes = volume.reserveBytes;
+  const usage = new UsageStore({
+    path: join(dataDir, "usage.db"),
+    spareBytes,
+    onReplaced: (problem) => onProblem(problem, "load"),
+  });
   const store = createSqliteStore({
     path: join(dataDir, "history.db"),
+    // The disk budget limits its size.
+    maxBytes: Number.POSITIVE_INFINITY,
     spareBytes,
     // `historyDamage` reports a replaced database.
     onProblem: (problem) => log.error(problem),
@@ -69,10 +89,13 @@ export function openServerStorage(
       onProblem,
     }),
     store,
-    usage: new UsageStore({
-      path: join(dataDir, "usage.db"),
-      spareBytes,
-      onReplaced: (problem) => onProblem(problem, "load"),
+    usage,
+    disk: { volume, history: store.space, usage: usageSpace(usage) },
+    handover: createStateFile(join(dataDir, "handover.json"), {
+      schema: z.object({ id: z.int(), to: z.string(), at: z.number() }),
+      times: ["at"],
+      clock,
+      onProblem,
     }),
     jobs: store.jobIndex(jobProjection(version, config.jobErrors)),
     events: new EventLog({

@@ -1,7 +1,7 @@
 import type { Overview } from "@ringrift/overview";
 import type { Clock } from "@ringrift/program";
 import type { ClusterAllocations } from "@ringrift/protocol/internal";
-import { hourOf, hourSeconds, sampleNodes, UsageRecorder, type UsageStore } from "@ringrift/usage/internal";
+import { type BlockStore, hourOf, hourSeconds, sampleNodes, UsageRecorder } from "@ringrift/usage/internal";
 
 const minIntervalSeconds = 10;
 const maxIntervalSeconds = 60;
@@ -13,7 +13,7 @@ const maxJobsPerHour = 20_000;
 const noAllocations: ClusterAllocations = { nodes: new Map(), problem: null };
 
 interface LeaderUsageParts {
-  readonly store: UsageStore;
+  readonly store: BlockStore;
   readonly overview: Overview;
   readonly clock: Clock;
   readonly readAllocations: (nodeIds: readonly string[]) => Promise<ClusterAllocations>;

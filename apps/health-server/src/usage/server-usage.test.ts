@@ -37,8 +37,8 @@ function failingLeader(error: Error) {
       check();
     });
   const failThreeTimes = (): Promise<void> =>
-    tickUntil(() => expect(put.mock.calls.length).toBeGreaterThan(2));
-  return { usage, tasks, put, mesh, log, tickUntil, failThreeTimes };
+    tickUntil(() => expect(put.mock.calls.length).toBeGreaterThan(4));
+  return { usage, store, tasks, put, mesh, log, tickUntil, failThreeTimes };
 }
 
 it("reports a recording error once, until a sample is stored", async () => {
@@ -51,13 +51,15 @@ it("reports a recording error once, until a sample is stored", async () => {
   await tickUntil(() => expect(usage.problem()).toBeNull());
 });
 
-it("clears a recording error when the server stops leading", async () => {
-  const { usage, mesh, tickUntil } = failingLeader(diskFull);
+it("stores its buffered samples after it has stopped leading", async () => {
+  const { usage, store, put, mesh, tickUntil } = failingLeader(diskFull);
   await tickUntil(() => expect(usage.problem()).not.toBeNull());
   mesh.assertLeader.mockImplementation(() => {
     throw new Error("not the leader");
   });
+  put.mockRestore();
   await tickUntil(() => expect(usage.problem()).toBeNull());
+  expect(await store.headers()).toHaveLength(1);
 });
 
 it("logs other errors without blaming the disk", async () => {

@@ -9,6 +9,7 @@ import { errorText, RingRiftError } from "@ringrift/protocol";
 import type { UsageNote } from "@ringrift/protocol/internal";
 import type { SchedulerConnection } from "@ringrift/scheduler/internal";
 import {
+  BufferedBlocks,
   compact,
   hourSeconds,
   readCounters,
@@ -24,7 +25,7 @@ const announceSeconds = 30;
 /** Agents reconnect, and the other servers list their blocks, within this time. */
 const startupSeconds = 5;
 
-type Operation = "recording" | "storage";
+type Operation = "recording" | "buffer" | "storage";
 
 interface UsageParts {
   readonly store: UsageStore;
@@ -33,12 +34,15 @@ interface UsageParts {
   readonly context: ProgramContext;
   readonly config: Pick<HealthServerConfig, "gpuHourPrice">;
   readonly schedulers: Pick<SchedulerConnection, "allocations">;
+  /** The disk space for restoring dropped detail. None by default. */
+  readonly roomBytes?: () => number;
 }
 
 /** Usage accounting on one server: the leader records it, and every server replicates and serves it. */
 export class ServerUsage {
   readonly #parts: UsageParts;
   readonly #replication: UsageReplication;
+  readonly #blocks: BufferedBlocks;
   readonly #leader: LeaderUsage;
   #counters: ReadonlyMap<string, number> = new Map();
   /** The latest error of each operation. Only the same operation's success clears it. */
@@ -49,12 +53,15 @@ export class ServerUsage {
   #announceAt = 0;
 
   constructor(parts: UsageParts) {
-    const { store, mesh, overview } = parts;
+    const { mesh, overview, roomBytes = () => 0 } = parts;
+    const store = new BufferedBlocks(parts.store);
     const { clock } = parts.context;
     this.#parts = parts;
+    this.#blocks = store;
     this.#replication = new UsageReplication({
       ...clock,
       store,
+      roomBytes,
       send: (message, to) => mesh.sendUsage(message, to),
     });
     this.#leader = new LeaderUsage({
@@ -125,6 +132,10 @@ export class ServerUsage {
     if (isSampleDue || clock.nowSeconds() >= this.#announceAt) {
       this.#announceAt = clock.nowSeconds() + announceSeconds;
       await this.#replication.announce();
+      await this.#blocks.flush().then(
+        () => this.#errors.delete("buffer"),
+        (error) => this.#fail("buffer", error),
+      );
     } else if (!this.#hasReceived && !this.#errors.has("storage")) return;
     if (this.#isBackfilling()) return;
     this.#hasReceived = false;

@@ -5,6 +5,7 @@ import { createEventReader } from "./event-reader.ts";
 import { hasHours, type Layout, layoutIn, layoutStep } from "./growth.ts";
 import { HistoryError } from "./history-error.ts";
 import { createHistoryFile } from "./history-file.ts";
+import { type HistorySpace, historySpace } from "./history-space.ts";
 import { createHistoryWriter } from "./history-writer.ts";
 import { hourSeriesStep, needsHours, reachStep } from "./hour-averages.ts";
 import { createJobIndex, type JobIndex, type JobProjection } from "./job-index.ts";
@@ -43,6 +44,8 @@ export interface SqliteStore extends EventStore {
   jobIndex<Body>(projection: JobProjection<Body>): JobIndex<Body>;
   /** @internal Present with the `replica` option. */
   readonly replica?: Replica | undefined;
+  /** For RingRift's servers only; it can change in any version. */
+  readonly space: HistorySpace;
 }
 
 export interface SqliteStoreOptions {
@@ -153,6 +156,7 @@ export function createSqliteStore(options: SqliteStoreOptions): SqliteStore {
       return { from: query.from, runs: joinRuns(runs) };
     },
     jobIndex: (projection) => createJobIndex(file, writer, projection),
+    space: historySpace(file),
     problem: writer.problem,
     close: async () => {
       trimmer.stop();

@@ -15,6 +15,10 @@ export interface SqlStep {
   readonly values?: readonly SqlValue[];
   /** The step runs once for each entry of these equally long lists: first `values` are bound, then the entry of each list. */
   readonly each?: readonly ArrayLike<SqlValue>[];
+  /** An insert that belongs to a deletion, and may therefore use the reserved space. */
+  readonly freesSpace?: boolean;
+  /** Statements that cannot run in a transaction. It must be the only step, and returns no rows. */
+  readonly isMaintenance?: boolean;
 }
 
 /** The rows of one step: a list for each column. Empty when there are no rows. */
@@ -162,8 +166,9 @@ function open({
         message: found > version ? "it was written by a newer version" : "it is not a history database",
       };
     }
+    if (found === 0) database.exec("pragma auto_vacuum = incremental");
     database.exec(
-      "pragma journal_mode = wal; pragma synchronous = normal; pragma journal_size_limit = 16777216",
+      "pragma journal_mode = wal; pragma synchronous = normal; pragma journal_size_limit = 5242880",
     );
     if (found === 0) database.exec(`begin; ${schema}; pragma user_version = ${version}; commit`);
   } catch (error) {
@@ -234,7 +239,9 @@ function run(steps: readonly SqlStep[]): SqlAnswer["result"] {
     leave(file);
     return { kind: "missing", message: "it was deleted or replaced while it was in use" };
   }
-  const shortage = steps.some(({ sql }) => sql.startsWith("insert")) ? shortageOf(path, spareBytes) : null;
+  if (steps[0]?.isMaintenance) return maintain(database, steps[0].sql);
+  const grows = steps.some(({ sql, freesSpace }) => sql.startsWith("insert") && !freesSpace);
+  const shortage = grows ? shortageOf(path, spareBytes) : null;
   if (shortage !== null) return shortage;
   database.exec("begin");
   try {
@@ -248,6 +255,16 @@ function run(steps: readonly SqlStep[]): SqlAnswer["result"] {
       // Some failures, such as a full disk, have rolled back already.
     }
     throw error;
+  }
+}
+
+/** Maintenance reads pages that nothing else may ever need, so damage in them does not discard the file. */
+function maintain(database: DatabaseSync, sql: string): SqlAnswer["result"] {
+  try {
+    database.exec(sql);
+    return [];
+  } catch (error) {
+    return { ...failureOf(error), kind: "unwritable" };
   }
 }
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
-import { answer } from "./answer.ts";
+import { answer, incompleteHistory } from "./answer.ts";
 
 const series = z.object({
   name: z.string(),
@@ -17,6 +17,7 @@ export const historyAnswerSchema = answer("HistoryAnswer", historySchemaName, {
   to: z.number(),
   stepSeconds: z.number(),
   series: z.array(series),
+  incomplete: incompleteHistory,
 });
 /** The answer of `GET /v1/history`: averages over steps of whole minutes. */
 export interface HistoryAnswer extends Shape<typeof historyAnswerSchema> {}

@@ -74,7 +74,7 @@ const note = z.object({
   code: z
     .string()
     .describe(
-      "`no_data`, `partial_period`, `rounded_period`, `stale`, `no_scheduler` or `scheduler_failed`.",
+      "`no_data`, `partial_period`, `rounded_period`, `detail_dropped`, `stale`, `no_scheduler` or `scheduler_failed`.",
     ),
   text: z.string(),
 });

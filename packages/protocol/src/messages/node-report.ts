@@ -249,6 +249,15 @@ export const unknownFacts: NodeFacts = {
 
 export const maxChecksPerReport = 200;
 
+const storageReport = z.object({
+  /** Whether recent test writes to the databases succeeded, and whether the server can take part in an election. */
+  canStore: z.boolean(),
+  canVote: z.boolean(),
+  /** The cluster's latest handover by a leader that could not store. */
+  handover: z.object({ id: z.int().min(1), to: short, ageSeconds: z.number().min(0) }).nullable(),
+});
+export interface StorageReport extends Shape<typeof storageReport> {}
+
 export const nodeReportSchema = someFacts.extend({
   full: z.boolean(),
   /** Counts within one start, so that an older report never replaces a newer one. */
@@ -258,6 +267,8 @@ export const nodeReportSchema = someFacts.extend({
   version: short,
   startedAt: z.number(),
   checks: z.array(checkReportSchema).max(maxChecksPerReport),
+  /** Only between servers. Versions up to 0.2.0 omit and ignore it. */
+  storage: storageReport.optional(),
 });
 /** Complete on connect (`full`); later only facts that changed and checks that ran again. */
 export interface NodeReport extends Shape<typeof nodeReportSchema> {}

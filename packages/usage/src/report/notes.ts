@@ -1,6 +1,7 @@
 // core: pure
 import { durationText } from "@ringrift/protocol";
 import { amountText, type UsageNote } from "@ringrift/protocol/internal";
+import { isFolded } from "../ledger/folded-days.ts";
 import { daySeconds, hourlyDays, hourlySince, retainedSince } from "../ledger/periods.ts";
 import type { Amounts } from "../ledger/rows.ts";
 import { toHours } from "./amounts.ts";
@@ -54,6 +55,12 @@ export function notesOf(
     );
   }
   if (latest?.schedulerProblem != null && to >= until) note("scheduler_failed", latest.schedulerProblem);
+  const folded = headers.findLast(isFolded);
+  if (folded !== undefined)
+    note(
+      "detail_dropped",
+      `Per-job usage up to ${new Date(folded.id * 1000).toISOString().slice(0, 10)} was dropped to stay within the disk budget, and counts as "(other jobs)". Totals by cluster, user, node and fault are complete. See \`ringrift manual retention\`.`,
+    );
   return notes;
 }
 

@@ -5,6 +5,7 @@ import { replicate } from "../index.test.kit.ts";
 import { emptyBlock } from "../ledger/block.ts";
 import { dayId } from "../ledger/periods.ts";
 import { at, memoryStore, node, record, totals } from "../ledger.test.kit.ts";
+import { BufferedBlocks } from "./buffered-blocks.ts";
 import { UsageReplication } from "./replication.ts";
 
 const nodes = [node("gpu-1")];
@@ -14,7 +15,8 @@ function startServer() {
   const [store, clock] = [memoryStore(), { now: 100 }];
   const sent: (UsageMessage & { readonly to: string | undefined })[] = [];
   const replication = new UsageReplication({
-    store,
+    store: new BufferedBlocks(store),
+    roomBytes: () => 0,
     send: (message, to) => sent.push({ ...message, to }),
     nowSeconds: () => clock.now,
     wallSeconds: () => at(1),
@@ -72,7 +74,7 @@ it("downloads the hours of the last 8 days and older days up to 400, newest firs
   const day = (ago: number): number => dayId(at(-24 * ago));
   const wanted = [day(400), day(9), at(-24 * 8)];
   await offer("a", ...[...wanted, day(401), day(8), at(-24 * 8 - 1)].map((id) => ({ id })));
-  expect(replication.missing()).toEqual(wanted);
+  expect(replication.missing()).toEqual(wanted.toReversed());
   expect(sent).toEqual([{ kind: "pull", id: at(-24 * 8), offset: 0, to: "a" }]);
 });
 

@@ -7,16 +7,21 @@ import {
   usagePartLength,
 } from "@ringrift/protocol/internal";
 import { unpackBlock } from "../ledger/block.ts";
+import { foldedVersion, isFolded } from "../ledger/folded-days.ts";
 import { hourlySince, isDay, retainedSince, supersedes } from "../ledger/periods.ts";
-import { readPacked, type UsageStore } from "./usage-store.ts";
+import type { BufferedBlocks } from "./buffered-blocks.ts";
 
 const maxBlockBytes = 64 * 1024 * 1024;
 const timeoutSeconds = 10;
 /** Keeps a backfill within the link's frame budget. */
 const pullsPerTick = 50;
+/** The most disk space that the job rows of one day take. */
+const dayBytes = 8 * 1024 * 1024;
 
 interface ReplicationOptions {
-  readonly store: UsageStore;
+  readonly store: BufferedBlocks;
+  /** The disk space for restoring the job rows of folded days. */
+  readonly roomBytes: () => number;
   /** Without `to`, sends to all other servers. Messages can be lost. */
   readonly send: (message: UsageMessage, to?: string) => void;
   readonly nowSeconds: () => number;
@@ -34,7 +39,7 @@ interface Download {
 /** Each server lists its blocks, and the others download those that supersede their own, newest first. */
 export class UsageReplication {
   readonly #options: ReplicationOptions;
-  readonly #wanted = new Map<number, BlockVersion & { readonly peer: string }>();
+  readonly #wanted = new Map<number, BlockVersion & { readonly peer: string; readonly isDetail: boolean }>();
   /** A block can change between two parts, so its encoding is kept until the peer has all of it. */
   readonly #uploads = new Map<string, { readonly id: number; readonly data: string }>();
   #download: Download | null = null;
@@ -44,9 +49,9 @@ export class UsageReplication {
     this.#options = options;
   }
 
-  /** The IDs of blocks of which another server has a better copy. */
+  /** The IDs of blocks of which another server has better totals. */
   missing(): readonly number[] {
-    return [...this.#wanted.keys()];
+    return [...this.#wanted.values()].flatMap(({ id, isDetail }) => (isDetail ? [] : id));
   }
 
   async announce(to?: string): Promise<void> {
@@ -80,11 +85,16 @@ export class UsageReplication {
   async #compare(peer: string, blocks: readonly BlockVersion[]): Promise<void> {
     const own = new Map((await this.#options.store.headers()).map((header) => [header.id, header]));
     const now = this.#options.wallSeconds();
-    for (const block of blocks) {
+    let room = this.#options.roomBytes();
+    for (const block of blocks.toReversed()) {
       const { id } = block;
       const isAuthoritative = id >= retainedSince(now) && isDay(id) === id < hourlySince(now);
-      if (isAuthoritative && supersedes(block, own.get(id)) && supersedes(block, this.#wanted.get(id)))
-        this.#wanted.set(id, { ...block, peer });
+      const stored = own.get(id);
+      if (!isAuthoritative || !supersedes(block, stored)) continue;
+      const isDetail = stored !== undefined && isFolded(stored) && !supersedes(foldedVersion(block), stored);
+      if (isDetail) room -= dayBytes;
+      if ((!isDetail || room >= 0) && supersedes(block, this.#wanted.get(id)))
+        this.#wanted.set(id, { ...block, peer, isDetail });
     }
   }
 
@@ -105,7 +115,7 @@ export class UsageReplication {
   async #upload(peer: string, { id, offset }: Extract<UsageMessage, { kind: "pull" }>): Promise<void> {
     const { store, send } = this.#options;
     if (offset === 0) {
-      const json = await store.exclusive((snapshot) => readPacked(snapshot, id));
+      const json = await store.packed(id);
       this.#uploads.set(peer, {
         id,
         data: json === null ? "" : (await promisify(deflate)(json)).toString("base64"),

@@ -65,7 +65,10 @@ export function UsagePage(): JSX.Element {
         </p>
       ))}
       {usage?.notes.map(({ code, text }) => (
-        <p key={text} class={code === "partial_period" || code === "no_data" ? "say neutral" : "say"}>
+        <p
+          key={text}
+          class={["partial_period", "no_data", "detail_dropped"].includes(code) ? "say neutral" : "say"}
+        >
           <Advice text={text} />
         </p>
       ))}
