@@ -137,6 +137,9 @@ export const actions: Readonly<Record<string, Action>> = {
   electionOutage: action({ seconds: fc.constantFrom(4, 30, 200) }, ({ servers }, { seconds }) =>
     servers.suspendElections(seconds),
   ),
+  fillDisks: action({ count, seconds }, ({ servers }, { count, seconds }) =>
+    servers.fillDisks(count, seconds),
+  ),
   schedulerOutage: action({ mode, seconds }, ({ scheduler }, { mode, seconds }) =>
     scheduler.outage.begin(mode, Math.min(seconds, 900)),
   ),

@@ -109,3 +109,20 @@ test.each([
     expect(text.includes("undrain of gpu-a"), text).toBe(returns);
   },
 );
+
+const fillDisks = (after: number, count: number): Step =>
+  step(after, "fillDisks", { count, seconds: 86_400 });
+
+test.each([
+  ["two full disks", [fillDisks(0, 2)], 1],
+  ["three full disks", [fillDisks(0, 3), step(60, "loseGpu")], 0],
+  ["a successor whose disk fills up too", [fillDisks(0, 1), fillDisks(60, 1), step(450, "loseGpu")], 2],
+])("leaders hand over as guaranteed with %s", async (_, steps, handovers) => {
+  const setup = { servers: 3, replicationLagSeconds: 2 };
+  const { violation, timeline, exercised } = await runScenario({
+    ...scenario(steps, setup),
+    tailSeconds: 200,
+  });
+  expect(violation, timeline.join("\n")).toBeNull();
+  expect(exercised.get("7 Storage handover: handovers") ?? 0).toBe(handovers);
+});

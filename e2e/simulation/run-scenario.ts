@@ -6,6 +6,7 @@ import { automation } from "./guarantees/automation.ts";
 import { delivery } from "./guarantees/delivery.ts";
 import { confirmFaults } from "./guarantees/expectations.ts";
 import type { Guarantee, Sample } from "./guarantees/guarantee.ts";
+import { handover } from "./guarantees/handover.ts";
 import { quiet } from "./guarantees/quiet.ts";
 import { resolution } from "./guarantees/resolution.ts";
 import { safeReturn } from "./guarantees/safe-return.ts";
@@ -21,6 +22,7 @@ export const guarantees: Readonly<Record<string, Guarantee>> = {
   "4 Contained automation": automation,
   "5 Safe return": safeReturn,
   "6 Quiet": quiet,
+  "7 Storage handover": handover,
 };
 
 const sampleSeconds = 9;

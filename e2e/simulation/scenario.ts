@@ -117,6 +117,11 @@ export const scenarios: fc.Arbitrary<Scenario> = fc.oneof(
   ),
   profile(steps(`${absences} ${muting}`, anyTime, 12), [1], [420]),
   profile(steps(`${absences} ${failovers}`, anyTime, 10), [1, 3], [420]),
+  profile(
+    steps("fillDisks fillDisks fillDisks loseGpu fault recover crashLeader", anyTime, 8),
+    [3],
+    [200, 700],
+  ),
   profile(repair(all), [1, 1, 3], [450]),
   profile(repair(whileRepairing), [1], [450]),
   profile(repair(`${whileRepairing} ${failovers}`), [1, 3], [450, 1100]),

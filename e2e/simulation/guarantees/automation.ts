@@ -46,7 +46,7 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
   };
   return {
     onEffect: (effect) => {
-      if (effect.type === "notification" || !(effect.type in checks)) return;
+      if (!("node" in effect) || !(effect.type in checks)) return;
       exercised(`${effect.type}s`, effect);
       const mistake = checks[effect.type]?.(world.host(effect.node));
       if (mistake) violated(`Automatic ${effect.type} of ${effect.node}, although ${mistake}.`);

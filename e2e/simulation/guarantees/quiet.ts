@@ -86,7 +86,12 @@ function lastTrouble(world: World): number {
     host.faults.length > 0 ? world.scheduler.changedAt(host) : 0,
   ]);
   const ofServices = [world.scheduler, ...world.receivers].map(({ outage }) => outage.until);
-  return Math.max(...ofHosts.map((until) => until ?? now()), ...ofServices, world.servers.leaderlessUntil);
+  return Math.max(
+    ...ofHosts.map((until) => until ?? now()),
+    ...ofServices,
+    world.servers.leaderlessUntil,
+    world.servers.fullUntil,
+  );
 }
 
 function isRoutine({ scheduler, servers }: World, { how, isPlanned, since, until }: Absence): boolean {
@@ -121,6 +126,8 @@ function hasCause(world: World, { node, kind }: NotifiedAlert): boolean {
       return hosts.some((host) => wasAway(host, "left", 180));
     case "agent_stopped":
       return hosts.some((host) => wasAway(host, "killed", 0));
+    case "server_cannot_save":
+      return world.servers.fullUntil > 0;
     case "no_leader":
       return world.servers.leaderlessUntil > 0;
     case "messages_not_taken":

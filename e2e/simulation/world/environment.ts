@@ -29,6 +29,7 @@ type NodeEffect = "drain" | "approval" | "reboot" | "boot" | "validation" | "und
 /** Something that is about to happen in the world. Drains, undrains and reboots are those of the automation. */
 export type Effect =
   | { readonly type: NodeEffect; readonly node: string }
+  | { readonly type: "handover"; readonly from: string; readonly to: string }
   | { readonly type: "notification"; readonly payload: WebhookPayload };
 
 export interface Environment {

@@ -26,7 +26,7 @@ interface ServersOptions extends Environment {
 
 /** Starts, stops and elects the servers. At most one is down at a time. */
 export class Servers {
-  /** Oldest first. */
+  /** In the order in which they lead. */
   running: readonly ServerProcess[] = [];
   /** Since when there has been a leader that has finished its startup. */
   leaderSince: number = Number.POSITIVE_INFINITY;
@@ -35,6 +35,7 @@ export class Servers {
   /** Abrupt losses of leadership. */
   readonly crashes: number[] = [];
   readonly handovers: number[] = [];
+  readonly #diskChanges: number[] = [];
   readonly #blackouts: (readonly [number, number])[] = [];
   readonly #options: ServersOptions;
   readonly #disks = new Map<string, SimulatedDisk>();
@@ -42,6 +43,41 @@ export class Servers {
 
   constructor(options: ServersOptions) {
     this.#options = options;
+    options.mesh.onHandover = (from, to) => {
+      options.record({ type: "handover", from, to });
+      this.handovers.push(now());
+      this.leaderSince = Number.POSITIVE_INFINITY;
+      this.running = this.running.toSorted((a, b) => Number(b.id === to) - Number(a.id === to));
+      after(electionSeconds.left, () => this.#elect());
+    };
+  }
+
+  get leaderId(): string | null {
+    return this.#options.mesh.leaderId;
+  }
+
+  /** When the last full disk has space again; 0 if none was full. */
+  get fullUntil(): number {
+    return Math.max(0, ...this.#diskChanges);
+  }
+
+  /** The latest change of a disk or of the leader after the first disk became full; 0 if there was none. */
+  get disturbedAt(): number {
+    const [first = now()] = this.#diskChanges;
+    const changes = [...this.#diskChanges, ...this.crashes, ...this.handovers];
+    return Math.max(0, ...changes.filter((at) => at > first && at <= now()));
+  }
+
+  disk(id: string): SimulatedDisk {
+    const disk = this.#disks.get(id) ?? new SimulatedDisk();
+    this.#disks.set(id, disk);
+    return disk;
+  }
+
+  /** Fills the disks of this many servers, starting with the leader's. */
+  fillDisks(count: number, seconds: number): void {
+    for (const { id } of this.running.slice(0, count)) this.disk(id).fill(seconds);
+    this.#diskChanges.push(now(), now() + seconds);
   }
 
   async start(): Promise<void> {
@@ -97,8 +133,7 @@ export class Servers {
 
   async #start(id: string): Promise<void> {
     const { mesh, scheduler } = this.#options;
-    const disk = this.#disks.get(id) ?? new SimulatedDisk();
-    this.#disks.set(id, disk);
+    const disk = this.disk(id);
     let process: ServerProcess | undefined;
     const adapter = scheduler.adapter(
       () =>

@@ -94,6 +94,7 @@ function createHost(index: number, { names }: Setup, environment: Environment): 
 }
 
 function effectText(effect: Effect): string {
+  if (effect.type === "handover") return `${effect.from} hands over to ${effect.to}`;
   if (effect.type !== "notification") return `${effect.type} of ${effect.node}`;
   const { reason, alerts } = effect.payload.data;
   return `webhook (${reason}): ${alerts.map((alert) => `${alert.resolution ?? alert.severity} ${alertText(alert)}`).join(" | ")}`;
