@@ -4,9 +4,10 @@ import { blocksOf, type Scope } from "../store/scan.ts";
 import { jobLossIndex, type Reader } from "../store/usage-store.ts";
 import { maxLosses } from "./losses.ts";
 
-/** Beyond these, the shortcut would be a long statement. */
+/** Beyond this, the shortcut would be a long statement. */
 const maxIndexRows = 400_000;
-const maxLookups = 200_000;
+/** Looking up more jobs in every block is slower than a scan. */
+const maxCandidates = 5000;
 
 /** The jobs with the largest idle time, hung time or lost work. */
 export async function costliestJobs(reader: Reader, scope: Scope): Promise<Row[]> {
@@ -42,8 +43,7 @@ async function candidates(reader: Reader, scope: Scope): Promise<string[] | unde
     large as not materialized (${above("(select loss from half) / (select count(*) from blocks)")})
     select case when (select count(*) from large) < ${maxIndexRows} then (select json_group_array(key) from (
       select key from large group by key having sum(loss) >= (select loss from half) limit ?)) end as json`;
-  const limit = Math.ceil(maxLookups / (blocks.length + 10));
-  const [found] = await snapshot.run([{ sql, values: [JSON.stringify(blocks), limit] }]);
+  const [found] = await snapshot.run([{ sql, values: [JSON.stringify(blocks), maxCandidates] }]);
   const keys: string[] | null = JSON.parse(String(found?.json?.[0]));
-  return keys !== null && keys.length < limit ? keys : undefined;
+  return keys !== null && keys.length < maxCandidates ? keys : undefined;
 }

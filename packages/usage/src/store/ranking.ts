@@ -32,7 +32,7 @@ export async function rankKeys(
   let count = 0;
   for (const slice of await slicesOf(reader, query)) {
     const snapshot = await reader();
-    const rows = rowsSql({ ...query, slice, blocks: blocksOf(snapshot, query) });
+    const rows = rowsSql({ ...query, ...slice, blocks: blocksOf(snapshot, query) });
     const sql = `with sums as materialized (
         select key, ${major} as major, ${minor} as minor, min(block) as first, max(block) as last from ${rows.sql} group by key)
       select json_group_array(json_array(key, major, minor, first, last)) as json, (select count(*) from sums) as count

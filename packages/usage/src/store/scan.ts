@@ -1,13 +1,13 @@
-import type { SqlStep } from "@ringrift/history/internal";
 import { coveringBlocks, hourOf, isDay, type Period } from "../ledger/periods.ts";
 import { addAmounts, type Column, type Row, type Section, sections } from "../ledger/rows.ts";
-import { readRows } from "./sums.ts";
+import { readRows, type SumQuery } from "./sums.ts";
 import type { Reader, Snapshot } from "./usage-store.ts";
 
 /** A block has at most 20,000 rows per section. */
 const blocksPerChunk = 8;
 const rowsPerSample = 200;
 const samplesPerSlice = 100;
+const keysPerSlice = 100;
 
 /** The rows of one section in a period. */
 export interface Scope extends Period {
@@ -45,7 +45,7 @@ export async function sumScope(
   const sums = new Map<string, Row>();
   const parts =
     scope.group === undefined
-      ? (await slicesOf(reader, scope)).map((slice) => ({ ...scope, slice }))
+      ? (await slicesOf(reader, scope)).map((slice) => ({ ...scope, ...slice }))
       : chunksOf(await reader(), scope);
   for (const part of parts) {
     const snapshot = await reader();
@@ -58,9 +58,14 @@ export async function sumScope(
   return [...sums.values()];
 }
 
-/** Conditions that split a scope into ascending key ranges of about 20,000 rows. Each holds all rows of its keys. */
-export async function slicesOf(reader: Reader, scope: Scope): Promise<SqlStep[]> {
-  if (isSmall(scope)) return [{ sql: "true" }];
+/** Splits a scope into ascending key ranges of about 20,000 rows. Each holds all rows of its keys. */
+export async function slicesOf(reader: Reader, scope: Scope): Promise<Pick<SumQuery, "keys" | "keyRange">[]> {
+  const { keys } = scope;
+  if (keys !== undefined)
+    return Array.from({ length: Math.ceil(keys.length / keysPerSlice) }, (_, index) => ({
+      keys: keys.slice(index * keysPerSlice, (index + 1) * keysPerSlice),
+    }));
+  if (isSmall(scope)) return [{}];
   const sql = `with recursive sample (block, key) as (
       select value, '' from json_each(?) union all
       select block, (select key from amount where block = sample.block and section = ${sections.indexOf(scope.section)}
@@ -77,10 +82,5 @@ export async function slicesOf(reader: Reader, scope: Scope): Promise<SqlStep[]>
     .filter((_, index) => index > 0 && index % samplesPerSlice === 0)
     // SQLite compares UTF-8, and JavaScript UTF-16.
     .sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
-  return ["", ...bounds].map((first, index) => {
-    const end = bounds[index];
-    return end === undefined
-      ? { sql: "key >= ?", values: [first] }
-      : { sql: "key >= ? and key < ?", values: [first, end] };
-  });
+  return ["", ...bounds].map((first, index) => ({ keyRange: [first, ...bounds.slice(index, index + 1)] }));
 }

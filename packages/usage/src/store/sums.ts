@@ -8,7 +8,7 @@ export const totalSql: string = usageClasses.join(" + ");
 /** Parsing a page takes about 5 ms. */
 const pageRows = 2000;
 
-interface SumQuery {
+export interface SumQuery {
   readonly section: Section;
   readonly blocks: readonly number[];
   /** The others are returned as 0. */
@@ -18,8 +18,8 @@ interface SumQuery {
   readonly group?: string;
   readonly where?: string | undefined;
   readonly order?: string;
-  /** A condition on the key. */
-  readonly slice?: SqlStep;
+  /** The first key, and optionally an exclusive end. */
+  readonly keyRange?: readonly string[];
 }
 
 /** The stored rows of a query, to follow `from`. */
@@ -28,16 +28,12 @@ export function rowsSql({
   blocks,
   keys,
   where = "true",
-  slice,
+  keyRange = [],
 }: Omit<SumQuery, "order">): Required<Pick<SqlStep, "sql" | "values">> {
   return {
     sql: `amount where block in (select value from json_each(?)) and section = ${sections.indexOf(section)} and ${where}
-      and ${slice?.sql ?? "true"} ${keys === undefined ? "" : "and key in (select value from json_each(?))"}`,
-    values: [
-      JSON.stringify(blocks),
-      ...(slice?.values ?? []),
-      ...(keys === undefined ? [] : [JSON.stringify(keys)]),
-    ],
+      ${["and key >= ?", "and key < ?"].slice(0, keyRange.length).join(" ")} ${keys === undefined ? "" : "and key in (select value from json_each(?))"}`,
+    values: [JSON.stringify(blocks), ...keyRange, ...(keys === undefined ? [] : [JSON.stringify(keys)])],
   };
 }
 
