@@ -16,6 +16,8 @@ export interface EventQuery extends EventFilter {
   /** Only events with a higher `seq`. Without it the answer is the newest events. */
   readonly after?: number | undefined;
   readonly limit: number;
+  /** Ends a long search early, with a partial result. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface QueuedEvent extends ListedEvent {

@@ -1,6 +1,7 @@
 import { errorText, type KnownStart, type ListedEvent } from "@ringrift/protocol";
 import type { EventQuery, StoredBefore } from "../event-store.ts";
 import {
+  edgeStep,
   eventsIn,
   eventsPerOrder,
   knownStartsIn,
@@ -21,6 +22,9 @@ export interface EventReader {
   ofStart(emitter: string, start: number, after: number, limit: number): Promise<readonly ListedEvent[]>;
 }
 
+const minWindowRows = 1000;
+const maxWindowRows = 50_000;
+
 export function createEventReader(file: HistoryFile, recent: RecentEvents): EventReader {
   /** `pageAfter` gets the last event so far. */
   async function read(
@@ -36,8 +40,24 @@ export function createEventReader(file: HistoryFile, recent: RecentEvents): Even
     }
     return events;
   }
+  /** A filter can reject millions of rows, so each statement scans one window of them. */
+  async function search(query: EventQuery): Promise<readonly ListedEvent[]> {
+    let events: readonly ListedEvent[] = [];
+    let start: number | null = null;
+    for (let rows = minWindowRows; !query.signal?.aborted; rows = Math.min(4 * rows, maxWindowRows)) {
+      const edge = ((await file.read(edgeStep(query, start, rows)))?.edge?.[0] ?? null) as number | null;
+      events = events.concat(
+        await read(query.limit - events.length, (last, size) =>
+          queryStep(query, last?.seq ?? start, size, edge),
+        ),
+      );
+      if (edge === null || events.length >= query.limit) break;
+      start = edge;
+    }
+    return events;
+  }
   async function readPage(step: SqlStep): Promise<readonly ListedEvent[]> {
-    const [columns] = await file.run([step]);
+    const columns = await file.read(step);
     try {
       return eventsIn(columns);
     } catch (error) {
@@ -59,7 +79,7 @@ export function createEventReader(file: HistoryFile, recent: RecentEvents): Even
     query: async (query) => {
       const waiting = recent.select(query, "waiting");
       try {
-        const stored = await read(query.limit, (last, size) => queryStep(query, last?.seq ?? null, size));
+        const stored = await search(query);
         return cut(union(stored, waiting), query);
       } catch {
         // The problem of the store says why older ones are missing.

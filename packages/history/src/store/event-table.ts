@@ -149,24 +149,57 @@ const clocksDifferMs = 86_400_000;
 /** As many lists of events, each in the order of `seq`, are merged for an answer. */
 const maxNames = 20;
 
-/** One page of the answer to `query`: of the newest events the newest come first, after `after` the oldest. */
-export function queryStep(query: EventQuery, last: number | null, limit: number): SqlStep {
+/**
+ * One page of the result: the newest events first or, with `after`, the oldest. It continues behind the `seq` `last`,
+ * and searches up to and including `edge`.
+ */
+export function queryStep(
+  query: EventQuery,
+  last: number | null,
+  limit: number,
+  edge: number | null = null,
+): SqlStep {
   const { node, names = [], since, until, after, exceptName, kind } = query;
   const isForward = after !== undefined;
   const common: Conditions = [
     [`node = ${wordId}`, node],
     [`name is not ${wordId}`, exceptName],
     ["data ->> 'kind' = ?", kind],
-    ["seq > ?", isForward ? (last ?? after) : undefined],
-    ["seq < ?", isForward ? undefined : (last ?? undefined)],
-    ["seq >= ?", since === undefined ? undefined : since * 1000 - clocksDifferMs],
     ["time >= ?", since],
     ["time <= ?", until],
   ];
   const lists = listsOfNames(names, node !== undefined).flatMap((ofName) =>
-    listsUntil(until).map((ofTime) => [...common, ...ofName, ...ofTime]),
+    seqRanges(query, last, edge).map((ofTime) => [...common, ...ofName, ...ofTime]),
   );
   return selectEvents(lists, `seq ${isForward ? "asc" : "desc"}`, limit);
+}
+
+/** The `seq` that `queryStep` reaches by scanning this many rows, whether or not they match. Null if fewer remain. */
+export function edgeStep(query: EventQuery, last: number | null, rows: number): SqlStep {
+  const { node, names = [], after } = query;
+  const indexed: Conditions =
+    node !== undefined
+      ? [[`node = ${wordId}`, node]]
+      : names.length > maxNames
+        ? []
+        : names.map((name) => [`name = ${wordId}`, name]);
+  const lists = seqRanges(query, last, null).flatMap((range) =>
+    indexed.length === 0
+      ? [range]
+      : indexed.map((each) => [each, ...range.filter(([sql]) => sql !== isLate)]),
+  );
+  const [nearest, order] = after === undefined ? ["max", "desc"] : ["min", "asc"];
+  const edges = lists.map(
+    (list) =>
+      `select (select seq from event where ${list.map(([sql]) => sql).join(" and ")} order by seq ${order} limit 1 offset ?) as seq`,
+  );
+  return {
+    sql: `select ${nearest}(seq) as edge from (${edges.join(" union all ")})`,
+    values: lists.flatMap((list) => [
+      ...list.flatMap(([, values]) => values ?? []),
+      Math.ceil(rows / lists.length),
+    ]),
+  };
 }
 
 /** One list for each name, since only those of one name are in order in the index. */
@@ -185,17 +218,20 @@ function listsOfNames(names: readonly string[], hasNode: boolean): readonly Cond
   return [...new Set(names)].map((name) => [[`${hasNode ? "+name" : "name"} = ${wordId}`, name]]);
 }
 
-/** Events near their time, and those that came late. */
-function listsUntil(until: number | undefined): readonly Conditions[] {
-  if (until === undefined) return [[]];
-  const last = until * 1000 + clocksDifferMs;
-  return [
-    [["seq <= ?", last]],
-    [
-      [isLate, []],
-      ["seq > ?", last],
-    ],
-  ];
+/** Events near their time, and those that came late. Each range has one pair of bounds, because an index uses only one. */
+function seqRanges(
+  { after, since, until }: EventQuery,
+  last: number | null,
+  edge: number | null,
+): readonly Conditions[] {
+  const end = Number.MAX_SAFE_INTEGER;
+  const [first, high] =
+    after === undefined ? [edge ?? 0, (last ?? end) - 1] : [Math.floor(last ?? after) + 1, edge ?? end];
+  const low = Math.max(first, (since ?? 0) * 1000 - clocksDifferMs);
+  const range = (from: number, to: number): Conditions => [["seq between ? and ?", [from, to]]];
+  if (until === undefined) return [range(low, high)];
+  const timely = Math.floor(until * 1000 + clocksDifferMs);
+  return [range(low, Math.min(high, timely)), [[isLate, []], ...range(Math.max(low, timely + 1), high)]];
 }
 
 /** One page of the events of a start, above `after` and by default up to where all of them are known. */

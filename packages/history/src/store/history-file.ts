@@ -6,6 +6,8 @@ import type { SqlColumns, SqlFailure, SqlStep } from "./sqlite-worker.ts";
 export interface HistoryFile {
   /** Runs all steps or none, and returns the rows of each. @throws HistoryError within the time limit */
   run(steps: readonly SqlStep[]): Promise<readonly SqlColumns[]>;
+  /** Runs one short statement of a user's query. These queue separately, so a write waits for at most one. */
+  read(step: SqlStep): Promise<SqlColumns | undefined>;
   /** Ends the use of a file whose content makes no sense. */
   damaged(message: string): Promise<HistoryError>;
   /** True when a new file took the place of one that was in use, so that events are missing that were stored before. */
@@ -40,6 +42,7 @@ export function createHistoryFile(options: HistoryFileOptions): HistoryFile {
   let opening: Promise<Failure | null> | null = null;
   let isHindered = false;
   let retryAt = 0;
+  let lastRead: Promise<unknown> = Promise.resolve();
   let isUsed = false;
   let lacksEvents = false;
 
@@ -90,13 +93,16 @@ export function createHistoryFile(options: HistoryFileOptions): HistoryFile {
       nextStep: "Retry the request: a new database is being created.",
     });
   }
-  function errorOf({ kind, message }: Failure): HistoryError {
+  function errorOf({ kind, message }: Failure, isQuery: boolean = false): HistoryError {
     const text = `History database ${path} is unusable: ${message}.`;
     if (kind === "refused")
-      return new HistoryError(`Failed to store some history in ${path}: ${message}.`, {
-        code: "HISTORY_REFUSED",
-        nextStep: "This is a bug; please report it.",
-      });
+      return new HistoryError(
+        `Failed to ${isQuery ? "query" : "store some history in"} ${path}: ${message}.`,
+        {
+          code: "HISTORY_REFUSED",
+          nextStep: "This is a bug; please report it.",
+        },
+      );
     if (kind === "late")
       return new HistoryError(text, {
         code: "HISTORY_TIMEOUT",
@@ -106,7 +112,7 @@ export function createHistoryFile(options: HistoryFileOptions): HistoryFile {
     return new HistoryError(text, { code: "HISTORY_UNAVAILABLE", nextStep });
   }
 
-  return {
+  const file: HistoryFile = {
     run: async (steps) => {
       const hindrance = await opened();
       if (hindrance !== null) throw errorOf(hindrance);
@@ -122,7 +128,18 @@ export function createHistoryFile(options: HistoryFileOptions): HistoryFile {
         throw await replace(used, result);
       // The file stays open where it can still be read. Else it is opened anew, as after its disk was away.
       if ((result.kind === "other" || result.kind === "ended") && opening === used) opening = null;
-      throw errorOf(result);
+      throw errorOf(
+        result,
+        steps.every(({ sql }) => /^(?:select|with) /.test(sql)),
+      );
+    },
+    read: async (step) => {
+      const result = lastRead.then(() => file.run([step]));
+      lastRead = result.then(
+        () => {},
+        () => {},
+      );
+      return (await result)[0];
     },
     damaged: (message) => replace(opening, { kind: "damaged", message }),
     lacksEvents: () => lacksEvents,
@@ -131,6 +148,7 @@ export function createHistoryFile(options: HistoryFileOptions): HistoryFile {
       await thread.stop();
     },
   };
+  return file;
 }
 
 const nextSteps: Readonly<Partial<Record<Failure["kind"], string>>> = {

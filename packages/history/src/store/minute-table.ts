@@ -70,6 +70,18 @@ export function minuteStepsOf({ from, to }: SeriesQuery, unitMinutes: number): M
   return { first, minutes, count: Math.ceil((end - first) / minutes) };
 }
 
+const minutesPerStatement = 40_000;
+
+/** Splits the steps so that a year takes several statements. */
+export function splitSteps({ first, minutes, count }: MinuteSteps): MinuteSteps[] {
+  const size = Math.ceil(minutesPerStatement / minutes);
+  return Array.from({ length: Math.ceil(count / size) }, (_, index) => ({
+    first: first + index * size * minutes,
+    minutes,
+    count: Math.min(size, count - index * size),
+  }));
+}
+
 /** Names that are not in the catalogue of what is asked for. */
 export function unknownNames({ names, node }: SeriesQuery): readonly string[] {
   return names.filter((name) => !Object.hasOwn(catalogOf(node), name));
@@ -115,15 +127,15 @@ export function seriesStep(
 export function seriesIn(
   query: SeriesQuery,
   { first, minutes, count }: MinuteSteps,
-  columns: SqlColumns | undefined,
+  parts: readonly (readonly [MinuteSteps, SqlColumns | undefined])[],
 ): Omit<HistoryAnswer, "schema"> {
-  const steps = columns?.step ?? [];
   const series = query.names.map((name) => {
     const values = new Array<number | null>(count).fill(null);
-    for (const [index, step] of steps.entries()) {
-      const value = columns?.[name]?.[index];
-      if (typeof value === "number") values[Number(step)] = value;
-    }
+    for (const [part, columns] of parts)
+      for (const [index, step] of (columns?.step ?? []).entries()) {
+        const value = columns?.[name]?.[index];
+        if (typeof value === "number") values[(part.first - first) / minutes + Number(step)] = value;
+      }
     return { name, node: query.node ?? null, unit: catalogOf(query.node)[name]?.unit ?? "", values };
   });
   return { from: first * 60, to: (first + count * minutes) * 60, stepSeconds: minutes * 60, series };

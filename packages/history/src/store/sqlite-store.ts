@@ -16,6 +16,7 @@ import {
   type SeriesQuery,
   seriesIn,
   seriesStep,
+  splitSteps,
   unknownNames,
 } from "./minute-table.ts";
 import { RecentEvents } from "./recent-events.ts";
@@ -138,8 +139,10 @@ export function createSqliteStore(options: SqliteStoreOptions): SqliteStore {
       const isByHours =
         query.node !== undefined && hasHours(found) && needsHours(query, (await file.run([reachStep]))[0]);
       const steps = minuteStepsOf(query, isByHours ? 60 : 1);
-      const [columns] = await file.run([(isByHours ? hourSeriesStep : seriesStep)(query, steps, found)]);
-      return seriesIn(query, steps, columns);
+      const stepOf = isByHours ? hourSeriesStep : seriesStep;
+      const parts: Parameters<typeof seriesIn>[2][number][] = [];
+      for (const part of splitSteps(steps)) parts.push([part, await file.read(stepOf(query, part, found))]);
+      return seriesIn(query, steps, parts);
     },
     runs: async (query) => {
       if (!(await layout()).has(`nodeMinute.${query.name}`)) return { from: query.from, runs: [] };
@@ -149,7 +152,7 @@ export function createSqliteStore(options: SqliteStoreOptions): SqliteStore {
       // Other orders for the file have their turn in between.
       for (const step of runsSteps(query)) {
         if (performance.now() > end || runs.length > mostRuns) return { from, runs: joinRuns(runs) };
-        const [columns] = await file.run([step]);
+        const columns = await file.read(step);
         for (const run of runsIn(columns)) runs.push(run);
         from = Number(step.values?.[0]) * 60;
       }

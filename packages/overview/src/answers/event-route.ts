@@ -72,7 +72,7 @@ export function addEventRoute(app: EndpointsApp, { events, identity }: Overview)
 
 async function listEvents(events: EventLog, query: EventQuery): Promise<EventList> {
   const { after, since, limit } = query;
-  const found = await events.query({ ...query, limit: limit + 1 });
+  const found = await events.query({ ...query, limit: limit + 1, signal: context.req.raw.signal });
   const page = after === undefined ? found.slice(-limit) : found.slice(0, limit);
   // A full page of the newest events does not reach further back than its first one.
   const from = after === undefined && found.length > limit ? page[0]?.time : (after ?? 0) / 1000;

@@ -20,6 +20,7 @@ export function createMemoryFile({ schema }: { readonly schema: string }): Histo
   }
   return {
     run: async (steps) => steps.map(runStep),
+    read: async (step) => runStep(step),
     damaged: (message) => Promise.reject(new Error(message)),
     lacksEvents: () => false,
     close: async () => database.close(),
