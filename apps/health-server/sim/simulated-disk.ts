@@ -44,7 +44,7 @@ export class SimulatedDisk {
       problem: () => (this.isFull ? "The disk is full." : null),
       jobIndex: () => jobs,
     });
-    const jobs = { update: async () => undefined, find: async () => [] };
+    const jobs = { update: async () => undefined, scan: async function* () {} };
     const usage: Partial<UsageStore> = {
       exclusive: never,
       headers: never,

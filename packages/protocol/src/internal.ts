@@ -23,6 +23,7 @@ export {
 } from "./api/audit.ts";
 export type { ElectionStatus } from "./api/election.ts";
 export { type ForgetAnswer, forgetAnswerSchema, forgetSchemaName } from "./api/forget.ts";
+export type { JobArray } from "./api/job-array.ts";
 export type { JobDiagnosis } from "./api/past-jobs.ts";
 export {
   credentialTypes,
@@ -159,6 +160,14 @@ export { maskSecrets } from "./untrusted/mask-secrets.ts";
 export { plainText } from "./untrusted/plain-text.ts";
 export { shellWord } from "./untrusted/shell-word.ts";
 export { singleLine } from "./untrusted/single-line.ts";
+export {
+  type ArrayOutcome,
+  arrayHeadline,
+  arrayIdOf,
+  arrayOutcomes,
+  arrayOutcomeTones,
+  singleJobId,
+} from "./words/array-text.ts";
 export { pendingFaultText } from "./words/concerns.ts";
 export { runOnText } from "./words/drain-text.ts";
 export { describeElection } from "./words/election-text.ts";

@@ -1,5 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
+export { HourOutcomes } from "./ledger/outcomes.ts";
 export { hourOf, hourSeconds } from "./ledger/periods.ts";
 export { type BlockStore, UsageRecorder } from "./recorder.ts";
 export type { UsageQuery } from "./report/selection.ts";

@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import type { PastJob } from "@ringrift/protocol";
 import { addInterval, closeHour, intervalOf } from "./ledger/add-sample.ts";
 import { type Block, emptyBlock } from "./ledger/block.ts";
-import { setOutcomes } from "./ledger/outcomes.ts";
+import { HourOutcomes } from "./ledger/outcomes.ts";
 import { hourOf, hourSeconds, isDay } from "./ledger/periods.ts";
 import type { Sample } from "./sample/sample.ts";
 import type { UsageStore } from "./store/usage-store.ts";
@@ -41,10 +41,14 @@ export class UsageRecorder {
     }
   }
 
+  setEndedJobs(hour: number, jobs: readonly PastJob[]): Promise<void> {
+    return this.setOutcomes(hour, new HourOutcomes(jobs));
+  }
+
   /** Does nothing for an hour that was not recorded. */
-  async setEndedJobs(hour: number, jobs: readonly PastJob[]): Promise<void> {
+  async setOutcomes(hour: number, outcomes: HourOutcomes): Promise<void> {
     const block = await this.#load(hour);
-    if (block !== null && setOutcomes(block, jobs)) this.#unsaved.set(hour, block);
+    if (block !== null && outcomes.applyTo(block)) this.#unsaved.set(hour, block);
   }
 
   async flush(): Promise<void> {

@@ -8,12 +8,13 @@ import {
   pastJobListSchema,
   RingRiftError,
 } from "@ringrift/protocol";
-import { expandNodeList } from "@ringrift/protocol/internal";
+import { arrayIdOf, expandNodeList } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { filteredNodes } from "../ask/node-names.ts";
 import { fetchJobUsage } from "../ask/usage.ts";
 import { type Answer, type CommandLine, examples, notice } from "../command-line.ts";
+import { arrayScreen } from "../screens/array-screen.ts";
 import { jobDetailScreen } from "../screens/job-screen.ts";
 import { jobNodesTable, jobScreen, jobsScreen } from "../screens/jobs-screen.ts";
 import { earlierAttemptsScreen, pastJobScreen, pastJobsScreen } from "../screens/past-job-screen.ts";
@@ -98,7 +99,9 @@ async function printPastJobs(line: CommandLine, filter: RowFilter): Promise<void
 export function addJob(program: Command, line: CommandLine): void {
   program
     .command("job <id>")
-    .description("Show a job's progress, stalled ranks and GPU usage, or why it failed")
+    .description(
+      "Show a job's progress, stalled ranks and GPU usage, why it failed, or an array's tasks by outcome",
+    )
     .option("--all", "Show each rank separately")
     .option("--stacks", "Capture the Python stacks of all ranks and group equal ones (operator role)")
     .addHelpText("after", examples("ringrift job 88121", "ringrift job ml/trainer-0"))
@@ -107,16 +110,12 @@ export function addJob(program: Command, line: CommandLine): void {
         if (stacks) return await printJobStacks(line, id, all);
         const path = `/v1/jobs/${encodeURIComponent(id)}`;
         const detail = await known(line.ask((server) => getAnswer(path, jobDetailSchema, server)));
-        line.print(
-          detail === null || detail.value.job.endedAt !== null
-            ? await otherJob(line, id)
-            : // Scripts read `jobs` of every answer.
-              await withUsage(
-                line,
-                { ...detail.value, jobs: [detail.value.job] },
-                jobDetailScreen(detail.value, all),
-              ),
-        );
+        if (detail === null || detail.value.job.endedAt !== null) return line.print(await otherJob(line, id));
+        const { job } = detail.value;
+        const past = arrayIdOf(job) === id ? await known(fetchPastJobs(line, { job: id, limit: "1" })) : null;
+        // Scripts read `jobs` of every response.
+        const json = { ...detail.value, jobs: [job], array: past?.array };
+        line.print(await withUsage(line, json, jobDetailScreen(detail.value, all)));
       },
     );
 }
@@ -128,6 +127,22 @@ async function otherJob(line: CommandLine, id: string): Promise<Answer> {
   const past = await known(fetchPastJobs(line, { job: id }));
   // A server that filters also knows the job's pods.
   const matches = past?.jobs.filter((job) => past.truncated !== undefined || isJobCalled(job, id)) ?? [];
+  if (past?.array !== undefined) {
+    const running = jobs.filter(({ endedAt }) => endedAt === null);
+    if (running.length > 0)
+      return await withUsage(
+        line,
+        { ...value, jobs: running, array: past.array },
+        running.map((job) => jobScreen(job, value.timestamp)).join("\n\n"),
+      );
+    const own = await fetchPastJobs(line, { job: `slurm:${id}`, limit: "1" });
+    const [task] = own.jobs;
+    return await withUsage(
+      line,
+      { ...own, array: past.array },
+      task?.failed ? pastJobScreen(task, own.timestamp) : "",
+    );
+  }
   const last = matches.find((job) => job.id === id) ?? matches[0];
   if (last !== undefined && jobs.every(({ endedAt }) => endedAt !== null)) {
     const earlier = matches.filter((job) => job !== last && job.kind === last.kind && job.id === last.id);
@@ -154,12 +169,19 @@ async function otherJob(line: CommandLine, id: string): Promise<Answer> {
   return await withUsage(line, { ...value, jobs }, screen);
 }
 
-/** Appends the GPU usage if the result is a single job. */
+/** Appends the GPU usage if the result is a single job or an array. */
 async function withUsage(
   line: CommandLine,
-  json: { readonly jobs: readonly JobOwner[] },
+  json: { readonly jobs: readonly JobOwner[] } & Pick<PastJobList, "array">,
   screen: string,
 ): Promise<Answer> {
+  if (json.array !== undefined) {
+    const usage = await fetchJobUsage(line, json.array.id);
+    // Alerts refer to that task by this ID.
+    const task = screen && `The task with the job ID ${json.array.id}:\n${screen}`;
+    const parts = [arrayScreen(json.array), usage && jobUsageScreen(usage), task];
+    return { json: { ...json, ...(usage && { usage }) }, screen: parts.filter(Boolean).join("\n\n") };
+  }
   const job = json.jobs.length === 1 ? json.jobs[0] : undefined;
   const usage = job === undefined ? null : await fetchJobUsage(line, `${job.kind}:${job.id}`);
   if (usage === null) return { json, screen };

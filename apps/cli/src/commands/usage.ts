@@ -70,7 +70,7 @@ export function addUsage(program: Command, line: CommandLine): void {
       const query = { from: since, to: until, job, price };
       const report = await fetchUsage(line, csv ? query : { ...query, by, limit });
       const { value, server } = report;
-      if (job !== undefined && value.total === null)
+      if (job !== undefined && value.total === null && value.array === undefined)
         throw new RingRiftError(
           `No GPU usage was recorded for job ${job}${since === undefined && until === undefined ? "" : " in this period"}.`,
           {

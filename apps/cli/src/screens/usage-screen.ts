@@ -14,6 +14,7 @@ import {
   usageLabel,
   usageOrder,
 } from "@ringrift/protocol/internal";
+import { arrayScreen } from "./array-screen.ts";
 import { counted, nameText } from "./job-screen.ts";
 import { numberTable } from "./number-table.ts";
 import { tint, wrap } from "./table.ts";
@@ -26,8 +27,10 @@ type Section = readonly string[];
 /** The screen of `ringrift usage`. @param server Base URL of the dashboard. */
 export function usageScreen(usage: Usage, server: string, job?: string): string {
   const { from, to, total } = usage;
+  const outcomes = usage.array === undefined ? [] : [arrayScreen(usage.array)];
   if (total === null)
     return joined([
+      outcomes,
       usage.notes.length > 0
         ? usage.notes.map(({ text }) => wrap(text, 0))
         : ["No GPU usage was recorded in this period."],
@@ -37,6 +40,7 @@ export function usageScreen(usage: Usage, server: string, job?: string): string 
       ? `GPU usage, ${periodText(from, to)}`
       : `GPU usage of job ${job}, ${jobPeriodText(usage)}`;
   return joined([
+    outcomes,
     [wrap(title + priceText(usage), 0)],
     losses(usage, server),
     [classTable(usage, total, job !== undefined)],
@@ -53,7 +57,7 @@ export function jobUsageScreen(usage: Usage): string {
   return joined([
     [wrap(`GPU usage, ${jobPeriodText(usage)}${priceText(usage)}:`, 0), classTable(usage, usage.total, true)],
     jobLostWork(usage),
-    usage.rows.length > 1 ? groups(usage) : [],
+    usage.rows.length > 1 && usage.array === undefined ? groups(usage) : [],
     notes(usage),
   ]);
 }

@@ -1,4 +1,5 @@
 import { signal } from "@preact/signals";
+import { singleJobId } from "@ringrift/protocol/internal";
 
 /** What the page shows: `#/nodes/gpu-01?sort=-since`, so that a link shows a colleague the same. */
 export interface View {
@@ -36,8 +37,8 @@ export function nodeLink(id: string): string {
   return link(["nodes", id]);
 }
 
-export function jobLink(id: string): string {
-  return link(["jobs", id]);
+export function jobLink(job: Parameters<typeof singleJobId>[0]): string {
+  return link(["jobs", singleJobId(job)]);
 }
 
 /** Makes a path from the API, such as `/#/jobs/1`, independent of a proxy's path prefix. */

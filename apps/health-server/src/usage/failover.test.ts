@@ -23,6 +23,7 @@ function startCluster() {
     nodes: [reportedNode("gpu-1", 0)],
     drains: [] as object[],
     events: [{ time: start }],
+    jobsRead: 0,
     pastJobs: { jobs: [] as object[], truncated: false },
   };
   const readAllocations = vi.fn(async (_: readonly string[]) => noAllocations);
@@ -50,8 +51,11 @@ function startCluster() {
       orchestrator: { getNodes: () => state.nodes, getNodeHealth: () => null },
       recovery: () => ({ drains: state.drains }),
       events: { query: async () => state.events },
-      pastJobs: async ({ since }: { readonly since: number }) =>
-        since === start ? state.pastJobs : { jobs: [] },
+      scanPastJobs: async ({ since }: { readonly since: number }, visit: (job: object) => void) => {
+        if (since !== start) return true;
+        state.jobsRead += state.pastJobs.jobs.map(visit).length;
+        return !state.pastJobs.truncated;
+      },
     };
     const store = new UsageStore({ path: "", onReplaced: () => {} });
     stores.push(store);
@@ -251,4 +255,22 @@ it.each([
   Object.assign(state, { leader: "b", pastJobs: { jobs: [], truncated: false } }, change);
   await runUntil(state.now + 11);
   expect((await reportOfB()).total?.lostWork.failedJobs).toBe(failedJobs);
+});
+
+it("counts every failure of a large array, and rereads it at a constant average rate", async () => {
+  const { state, runUntil, reportOfB } = startCluster();
+  const task = {
+    kind: "slurm",
+    name: "",
+    user: "ada",
+    nodes: ["gpu-1"],
+    gpus: 1,
+    endedAt: start,
+    lostGpuHours: 1,
+  };
+  const jobs = Array.from({ length: 25_000 }, (_, id) => ({ ...task, id: `${id}`, failed: id % 500 === 0 }));
+  await runUntil(250, { pastJobs: { jobs, truncated: false } });
+  expect([(await reportOfB()).total?.lostWork.failedJobs, state.jobsRead]).toEqual([50, 25_000]);
+  await runUntil(260);
+  expect(state.jobsRead).toBe(50_000);
 });

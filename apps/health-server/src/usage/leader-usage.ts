@@ -1,15 +1,16 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Overview } from "@ringrift/overview";
 import type { Clock } from "@ringrift/program";
 import type { ClusterAllocations } from "@ringrift/protocol/internal";
-import { type BlockStore, hourOf, hourSeconds, sampleNodes, UsageRecorder } from "@ringrift/usage/internal";
+import { type BlockStore, sampleNodes, UsageRecorder } from "@ringrift/usage/internal";
+import { OutcomeCounter } from "./outcome-counter.ts";
 
 const minIntervalSeconds = 10;
 const maxIntervalSeconds = 60;
 /** A failover or a slow scheduler delays a sample by up to this long. */
 const delaySeconds = 25;
-/** A node that was down can report the end of its jobs days later. */
-const revisedHours = 7 * 24;
-const maxJobsPerHour = 20_000;
+/** A slower count of ended jobs is stored with a later sample. */
+const countWaitMs = 500;
 const noAllocations: ClusterAllocations = { nodes: new Map(), problem: null };
 
 interface LeaderUsageParts {
@@ -24,18 +25,22 @@ interface LeaderUsageParts {
 export class LeaderUsage {
   readonly #parts: LeaderUsageParts;
   readonly #recorder: UsageRecorder;
+  readonly #outcomes: OutcomeCounter;
   #interval = minIntervalSeconds;
   #dueAt = 0;
   #querySeconds = 0;
-  #rounds = 0;
 
   constructor(parts: LeaderUsageParts) {
     this.#parts = parts;
     this.#recorder = new UsageRecorder(parts.store);
+    this.#outcomes = new OutcomeCounter(parts.overview, parts.clock);
   }
 
   isDue(): boolean {
-    return this.#parts.clock.nowSeconds() >= this.#dueAt && this.#parts.isLeader();
+    if (this.#parts.isLeader()) return this.#parts.clock.nowSeconds() >= this.#dueAt;
+    // These would be outdated by the time this server leads again.
+    this.#outcomes.take();
+    return false;
   }
 
   /** @throws HistoryError */
@@ -68,19 +73,8 @@ export class LeaderUsage {
       nodes: sampleNodes({ nodes, allocations, drains, now, wall }),
       schedulerProblem: problem,
     });
-    for (const hoursAgo of [0, 1, 2 + (this.#rounds % (revisedHours - 2))])
-      await this.#reviseEndedJobs(hourOf(wall) - hoursAgo * hourSeconds);
-    this.#rounds += 1;
+    await Promise.race([this.#outcomes.update(), sleep(countWaitMs, null, { ref: false })]);
+    for (const [hour, outcomes] of this.#outcomes.take()) await this.#recorder.setOutcomes(hour, outcomes);
     await this.#recorder.flush();
-  }
-
-  async #reviseEndedJobs(hour: number): Promise<void> {
-    const { overview } = this.#parts;
-    const until = hour + hourSeconds;
-    // A history that was lost or is being rebuilt must not erase what the ledger knows.
-    const [oldest] = await overview.events.query({ after: 0, limit: 1 });
-    if (oldest === undefined || oldest.time >= until) return;
-    const { jobs, truncated } = await overview.pastJobs({ since: hour, until, limit: maxJobsPerHour });
-    if (!truncated || jobs.length === maxJobsPerHour) await this.#recorder.setEndedJobs(hour, jobs);
   }
 }

@@ -108,6 +108,7 @@ export class ServerUsage {
       price: config.gpuHourPrice,
       wallSeconds: overview.wallSeconds,
       hasNode: (id) => overview.orchestrator.getNodeHealth(id)?.retired === null,
+      findArray: async (name, signal) => (await overview.pastJobs({ name, limit: 1, signal })).array,
       notes: () => this.#notes(),
     });
   }

@@ -1,5 +1,5 @@
 import { type EndpointsApp, pastSeconds, QueryError, routeAdder, wholeNumber } from "@ringrift/endpoints";
-import { type UsageNote, usageGroupings, usageSchema } from "@ringrift/protocol/internal";
+import { type JobArray, type UsageNote, usageGroupings, usageSchema } from "@ringrift/protocol/internal";
 import { type UsageQuery, type UsageStore, usageCsv, usageReport } from "@ringrift/usage/internal";
 import { z } from "zod";
 import { ExportStreams, streamBody } from "./export-streams.ts";
@@ -35,6 +35,7 @@ type Given = { readonly [Name in keyof typeof parameters]: z.output<(typeof para
 interface UsageRouteParts extends Pick<UsageQuery, "price" | "hasNode"> {
   readonly store: UsageStore;
   readonly wallSeconds: () => number;
+  readonly findArray: (id: string, signal: AbortSignal) => Promise<JobArray | undefined>;
   /** Why this server's copy can be incomplete. */
   readonly notes: () => readonly UsageNote[];
 }
@@ -72,7 +73,9 @@ export function addUsageRoutes(app: EndpointsApp, parts: UsageRouteParts): void 
     answers: { 200: usageSchema, 503: unavailable },
     handle: async (given, { req }) => {
       const report = await usageReport(store, queryOf(given, given.limit ?? 100, req.raw.signal));
-      return { ...report, notes: [...report.notes, ...parts.notes()] };
+      const { job = "" } = given;
+      const array = /^\d+$/.test(job) ? await parts.findArray(job, req.raw.signal) : undefined;
+      return { ...report, ...(array && { array }), notes: [...report.notes, ...parts.notes()] };
     },
   });
   addRoute("GET /v1/usage.csv", {

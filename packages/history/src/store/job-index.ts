@@ -16,10 +16,12 @@ import {
   discardSteps,
   findStep,
   type JobFilter,
+  type JobOrder,
   type JobRecord,
   type JobSpan,
   overlappingStep,
   replaceSteps,
+  splitStep,
 } from "./job-table.ts";
 
 /** How job records follow from events. */
@@ -36,12 +38,14 @@ export interface JobProjection<Body> {
 export interface JobIndex<Body> {
   /** Resolves once the records include every event. @throws HistoryError also while events cannot be stored */
   update(): Promise<void>;
-  /** @throws HistoryError */
-  find(filter: JobFilter, offset: number, limit: number): Promise<readonly Body[]>;
+  /** The matching records by the time of their end, in pages that can be empty. @throws HistoryError */
+  scan(filter: JobFilter, order: JobOrder): AsyncIterable<readonly Body[]>;
 }
 
 /** Composing them takes the main thread about 10 ms. */
 const eventsPerBatch = 500;
+const minPageRows = 125;
+const maxPageRows = 2000;
 
 export function createJobIndex<Body>(
   file: HistoryFile,
@@ -95,9 +99,22 @@ export function createJobIndex<Body>(
       running = queued.catch(() => undefined);
       return queued;
     },
-    find: async (filter, offset, limit) => {
-      const [columns] = await file.run([findStep(filter, offset, limit)]);
-      return (columns?.body ?? []).map((body): Body => JSON.parse(String(body)));
+    async *scan(filter, order) {
+      let rest: JobFilter | undefined = filter;
+      for (let rows = minPageRows; rest !== undefined; rows = Math.min(2 * rows, maxPageRows)) {
+        const time = (await file.read(splitStep(rest, order, rows)))?.time?.[0] as number | undefined;
+        const parts: JobFilter[] =
+          time === undefined
+            ? [rest]
+            : [
+                { ...rest, until: time },
+                { ...rest, since: time },
+              ];
+        if (order === "desc") parts.reverse();
+        const columns = await file.read(findStep(parts[0] ?? rest, order));
+        yield (columns?.body ?? []).map((body): Body => JSON.parse(String(body)));
+        rest = parts[1];
+      }
     },
   };
 }

@@ -50,9 +50,11 @@ export const cursorStep: SqlStep = {
     coalesce((select seq from jobCursor), (select max(seq) from event) - 31 * 86400000) as seq`,
 };
 
+/** Repeat them until the cursor is gone. No version mistakes the remaining records for a whole index. */
 export const discardSteps: readonly SqlStep[] = [
-  { sql: "delete from job" },
-  { sql: "delete from jobCursor" },
+  { sql: "update jobCursor set version = ''" },
+  { sql: "delete from job where id in (select id from job limit 2000)" },
+  { sql: "delete from jobCursor where not exists (select 1 from job)" },
 ];
 
 export function overlappingStep(spans: readonly JobSpan[]): SqlStep {
@@ -90,12 +92,23 @@ export function replaceSteps(
   ];
 }
 
-/** One page of the matching records, most recent first. */
-export function findStep(
-  { since, until, name, nodes, failed }: JobFilter,
-  offset: number,
-  limit: number,
+export type JobOrder = "asc" | "desc";
+
+/** The time that splits off the first rows of a period, whether or not they match. No row if fewer remain. */
+export function splitStep(
+  { since, until = Number.MAX_VALUE, name }: JobFilter,
+  order: JobOrder,
+  rows: number,
 ): SqlStep {
+  const [source, time] = name === undefined ? ["job where", "endedAt"] : ["jobName where name = ? and", "at"];
+  return {
+    sql: `select ${time} as time from ${source} ${time} > ? and ${time} < ? order by ${time} ${order} limit 1 offset ?`,
+    values: [...(name === undefined ? [] : [name]), since, until, rows],
+  };
+}
+
+/** The matching records, by the time of their end. */
+export function findStep({ since, until, name, nodes, failed }: JobFilter, order: JobOrder): SqlStep {
   const lower = (nodes ?? []).map((node) => node.toLowerCase());
   const globs = lower.filter((node) => node.includes("*")).map((glob) => glob.replace(/[[?]/g, "[$&]"));
   const [source, time] =
@@ -111,8 +124,8 @@ export function findStep(
   ];
   return {
     sql: `select body from ${source} where ${conditions.map(([sql]) => sql).join(" and ")}
-      order by ${time} desc, key desc limit ? offset ?`,
-    values: [...conditions.flatMap(([, ...values]) => values), limit, offset],
+      order by ${time} ${order}, key ${order}`,
+    values: conditions.flatMap(([, ...values]) => values),
   };
 }
 

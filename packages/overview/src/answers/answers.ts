@@ -26,7 +26,14 @@ import {
   type StatusMember,
 } from "@ringrift/protocol";
 import type { RevokedNode } from "@ringrift/protocol/internal";
-import { findPastJobs, type PastJobQuery } from "../job-history/job-history.ts";
+import { arrayIdOf } from "@ringrift/protocol/internal";
+import {
+  findJobArray,
+  findPastJobs,
+  type JobHistorySources,
+  type PastJobQuery,
+  scanPastJobs,
+} from "../job-history/job-history.ts";
 import { jobProjection } from "../job-history/job-records.ts";
 import { openAttempts } from "../job-history/open-attempt.ts";
 import { decideAll } from "../leader/decide.ts";
@@ -83,6 +90,11 @@ export interface Answers extends LiveAnswers {
   job(name: string): JobDetail | null;
   /** The attempts that ended in the last 30 days. */
   pastJobs(query?: PastJobQuery): Promise<PastJobList>;
+  /** For RingRift's servers only; it can change in any version. Returns whether it has visited every attempt. */
+  scanPastJobs(
+    period: Readonly<Record<"since" | "until", number>>,
+    visit: (job: PastJobList["jobs"][number]) => void,
+  ): Promise<boolean>;
   /** Every member that the mesh knows, not cut to what fits in a status; servers first, by name. */
   members(): readonly StatusMember[];
   /** Oldest first. Undefined on agents. */
@@ -219,6 +231,11 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     });
   }
 
+  const jobHistory: JobHistorySources = {
+    eventLog: options.eventLog,
+    projection: jobProjection(identity.version, options.jobErrors),
+    index: options.jobIndex,
+  };
   return {
     alerts: () => (awaitsAlerts() ? null : alertRows()),
     cluster,
@@ -284,15 +301,22 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     },
     pastJobs: async (query = {}) => {
       const timestamp = wallSeconds();
-      const projection = jobProjection(identity.version, options.jobErrors);
-      const sources = { eventLog: options.eventLog, projection, index: options.jobIndex };
       const isOpen = openAttempts(known.ownNodes(), timestamp - nowSeconds());
-      return {
-        schema: pastJobListSchemaName,
-        ...(await findPastJobs(sources, query, isOpen, timestamp)),
-        timestamp,
+      const found = await findPastJobs(jobHistory, query, isOpen, timestamp);
+      const running = (): JobList["jobs"] => {
+        // Composing all jobs is expensive in a large cluster.
+        const nodes = known
+          .ownNodes()
+          .filter(({ jobs, runs }) =>
+            [...(jobs ?? []), ...runs].some((job) => arrayIdOf(job) === query.name),
+          );
+        return composeJobs(nodes, nowSeconds(), wallSeconds()).jobs;
       };
+      const array = await findJobArray(jobHistory, query, running, timestamp);
+      return { schema: pastJobListSchemaName, ...found, ...(array && { array }), timestamp };
     },
+    scanPastJobs: (period, visit) =>
+      scanPastJobs(jobHistory, period, openAttempts(known.ownNodes(), wallSeconds() - nowSeconds()), visit),
     members: () =>
       options
         .mesh()

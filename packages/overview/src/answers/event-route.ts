@@ -54,7 +54,7 @@ export function addEventRoute(app: EndpointsApp, { events, identity }: Overview)
       const ofNames = names?.length ? { names } : { exceptName: "JOB_OUTCOME" };
       const asked = { after, since, until, node, ...ofNames, limit };
       if (context.req.header("accept")?.includes("text/event-stream") !== true)
-        return await listEvents(events, asked);
+        return await listEvents(events, { ...asked, signal: context.req.raw.signal });
       const resumed = lastId === undefined ? undefined : resumeAfter(lastId, identity.id, events.lastSeq);
       if (resumed === null)
         throw new QueryError(
@@ -72,7 +72,7 @@ export function addEventRoute(app: EndpointsApp, { events, identity }: Overview)
 
 async function listEvents(events: EventLog, query: EventQuery): Promise<EventList> {
   const { after, since, limit } = query;
-  const found = await events.query({ ...query, limit: limit + 1, signal: context.req.raw.signal });
+  const found = await events.query({ ...query, limit: limit + 1 });
   const page = after === undefined ? found.slice(-limit) : found.slice(0, limit);
   // A full page of the newest events does not reach further back than its first one.
   const from = after === undefined && found.length > limit ? page[0]?.time : (after ?? 0) / 1000;

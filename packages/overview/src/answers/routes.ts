@@ -105,7 +105,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     does: "Lists the job attempts that ended in the last 30 days, with a diagnosis for each failure.",
     role: "viewer",
     parameters: {
-      job: "Filter by job ID or name, array task or pod.",
+      job: "Filter by job ID or name, array, array task or pod.",
       node: "Filter by node list, such as `gpu-[01-04]`.",
       failed: z.stringbool("expected true or false").optional().describe("Filter by whether the job failed."),
       limit: wholeNumber(1, maxPastJobs)
@@ -113,8 +113,9 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
         .describe("Maximum number of attempts, applied after the filters."),
     },
     answers: { 200: pastJobListSchema },
-    handle: ({ job, node, failed, limit }) =>
+    handle: ({ job, node, failed, limit }, { req }) =>
       overview.pastJobs({
+        signal: req.raw.signal,
         name: job,
         nodes: node === undefined ? undefined : expandNodeList(node),
         failed,

@@ -130,7 +130,12 @@ it("answers from the events, marked as truncated, while the index cannot be writ
   record(sources, 1, "gpu-1", 0);
   const fail = (): Promise<never> => Promise.reject(new Error("disk full"));
   expect(
-    await findPastJobs({ ...sources, index: { update: fail, find: fail } }, {}, () => false, now),
+    await findPastJobs(
+      { ...sources, index: { update: fail, scan: () => expect.unreachable() } },
+      {},
+      () => false,
+      now,
+    ),
   ).toMatchObject({
     jobs: [{ id: "1" }],
     truncated: true,

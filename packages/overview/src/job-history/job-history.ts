@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { EventLog } from "@ringrift/history";
 import type { JobFilter, JobIndex, JobProjection } from "@ringrift/history/internal";
-import type { PastJobList } from "@ringrift/protocol";
+import type { JobRow, PastJob, PastJobList } from "@ringrift/protocol";
+import { ArraySummary } from "./array-summary.ts";
 import { matchesJob, type StoredJob } from "./job-records.ts";
 
 const jobHistorySeconds = 30 * 86_400;
@@ -10,9 +11,13 @@ export const maxPastJobs = 1000;
 const maxScannedEvents = 10_000;
 /** Only the first update after an upgrade takes longer. */
 const updateWaitMs = 3000;
+/** Summarizing them takes about 2 s. */
+const maxArrayAttempts = 200_000;
 
 export interface PastJobQuery extends Partial<JobFilter> {
   readonly limit?: number | undefined;
+  /** Ends a long search early, with a truncated result. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface JobHistorySources {
@@ -27,7 +32,7 @@ type Found = Pick<PastJobList, "jobs" | "truncated" | "incomplete" | "recordedSi
 /** The attempts that have ended and match the query. Filters apply before the limit. */
 export async function findPastJobs(
   sources: JobHistorySources,
-  { limit = maxPastJobs, ...query }: PastJobQuery,
+  { limit = maxPastJobs, signal, ...query }: PastJobQuery,
   isOpen: (stored: StoredJob) => boolean,
   now: number,
 ): Promise<Found> {
@@ -36,9 +41,11 @@ export async function findPastJobs(
   const { coverage } = sources.eventLog;
   // A repair can finish during the query, and the query can reveal damage.
   const incompleteBefore = coverage.incomplete(filter.since);
-  const { stored, isComplete } =
-    (await fromIndex(sources.index, filter, limit + 1, isOpen)) ??
-    (await fromEvents(sources, filter, isOpen));
+  const stored: StoredJob[] = [];
+  const isComplete = await search(sources, filter, (page) => {
+    for (const each of page) if (!isOpen(each)) stored.push(each);
+    return stored.length <= limit && !signal?.aborted;
+  });
   const incomplete = coverage.incomplete(filter.since) ?? incompleteBefore;
   const recordedSince = coverage.recordedSince();
   return {
@@ -49,43 +56,88 @@ export async function findPastJobs(
   };
 }
 
-interface Matches {
-  readonly stored: readonly StoredJob[];
-  readonly isComplete: boolean;
+/** Summarizes the Slurm job array that `name` identifies, if there is one. */
+export async function findJobArray(
+  sources: JobHistorySources,
+  { name = "", signal }: PastJobQuery,
+  running: () => readonly JobRow[],
+  now: number,
+): Promise<PastJobList["array"]> {
+  if (!/^\d+$/.test(name)) return undefined;
+  const summary = new ArraySummary(name);
+  for (const job of running()) summary.addRunning(job);
+  const since = now - jobHistorySeconds;
+  const wasCovered = isCovered(sources, since);
+  let attempts = 0;
+  const isComplete = await search(sources, { name, since }, (page) => {
+    for (const each of page) summary.addEnded(each);
+    attempts += page.length;
+    return attempts <= maxArrayAttempts && !signal?.aborted;
+  });
+  // An agent knows only its own node's tasks.
+  return summary.result(
+    !(isComplete && wasCovered && isCovered(sources, since)) || sources.index === undefined,
+  );
 }
 
-/** Null while the index is being built, or cannot be written. */
-async function fromIndex(
-  index: JobHistorySources["index"],
+/** Visits all matching attempts, oldest first. @returns Whether none can be missing. */
+export async function scanPastJobs(
+  sources: JobHistorySources,
   filter: JobFilter,
-  wanted: number,
   isOpen: (stored: StoredJob) => boolean,
-): Promise<Matches | null> {
+  visit: (job: PastJob) => void,
+): Promise<boolean> {
+  if (!isCovered(sources, filter.since)) return false;
+  const isComplete = await scanIndex(sources, filter, "asc", (page) => {
+    for (const each of page) if (!isOpen(each)) visit(each.job);
+    return true;
+  });
+  return isComplete === true && isCovered(sources, filter.since);
+}
+
+function isCovered({ eventLog }: JobHistorySources, since: number): boolean {
+  return eventLog.coverage.incomplete(since) === undefined;
+}
+
+/** Returns false to stop. */
+type PageVisitor = (page: readonly StoredJob[]) => boolean;
+
+/** Visits the matches, newest first. @returns Whether all were visited. */
+async function search(sources: JobHistorySources, filter: JobFilter, visit: PageVisitor): Promise<boolean> {
+  return (await scanIndex(sources, filter, "desc", visit)) ?? (await scanEvents(sources, filter, visit));
+}
+
+/** Null if nothing was visited, because the index is being built or is unusable. */
+async function scanIndex(
+  { index }: JobHistorySources,
+  filter: JobFilter,
+  order: "asc" | "desc",
+  visit: PageVisitor,
+): Promise<boolean | null> {
   if (index === undefined) return null;
   const waiting = new AbortController();
+  let hasVisited = false;
   try {
     const timeout = sleep(updateWaitMs, false, { signal: waiting.signal, ref: false });
     if (!(await Promise.race([index.update().then(() => true), timeout]))) return null;
-    const stored: StoredJob[] = [];
-    for (let offset = 0; stored.length < wanted; offset += wanted) {
-      const page = await index.find(filter, offset, wanted);
-      stored.push(...page.filter((each) => !isOpen(each)));
-      if (page.length < wanted) break;
+    for await (const page of index.scan(filter, order)) {
+      hasVisited = true;
+      if (!visit(page)) return false;
     }
-    return { stored, isComplete: true };
+    return true;
   } catch {
     // The store reports its own problem.
-    return null;
+    return hasVisited ? false : null;
   } finally {
     waiting.abort();
   }
 }
 
-async function fromEvents(
+async function scanEvents(
   { eventLog, projection, index }: JobHistorySources,
   filter: JobFilter,
-  isOpen: (stored: StoredJob) => boolean,
-): Promise<Matches> {
+  visit: PageVisitor,
+): Promise<boolean> {
   const events = await eventLog.query({
     names: projection.eventNames,
     since: filter.since,
@@ -93,9 +145,9 @@ async function fromEvents(
   });
   const stored = projection
     .compose(events)
-    .filter((record) => matchesJob(record, filter) && !isOpen(record.body))
+    .filter((record) => matchesJob(record, filter))
     .sort((a, b) => b.endedAt - a.endedAt)
     .map(({ body }) => body);
   // If the index failed, so may have the events on disk.
-  return { stored, isComplete: index === undefined && events.length < maxScannedEvents };
+  return visit(stored) && index === undefined && events.length < maxScannedEvents;
 }

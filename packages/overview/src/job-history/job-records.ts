@@ -14,7 +14,17 @@ import {
   startOf,
 } from "@ringrift/jobs/internal";
 import type { ListedEvent, PastJob } from "@ringrift/protocol";
-import { type JobErrorDetail, jobAliases, maskEvent, matchesGlob } from "@ringrift/protocol/internal";
+import {
+  arrayIdOf,
+  type JobErrorDetail,
+  jobAliases,
+  maskEvent,
+  matchesGlob,
+} from "@ringrift/protocol/internal";
+
+const stoppedStates = ["preempted", "cancelled"] as const;
+/** Raise it when the records change between releases. */
+const recordRevision = 2;
 
 export interface StoredJob {
   readonly job: PastJob;
@@ -24,6 +34,8 @@ export interface StoredJob {
   readonly meeting?: string | undefined;
   /** True if all its nodes went down, so that nobody saw it end. */
   readonly isLost: boolean;
+  /** Set if the scheduler stopped it. */
+  readonly stoppedAs?: (typeof stoppedStates)[number] | undefined;
 }
 
 /** Derives one record per attempt from the events, which every server has. */
@@ -35,7 +47,7 @@ export function jobProjection(
     events.flatMap((event) => readPart(maskEvent(event, jobErrors)) ?? []);
   return {
     // Another release has other rules and wording.
-    version: `${programVersion} ${jobErrors}`,
+    version: `${programVersion} ${jobErrors} ${recordRevision}`,
     eventNames: attemptEvents,
     spansOf: (events) =>
       [...Map.groupBy(partsOf(events), ({ job, nodeId }) => jobKey(job, nodeId))].map(
@@ -59,13 +71,14 @@ function toRecord(attempt: readonly AttemptPart[]): JobRecord<StoredJob> {
     startedAt: Math.min(...attempt.map(startOf)),
     endedAt: job.endedAt,
     failed: job.failed === true,
-    names: [...new Set([...jobAliases(job), ...pods])].filter((name) => name !== ""),
+    names: [...new Set([...jobAliases(job), arrayIdOf(job) ?? "", ...pods])].filter((name) => name !== ""),
     nodes: job.nodes,
     events: attempt.flatMap(({ seqs }) => seqs),
     body: {
       job,
       lastSeenAt: Math.max(...parts.map(({ lastSeenAt }) => lastSeenAt)),
       meeting: parts.find(isDistributed)?.meeting,
+      stoppedAs: stoppedStates.find((state) => parts.some(({ scheduler }) => scheduler?.state === state)),
       isLost: parts.every(({ nodeLoss }) => nodeLoss === "down"),
     },
   };

@@ -4,6 +4,7 @@ import { jobOwnerSchema } from "../messages/node-job.ts";
 import { lossSchema } from "../messages/node-run.ts";
 import type { Shape } from "../shape.ts";
 import { answer, incompleteHistory } from "./answer.ts";
+import { jobArraySchema } from "./job-array.ts";
 import { savedStepSchema } from "./jobs.ts";
 
 const maybeNumber = z.number().nullable();
@@ -44,6 +45,7 @@ export const pastJobListSchema = answer("PastJobList", pastJobListSchemaName, {
   truncated: z.boolean().optional().describe("True if older matching jobs may have been omitted."),
   incomplete: incompleteHistory,
   recordedSince: z.number().optional().describe("When the history begins, if within the last 30 days."),
+  array: jobArraySchema.optional().describe("Present if `job` is the ID of a Slurm job array."),
   timestamp: z.number(),
 });
 /** The answer of `GET /v1/past-jobs`: jobs that ended in the last 30 days. */

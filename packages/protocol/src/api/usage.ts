@@ -4,6 +4,7 @@ import { jobOwnerSchema } from "../messages/node-job.ts";
 import type { Shape } from "../shape.ts";
 import { usageGroupings } from "../words/usage-text.ts";
 import { answer } from "./answer.ts";
+import { jobArraySchema } from "./job-array.ts";
 
 const hours = z
   .object({
@@ -74,7 +75,7 @@ const note = z.object({
   code: z
     .string()
     .describe(
-      "`no_data`, `partial_period`, `rounded_period`, `detail_dropped`, `stale`, `no_scheduler` or `scheduler_failed`.",
+      "`no_data`, `partial_period`, `partial_array`, `rounded_period`, `detail_dropped`, `stale`, `no_scheduler` or `scheduler_failed`.",
     ),
   text: z.string(),
 });
@@ -101,6 +102,7 @@ export const usageSchema = answer("Usage", usageSchemaName, {
   rows: z.array(row).describe("Largest loss first, then most GPU-hours. Empty without `by` or `job`."),
   omittedRows: z.int().describe("Number of rows beyond `limit`."),
   notes: z.array(note).describe("Limitations of this data."),
+  array: jobArraySchema.optional().describe("Present if `job` is the ID of a Slurm job array."),
   timestamp: z.number(),
 });
 /** The response of `GET /v1/usage`. */

@@ -1,33 +1,42 @@
 // core: pure
 import type { PastJob } from "@ringrift/protocol";
+import { arrayIdOf } from "@ringrift/protocol/internal";
 import type { Block } from "./block.ts";
-import { jobRowKey, nodeOfFault, outcomeColumns, type Row, type Rows } from "./rows.ts";
+import { jobRowKey, nodeOfFault, outcomeColumns, type Row, Rows, type Section, sections } from "./rows.ts";
 
 /** Concurrent jobs that fail on one node within this time share a cause. */
 const incidentSeconds = 120;
 /** An agent can notice the end of a job this long after the next one has started. */
 const detectionSeconds = 15;
 
-/**
- * Replaces the lost work and failure counts of an hour with those of the attempts that ended in it. Their
- * records change as nodes report late.
- *
- * @returns Whether anything changed.
- */
-export function setOutcomes(block: Block, ended: readonly PastJob[]): boolean {
-  const { rows } = block;
-  const before = outcomesOf(rows);
-  for (const [, row] of rows.entries()) for (const column of outcomeColumns) row[column] = 0;
-  const faults = Map.groupBy(rows.of("fault").values(), nodeOfFault);
-  const failures = new Map<string, PastJob[]>();
-  for (const job of ended.filter(({ gpus }) => gpus > 0).sort((a, b) => a.endedAt - b.endedAt)) {
-    if (job.failed === true) addLostWork(block, job, faults);
-    const { verdict, node = null } = job.diagnosis ?? {};
-    if (verdict === "job" || verdict === "scheduler") continue;
+/** The lost work and failure counts of the attempts that ended in one hour. */
+export class HourOutcomes {
+  readonly #rows = new Rows();
+  readonly #incidents = new Map<string, PastJob[]>();
+  /** Their fault is known only from the block. */
+  readonly #nodeFailures: (readonly [node: string, job: PastJob])[] = [];
+
+  constructor(ended: readonly PastJob[] = []) {
+    for (const job of ended.toSorted((a, b) => a.endedAt - b.endedAt)) this.add(job);
+  }
+
+  /** Call it in the order in which the attempts ended. */
+  add(job: PastJob): void {
+    if (job.gpus <= 0) return;
+    const rows = this.#rows;
+    const { verdict = "unknown", node = null } = job.diagnosis ?? {};
+    if (job.failed === true)
+      for (const row of [rows.cluster(), rows.row("verdict", verdict), ...rows.ofOwner(job)])
+        addLostWork(row, job);
+    if (verdict === "job" || verdict === "scheduler") return;
     if (job.failed === true && node !== null) {
-      const earlier = failures.get(node) ?? [];
-      if (earlier.some((other) => isSameIncident(other, job))) continue;
-      failures.set(node, [...earlier, job]);
+      if (verdict === "node") {
+        addLostWork(rows.row("node", node), job);
+        this.#nodeFailures.push([node, job]);
+      }
+      const earlier = this.#incidents.get(node) ?? [];
+      if (earlier.some((other) => isSameIncident(other, job))) return;
+      this.#incidents.set(node, [...earlier, job]);
       rows.row("node", node).failures += 1;
     }
     for (const id of job.nodes) {
@@ -37,46 +46,52 @@ export function setOutcomes(block: Block, ended: readonly PastJob[]): boolean {
       row.jobShares += 1 / job.nodes.length;
     }
   }
-  return outcomesOf(rows) !== before;
+
+  /** Replaces the block's counts, because records change as nodes report late. @returns Whether any differed. */
+  applyTo(block: Block): boolean {
+    this.#attributeToFaults(block);
+    return sections.map((section) => this.#replace(block.rows, section)).includes(true);
+  }
+
+  #attributeToFaults({ rows, state }: Block): void {
+    const faults = Map.groupBy(rows.of("fault").values(), nodeOfFault);
+    const stalledSince = new Map(state.stalledSince);
+    for (const [node, job] of this.#nodeFailures.splice(0)) {
+      const [outage] = (faults.get(node) ?? [])
+        .filter((row) => row.unavailable + row.hung > 0)
+        .sort((a, b) => b.unavailable - a.unavailable);
+      // The fault's cost already includes the time for which the job hung before it failed.
+      const stalled = stalledSince.get(jobRowKey(job)) ?? job.endedAt;
+      const hung = stalled >= (job.checkpoint?.at ?? 0) ? Math.max(0, job.endedAt - stalled) : 0;
+      addLostWork(this.#rows.fault(node, outage?.label ?? "Job failure"), job, job.gpus * hung);
+    }
+  }
+
+  #replace(rows: Rows, section: Section): boolean {
+    // Several counted rows can end up in the overflow row.
+    const counted = Map.groupBy(this.#rows.of(section).values(), ({ key, label }) => {
+      const known = rows.of(section).get(key);
+      return known !== undefined && known.label >= label ? known : rows.row(section, key, label);
+    });
+    let isChanged = false;
+    for (const row of rows.of(section).values()) {
+      const parts = counted.get(row) ?? [];
+      for (const column of outcomeColumns) {
+        const value = parts.reduce((sum, part) => sum + part[column], 0);
+        // SQLite prints 15 digits.
+        if (Math.abs(value - row[column]) < 1e-6) continue;
+        rows.row(section, row.key)[column] = value;
+        isChanged = true;
+      }
+    }
+    return isChanged;
+  }
 }
 
-function outcomesOf(rows: Rows): string {
-  return (
-    Array.from(rows.entries())
-      .filter(([, row]) => row.failed > 0 || row.jobs > 0)
-      // SQLite prints 15 digits.
-      .map(([section, row]) =>
-        [section, row.key, ...outcomeColumns.map((column) => row[column].toFixed(6))].join(),
-      )
-      .join()
-  );
-}
-
-function addLostWork(
-  { rows, state }: Block,
-  job: PastJob,
-  faults: ReadonlyMap<string, readonly Row[]>,
-): void {
-  const { verdict = "unknown", node = null } = job.diagnosis ?? {};
-  const add = (row: Row, excluded: number = 0): void => {
-    row.failed += 1;
-    if (job.lostGpuHours === null) row.unmarked += 1;
-    else row.lost += Math.max(0, Math.round(job.lostGpuHours * 3600 - excluded));
-  };
-  for (const row of [rows.cluster(), rows.row("verdict", verdict), ...rows.ofOwner(job)]) add(row);
-  if (verdict !== "node" || node === null) return;
-  add(rows.row("node", node));
-  const [outage] = (faults.get(node) ?? [])
-    .filter((row) => row.unavailable + row.hung > 0)
-    .sort((a, b) => b.unavailable - a.unavailable);
-  // The fault's cost already includes the time for which the job hung before it failed.
-  const stalled = state.stalledSince.find(
-    ([key, since]) => key === jobRowKey(job) && since >= (job.checkpoint?.at ?? 0),
-  );
-  add(
-    outage ?? rows.fault(node, "Job failure"),
-    job.gpus * Math.max(0, job.endedAt - (stalled?.[1] ?? job.endedAt)),
-  );
+function addLostWork(row: Row, { lostGpuHours }: PastJob, excludedSeconds: number = 0): void {
+  row.failed += 1;
+  if (lostGpuHours === null) row.unmarked += 1;
+  else row.lost += Math.max(0, Math.round(lostGpuHours * 3600 - excludedSeconds));
 }
 
 function isSameIncident(earlier: PastJob, later: PastJob): boolean {
@@ -87,5 +102,5 @@ function isSameIncident(earlier: PastJob, later: PastJob): boolean {
 }
 
 function submissionOf(job: PastJob): string {
-  return job.arrayId?.split("_")[0] ?? jobRowKey(job);
+  return arrayIdOf(job) ?? jobRowKey(job);
 }

@@ -2,6 +2,7 @@
 import { type JobOwner, jobText } from "@ringrift/protocol";
 import {
   type LostWork,
+  singleJobId,
   type UsageAmounts,
   type UsageGrouping,
   type UsageRow,
@@ -65,6 +66,6 @@ export function rowOf(by: UsageGrouping, row: Row, { price, hasNode }: ReportCon
     ...plain,
     name: jobText(job),
     job,
-    link: job.id === "" ? null : `/#/jobs/${encodeURIComponent(job.id.toWellFormed())}`,
+    link: job.id === "" ? null : `/#/jobs/${encodeURIComponent(singleJobId(job).toWellFormed())}`,
   };
 }

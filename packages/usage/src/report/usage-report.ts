@@ -6,7 +6,7 @@ import {
   type Verdict,
 } from "@ringrift/protocol/internal";
 import { dayOf, daySeconds, isDay } from "../ledger/periods.ts";
-import { sumOf } from "../ledger/rows.ts";
+import { overflowKey, sumOf } from "../ledger/rows.ts";
 import { rankKeys, readRanked } from "../store/ranking.ts";
 import { sumScope } from "../store/scan.ts";
 import type { Reader, Snapshot, UsageStore } from "../store/usage-store.ts";
@@ -47,7 +47,10 @@ export function usageReport(store: UsageStore, query: UsageQuery): Promise<Usage
       stepSeconds,
       series: series.map((row) => ({ at: Number(row.key), hours: amountsOf(row, null).hours })),
       ...table,
-      notes: notesOf(query, selection, total, await latestRecord(await reader(), now)),
+      notes: [
+        ...notesOf(query, selection, total, await latestRecord(await reader(), now)),
+        ...(await arrayNotes(reader, selection)),
+      ],
       timestamp: now,
     };
   }, query.signal);
@@ -68,6 +71,14 @@ async function tableOf(
     rows: rows.slice(0, limit).map((row) => rowOf(by, row, query)),
     omittedRows: ranking?.omitted ?? Math.max(0, rows.length - limit),
   };
+}
+
+async function arrayNotes(reader: Reader, { jobs }: Selection): Promise<Usage["notes"]> {
+  if (jobs.where === undefined) return [];
+  const combined = await sumScope(reader, { ...jobs, where: undefined, keys: [overflowKey] });
+  const text =
+    "These totals may omit tasks: while the array ran, some jobs were stored only as a combined row.";
+  return combined.length === 0 ? [] : [{ code: "partial_array", text }];
 }
 
 async function repeatOffenders(

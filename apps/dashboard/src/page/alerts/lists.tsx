@@ -20,7 +20,7 @@ export function Where({
 }): JSX.Element {
   const job = jobOfSubject(subject);
   if (node !== null) return <a href={nodeLink(node)}>{node}</a>;
-  return job === null ? <span>cluster</span> : <a href={jobLink(job.id)}>{jobText(job)}</a>;
+  return job === null ? <span>cluster</span> : <a href={jobLink(job)}>{jobText(job)}</a>;
 }
 
 /** Faults that are no alerts yet. They have no buttons: most end by themselves. */

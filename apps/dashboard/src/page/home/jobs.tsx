@@ -65,7 +65,7 @@ function Row({ job }: { job: LiveJob }): JSX.Element {
           />
         )}
         {step === null && job.id !== "" && (
-          <a class="dim" href={jobLink(job.id)}>
+          <a class="dim" href={jobLink(job)}>
             Track progress
           </a>
         )}

@@ -145,7 +145,7 @@ export function NeedBody(props: {
       <div class="acts">
         <Answers need={need} />
         {job !== null && (
-          <a class="button main" href={jobLink(job.id)}>
+          <a class="button main" href={jobLink(job)}>
             View job
           </a>
         )}

@@ -19,7 +19,7 @@ const names = {
 const roomyRows = 4;
 
 export function JobName({ job }: { job: LiveJob }): JSX.Element {
-  return job.id === "" ? <b>{jobName(job)}</b> : <a href={jobLink(job.id)}>{jobName(job)}</a>;
+  return job.id === "" ? <b>{jobName(job)}</b> : <a href={jobLink(job)}>{jobName(job)}</a>;
 }
 
 /** Whose work is on some GPUs, and how far it is. @param onLine for a card of a node: one line, which names its other nodes */
@@ -98,7 +98,7 @@ function Progress({ job }: { job: LiveJob }): JSX.Element {
       <Motion job={job} />
       {step === null ? (
         job.id !== "" && (
-          <a class="dim plain" href={jobLink(job.id)}>
+          <a class="dim plain" href={jobLink(job)}>
             Track progress
           </a>
         )

@@ -11,7 +11,7 @@ import {
   rankRow,
   signs,
 } from "@ringrift/protocol";
-import { type Usage, usageHints } from "@ringrift/protocol/internal";
+import { arrayHeadline, arrayIdOf, type JobArray, type Usage, usageHints } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { link, nodeLink } from "../address.ts";
@@ -23,6 +23,7 @@ import { Answers, handledText, Told } from "../home/needs.tsx";
 import { GpuRows } from "../host/gpu-rows.tsx";
 import { useRecent } from "../host/hour.ts";
 import { Incomplete } from "../incomplete.tsx";
+import { ArrayOutcomes } from "../job/array-outcomes.tsx";
 import { Diagnosis } from "../job/diagnosis.tsx";
 import { PastTime } from "../job/past-time.tsx";
 import { RankMap } from "../job/rank-map.tsx";
@@ -43,13 +44,11 @@ export function JobPage({ id }: { id: string }): JSX.Element {
     5,
   );
   const { value: detail, problem } = answer;
-  const matches = past?.jobs ?? [];
-  const ofId = matches.filter((job) => job.id === id);
-  // An older server ignores the filter, and omits `truncated`.
-  const ended = ofId.length > 0 || past?.truncated === undefined ? ofId : matches;
+  const ended = attemptsOf(past, id);
   const [last] = ended;
   const owner = detail?.job ?? last;
-  const name = owner ? `${owner.kind}:${owner.id}` : id;
+  const array = past?.array;
+  const name = owner && !array ? `${owner.kind}:${owner.id}` : id;
   const ledger = useAnswer<Usage>(`v1/usage?job=${encodeURIComponent(name)}`, 60);
   const usage = ledger.value;
   const attempts = (title: string): JSX.Element => (
@@ -61,6 +60,7 @@ export function JobPage({ id }: { id: string }): JSX.Element {
       <PastJobsTable jobs={ended} />
     </section>
   );
+  if (array) return <ArrayPage array={array} past={past} problem={pastProblem} usage={usage} own={owner} />;
   if (last && (problem !== "" || detail?.job.endedAt))
     return (
       <>
@@ -88,6 +88,52 @@ export function JobPage({ id }: { id: string }): JSX.Element {
         {null}
       </Page>
       {answer.isNotFound && <Incomplete of={past} />}
+    </>
+  );
+}
+
+function attemptsOf(past: PastJobList | null, id: string): readonly PastJob[] {
+  const matches = past?.jobs ?? [];
+  const ofId = matches.filter((job) => job.id === id);
+  // An older server ignores the filter, and omits `truncated`.
+  return ofId.length > 0 || past?.truncated === undefined ? ofId : matches;
+}
+
+/** @param own The task that has the array's ID. Its alerts link to this page. */
+function ArrayPage({
+  array,
+  past,
+  problem,
+  usage,
+  own,
+}: {
+  array: JobArray;
+  past: PastJobList;
+  problem: string;
+  usage: Usage | null;
+  own: JobOwner | undefined;
+}): JSX.Element {
+  const headline = arrayHeadline(array);
+  return (
+    <>
+      <Top
+        job={{ ...array, kind: "slurm" }}
+        facts={[array.name, `user ${array.user ?? "unknown"}`]}
+        headline={problem === "" ? headline : { ...headline, tone: "unknown", text: problem }}
+      />
+      {own?.id === array.id && own.arrayId && (
+        <p class="say neutral">
+          {array.id} is also the job ID of <a href={link(["jobs", own.arrayId])}>task {own.arrayId}</a>.
+        </p>
+      )}
+      <ArrayOutcomes array={array} />
+      <JobUsage usage={usage} />
+      {past.jobs.length > 0 && (
+        <section class="card" aria-labelledby="tasks">
+          <h2 id="tasks">Ended tasks {past.truncated && <small>older ones omitted</small>}</h2>
+          <PastJobsTable jobs={past.jobs} />
+        </section>
+      )}
     </>
   );
 }
@@ -154,12 +200,19 @@ function Top({
   facts?: readonly string[];
 }): JSX.Element {
   useTitle(jobText(job));
+  const array = arrayIdOf(job);
   return (
     <Hero
       headline={headline}
       above={
         <p class="crumb">
-          <a href={link(["jobs"])}>Jobs</a> / {[jobText(job), ...facts].filter(Boolean).join(" · ")}
+          <a href={link(["jobs"])}>Jobs</a> /{" "}
+          {array && (
+            <>
+              <a href={link(["jobs", array])}>array {array}</a> /{" "}
+            </>
+          )}
+          {[jobText(job), ...facts].filter(Boolean).join(" · ")}
         </p>
       }
     />

@@ -32,7 +32,7 @@ const ownerColumns: readonly Column<JobOwner>[] = [
     value: (job) => `${jobText(job)} ${job.name}`,
     show: (job) => (
       <div class="job-name">
-        {job.id === "" ? jobText(job) : <a href={jobLink(job.id)}>{jobText(job)}</a>}
+        {job.id === "" ? jobText(job) : <a href={jobLink(job)}>{jobText(job)}</a>}
         {job.kind === "slurm" && <div class="dim">{job.name}</div>}
       </div>
     ),

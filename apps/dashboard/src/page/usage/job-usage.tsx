@@ -33,7 +33,7 @@ export function JobUsage({ usage }: { usage: Usage | null }): JSX.Element | null
         <ClassTotals usage={usage} total={total} classes={classes} />
       </div>
       {lost !== null && <p>{lost}</p>}
-      {usage.rows.length > 1 && <GroupTable usage={usage} isPart />}
+      {usage.rows.length > 1 && !usage.array && <GroupTable usage={usage} isPart />}
       {usage.notes.map(({ text }) => (
         <p key={text} class="dim">
           <Advice text={text} />

@@ -1,0 +1,22 @@
+import { amountText, arrayHeadline, arrayOutcomeTones, type JobArray } from "@ringrift/protocol/internal";
+import { columnTable, signed, wrap } from "./table.ts";
+
+/** The tasks of a job array by outcome. */
+export function arrayScreen(array: JobArray): string {
+  const { name, user, groups } = array;
+  const { tone, title, text } = arrayHeadline(array);
+  const owner = [name, `user ${user ?? "unknown"}`].filter(Boolean).join(", ");
+  return [
+    [wrap(signed(tone, title), 0), wrap(owner, 2), wrap(text, 2)].join("\n"),
+    columnTable<JobArray["groups"][number]>(
+      [
+        { heading: "OUTCOME", cell: ({ outcome }) => signed(arrayOutcomeTones[outcome], outcome) },
+        { heading: "TASKS", cell: ({ tasks }) => amountText(tasks) },
+        { heading: "EXAMPLES", cell: ({ examples }) => examples.join(", ") },
+        { heading: "CAUSE", cell: ({ cause }) => cause },
+      ],
+      groups,
+    ),
+    wrap(`Show a task with: ringrift job ${groups[0]?.examples[0]}`, 0),
+  ].join("\n\n");
+}

@@ -1,0 +1,64 @@
+import type { Overview } from "@ringrift/overview";
+import type { Clock } from "@ringrift/program";
+import { HourOutcomes, hourOf, hourSeconds } from "@ringrift/usage/internal";
+
+/** A node that was down can report the end of its jobs days later. */
+const revisedHours = 7 * 24;
+/** An hour with more jobs is recounted less often, so the average work is constant. */
+const jobsPerSecond = 100;
+
+/** Recounts the ended jobs of the current hour, the previous one, and the rest of the week in rotation. */
+export class OutcomeCounter {
+  readonly #overview: Overview;
+  readonly #clock: Clock;
+  readonly #dueAt = [0, 0, 0];
+  readonly #counted = new Map<number, HourOutcomes>();
+  #running: Promise<void> | null = null;
+  #rotation = 0;
+
+  constructor(overview: Overview, clock: Clock) {
+    this.#overview = overview;
+    this.#clock = clock;
+  }
+
+  /** Counts the hours that are due, unless a count is in progress. */
+  update(): Promise<void> {
+    this.#running ??= this.#countDue().finally(() => {
+      this.#running = null;
+    });
+    return this.#running;
+  }
+
+  /** Removes and returns the finished counts by hour. */
+  take(): readonly (readonly [number, HourOutcomes])[] {
+    const counted = [...this.#counted];
+    this.#counted.clear();
+    return counted;
+  }
+
+  async #countDue(): Promise<void> {
+    const current = hourOf(this.#clock.wallSeconds());
+    for (const [lane, dueAt] of this.#dueAt.entries()) {
+      if (this.#clock.nowSeconds() < dueAt) continue;
+      const hoursAgo = lane < 2 ? lane : 2 + (this.#rotation++ % (revisedHours - 2));
+      const jobs = await this.#count(current - hoursAgo * hourSeconds);
+      this.#dueAt[lane] = this.#clock.nowSeconds() + jobs / jobsPerSecond;
+    }
+  }
+
+  /** @returns The number of records read. */
+  async #count(since: number): Promise<number> {
+    const until = since + hourSeconds;
+    // A history that was lost or is being rebuilt must not erase what the ledger knows.
+    const [oldest] = await this.#overview.events.query({ after: 0, limit: 1 });
+    if (oldest === undefined || oldest.time >= until) return 0;
+    const outcomes = new HourOutcomes();
+    let jobs = 0;
+    const isComplete = await this.#overview.scanPastJobs({ since, until }, (job) => {
+      outcomes.add(job);
+      jobs += 1;
+    });
+    if (isComplete) this.#counted.set(since, outcomes);
+    return jobs;
+  }
+}
