@@ -1,11 +1,12 @@
 import { overflowKey, type Row } from "../ledger/rows.ts";
 import { rankKeys, readRanked } from "../store/ranking.ts";
-import { blocksOf, type Scope } from "../store/scan.ts";
+import { blocksOf, chunksOf, type Scope } from "../store/scan.ts";
 import { jobLossIndex, type Reader } from "../store/usage-store.ts";
 import { maxLosses } from "./losses.ts";
 
-/** Beyond this, the shortcut would be a long statement. */
-const maxIndexRows = 400_000;
+/** These bound the duration of a statement, and the memory. */
+const maxStatementRows = 50_000;
+const maxSummedJobs = 400_000;
 /** Looking up more jobs in every block is slower than a scan. */
 const maxCandidates = 5000;
 
@@ -34,16 +35,30 @@ async function candidates(reader: Reader, scope: Scope): Promise<string[] | unde
   const { loss, condition } = jobLossIndex;
   const jobs = `amount indexed by jobLoss where block = blocks.value and ${condition} and amount.key != '${overflowKey}'`;
   const lastListed = `order by 1 desc limit 1 offset ${maxLosses - 1}`;
-  const above = (bound: string): string =>
-    `select key, ${loss} as loss from blocks cross join ${jobs} and ${loss} >= ${bound} limit ${maxIndexRows}`;
-  const sql = `with blocks as materialized (
-      select value, coalesce((select ${loss} from ${jobs} ${lastListed}), 0) as cutoff from json_each(?) as blocks),
-    bound as (select max(loss) as loss from (${above("max(1, cutoff)")} / 10) group by key ${lastListed}),
-    half as materialized (select coalesce((select loss from bound), 1) / 2.0 as loss),
-    large as not materialized (${above("(select loss from half) / (select count(*) from blocks)")})
-    select case when (select count(*) from large) < ${maxIndexRows} then (select json_group_array(key) from (
-      select key from large group by key having sum(loss) >= (select loss from half) limit ?)) end as json`;
-  const [found] = await snapshot.run([{ sql, values: [JSON.stringify(blocks), maxCandidates] }]);
-  const keys: string[] | null = JSON.parse(String(found?.json?.[0]));
-  return keys !== null && keys.length < maxCandidates ? keys : undefined;
+  const boundSql = `with blocks as materialized (
+      select value, coalesce((select ${loss} from ${jobs} ${lastListed}), 0) as cutoff from json_each(?) as blocks)
+    select max(loss) as bound from (
+      select key, ${loss} as loss from blocks cross join ${jobs} and ${loss} >= max(1, cutoff) limit ${maxStatementRows})
+    group by key ${lastListed}`;
+  const [largest] = await snapshot.run([{ sql: boundSql, values: [JSON.stringify(blocks)] }]);
+  const half = Number(largest?.bound?.[0] ?? 1) / 2;
+  const sql = `select json_group_array(key) as keys, json_group_array(loss) as losses from (
+    select amount.key, ${loss} as loss from json_each(?) as blocks cross join ${jobs} and ${loss} >= ? limit ${maxStatementRows})`;
+  const sums = new Map<string, number>();
+  const found = new Set<string>();
+  for (const chunk of chunksOf(snapshot, scope)) {
+    const current = await reader();
+    const values = [JSON.stringify(blocksOf(current, chunk)), half / Math.max(1, blocks.length)];
+    const [rows] = await current.run([{ sql, values }]);
+    const keys: string[] = JSON.parse(String(rows?.keys?.[0]));
+    const losses: number[] = JSON.parse(String(rows?.losses?.[0]));
+    for (const [index, key] of keys.entries()) {
+      const sum = (sums.get(key) ?? 0) + (losses[index] ?? 0);
+      sums.set(key, sum);
+      if (sum >= half) found.add(key);
+    }
+    if (keys.length === maxStatementRows || sums.size > maxSummedJobs || found.size > maxCandidates)
+      return undefined;
+  }
+  return [...found].sort();
 }
