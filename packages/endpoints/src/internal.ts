@@ -6,3 +6,4 @@ export { RefusalLimit } from "./access/refusal-limit.ts";
 export type { SessionClaim } from "./access/session.ts";
 export { TokenFiles } from "./access/token-files.ts";
 export type { TrustedProxy } from "./access/trusted-proxy.ts";
+export { ExportStreams, streamBody } from "./export-streams.ts";

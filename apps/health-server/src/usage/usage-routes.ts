@@ -1,8 +1,8 @@
 import { type EndpointsApp, pastSeconds, QueryError, routeAdder, wholeNumber } from "@ringrift/endpoints";
+import { ExportStreams, streamBody } from "@ringrift/endpoints/internal";
 import { type JobArray, type UsageNote, usageGroupings, usageSchema } from "@ringrift/protocol/internal";
 import { type UsageQuery, type UsageStore, usageCsv, usageReport } from "@ringrift/usage/internal";
 import { z } from "zod";
-import { ExportStreams, streamBody } from "./export-streams.ts";
 
 const defaultSeconds = 7 * 86_400;
 const maxExportRows = 250_000;

@@ -2,10 +2,17 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createSqliteStore, EventLog } from "@ringrift/history";
+import type { JobRow } from "@ringrift/protocol";
 import type { JobOutcome } from "@ringrift/protocol/internal";
 import { jobOutcome, node } from "@ringrift/protocol/test-kit";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { findPastJobs, type JobHistorySources, type PastJobQuery } from "./job-history.ts";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import {
+  findJobArray,
+  findPastJobs,
+  type JobHistorySources,
+  type PastJobQuery,
+  scanPastJobs,
+} from "./job-history.ts";
 import { jobProjection } from "./job-records.ts";
 import { openAttempts } from "./open-attempt.ts";
 
@@ -140,4 +147,44 @@ it("answers from the events, marked as truncated, while the index cannot be writ
     jobs: [{ id: "1" }],
     truncated: true,
   });
+});
+
+it("summarizes an array by the latest attempt of each task", async () => {
+  const sources = await open(true);
+  for (let id = 100; id < 600; id += 1) record(sources, id, "gpu-1", 9000 + (id % 7), { failed: id < 110 });
+  record(sources, 100, "gpu-1", 10);
+  record(sources, 7, "gpu-1", 10, { failed: null });
+  record(sources, 8, "gpu-1", 10, { scheduler: { state: "cancelled" } });
+  record(sources, 9, "gpu-1", 10, { job: { kind: "slurm", id: "9", name: "4", user: "ada" } });
+  await sources.index?.update();
+  const running = () => [{ kind: "slurm", id: "101", name: "", arrayId: "4_101", endedAt: null } as JobRow];
+  const array = await findJobArray(sources, { name: "4" }, running, now);
+  expect(array).toMatchObject({ name: "sweep", user: "ada", tasks: 502, truncated: false });
+  expect(array?.groups.map(({ outcome, tasks }) => `${tasks} ${outcome}`).join()).toBe(
+    "8 failed,1 cancelled,1 unknown,1 running,491 completed",
+  );
+  expect(await findJobArray(sources, { name: "100" }, running, now)).toBeUndefined();
+  expect(await findJobArray(sources, { name: "4", signal: AbortSignal.abort() }, running, now)).toMatchObject(
+    { truncated: true },
+  );
+});
+
+it("scans each attempt of a period once, oldest first, unless the history is incomplete", async () => {
+  const sources = await open(true);
+  for (let id = 0; id < 1000; id += 1) record(sources, id, "gpu-1", id % 5);
+  await sources.index?.update();
+  const ages: number[] = [];
+  const scan = (): Promise<boolean> =>
+    scanPastJobs(
+      sources,
+      { since: now - 3, until: now },
+      () => false,
+      ({ endedAt }) => ages.push(now - endedAt),
+    );
+  expect(await scan()).toBe(true);
+  expect(ages).toEqual([3, 2, 1].flatMap((age) => Array(200).fill(age)));
+  vi.spyOn(sources.eventLog.coverage, "incomplete")
+    .mockReturnValueOnce(undefined)
+    .mockReturnValue("Repairing.");
+  expect(await scan()).toBe(false);
 });

@@ -88,3 +88,38 @@ it("names a repeat offender only for separate failures that are not the job's or
   ]);
   expect((await report(store, 1, { hasNode: () => false })).repeatOffenders).toEqual([]);
 });
+
+it("adds up an array by its ID, which one task also has as its job ID", async () => {
+  const store = openStore();
+  const task = (id: number, arrayId: string): NodeSample => holds(`n${id}`, { ...slurmJob(id), arrayId });
+  await record(
+    store,
+    [0, 1],
+    [task(5, "4_0"), task(6, "4_1"), task(41, "40_1"), holds("x", slurmJob(9, '"arrayId":"4_9"'))],
+  );
+  expect(await totals(store, 1, { job: "4" })).toEqual({ idle: 16 });
+  await record(store, [31], [task(4, "4_2")]);
+  const { total, rows, notes } = await report(store, 31, { job: "4" });
+  expect([total?.gpuHours, notes]).toEqual([256, []]);
+  expect(rows.map(({ link }) => link)).toEqual(["/#/jobs/4_2", "/#/jobs/5", "/#/jobs/6"]);
+  for (const job of ["slurm:4", "4_2"]) expect(await totals(store, 31, { job })).toEqual({ idle: 240 });
+});
+
+it("counts the failures of an array that overflows the job rows, and notes that its own totals are partial", async () => {
+  const store = openStore();
+  await record(store, [0, 1], [holds("a", slurmJob(1))]);
+  await recordEnded(
+    store,
+    0,
+    Array.from({ length: 20_100 }, (_, id) =>
+      endedJob(10 + id, 0.5, "job", { arrayId: `4_${id}`, lostGpuHours: 1 }),
+    ),
+  );
+  const { total, rows } = await report(store, 1, { by: "job" });
+  expect([total?.lostWork.failedJobs, rows[0]?.name, rows[0]?.lostWork.failedJobs]).toEqual([
+    20_100,
+    "(other jobs)",
+    101,
+  ]);
+  expect((await report(store, 1, { job: "4" })).notes).toMatchObject([{ code: "partial_array" }]);
+});

@@ -1,7 +1,7 @@
 import type { ServerResponse } from "node:http";
 import { RingRiftError } from "@ringrift/protocol";
 
-/** Each holds its ranking in memory until the client has read the last row. */
+/** Each holds memory until the client has read the last row. */
 const maxExports = 16;
 const stalledMs = 60_000;
 
@@ -14,7 +14,7 @@ export class ExportStreams {
     for (const each of this.#open) if (each.destroyed || each.writableEnded) this.#open.delete(each);
     if (this.#open.size >= maxExports)
       throw new RingRiftError("Too many exports are running.", {
-        code: "USAGE_UNAVAILABLE",
+        code: "TOO_MANY_EXPORTS",
         nextStep: "Try again shortly.",
       });
     this.#open.add(response);
