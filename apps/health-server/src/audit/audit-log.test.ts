@@ -11,7 +11,7 @@ let root = "";
 let now = 0;
 const logs = new Map<string, AuditLog>();
 const inFlight: (() => void)[] = [];
-const knownFiles = new Map<string, Record<string, number>>();
+const knownFiles = new Map<string, { lostAt: Record<string, number> }>();
 let sentEntries = 0;
 beforeEach(() => {
   knownFiles.clear();

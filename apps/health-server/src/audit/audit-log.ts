@@ -28,7 +28,7 @@ const recordsPerAgent = 30;
 const quietTicks = 3;
 
 /** The categories that have stored entries, each with the time at which its file was found missing, or 0. */
-export const auditFilesSchema = z.record(z.string(), z.number());
+export const auditFilesSchema = z.object({ lostAt: z.record(z.string(), z.number()) });
 
 export interface AuditLogOptions {
   readonly nodeId: string;
@@ -36,7 +36,7 @@ export interface AuditLogOptions {
   readonly mesh: Pick<Mesh, "sendAudit">;
   readonly log: Pick<ProgramContext["log"], "info" | "error">;
   readonly wallSeconds: () => number;
-  readonly knownFiles?: Pick<StateFile<Record<string, number>>, "load" | "save">;
+  readonly knownFiles?: Pick<StateFile<z.infer<typeof auditFilesSchema>>, "load" | "save">;
   readonly limits?: typeof retention;
 }
 
@@ -70,7 +70,7 @@ export class AuditLog {
       session: open("session"),
       refusal: open("refusal"),
     };
-    this.#lostAt = options.knownFiles?.load() ?? {};
+    this.#lostAt = options.knownFiles?.load()?.lostAt ?? {};
     for (const [category, { isLoaded, isEmpty }] of Object.entries(this.#files))
       if (isLoaded && isEmpty && category in this.#lostAt) this.#setLostAt(category, options.wallSeconds());
   }
@@ -153,7 +153,7 @@ export class AuditLog {
 
   #setLostAt(category: string, time: number): void {
     this.#lostAt = { ...this.#lostAt, [category]: time };
-    this.#options.knownFiles?.save(this.#lostAt);
+    this.#options.knownFiles?.save({ lostAt: this.#lostAt });
   }
 
   /** An agent must not be able to displace changes, end sessions or flood the log. */
