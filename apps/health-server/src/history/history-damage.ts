@@ -1,8 +1,8 @@
 // core: pure
 import type { Replica } from "@ringrift/history/internal";
 
-/** A repair can take less time than an alert, but the disk still needs a check. */
-const minShownSeconds = 60;
+/** A repair can take less than the alert's delay, but the disk still needs a check. */
+const minShownSeconds = 180;
 const lossShownSeconds = 86_400;
 
 export interface HistoryDamage {
