@@ -221,7 +221,10 @@ export async function composeServer(
       damaged,
       lostHistory: store.replica && historyDamage(store.replica, clock.wallSeconds()),
     });
-  tasks.every("self_check", selfCheckMs, selfCheck);
+  tasks.every("self_check", selfCheckMs, () => {
+    selfCheck();
+    rules.checkHistory();
+  });
   baselines.addTasks(tasks);
   tasks.every("slurm_detection", slurmDetectionMs, () => schedulers.detectSlurm());
   departures.addTasks(tasks);

@@ -31,7 +31,7 @@ async function started(text: string) {
   const rules = new ServerRules({ file, orchestrator, events, clock, warn: (line) => warnings.push(line) });
   const node = { id: "gpu-1", labels: {}, provider: null, version: "1" };
   const counts = (later = 0) => orchestrator.rules.of(node, now + later).map(({ summary }) => summary);
-  return { rules, file, fail, counts, orchestrator, warnings };
+  return { rules, file, fail, counts, orchestrator, warnings, events };
 }
 
 const times = (count: number): string => `rules: { f: DAEMON_FAILED ${count} times within 30m }`;
@@ -51,6 +51,30 @@ describe("the rules of a server", () => {
     expect(counts()).toEqual([]);
     fail(0);
     expect(counts()).toEqual(["DAEMON_FAILED 4 times within 30m"]);
+  });
+
+  it("count restored events once, and keep their alerts open until the history is complete", async () => {
+    const { rules, counts, orchestrator, events } = await started(times(2));
+    await expect.poll(() => orchestrator.rules.isKnown("custom:f")).toBe(true);
+    const complete = events.coverage;
+    events.coverage = { ...complete, incomplete: () => "copying" };
+    events.backfillBefore = clock.wallSeconds;
+    rules.load();
+    await expect.poll(() => counts()).toHaveLength(1);
+    const restore = (emitter: string): void =>
+      events.restore(
+        events.newest.slice(-1).map((event) => ({ ...event, emitter })),
+        { emitter, start: 1, upTo: 3 },
+      );
+    restore("s1");
+    expect(counts(900)).toEqual([]);
+    restore("s2");
+    expect(counts(900)).toHaveLength(1);
+    rules.checkHistory();
+    expect(orchestrator.rules.isKnown("custom:f")).toBe(false);
+    events.coverage = complete;
+    rules.checkHistory();
+    expect(orchestrator.rules.isKnown("custom:f")).toBe(true);
   });
 
   it("stay as they were when their file has become bad", async () => {

@@ -14,7 +14,10 @@ export interface ServerRulesOptions {
   /** Null where the user has no rules. */
   readonly file: string | null;
   readonly orchestrator: HealthCheckOrchestrator;
-  readonly events: Pick<EventLog, "opened" | "lastSeq" | "newest" | "query" | "subscribe" | "onBackfilled">;
+  readonly events: Pick<
+    EventLog,
+    "opened" | "lastSeq" | "newest" | "query" | "subscribe" | "onBackfilled" | "coverage"
+  >;
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
   readonly warn: (text: string) => void;
 }
@@ -32,6 +35,8 @@ export class ServerRules {
   /** `seq` up to which events have been counted; null while those of the past are read. */
   #countedSeq: number | null = null;
   #loads = 0;
+  /** Until then, an alert of a rule can depend on events that have yet to be restored. */
+  #awaitsHistoryUntil: number | null = null;
 
   /** @throws RulesError */
   constructor(options: ServerRulesOptions) {
@@ -52,6 +57,7 @@ export class ServerRules {
     this.#rules = loadRulesFile(file, completeReceiver, warn);
     orchestrator.setRules(this.#rules);
     this.#countedSeq = null;
+    this.#awaitsHistoryUntil = null;
     this.#loads += 1;
     void this.#countPast(this.#loads);
   }
@@ -70,6 +76,18 @@ export class ServerRules {
     this.#count(past.filter((event) => event.seq <= seq));
     this.#countedSeq = seq;
     this.#countNew();
+    this.#awaitsHistoryUntil = clock.nowSeconds() + withinSeconds;
+    this.checkHistory();
+  }
+
+  /** Lets the alerts of event rules resolve once the history is complete. Otherwise a repair would raise them again. */
+  checkHistory(): void {
+    const { events, orchestrator, clock } = this.#options;
+    if (this.#awaitsHistoryUntil === null) return;
+    if (clock.nowSeconds() < this.#awaitsHistoryUntil && events.coverage.incomplete(clock.wallSeconds()))
+      return;
+    this.#awaitsHistoryUntil = null;
+    orchestrator.rules.takeEvents([]);
   }
 
   #countNew(): void {
@@ -87,6 +105,7 @@ export class ServerRules {
       events.flatMap(({ name, data: { nodeId }, time }): NodeEvent[] =>
         typeof nodeId === "string" ? [{ name, node: nodeId, time: time - aheadSeconds }] : [],
       ),
+      false,
     );
   }
 }

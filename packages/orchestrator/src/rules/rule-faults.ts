@@ -39,11 +39,11 @@ export class RuleFaults {
     return { names, withinSeconds: Math.max(...conditions.map(({ withinSeconds }) => withinSeconds)) };
   }
 
-  /** Takes events of the past; from then on the rules know how many there were. */
-  takeEvents(events: readonly NodeEvent[]): void {
+  /** Takes events of the past. Alerts of event rules stay open until a call with `isComplete`. */
+  takeEvents(events: readonly NodeEvent[], isComplete: boolean = true): void {
     this.#onChange();
     for (const event of events) this.#events.count(event);
-    this.#areEventsKnown = true;
+    this.#areEventsKnown ||= isComplete;
   }
 
   judge(node: LabelledNode, report: JudgedReport, now: number): void {
