@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { resolve } from "node:path";
 
 /**
- * SQLite writes large sorts to temporary files. With a read-only root, as in the Helm chart, only the data directory can
+ * SQLite rebuilds a database in temporary files. With a read-only root, as in the Helm chart, only the data directory can
  * hold them. Call this before any database opens, because SQLite reads the variable once.
  */
 export function provideSortDirectory(dataDir: string): void {

@@ -157,6 +157,8 @@ function open({
   try {
     // Without a lock of its own, SQLite shares memory with others through a mapped file, and a full disk could end the program.
     database.exec("pragma locking_mode = exclusive; pragma busy_timeout = 1000; pragma cell_size_check = on");
+    // Statements sort few rows, and a full temporary directory must not look like a fault of this file.
+    database.exec("pragma temp_store = memory");
     const found = numberOf(database, "user_version");
     const tables = database.prepare("select count(*) as count from sqlite_master").get()?.count;
     if (found !== version && (found !== 0 || tables !== 0)) {
@@ -261,10 +263,12 @@ function run(steps: readonly SqlStep[]): SqlAnswer["result"] {
 /** Maintenance reads pages that nothing else may ever need, so damage in them does not discard the file. */
 function maintain(database: DatabaseSync, sql: string): SqlAnswer["result"] {
   try {
-    database.exec(sql);
+    database.exec(`pragma temp_store = file; ${sql}`);
     return [];
   } catch (error) {
     return { ...failureOf(error), kind: "unwritable" };
+  } finally {
+    database.exec("pragma temp_store = memory");
   }
 }
 
