@@ -1,9 +1,9 @@
 import { randomInt } from "node:crypto";
 import type { PastJob } from "@ringrift/protocol";
 import { addInterval, closeHour, intervalOf } from "./ledger/add-sample.ts";
-import { type Block, emptyBlock } from "./ledger/block.ts";
+import { type Block, type BlockHeader, emptyBlock } from "./ledger/block.ts";
 import { HourOutcomes } from "./ledger/outcomes.ts";
-import { hourOf, hourSeconds, isDay } from "./ledger/periods.ts";
+import { hourOf, hourSeconds, isDay, isSameVersion } from "./ledger/periods.ts";
 import type { Sample } from "./sample/sample.ts";
 import type { UsageStore } from "./store/usage-store.ts";
 
@@ -12,12 +12,16 @@ const maxUnsavedBlocks = 3;
 export type BlockStore = Pick<UsageStore, "headers" | "get" | "put">;
 
 /**
- * Writes the ledger on the leader. After `flush` it holds no state, so any server can continue from its
+ * Writes the ledger on the leader. After `flush` it holds only a cache, so any server can continue from its
  * own copy. Calls must not overlap, and throw `HistoryError` while the database is unusable.
  */
 export class UsageRecorder {
   readonly #store: BlockStore;
   readonly #unsaved = new Map<number, Block>();
+  /** The version in which each block was loaded. */
+  readonly #bases = new WeakMap<Block, BlockHeader>();
+  /** The latest hour, which has a row for every job that has ended in it. */
+  #cached: Block | null = null;
 
   constructor(store: BlockStore) {
     this.#store = store;
@@ -53,7 +57,10 @@ export class UsageRecorder {
 
   async flush(): Promise<void> {
     for (const [hour, block] of this.#unsaved) {
-      await this.#store.put({ ...block, revision: block.revision + 1, nonce: randomInt(2 ** 32) });
+      const saved = { ...block, revision: block.revision + 1, nonce: randomInt(2 ** 32) };
+      await this.#store.put(saved, this.#bases.get(block));
+      saved.rows.markSaved();
+      if (hour >= (this.#cached?.id ?? 0)) this.#cached = saved;
       this.#unsaved.delete(hour);
     }
   }
@@ -71,7 +78,19 @@ export class UsageRecorder {
   }
 
   async #load(hour: number): Promise<Block | null> {
-    return this.#unsaved.get(hour) ?? (await this.#store.get(hour));
+    const unsaved = this.#unsaved.get(hour);
+    if (unsaved !== undefined) return unsaved;
+    const block = (await this.#takeCached(hour)) ?? (await this.#store.get(hour));
+    if (block !== null) this.#bases.set(block, { ...block });
+    return block;
+  }
+
+  async #takeCached(hour: number): Promise<Block | null> {
+    const cached = this.#cached;
+    if (cached?.id !== hour) return null;
+    this.#cached = null;
+    const stored = (await this.#store.headers()).find(({ id }) => id === hour);
+    return isSameVersion(cached, stored) ? cached : null;
   }
 
   async #latest(at: number): Promise<Block | null> {

@@ -163,8 +163,8 @@ function backdateHangs({ rows, state, until }: Block, hung: readonly HungShare[]
   for (const [key, shares] of Map.groupBy(hung, ({ job }) => jobRowKey(job))) {
     const seconds =
       until - Math.max(shares[0]?.hang.since ?? until, state.observedSince, hungUntil.get(key) ?? 0);
-    const job = rows.of("job").get(key);
-    if (seconds <= 0 || job === undefined) continue;
+    if (seconds <= 0 || !rows.of("job").has(key)) continue;
+    const job = rows.row("job", key);
     const { idle, hung: hungBefore } = job;
     for (const share of shares) moveToHung(rows, share, share.gpus * seconds);
     job.hungElapsed += (job.hung - hungBefore) / shares.reduce((sum, { gpus }) => sum + gpus, 0);

@@ -1,8 +1,8 @@
 // core: pure
 import type { Shape } from "@ringrift/protocol";
-import { blockVersionSchema } from "@ringrift/protocol/internal";
+import { type BlockVersion, blockVersionSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { columns, Rows, sections } from "./rows.ts";
+import { columns, type Row, Rows, type Section, sections } from "./rows.ts";
 
 const causeSchema = z.object({
   name: z.string(),
@@ -62,8 +62,21 @@ const packedSchema = headerSchema.extend({
 /** Each row is its section's index, key, label and `columns`. */
 export type PackedBlock = Shape<typeof packedSchema>;
 
+/** A block with only the rows that may differ from the copy `base`. A row of zeros is a deletion. */
+export interface BlockPatch extends PackedBlock {
+  readonly base: BlockVersion;
+}
+
+export function patchOf(block: Block, base: BlockVersion): BlockPatch {
+  return { ...block, base: blockVersionSchema.parse(base), rows: pack(block.rows.changes()) };
+}
+
 export function packRows(rows: Rows): PackedBlock["rows"] {
-  return Array.from(rows.entries(), ([section, row]) => [
+  return pack(rows.entries());
+}
+
+function pack(entries: Iterable<readonly [Section, Row]>): PackedBlock["rows"] {
+  return Array.from(entries, ([section, row]) => [
     sections.indexOf(section),
     row.key,
     row.label,
@@ -81,5 +94,14 @@ export function unpackBlock(json: unknown): Block {
     const row = rows.row(section, key, label);
     for (const [at, column] of columns.entries()) row[column] += values[at] ?? 0;
   }
+  rows.markSaved();
   return { ...packed, rows };
+}
+
+/** Overwrites the rows of the patch's base. @throws ZodError */
+export function applyPatch({ rows }: Block, json: unknown): Block {
+  const patch = unpackBlock(json);
+  for (const section of sections)
+    for (const row of patch.rows.of(section).values()) Object.assign(rows.row(section, row.key), row);
+  return { ...patch, rows };
 }

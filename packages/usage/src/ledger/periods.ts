@@ -26,6 +26,10 @@ export function supersedes(a: BlockVersion, b: BlockVersion | undefined): boolea
   return b === undefined || (a.observed - b.observed || a.revision - b.revision || a.nonce - b.nonce) > 0;
 }
 
+export function isSameVersion(a: BlockVersion, b: BlockVersion | undefined): boolean {
+  return b !== undefined && !supersedes(a, b) && !supersedes(b, a);
+}
+
 /** The fewest blocks that cover a period of whole hours exactly once. */
 export function coveringBlocks(ids: readonly number[], from: number, to: number): number[] {
   const days = new Set(ids.filter((id) => isDay(id) && dayOf(id) >= from && dayOf(id) + daySeconds <= to));

@@ -48,17 +48,18 @@ export const overflowKey = "";
 
 const zeros = Object.fromEntries(columns.map((column) => [column, 0])) as Amounts;
 
-/** The totals of one hour or day. Accessors create a missing row. */
+/** The totals of one hour or day. Accessors create a missing row, and mark the row as changed. */
 export class Rows {
   readonly #sections = new Map(sections.map((section) => [section, new Map<string, Row>()]));
-  readonly #owners = new WeakMap<JobOwner, OwnerRows>();
+  readonly #changed = new Map<Row, Section>();
+  #owners = new WeakMap<JobOwner, OwnerRows>();
 
-  of(section: Section): Map<string, Row> {
+  of(section: Section): ReadonlyMap<string, Readonly<Row>> {
     return this.#sections.get(section) as Map<string, Row>;
   }
 
   row(section: Section, key: string, label: string = ""): Row {
-    const rows = this.of(section);
+    const rows = this.of(section) as Map<string, Row>;
     const found = rows.get(key);
     const isFull = rows.size - Number(rows.has(overflowKey)) >= maxRows;
     if (found === undefined && isFull && key !== overflowKey) return this.row(section, overflowKey);
@@ -66,6 +67,7 @@ export class Rows {
     if (found === undefined) rows.set(key, row);
     // As in SQL's max(), an owner with a name sorts after the same owner without one.
     else if (label > row.label) row.label = label;
+    this.#changed.set(row, section);
     return row;
   }
 
@@ -84,6 +86,16 @@ export class Rows {
 
   fault(node: string, name: string): Row {
     return this.row("fault", JSON.stringify([node, name]), name);
+  }
+
+  /** The rows that may differ from the last save. */
+  changes(): (readonly [Section, Row])[] {
+    return Array.from(this.#changed, ([row, section]) => [section, row]);
+  }
+
+  markSaved(): void {
+    this.#changed.clear();
+    this.#owners = new WeakMap();
   }
 
   /** Those that are not all zero. */

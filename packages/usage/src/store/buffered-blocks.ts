@@ -1,7 +1,8 @@
 import { HistoryError } from "@ringrift/history";
+import type { BlockVersion } from "@ringrift/protocol/internal";
 import { type Block, type BlockHeader, packRows, unpackBlock } from "../ledger/block.ts";
 import { isDay, supersedes } from "../ledger/periods.ts";
-import { readPacked, type UsageStore } from "./usage-store.ts";
+import type { UsageStore } from "./usage-store.ts";
 
 const maxBufferedHours = 24;
 
@@ -30,17 +31,14 @@ export class BufferedBlocks {
     return json === undefined ? await this.#store.get(id) : unpackBlock(JSON.parse(json));
   }
 
-  /** A `PackedBlock` as JSON. */
-  async packed(id: number): Promise<string | null> {
-    return (
-      this.#buffer.get(id)?.json ?? (await this.#store.exclusive((snapshot) => readPacked(snapshot, id)))
-    );
+  async packed(id: number, base?: BlockVersion): Promise<string | null> {
+    return this.#buffer.get(id)?.json ?? (await this.#store.packed(id, base));
   }
 
   /** If the disk rejects an hour, the error surfaces in the next `flush`. */
-  async put(block: Block): Promise<void> {
+  async put(block: Block, base?: BlockVersion): Promise<void> {
     try {
-      await this.#write(block);
+      await this.#write(block, base);
     } catch (error) {
       if (!(error instanceof HistoryError) || error.code === "HISTORY_REFUSED" || isDay(block.id))
         throw error;
@@ -59,8 +57,8 @@ export class BufferedBlocks {
     for (const { json } of this.#buffer.values()) await this.#write(unpackBlock(JSON.parse(json)));
   }
 
-  async #write(block: Block): Promise<void> {
-    await this.#store.put(block);
+  async #write(block: Block, base?: BlockVersion): Promise<void> {
+    await this.#store.put(block, base);
     const buffered = this.#buffer.get(block.id);
     if (buffered !== undefined && !supersedes(buffered.header, block)) this.#buffer.delete(block.id);
   }

@@ -2,13 +2,14 @@ import { promisify } from "node:util";
 import { deflate, inflate } from "node:zlib";
 import {
   type BlockVersion,
+  blockVersionSchema,
   maxListedBlocks,
   type UsageMessage,
   usagePartLength,
 } from "@ringrift/protocol/internal";
-import { unpackBlock } from "../ledger/block.ts";
+import { applyPatch, unpackBlock } from "../ledger/block.ts";
 import { foldedVersion, isFolded } from "../ledger/folded-days.ts";
-import { hourlySince, isDay, retainedSince, supersedes } from "../ledger/periods.ts";
+import { hourlySince, isDay, isSameVersion, retainedSince, supersedes } from "../ledger/periods.ts";
 import type { BufferedBlocks } from "./buffered-blocks.ts";
 
 const maxBlockBytes = 64 * 1024 * 1024;
@@ -28,10 +29,17 @@ interface ReplicationOptions {
   readonly wallSeconds: () => number;
 }
 
+interface Wanted extends BlockVersion {
+  readonly peer: string;
+  readonly isDetail: boolean;
+  /** This server's copy. */
+  readonly base: BlockVersion | undefined;
+}
+
 interface Download {
   readonly peer: string;
   readonly id: number;
-  readonly version: BlockVersion;
+  readonly version: Wanted;
   data: string;
   requestedAt: number;
 }
@@ -39,7 +47,7 @@ interface Download {
 /** Each server lists its blocks, and the others download those that supersede their own, newest first. */
 export class UsageReplication {
   readonly #options: ReplicationOptions;
-  readonly #wanted = new Map<number, BlockVersion & { readonly peer: string; readonly isDetail: boolean }>();
+  readonly #wanted = new Map<number, Wanted>();
   /** A block can change between two parts, so its encoding is kept until the peer has all of it. */
   readonly #uploads = new Map<string, { readonly id: number; readonly data: string }>();
   #download: Download | null = null;
@@ -94,7 +102,7 @@ export class UsageReplication {
       const isDetail = stored !== undefined && isFolded(stored) && !supersedes(foldedVersion(block), stored);
       if (isDetail) room -= dayBytes;
       if ((!isDetail || room >= 0) && supersedes(block, this.#wanted.get(id)))
-        this.#wanted.set(id, { ...block, peer, isDetail });
+        this.#wanted.set(id, { ...block, peer, isDetail, base: stored });
     }
   }
 
@@ -109,13 +117,14 @@ export class UsageReplication {
   #pull(download: Download): void {
     this.#pulls += 1;
     download.requestedAt = this.#options.nowSeconds();
-    this.#options.send({ kind: "pull", id: download.id, offset: download.data.length }, download.peer);
+    const { id, data, peer, version } = download;
+    this.#options.send({ kind: "pull", id, offset: data.length, base: version.base }, peer);
   }
 
-  async #upload(peer: string, { id, offset }: Extract<UsageMessage, { kind: "pull" }>): Promise<void> {
+  async #upload(peer: string, { id, offset, base }: Extract<UsageMessage, { kind: "pull" }>): Promise<void> {
     const { store, send } = this.#options;
     if (offset === 0) {
-      const json = await store.packed(id);
+      const json = await store.packed(id, base);
       this.#uploads.set(peer, {
         id,
         data: json === null ? "" : (await promisify(deflate)(json)).toString("base64"),
@@ -148,11 +157,21 @@ export class UsageReplication {
       const json = await promisify(inflate)(Buffer.from(download.data, "base64"), {
         maxOutputLength: maxBlockBytes,
       });
-      await this.#options.store.put(unpackBlock(JSON.parse(json.toString())));
+      await this.#save(download.version, JSON.parse(json.toString()));
     } finally {
       // A better copy can have been announced meanwhile.
       if (this.#wanted.get(id) === download.version) this.#wanted.delete(id);
       if (this.#download === download) this.#download = null;
     }
+  }
+
+  async #save(wanted: Wanted, json: object): Promise<void> {
+    const { store } = this.#options;
+    if (!("base" in json)) return await store.put(unpackBlock(json));
+    const own = await store.get(wanted.id);
+    if (own !== null && isSameVersion(own, blockVersionSchema.parse(json.base)))
+      return await store.put(applyPatch(own, json), own);
+    // This server's copy has changed since the request, so it needs the whole block.
+    this.#wanted.set(wanted.id, { ...(this.#wanted.get(wanted.id) ?? wanted), base: undefined });
   }
 }

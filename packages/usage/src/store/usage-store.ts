@@ -1,7 +1,16 @@
 import { createHistoryFile, type HistoryFile, type SqlStep } from "@ringrift/history/internal";
 import { RingRiftError } from "@ringrift/protocol";
-import { type Block, type BlockHeader, packRows, unpackBlock } from "../ledger/block.ts";
-import { dayId, supersedes } from "../ledger/periods.ts";
+import type { BlockVersion } from "@ringrift/protocol/internal";
+import {
+  type Block,
+  type BlockHeader,
+  type BlockPatch,
+  type PackedBlock,
+  packRows,
+  patchOf,
+  unpackBlock,
+} from "../ledger/block.ts";
+import { dayId, isSameVersion, supersedes } from "../ledger/periods.ts";
 import { columns, sections } from "../ledger/rows.ts";
 import { QueryQueue } from "./query-queue.ts";
 
@@ -44,6 +53,8 @@ export class UsageStore {
   #lastAccess: Promise<unknown> = Promise.resolve();
   readonly #queries = new QueryQueue<Snapshot>((use) => this.exclusive(use));
   #isClosed = false;
+  /** The last write to the latest hour, if it was a patch. */
+  #patch: BlockPatch | null = null;
 
   constructor(options: UsageStoreOptions) {
     this.#file = createHistoryFile({
@@ -83,17 +94,28 @@ export class UsageStore {
     return this.exclusive((snapshot) => readBlock(snapshot, id));
   }
 
-  /** Does nothing unless the block supersedes the stored copy. */
-  put(block: Block): Promise<void> {
+  /**
+   * Does nothing unless the block supersedes the stored copy.
+   *
+   * @param base The version that its rows were loaded from. If that is the stored one, only their changes are written.
+   */
+  put(block: Block, base?: BlockVersion): Promise<void> {
     return this.exclusive(async ({ run, headers }) => {
-      if (
-        supersedes(
-          block,
-          headers.find(({ id }) => id === block.id),
-        )
-      )
-        await run(writeSteps(block));
+      const stored = headers.find(({ id }) => id === block.id);
+      if (!supersedes(block, stored)) return;
+      const patch = base !== undefined && isSameVersion(base, stored) ? patchOf(block, base) : null;
+      await run(patch === null ? writeSteps(block) : patchSteps(patch));
+      if (block.id >= (this.#patch?.id ?? 0)) this.#patch = patch;
     });
+  }
+
+  /** A `PackedBlock` as JSON or, for a peer whose copy `base` is one write behind, a `BlockPatch`. */
+  packed(id: number, base?: BlockVersion): Promise<string | null> {
+    return this.exclusive((snapshot) =>
+      this.#patch?.id === id && isSameVersion(this.#patch.base, base)
+        ? JSON.stringify(this.#patch)
+        : readPacked(snapshot, id),
+    );
   }
 
   async close(): Promise<void> {
@@ -103,7 +125,7 @@ export class UsageStore {
 }
 
 /** A `PackedBlock` as JSON, built on the database thread. */
-export async function readPacked({ run }: Snapshot, id: number): Promise<string | null> {
+async function readPacked({ run }: Snapshot, id: number): Promise<string | null> {
   // Some SQLite versions embed a subquery's result as a string unless json() marks it.
   const sql = `select json_object(${headerFields}, 'state', json(json),
     'rows', json((select json_group_array(json_array(${rowColumns})) from amount where amount.block = id))) as json
@@ -126,16 +148,34 @@ export function deleteSteps(ids: readonly number[]): SqlStep[] {
 
 /** Writing an hour also discards the day that was derived from it. */
 export function writeSteps(block: Block): SqlStep[] {
-  const rows = packRows(block.rows);
   return [
     ...deleteSteps([block.id, dayId(block.id)]),
+    ...insertSteps({ ...block, rows: packRows(block.rows) }),
+  ];
+}
+
+function patchSteps(patch: BlockPatch): SqlStep[] {
+  const zeros = patch.rows.filter(([, , , ...amounts]) => amounts.every((amount) => amount === 0));
+  return [
+    ...deleteSteps([dayId(patch.id)]),
+    ...insertSteps(patch),
     {
-      sql: `insert into block values (${headerColumns.map(() => "?")})`,
+      sql: "delete from amount where block = ? and section = ? and key = ?",
+      values: [patch.id],
+      each: [zeros.map(([section]) => section), zeros.map(([, key]) => key)],
+    },
+  ];
+}
+
+function insertSteps({ rows, ...block }: PackedBlock): SqlStep[] {
+  return [
+    {
+      sql: `insert or replace into block values (${headerColumns.map(() => "?")})`,
       values: headerColumns.map((name) => block[name]),
     },
-    { sql: "insert into state values (?, ?)", values: [block.id, JSON.stringify(block.state)] },
+    { sql: "insert or replace into state values (?, ?)", values: [block.id, JSON.stringify(block.state)] },
     {
-      sql: `insert into amount values (?, ${rowColumns.map(() => "?")})`,
+      sql: `insert or replace into amount values (?, ${rowColumns.map(() => "?")})`,
       values: [block.id],
       each: rowColumns.map((_, index) => rows.map((row) => row[index] ?? 0)),
     },
