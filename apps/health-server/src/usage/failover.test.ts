@@ -105,6 +105,11 @@ function startCluster() {
         const samples = server.families()[0]?.samples.filter(({ value }) => value !== 0) ?? [];
         return Object.fromEntries(samples.map(({ labels, value }) => [labels.class, value / 8]));
       }),
+    async exportHeadersOfB() {
+      const app = createApp();
+      servers[1].addRoutes(app);
+      return Object.fromEntries((await send(app, "GET /v1/usage.csv")).headers);
+    },
     async reportOfB() {
       const app = createApp();
       servers[1].addRoutes(app);
@@ -220,13 +225,17 @@ it("omits a node that joined during the scheduler query", async () => {
 });
 
 it("marks the totals of a server as stale while it is copying older hours", async () => {
-  const { runUntil, reconnect, reportOfB, counters } = startCluster();
+  const { runUntil, reconnect, reportOfB, exportHeadersOfB, counters } = startCluster();
   const isStale = async (): Promise<boolean> =>
     (await reportOfB()).notes.some(({ text }) => text.includes("copying"));
   await runUntil(5);
   await runUntil(4 * 3600, { now: 4 * 3600 - 1, lost: ["blocks"] });
   await reconnect(["part"]);
   expect(await isStale()).toBe(true);
+  expect(await exportHeadersOfB()).toMatchObject({
+    "ringrift-incomplete": "true",
+    "ringrift-period": "2027-01-15T08:00:05Z/2027-01-15T08:00:05Z",
+  });
   await runUntil(4 * 3600 + 21, { lost: [] });
   expect([await isStale(), counters()[1]]).toEqual([false, { unknown: 4 * 3600 - 5, free: 20 }]);
 });

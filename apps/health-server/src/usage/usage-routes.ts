@@ -85,7 +85,7 @@ export function addUsageRoutes(app: EndpointsApp, parts: UsageRouteParts): void 
     answers: {
       200: {
         meaning:
-          "All rows of the grouping, or without one, the time series. The `RingRift-Period` header states the recorded period.",
+          "All rows of the grouping, or without one, the time series. The `RingRift-Period` header states the recorded period. `RingRift-Incomplete` is set if the server may lack records.",
         texts: ["text/csv"],
       },
       503: unavailable,
@@ -102,6 +102,7 @@ export function addUsageRoutes(app: EndpointsApp, parts: UsageRouteParts): void 
         "content-type": "text/csv; charset=utf-8",
         "content-disposition": `attachment; filename="gpu-usage${given.by === undefined ? "" : `-by-${given.by}`}.csv"`,
         "ringrift-period": period.join("/"),
+        ...(parts.notes().length > 0 && { "ringrift-incomplete": "true" }),
       });
     },
   });
