@@ -83,6 +83,9 @@ it("finds an array task by its name, and its error in per-rank files", async () 
   expect(await cluster.ringrift("job", name)).toMatch(
     new RegExp(`job ${name} \\(array\\) failed[^]*Verdict: job[^]*First failing rank: 1 on gpu-1`),
   );
+  expect(await cluster.ringrift("job", `${ids.get("array")}`)).toMatch(
+    /Job array \d+: 1 failed.*ValueError/s,
+  );
 }, 600_000);
 
 it("gives a cancelled job no verdict", async () => {

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { clusterUsage, idleJobUsage } from "@ringrift/protocol/test-kit";
+import { clusterUsage, idleJobUsage, sweepArray } from "@ringrift/protocol/test-kit";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { findFaults, looks, openForAxe } from "../harness/browser/axe.ts";
@@ -131,4 +131,15 @@ it("is found by search, and explains an empty ledger, an unknown job and an olde
   await page.route(reports, (route) => route.fulfill({ status: 404 }));
   await page.getByRole("link", { name: "Usage" }).click();
   await page.getByText("does not support GPU usage").waitFor();
+});
+
+it("leads from an array's outcomes to a failed task", async () => {
+  const page = await signIn();
+  await page.route(/past-jobs\?job=7&/, (route) => route.fulfill({ json: { jobs: [], array: sweepArray } }));
+  await page.goto(`${url}#/jobs/7`);
+  await page.getByRole("heading", { name: "Job array 7: 20 failed, 80 completed" }).waitFor();
+  await page.getByText("<b>sweep</b>").waitFor();
+  expect(await findFaults(page)).toEqual({ violations: [], wide: 0 });
+  await page.getByRole("row", { name: "CUDA out of memory" }).getByRole("link", { name: "7_3" }).click();
+  expect(page.url()).toBe(`${url}#/jobs/7_3`);
 });

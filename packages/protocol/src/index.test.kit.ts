@@ -1,7 +1,7 @@
 import { type NodeHealth, unknownFacts } from "./index.ts";
 import type { JobOutcome } from "./messages/job-outcome.ts";
 
-export { clusterUsage, idleJobUsage } from "./api/usage.test.kit.ts";
+export { clusterUsage, idleJobUsage, sweepArray } from "./api/usage.test.kit.ts";
 
 /** A healthy agent of which little is known; `fields` say what matters to a test. */
 export function node(fields: Partial<NodeHealth>): NodeHealth {

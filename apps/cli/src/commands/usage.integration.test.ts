@@ -1,15 +1,20 @@
-import { jobListSchemaName } from "@ringrift/protocol";
-import { clusterUsage, idleJobUsage } from "@ringrift/protocol/test-kit";
+import { jobListSchemaName, pastJobListSchemaName } from "@ringrift/protocol";
+import { clusterUsage, idleJobUsage, sweepArray } from "@ringrift/protocol/test-kit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ringrift, SmallServer } from "../cli.test.kit.ts";
 
 const csv = "user,gpu_hours\r\nanna,40\r\n";
 const period = "from=1793577600&to=1793664000&price=2";
 const job = { kind: "slurm", id: "1", name: "", user: null, command: "", startedAt: null, endedAt: null };
+const noJobs = { schema: pastJobListSchemaName, jobs: [], timestamp: 0 };
 const responses: Readonly<Record<string, object>> = {
   [`/v1/usage?${period}`]: clusterUsage,
   "/v1/usage?job=4711": idleJobUsage,
   "/v1/usage?job=slurm%3A1": idleJobUsage,
+  "/v1/usage?job=7": { ...idleJobUsage, array: sweepArray },
+  "/v1/usage?job=7&limit=1000": { ...idleJobUsage, total: null, array: sweepArray },
+  "/v1/past-jobs?job=7": { ...noJobs, array: sweepArray },
+  "/v1/past-jobs?job=slurm%3A7&limit=1": noJobs,
   "/v1/jobs": {
     schema: jobListSchemaName,
     jobs: [{ ...job, gpus: 8, memoryBytes: null, nodes: [], progress: null }],
@@ -59,4 +64,11 @@ it.each([
   expect(stdout).toContain(text);
   expect(stdout).toContain("Lost work in 1 failure: unknown");
   expect(stdout).toMatch(/^Allocated, idle +40 +100%/m);
+});
+
+it.each(["job 7", "usage --job 7"])("summarizes an array by outcome in `%s`", async (args) => {
+  const { code, stdout } = await ringrift([current.url], ...args.split(" "));
+  expect(code).toBe(0);
+  expect(stdout).toContain("Job array 7: 20 failed, 80 completed");
+  expect(stdout).toMatch(/failed +20 +7_3, 7_4 +CUDA out of memory/);
 });

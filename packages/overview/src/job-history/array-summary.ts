@@ -31,7 +31,7 @@ export class ArraySummary {
   addEnded({ job, stoppedAs }: StoredJob): void {
     const ownOutcome = job.failed === null ? "unknown" : "completed";
     if (job.failed === true) this.#add(job, "failed", job.diagnosis?.summary ?? "");
-    else this.#add(job, stoppedAs ?? ownOutcome, "");
+    else this.#add(job, stoppedAs === "cancelled" ? "canceled" : (stoppedAs ?? ownOutcome), "");
   }
 
   /** Undefined if no task belongs to the array. */

@@ -161,7 +161,7 @@ it("summarizes an array by the latest attempt of each task", async () => {
   const array = await findJobArray(sources, { name: "4" }, running, now);
   expect(array).toMatchObject({ name: "sweep", user: "ada", tasks: 502, truncated: false });
   expect(array?.groups.map(({ outcome, tasks }) => `${tasks} ${outcome}`).join()).toBe(
-    "8 failed,1 cancelled,1 unknown,1 running,491 completed",
+    "8 failed,1 canceled,1 unknown,1 running,491 completed",
   );
   expect(await findJobArray(sources, { name: "100" }, running, now)).toBeUndefined();
   expect(await findJobArray(sources, { name: "4", signal: AbortSignal.abort() }, running, now)).toMatchObject(

@@ -1,3 +1,4 @@
+import type { JobArray } from "./job-array.ts";
 import { type Usage, type UsageAmounts, usageSchemaName } from "./usage.ts";
 
 const from = Date.UTC(2026, 10, 2) / 1000;
@@ -83,4 +84,12 @@ export const idleJobUsage: Usage = {
   repeatOffenders: [],
   omittedRows: 0,
   notes: [],
+};
+
+export const sweepArray: JobArray = {
+  ...{ id: "7", name: "<b>sweep</b>", user: "ada", tasks: 100, truncated: false },
+  groups: [
+    { outcome: "failed", cause: "CUDA out of memory", tasks: 20, examples: ["7_3", "7_4"] },
+    { outcome: "completed", cause: "", tasks: 80, examples: ["7_0"] },
+  ],
 };

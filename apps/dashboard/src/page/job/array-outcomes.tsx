@@ -15,7 +15,7 @@ const columns: readonly Column<JobArray["groups"][number]>[] = [
     ),
   },
   { name: "Tasks", value: ({ tasks }) => amountText(tasks) },
-  { name: "Cause", value: ({ cause }) => cause || null, isText: true },
+  { name: "Cause", value: ({ cause }) => cause, isText: true },
   {
     name: "Examples",
     value: ({ examples }) => examples.join(),
