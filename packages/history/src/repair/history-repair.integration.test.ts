@@ -192,7 +192,7 @@ it("catches up after it was started with an older copy", async () => {
 it("stays incomplete without its peers, and resumes a repair after a restart", async () => {
   await seed("a", 1, 1000);
   writeFileSync(pathOf("b"), "not a database".repeat(100));
-  drops = () => sentEvents > 400;
+  drops = (message) => message.type === "events" && message.after >= 400;
   await start("a");
   const first = await start("b");
   await until(async () => expect((await stored(first)).length).toBe(400));
@@ -303,5 +303,7 @@ it("adds backfilled events to job records that were indexed before", async () =>
   await start("a");
   await expectRepaired(b, 601);
   await index.update();
-  expect(await index.find({ since: 0 }, 0, 10)).toEqual([601]);
+  const records: number[] = [];
+  for await (const page of index.scan({ since: 0 }, "asc")) records.push(...page);
+  expect(records).toEqual([601]);
 });

@@ -134,7 +134,9 @@ export class HistoryRepair implements HistoryCoverage {
   #onPage(peer: Peer, page: EventPage): EventPage | null {
     const { log, replica, wallSeconds } = this.#options;
     const { emitter, start, upTo } = page;
-    if (page.after <= log.known.upTo(emitter, start)) return page;
+    // Each announcement can prompt a page. The exchange would continue all of them in parallel, without pacing.
+    if (page.more) peer.wanted.raise({ emitter, start, upTo: Number.MAX_SAFE_INTEGER });
+    if (page.after <= log.known.upTo(emitter, start)) return { ...page, more: false };
     if (log.isLoaded) peer.wanted.raise({ emitter, start, upTo });
     else {
       // The database may hold the events in between, and new ones must not wait for it.
