@@ -12,7 +12,7 @@ const open: SqliteStore[] = [];
 beforeEach(() => {
   disk = mkdtempSync(join(tmpdir(), "ringrift-history-disk-"));
   problems = [];
-  execFileSync("mount", ["-t", "tmpfs", "-o", "size=2m", "tmpfs", disk]);
+  execFileSync("mount", ["-t", "tmpfs", "-o", "size=3m", "tmpfs", disk]);
 });
 afterEach(async () => {
   for (const store of open.splice(0)) await store.close();
@@ -45,7 +45,7 @@ it("on a full disk events wait and can be read, and are stored once there is roo
   const store = createStore();
   append(store, 1, 100);
   expect(await countStored(store)).toBe(100);
-  expect(() => writeFileSync(join(disk, "other"), Buffer.alloc(3_000_000))).toThrow("ENOSPC");
+  expect(() => writeFileSync(join(disk, "other"), Buffer.alloc(4_000_000))).toThrow("ENOSPC");
   append(store, 101, 3000);
   await expect.poll(() => store.problem()).toContain("disk is full");
   expect(await store.query({ limit: 10_000 })).toHaveLength(3000);
