@@ -32,6 +32,7 @@ function open(nodeId: string, limit: number = 1000): AuditLog {
     wallSeconds: () => ++now,
     limits: { change: limit, node: limit, session: limit, refusal: limit },
     knownFiles: {
+      flushed: async () => undefined,
       load: () => knownFiles.get(nodeId) ?? null,
       save: (value) => knownFiles.set(nodeId, value),
     },

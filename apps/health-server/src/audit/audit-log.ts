@@ -36,7 +36,7 @@ export interface AuditLogOptions {
   readonly mesh: Pick<Mesh, "sendAudit">;
   readonly log: Pick<ProgramContext["log"], "info" | "error">;
   readonly wallSeconds: () => number;
-  readonly knownFiles?: Pick<StateFile<z.infer<typeof auditFilesSchema>>, "load" | "save">;
+  readonly knownFiles?: Pick<StateFile<z.infer<typeof auditFilesSchema>>, "load" | "save" | "flushed">;
   readonly limits?: typeof retention;
 }
 
@@ -149,6 +149,7 @@ export class AuditLog {
     await Promise.all(Object.values(this.#files).map((file) => file.verify()));
     for (const [category, { isEmpty }] of Object.entries(this.#files))
       if (!isEmpty && this.#lostAt[category] === undefined) this.#setLostAt(category, 0);
+    await this.#options.knownFiles?.flushed();
   }
 
   #setLostAt(category: string, time: number): void {
