@@ -102,8 +102,8 @@ export const suites: readonly Suite[] = [
     name: "failures",
     tier: "full",
     include: platform(`clock-jumps data-directory events-apart full-log history-disk mishaps
-      pulled-cable retiring rolling-restart`),
-    needs: ["root", "libfaketime", "ip", "curl"],
+      pulled-cable retiring rolling-restart storage-handover`),
+    needs: ["root", "libfaketime", "ip", "curl", "etcd"],
   },
   { name: "first-minute", tier: "full", include: platform("first-minute"), needs: [] },
   {
