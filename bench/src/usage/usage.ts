@@ -2,17 +2,16 @@ import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { freePort } from "@ringrift/e2e/cluster";
-import { startProgram, waitFor } from "@ringrift/e2e/program";
 import { seededRandom } from "@ringrift/e2e/seeded-random";
 import { type Usage, usageClasses } from "@ringrift/protocol/internal";
 import { compact, hourOf, UsageRecorder, UsageStore, usageReport } from "@ringrift/usage/internal";
 import { replicate } from "@ringrift/usage/test-kit";
-import { type Figure, median } from "../figure.ts";
+import type { Figure } from "../figure.ts";
 import { monthSamples } from "./month-samples.ts";
 import { monthSeconds, type PlantedMonth, plantMonth } from "./planted-month.ts";
+import { timeQueries } from "./query-times.ts";
 
-/** Records a simulated month on two servers' databases, compares it with the truth, and queries a real server. */
+/** Records a simulated month on two servers' databases, compares it with the truth, and queries real servers. */
 export async function run(): Promise<Figure[]> {
   const directory = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
   try {
@@ -106,39 +105,4 @@ function accuracy({ truth, badNodes }: PlantedMonth, { total, repeatOffenders }:
       note: `${named - found} of ${named}`,
     },
   ];
-}
-
-async function timeQueries(directory: string): Promise<Figure[]> {
-  const port = await freePort();
-  const server = startProgram("health-server", ["--port", String(port)], {
-    RINGRIFT_NODE_ID: "server-0",
-    RINGRIFT_SERVERS: `ws://127.0.0.1:${port}/mesh`,
-    RINGRIFT_DATA_DIR: directory,
-  });
-  async function timed(name: string, path: string, count: number): Promise<Figure> {
-    const runs: number[] = [];
-    while (runs.length < count) {
-      const from = performance.now();
-      const response = await fetch(`http://127.0.0.1:${port}/v1/${path}&from=0`);
-      const text = await response.text();
-      if (!response.ok) throw new Error(text);
-      runs.push(performance.now() - from);
-    }
-    return { name, unit: "ms", value: median(runs), runs };
-  }
-  try {
-    await waitFor(
-      "the server",
-      async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).ok || null,
-      server.output,
-    );
-    return [
-      await timed("usage_by_user_ms", "usage?by=user", 20),
-      await timed("usage_by_job_ms", "usage?by=job", 5),
-      await timed("usage_of_job_ms", "usage?job=4711", 20),
-      await timed("usage_csv_by_job_ms", "usage.csv?by=job", 3),
-    ];
-  } finally {
-    await server.kill("SIGKILL");
-  }
 }
