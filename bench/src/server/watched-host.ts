@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { killLeftovers, startProgram, waitFor } from "@ringrift/e2e/program";
+import { startProgram, waitFor } from "@ringrift/e2e/program";
 import { type HostPlan, TrainingHost } from "@ringrift/local/training-host";
 import { createMesh, type Mesh } from "@ringrift/mesh";
 import type { NodeReport } from "@ringrift/protocol";
@@ -30,15 +30,15 @@ export async function watchHost(
   const { url, stop } = await startServer(join(root, "server"), (report) => reports.push(report));
   const host = new TrainingHost(join(root, "host"), { name: "gpu-1", processes: ordinaryProcesses, ...plan });
   const timer = setInterval(() => host.tick(tickSeconds), tickSeconds * 1000);
+  const from = performance.now();
+  const agent = startProgram("node-agent", [], {
+    ...host.environment(),
+    RINGRIFT_NODE_ID: "gpu-1",
+    RINGRIFT_DATA_DIR: join(root, "agent"),
+    RINGRIFT_AGENT_PORT: "0",
+    RINGRIFT_SERVERS: url,
+  });
   try {
-    const from = performance.now();
-    startProgram("node-agent", [], {
-      ...host.environment(),
-      RINGRIFT_NODE_ID: "gpu-1",
-      RINGRIFT_DATA_DIR: join(root, "agent"),
-      RINGRIFT_AGENT_PORT: "0",
-      RINGRIFT_SERVERS: url,
-    });
     const seen = (): Map<string, NodeReport["checks"][number]> =>
       new Map(reports.flatMap(({ checks }) => checks.map((check) => [check.check, check])));
     await waitFor("all checks and GPUs", async () => {
@@ -53,7 +53,7 @@ export async function watchHost(
     return { knownSeconds, full: whole, later: reports.slice(first) };
   } finally {
     clearInterval(timer);
-    await killLeftovers();
+    await agent.kill("SIGKILL");
     await stop();
   }
 }
