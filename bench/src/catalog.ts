@@ -118,14 +118,14 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       }),
     },
     "gpu-fleet-etcd": {
-      measures: "the same as gpu-fleet-leader, with the etcd backend",
+      measures: "gpu-fleet-leader and gpu-fleet-follower with the etcd backend",
       minutes: 5,
       goesOn: true,
       needs: ["etcd"],
       load: async () => ({ run: (await import("./server/gpu-fleet.ts")).runWithEtcd }),
     },
     "gpu-fleet-release": {
-      measures: "leader and follower CPU usage per eight-GPU node, vs. release 0a990735",
+      measures: "leader and follower CPU usage per eight-GPU node, vs. release 0.2.0",
       minutes: 5,
       load: async () => ({ run: (await import("./server/gpu-fleet.ts")).compareWithRelease }),
     },

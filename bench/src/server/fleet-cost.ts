@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { type Member, startCluster } from "@ringrift/e2e/cluster";
+import { type Cluster, type Member, startCluster } from "@ringrift/e2e/cluster";
 import { startCommand, waitFor } from "@ringrift/e2e/program";
 import type { StatusDocument } from "@ringrift/protocol";
 import { processCost } from "../process-cost.ts";
@@ -12,11 +12,9 @@ const scrapeTimeoutMs = 10_000;
 
 export type Role = "leader" | "follower";
 
-export interface FleetPlan {
+interface FleetPlan {
   /** File with the reports to replay. */
   readonly recording: string;
-  /** Directory of the server program. */
-  readonly programs: string;
   readonly servers: number;
   readonly serverEnv?: Readonly<Record<string, string>>;
   /** Of two servers, only this one gets the reports, so that a large fleet fits on two cores. */
@@ -41,65 +39,73 @@ export interface FleetCost {
   readonly note: string;
 }
 
-/** Measures real servers to which every simulated node connects, while their cluster metrics are scraped. */
-export async function measureFleet(plan: FleetPlan): Promise<FleetCost> {
-  const cluster = await startCluster({
-    servers: plan.servers,
-    agents: 0,
-    serverEnv: plan.serverEnv ?? {},
-    programs: () => plan.programs,
-  });
+/**
+ * Measures real servers to which every simulated node connects, while their cluster metrics are scraped.
+ *
+ * @param versions Program directories. Each gets its own cluster, and all run at the same time, so that
+ *   changes in the machine's speed affect them equally.
+ */
+export async function measureFleets<Name extends string>(
+  plan: FleetPlan,
+  versions: Readonly<Record<Name, string>>,
+): Promise<Record<Name, FleetCost>> {
+  const { servers, serverEnv = {} } = plan;
+  const clusters = new Map<string, Cluster>();
   try {
-    const { servers } = cluster;
-    const elected = await waitFor("a leader", async () => {
-      const status = await servers[0]?.status();
-      return status?.cluster.leaderId ? status.cluster : null;
-    });
-    const main = fileURLToPath(import.meta.resolve("@ringrift/e2e/gpu-load"));
-    const loaded = servers.filter(
-      ({ id }) => plan.only !== (id === elected.leaderId ? "follower" : "leader"),
-    );
-    const meshUrl = ({ url }: Member): string => `${url.replace("http", "ws")}/mesh`;
-    const urls = [
-      loaded.map(meshUrl).join(),
-      ...servers.filter((server) => !loaded.includes(server)).map(meshUrl),
-    ];
-    // With a small heap, the load generator spends a quarter of its time in garbage collection.
-    const load = startCommand(
-      process.execPath,
-      ["--initial-old-space-size=1024", main, plan.recording, `${plan.nodes}`, ...urls],
-      {},
-    );
-    await waitFor(
-      "all nodes to connect",
-      async () => load.output().includes("connected") || null,
-      load.output,
-      120_000,
-    );
-    await scrapeFor(loaded, plan.warmUpSeconds);
-    const meters = servers.map(({ program }) => startMeter(program.pid));
-    const loadMeter = startMeter(load.pid);
-    const failedScrapes = await scrapeFor(loaded, plan.seconds);
-    const costs = meters.map((read) => read());
-    const loadCores = loadMeter().cores;
-    const status = JSON.parse(await get(`${loaded[0]?.url}/status`)) as StatusDocument;
-    const keptRoles = status.cluster.epoch === elected.epoch;
-    const gpus = status.nodes.reduce((sum, node) => sum + (node.gpus?.healthy ?? 0), 0);
-    const leader = costs[servers.findIndex(({ id }) => id === elected.leaderId)];
-    if (leader === undefined) throw new Error("The leader is not one of the servers.");
-    const { events } = JSON.parse(await get(`${loaded[0]?.url}/v1/events?name=NODE_SUSPECT`)) as {
-      events: unknown[];
-    };
-    const lost = load.output().split("lost its connection").length - 1;
-    return {
-      leader,
-      follower: costs.find((cost) => cost !== leader) ?? leader,
-      suspicions: events.length,
-      note: `${gpus} healthy GPUs, ${status.alerts.length} alerts, ${keptRoles ? "no election" : "INVALID: there was an election"}, ${lost} lost connections, ${failedScrapes} failed scrapes, ${loadCores.toFixed(2)} cores for the load`,
-    };
+    for (const [name, programs] of Object.entries<string>(versions))
+      clusters.set(name, await startCluster({ servers, serverEnv, agents: 0, programs: () => programs }));
+    const costs = [...clusters].map(async ([name, cluster]) => [name, await measure(plan, cluster)]);
+    return Object.fromEntries(await Promise.all(costs));
   } finally {
-    await cluster.stop();
+    for (const cluster of clusters.values()) await cluster.stop();
   }
+}
+
+async function measure(plan: FleetPlan, { servers }: Cluster): Promise<FleetCost> {
+  const elected = await waitFor("a leader", async () => {
+    const status = await servers[0]?.status();
+    return status?.cluster.leaderId ? status.cluster : null;
+  });
+  const main = fileURLToPath(import.meta.resolve("@ringrift/e2e/gpu-load"));
+  const loaded = servers.filter(({ id }) => plan.only !== (id === elected.leaderId ? "follower" : "leader"));
+  const meshUrl = ({ url }: Member): string => `${url.replace("http", "ws")}/mesh`;
+  const urls = [
+    loaded.map(meshUrl).join(),
+    ...servers.filter((server) => !loaded.includes(server)).map(meshUrl),
+  ];
+  // With a small heap, the load generator spends a quarter of its time in garbage collection.
+  const load = startCommand(
+    process.execPath,
+    ["--initial-old-space-size=1024", main, plan.recording, `${plan.nodes}`, ...urls],
+    {},
+  );
+  await waitFor(
+    "all nodes to connect",
+    async () => load.output().includes("connected") || null,
+    load.output,
+    120_000,
+  );
+  await scrapeFor(loaded, plan.warmUpSeconds);
+  const meters = servers.map(({ program }) => startMeter(program.pid));
+  const loadMeter = startMeter(load.pid);
+  const failedScrapes = await scrapeFor(loaded, plan.seconds);
+  const costs = meters.map((read) => read());
+  const loadCores = loadMeter().cores;
+  const status = JSON.parse(await get(`${loaded[0]?.url}/status`)) as StatusDocument;
+  const keptRoles = status.cluster.epoch === elected.epoch;
+  const gpus = status.nodes.reduce((sum, node) => sum + (node.gpus?.healthy ?? 0), 0);
+  const leader = costs[servers.findIndex(({ id }) => id === elected.leaderId)];
+  if (leader === undefined) throw new Error("The leader is not one of the servers.");
+  const { events } = JSON.parse(await get(`${loaded[0]?.url}/v1/events?name=NODE_SUSPECT`)) as {
+    events: unknown[];
+  };
+  const lost = load.output().split("lost its connection").length - 1;
+  return {
+    leader,
+    follower: costs.find((cost) => cost !== leader) ?? leader,
+    suspicions: events.length,
+    note: `${gpus} healthy GPUs, ${status.alerts.length} alerts, ${keptRoles ? "no election" : "INVALID: there was an election"}, ${lost} lost connections, ${failedScrapes} failed scrapes, ${loadCores.toFixed(2)} cores for the load`,
+  };
 }
 
 function startMeter(pid: number): () => ServerCost {

@@ -6,8 +6,8 @@ import type { Recording } from "@ringrift/e2e/gpu-load";
 import { todaysPrograms } from "@ringrift/e2e/program";
 import { unpackRelease } from "@ringrift/e2e/released";
 import { TrainingRun } from "@ringrift/local/training-run";
-import type { Figure } from "../figure.ts";
-import { measureFleet, type Role } from "./fleet-cost.ts";
+import { type Figure, median } from "../figure.ts";
+import { type FleetCost, measureFleets, type Role } from "./fleet-cost.ts";
 import { watchHost } from "./watched-host.ts";
 
 const gpusPerNode = 8;
@@ -19,6 +19,10 @@ const startupSeconds = 8;
 /** A leader and a follower. A third server does not fit on two cores beside the load. */
 const servers = 2;
 const roles = ["leader", "follower"] as const;
+const comparisonRuns = 3;
+
+/** Shared by the benchmarks of one invocation. */
+let recorded: Promise<string> | undefined;
 
 /** Measures one server with 2,048 nodes. */
 export async function run(
@@ -27,9 +31,7 @@ export async function run(
   serverEnv: Readonly<Record<string, string>> = {},
 ): Promise<Figure[]> {
   const plan = { servers, serverEnv, only: role, nodes: 2_048, warmUpSeconds: 30, seconds: minutes * 60 };
-  const cost = await withRecording((recording) =>
-    measureFleet({ ...plan, recording, programs: todaysPrograms }),
-  );
+  const { cost } = await measureFleets({ ...plan, recording: await recording() }, { cost: todaysPrograms });
   return [
     { name: `${role}_2048_gpu_nodes_cpu_cores`, unit: "cores", value: cost[role].cores },
     { name: `${role}_2048_gpu_nodes_peak_rss_mb`, unit: "MB", value: cost[role].peakRssBytes / 1e6 },
@@ -37,54 +39,64 @@ export async function run(
   ];
 }
 
-export async function runWithEtcd(options: { readonly minutes?: number }): Promise<Figure[]> {
-  const etcd = await startEtcd(1);
-  try {
-    const endpoints = etcd.members.map(({ url }) => url).join();
-    return await run("leader", options, { RINGRIFT_ELECTOR: "etcd", RINGRIFT_ETCD_ENDPOINTS: endpoints });
-  } finally {
-    await etcd.stop();
+/** Measures the leader and then a follower. */
+export async function runWithEtcd({ minutes = 1 }: { readonly minutes?: number }): Promise<Figure[]> {
+  const figures: Figure[] = [];
+  for (const role of roles) {
+    const etcd = await startEtcd(1);
+    try {
+      const endpoints = etcd.members.map(({ url }) => url).join();
+      const serverEnv = { RINGRIFT_ELECTOR: "etcd", RINGRIFT_ETCD_ENDPOINTS: endpoints };
+      figures.push(...(await run(role, { minutes }, serverEnv)));
+    } finally {
+      await etcd.stop();
+    }
   }
+  return figures;
 }
 
-/** Uses 256 nodes, because the release cannot keep up with 2,048. */
+/** Uses 512 nodes, so that both clusters and their load fit on two cores. */
 export async function compareWithRelease(): Promise<Figure[]> {
-  const plan = { servers, nodes: 256, warmUpSeconds: 30, seconds: periodSeconds };
-  const release = unpackRelease("0a990735");
+  const plan = { servers, nodes: 512, warmUpSeconds: 30, seconds: 30, recording: await recording() };
+  const release = unpackRelease("d2f7883d");
+  const runs: Record<"current" | "released", FleetCost>[] = [];
   try {
-    const { current, released } = await withRecording(async (recording) => ({
-      current: await measureFleet({ ...plan, recording, programs: todaysPrograms }),
-      released: await measureFleet({ ...plan, recording, programs: release.programs }),
-    }));
-    console.error(`  this version: ${current.note}\n  0a990735: ${released.note}`);
-    const figure = (name: string, unit: string, read: (cost: typeof current) => number): Figure => ({
-      name,
-      unit,
-      value: read(current),
-      peer: { name: "release", version: "0a990735", value: read(released) },
-    });
-    return roles.flatMap((role) => [
-      figure(`${role}_cpu_per_gpu_node`, "millicores", (cost) => (cost[role].cores * 1000) / plan.nodes),
-      figure(`${role}_256_gpu_nodes_peak_rss_mb`, "MB", (cost) => cost[role].peakRssBytes / 1e6),
-    ]);
+    while (runs.length < comparisonRuns) {
+      const costs = await measureFleets(plan, { current: todaysPrograms, released: release.programs });
+      console.error(`  this version: ${costs.current.note}\n  0.2.0: ${costs.released.note}`);
+      runs.push(costs);
+    }
   } finally {
     release.remove();
   }
+  const figure = (name: string, unit: string, read: (cost: FleetCost) => number): Figure => ({
+    name,
+    unit,
+    value: median(runs.map(({ current }) => read(current))),
+    peer: { name: "release", version: "0.2.0", value: median(runs.map(({ released }) => read(released))) },
+    note: `ratio of each run: ${runs.map(({ current, released }) => (read(current) / read(released)).toFixed(2)).join(", ")}`,
+  });
+  return roles.flatMap((role) => [
+    figure(`${role}_cpu_per_gpu_node`, "millicores", (cost) => (cost[role].cores * 1000) / plan.nodes),
+    figure(`${role}_${plan.nodes}_gpu_nodes_peak_rss_mb`, "MB", (cost) => cost[role].peakRssBytes / 1e6),
+  ]);
 }
 
-/** Records one period of a real agent on a host that trains, and passes the file to `use`. */
-async function withRecording<Result>(use: (file: string) => Promise<Result>): Promise<Result> {
+function recording(): Promise<string> {
+  recorded ??= record();
+  return recorded;
+}
+
+/** Records one period of a real agent on a host that trains, and returns the file. */
+async function record(): Promise<string> {
   const directory = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
-  try {
-    const jobs = [{ id: 88_121, name: "llama-70b", run: new TrainingRun(nodesPerJob * gpusPerNode) }];
-    const host = { gpus: gpusPerNode, varies: true, jobs };
-    const { full, later } = await watchHost(directory, host, (startupSeconds + periodSeconds) * 1000);
-    // The margin excludes the previous run of the last report's checks.
-    const reports = later.filter(({ sentAt }) => sentAt > full.sentAt - periodSeconds + 0.5);
-    const file = join(directory, "recording.json");
-    writeFileSync(file, JSON.stringify({ full, reports, periodSeconds, nodesPerJob } satisfies Recording));
-    return await use(file);
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
+  const jobs = [{ id: 88_121, name: "llama-70b", run: new TrainingRun(nodesPerJob * gpusPerNode) }];
+  const host = { gpus: gpusPerNode, varies: true, jobs };
+  const { full, later } = await watchHost(directory, host, (startupSeconds + periodSeconds) * 1000);
+  // The margin excludes the previous run of the last report's checks.
+  const reports = later.filter(({ sentAt }) => sentAt > full.sentAt - periodSeconds + 0.5);
+  const file = join(directory, "recording.json");
+  writeFileSync(file, JSON.stringify({ full, reports, periodSeconds, nodesPerJob } satisfies Recording));
+  return file;
 }
