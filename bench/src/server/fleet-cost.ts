@@ -86,15 +86,17 @@ async function measure(plan: FleetPlan, { servers }: Cluster): Promise<FleetCost
     120_000,
   );
   await scrapeFor(loaded, plan.warmUpSeconds);
+  // A busy machine may hold an election while the nodes connect. That only matters if the load depends on the role.
+  const before = (plan.only === undefined && (await servers[0]?.status())?.cluster) || elected;
   const meters = servers.map(({ program }) => startMeter(program.pid));
   const loadMeter = startMeter(load.pid);
   const failedScrapes = await scrapeFor(loaded, plan.seconds);
   const costs = meters.map((read) => read());
   const loadCores = loadMeter().cores;
   const status = JSON.parse(await get(`${loaded[0]?.url}/status`)) as StatusDocument;
-  const keptRoles = status.cluster.epoch === elected.epoch;
+  const keptRoles = status.cluster.epoch === before.epoch;
   const gpus = status.nodes.reduce((sum, node) => sum + (node.gpus?.healthy ?? 0), 0);
-  const leader = costs[servers.findIndex(({ id }) => id === elected.leaderId)];
+  const leader = costs[servers.findIndex(({ id }) => id === before.leaderId)];
   if (leader === undefined) throw new Error("The leader is not one of the servers.");
   const { events } = JSON.parse(await get(`${loaded[0]?.url}/v1/events?name=NODE_SUSPECT`)) as {
     events: unknown[];
