@@ -10,7 +10,8 @@ import {
   reset,
   state,
 } from "../../test/lone-observer.ts";
-import { createMembership, defaultMembershipTiming, observations } from "./membership.ts";
+import { createMembership, defaultMembershipTiming, type Member, observations } from "./membership.ts";
+import { judge } from "./suspicion.ts";
 
 beforeEach(reset);
 
@@ -178,4 +179,14 @@ test("of several members that are gone, the first to go makes room", () => {
   }
   hello("n4");
   expect([...observer.view.members.keys()]).toEqual(["n1", "n2", "n4"]);
+});
+
+test("a tick skips a member only while it would be judged alive", () => {
+  hello("n1");
+  const listening = { since: observer.now, stretch: 1 };
+  while (state("n1") !== "down") {
+    const member = observer.view.members.get("n1") as Member;
+    pass(50);
+    expect(state("n1")).toBe(judge(member, defaultMembershipTiming, listening, observer.now).state);
+  }
 });

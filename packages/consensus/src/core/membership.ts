@@ -230,9 +230,16 @@ function onTick(view: Membership, loopLagMs: number, now: number): MembershipRes
   noteLag(view.localHealth, Math.max(loopLagMs, gapMs - view.timing.heartbeatMs), now);
   const transitions: MemberTransition[] = [];
   // Suspect members first, so that a mass failure is noticed before any member is called down.
-  for (const member of view.members.values()) transitions.push(...rejudge(view, member, now, "suspect"));
-  view.heldSince = massFailure(view.members, view.heldSince, view.timing, now);
-  if (view.heldSince === null) {
+  let hasSuspects = false;
+  const limitMs = view.timing.heartbeatMs * view.timing.missedHeartbeats;
+  for (const member of view.members.values()) {
+    // `judge` would keep it alive, as it does nearly all members at every tick.
+    if (member.state === "alive" && member.linked && now - member.lastHeardAt < limitMs) continue;
+    transitions.push(...rejudge(view, member, now, "suspect"));
+    hasSuspects ||= member.state === "suspect" || transitions.length > 0;
+  }
+  view.heldSince = hasSuspects ? massFailure(view.members, view.heldSince, view.timing, now) : null;
+  if (hasSuspects && view.heldSince === null) {
     for (const member of view.members.values()) transitions.push(...rejudge(view, member, now, "down"));
   }
   return { transitions, refusal: null };

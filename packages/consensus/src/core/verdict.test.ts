@@ -279,3 +279,22 @@ test("a list that a leader sends is bounded too", () => {
   expect(stepVerdict(verdict, { type: "adopt", epoch: epochOf(5), members }, now)).toEqual([]);
   expect([...verdict.members.keys()]).toEqual(["n1"]);
 });
+
+test.each(["leader", "follower", "leaderless"] as const)(
+  "a tick with the own view equals that view and then a tick (%s)",
+  (standing) => {
+    const states = ["alive", "suspect", "down", "left"] as const;
+    for (const other of states)
+      for (const own of states) {
+        verdict = createVerdict({ self: "s1", servers });
+        stand(standing);
+        says("s2", other);
+        const combined = structuredClone(verdict);
+        const changes = [...says("s1", own), ...stepVerdict(verdict, { type: "tick" }, now)];
+        const observation = verdict.views.get("n1")?.get("s1")?.observation as Observation;
+        expect(stepVerdict(combined, { type: "tick", own: [observation] }, now)).toEqual(changes);
+        expect(combined).toEqual(verdict);
+        expect(state() === "left").toBe(other === "left" || own === "left");
+      }
+  },
+);

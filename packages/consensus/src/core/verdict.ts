@@ -19,7 +19,8 @@ export type VerdictInput =
   | { readonly type: "standing"; readonly standing: Standing; readonly epoch: Epoch }
   /** The leader's list, as its status carries it. */
   | { readonly type: "adopt"; readonly epoch: Epoch; readonly members: readonly ClusterMember[] }
-  | { readonly type: "tick" };
+  /** `own` renews the view of this server first, without weighing each member twice. */
+  | { readonly type: "tick"; readonly own?: readonly Observation[] };
 
 export interface VerdictOptions {
   readonly self: string;
@@ -80,6 +81,7 @@ export function stepVerdict(verdict: Verdict, input: VerdictInput, now: number):
     case "adopt":
       return adopt(verdict, input.epoch, input.members);
     case "tick":
+      for (const observation of input.own ?? []) storeView(verdict, verdict.self, observation, now);
       return weighAll(verdict, now);
   }
 }
@@ -90,17 +92,29 @@ function takeView(
   observations: readonly Observation[],
   now: number,
 ): ClusterMember[] {
-  if (!verdict.servers.includes(from)) return [];
   const changes: ClusterMember[] = [];
   for (const observation of observations) {
-    const known = verdict.views.get(observation.member);
-    if (known === undefined && !makeRoom(verdict)) continue;
-    const views = known ?? new Map<string, View>();
-    views.set(from, { observation, receivedAt: now });
-    verdict.views.set(observation.member, views);
-    changes.push(...weigh(verdict, observation.member, views, now));
+    const views = storeView(verdict, from, observation, now);
+    if (views !== null) changes.push(...weigh(verdict, observation.member, views, now));
   }
   return changes;
+}
+
+/** Returns all views of the member, or null if this one does not count. */
+function storeView(
+  verdict: Verdict,
+  from: string,
+  observation: Observation,
+  now: number,
+): ReadonlyMap<string, View> | null {
+  if (!verdict.servers.includes(from)) return null;
+  let views = verdict.views.get(observation.member);
+  if (views === undefined) {
+    if (!makeRoom(verdict)) return null;
+    views = new Map();
+    verdict.views.set(observation.member, views);
+  }
+  return views.set(from, { observation, receivedAt: now });
 }
 
 export function forgetMember(verdict: Verdict, member: string): void {
@@ -134,7 +148,9 @@ function pass(verdict: Verdict, epoch: Epoch): boolean {
 }
 
 function weighAll(verdict: Verdict, now: number): ClusterMember[] {
-  return [...verdict.views].flatMap(([member, views]) => weigh(verdict, member, views, now));
+  const changes: ClusterMember[] = [];
+  for (const [member, views] of verdict.views) changes.push(...weigh(verdict, member, views, now));
+  return changes;
 }
 
 /** Decides one member from the views of the servers that should see it. */
@@ -144,6 +160,7 @@ function weigh(
   views: ReadonlyMap<string, View>,
   now: number,
 ): ClusterMember[] {
+  if (verdict.standing === "follower" && !hasLeft(views)) return [];
   const newest = newestObservation(views);
   if (newest === undefined) return [];
   const { role, incarnation, homes } = newest;
@@ -175,6 +192,12 @@ function weigh(
     if (agrees && counts(from, view)) accusers.push(from);
   }
   return record(verdict, { member, role, incarnation, state, reason, accusers: accusers.sort() });
+}
+
+/** The only state that a follower decides itself. */
+function hasLeft(views: ReadonlyMap<string, View>): boolean {
+  for (const { observation } of views.values()) if (observation.state === "left") return true;
+  return false;
 }
 
 /** A server that saw the host close the connection knows more than one that gets no heartbeats. */

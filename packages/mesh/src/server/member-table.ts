@@ -181,8 +181,7 @@ export class MemberTable {
   tickVerdict(now: number): void {
     this.#forgetNames();
     const own = observations(this.#membership, now);
-    this.#note(stepVerdict(this.#verdict, { type: "view", from: this.#self, observations: own }, now));
-    this.#note(stepVerdict(this.#verdict, { type: "tick" }, now));
+    this.#note(stepVerdict(this.#verdict, { type: "tick", own }, now));
   }
 
   /** The mass failure that goes on now. */
@@ -269,7 +268,8 @@ export class MemberTable {
       homes,
       state,
       reason,
-      heardMsAgo,
+      // Integers are much faster to encode and parse.
+      heardMsAgo: heardMsAgo === null ? null : Math.ceil(heardMsAgo),
       closedMsAgo,
       programVersion: name?.version ?? "",
       nodeId: name?.nodeId,
