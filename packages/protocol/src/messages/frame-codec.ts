@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { matchAgentHeartbeat } from "./agent-heartbeat.ts";
 import { electionMessageSchema, type Frame, frameSchemas, maxFrameBytes, maxFrameDepth } from "./frames.ts";
 import { labelSetsSchema } from "./packed-readings.ts";
 
@@ -25,6 +26,8 @@ export interface RefusedFrame {
 export function decodeFrame(text: string, maxBytes: number = maxFrameBytes): Frame | RefusedFrame {
   if (text.length > maxBytes || (text.length * 3 > maxBytes && byteLength(text) > maxBytes))
     return { refused: "too_large", detail: `more than ${maxBytes} bytes` };
+  const heartbeat = matchAgentHeartbeat(text);
+  if (heartbeat !== null) return heartbeat;
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -89,9 +92,14 @@ function checkShape(value: unknown, depth: number): ShapeProblem | null {
   if (typeof value !== "object" || value === null) return null;
   if (depth >= maxFrameDepth) return "too_deep";
   if (Array.isArray(value)) return firstProblem(value, depth);
-  // Object.entries would make a pair for every field of every frame.
-  if (Object.hasOwn(value, "__proto__")) return "forbidden_key";
-  return firstProblem(Object.values(value), depth);
+  // Much faster than listing the values or entries of every object of every frame.
+  for (const key in value) {
+    if (key === "__proto__") return "forbidden_key";
+    const child = (value as Record<string, unknown>)[key];
+    const problem = typeof child === "object" ? checkShape(child, depth + 1) : null;
+    if (problem !== null) return problem;
+  }
+  return null;
 }
 
 function firstProblem(children: readonly unknown[], depth: number): ShapeProblem | null {

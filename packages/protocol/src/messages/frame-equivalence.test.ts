@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { z } from "zod";
+import { matchAgentHeartbeat } from "./agent-heartbeat.ts";
 import { maxReadingsPerCheck, readingSchema } from "./check-report.ts";
 import { decodeFrame, isRefused } from "./frame-codec.ts";
 import { frameSchemas } from "./frames.ts";
@@ -111,3 +112,26 @@ it(`packed label sets are validated like the labels of a reading (FUZZ_SEED=${se
     { seed, numRuns: 2000 },
   );
 });
+
+it.each([null, "server-1", "x".repeat(128)])(
+  "the pattern of a heartbeat agrees with its schema after any edit (%#)",
+  (leaderId) => {
+    const frame = {
+      type: "heartbeat",
+      seq: 10 ** 15 - 1,
+      incarnation,
+      loopLagMs: 3,
+      epoch: `1.${"2".repeat(16)}`,
+      leaderId,
+    };
+    const valid = JSON.stringify(frame);
+    expect(matchAgentHeartbeat(valid)).toStrictEqual(frame);
+    for (let at = 0; at <= valid.length; at += 1)
+      for (const inserted of ["", ...'09-.e"\\/ \n}é'])
+        for (const removed of [0, 1]) {
+          const text = valid.slice(0, at) + inserted + valid.slice(at + removed);
+          const matched = matchAgentHeartbeat(text);
+          if (matched !== null) expect(matched).toStrictEqual(frameSchemas.heartbeat.parse(JSON.parse(text)));
+        }
+  },
+);

@@ -9,11 +9,12 @@ export type ReadingTimes = readonly (readonly [start: number, time: number])[];
 
 export function encodeTimes(readings: readonly Reading[]): ReadingTimes {
   const times: [number, number][] = [];
-  let previous: number | undefined;
-  readings.forEach(({ observedAt }, index) => {
+  let previous = Number.NaN;
+  for (let index = 0; index < readings.length; index += 1) {
+    const { observedAt } = readings[index] as Reading;
     if (observedAt !== previous) times.push([index, observedAt]);
     previous = observedAt;
-  });
+  }
   return times;
 }
 
