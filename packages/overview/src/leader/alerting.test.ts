@@ -237,6 +237,26 @@ it("a delivery reaches the listeners that save it before the next tick", () => {
   expect(saved).toContain("on-call");
 });
 
+it("a comparison of stored history causes no extra evaluation, and a fault does", () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const leader = createHost();
+  vi.runAllTimers();
+  const decided = vi.fn();
+  leader.overview.onDecision(decided);
+  leader.overview.onMeshEvent({
+    type: "history",
+    nodeId: "server-2",
+    role: "server",
+    message: { type: "have", starts: [] },
+  });
+  vi.runAllTimers();
+  expect(decided).not.toHaveBeenCalled();
+  leader.report("a", sick);
+  vi.runAllTimers();
+  expect(decided).toHaveBeenCalled();
+});
+
 describe("a saved view that is loaded late", () => {
   const drained = (...drainedAt: number[]) => ({
     ...noRecovery,

@@ -19,6 +19,12 @@ import { paced } from "./paced.ts";
 /** Another leader's decision calls for none here, a report has called for one itself, and strangers must cause no work. */
 const needNoStep: ReadonlySet<MeshEvent["type"]> = new Set(["view", "report", "refused", "blocked"]);
 
+/** Servers compare their stored data every few seconds. Only new events can change what a step shows. */
+function isRoutineReplication(event: MeshEvent): boolean {
+  if (event.type === "history") return event.message.type !== "events";
+  return event.type === "usage" || event.type === "audit";
+}
+
 /** How a program's knowledge of the cluster changes. */
 export interface LeaderStep {
   onMeshEvent(event: MeshEvent): void;
@@ -274,7 +280,7 @@ export function createLeaderStep(
       const massFailure = event.type === "mass_failure" ? known.meshInUse().massFailure : null;
       const occurrence = meshEvents.of(event, massFailure);
       if (occurrence !== null) events.add(occurrence);
-      if (!needNoStep.has(event.type)) stepSoon();
+      if (!needNoStep.has(event.type) && !isRoutineReplication(event)) stepSoon();
     },
     tick: () => {
       const mesh = options.mesh();
