@@ -54,6 +54,8 @@ export interface NodeRecord extends NodeFacts {
   /** How many GPUs it had or should have had when it last listed them. */
   readonly lastGpuCount?: number | undefined;
   readonly checks: readonly CheckReport[];
+  /** @internal The states of those checks that are not healthy. */
+  readonly otherStates?: readonly CheckReport["state"][];
 }
 
 /** What is kept of a node over a restart of the server. Times are seconds since 1970. */
@@ -136,6 +138,9 @@ interface Entry {
   formerStarts: readonly number[];
   facts: NodeFacts;
   checks: Map<string, CheckReport>;
+  /** Derived from `checks`, and null after a change. Visiting every check of every node each second is expensive. */
+  checkList: readonly CheckReport[] | null;
+  otherStates: readonly CheckReport["state"][] | null;
   hasReadings: boolean;
   reportedAt: number;
   /** When the report came that held the faults: their ages count from then. */
@@ -210,13 +215,19 @@ export function createClusterMonitor({
     const before = entry.checks;
     // The node's own clock says how old a check is, and nothing else.
     const aheadSeconds = nowSeconds - report.sentAt;
-    if (report.full || isNewStart) entry.checks = new Map();
+    entry.checkList = null;
+    if (report.full || isNewStart) {
+      entry.checks = new Map();
+      entry.otherStates = null;
+    }
     for (const check of report.checks) {
-      if (!entry.checks.has(check.check) && entry.checks.size >= maxChecksPerNode)
+      if (entry.checks.size >= maxChecksPerNode && !entry.checks.has(check.check))
         dropped.checksPastBound += 1;
       else {
         const next = { ...check, observedAt: check.observedAt + aheadSeconds };
-        entry.checks.set(check.check, pool.check(before.get(check.check), next));
+        const last = before.get(check.check);
+        if (last?.state !== check.state) entry.otherStates = null;
+        entry.checks.set(check.check, pool.check(last, next));
       }
     }
   }
@@ -378,6 +389,7 @@ function dropOldReadings(entry: Entry, nowSeconds: number): void {
   const { hasReadings, answersSince, lastSeenAt, checks } = entry;
   if (!hasReadings || answersSince !== null || nowSeconds - (lastSeenAt ?? 0) < keepReadingsSeconds) return;
   entry.hasReadings = false;
+  entry.checkList = null;
   for (const [id, check] of checks) {
     // The cluster's total memory includes offline nodes.
     const readings = check.readings.filter(({ name }) => name === "memory_total_bytes");
@@ -411,6 +423,8 @@ function emptyEntry(nowSeconds: number): Entry {
     formerStarts: [],
     facts: unknownFacts,
     checks: new Map(),
+    checkList: null,
+    otherStates: null,
     hasReadings: false,
     reportedAt: 0,
     faultsAt: 0,
@@ -426,6 +440,8 @@ function emptyEntry(nowSeconds: number): Entry {
 
 function record(id: string, entry: Entry, nowSeconds: number): NodeRecord {
   const { sighting, report, facts, lastSeenAt } = entry;
+  entry.checkList ??= [...entry.checks.values()];
+  entry.otherStates ??= entry.checkList.map(({ state }) => state).filter((state) => state !== "healthy");
   return {
     ...facts,
     faults: aged(facts.faults, nowSeconds - entry.faultsAt),
@@ -444,16 +460,23 @@ function record(id: string, entry: Entry, nowSeconds: number): NodeRecord {
     reportsForSeconds: report === null ? 0 : Math.max(0, nowSeconds - entry.reportsSince),
     hasFullReport: entry.hasFullReport,
     lastGpuCount: entry.gpuCount,
-    checks: [...entry.checks.values()],
+    checks: entry.checkList,
+    otherStates: entry.otherStates,
   };
 }
 
-const factNames = Object.keys(unknownFacts) as readonly (keyof NodeFacts)[];
+const factNames: ReadonlySet<string> = new Set(Object.keys(unknownFacts));
+const isFactName = (name: string): name is keyof NodeFacts => factNames.has(name);
 
 /** The facts of a report; where it is silent, those before. */
 function mergeFacts(before: NodeFacts, report: NodeReport, startsAnew: boolean): NodeFacts {
-  const merged: Partial<Record<keyof NodeFacts, unknown>> = { ...(startsAnew ? unknownFacts : before) };
-  for (const name of factNames)
-    if (report[name] !== undefined) merged[name] = shared(before[name], report[name]);
-  return merged as NodeFacts;
+  const base = startsAnew ? unknownFacts : before;
+  // Most reports have one fact or none.
+  let merged: Partial<Record<keyof NodeFacts, unknown>> | undefined;
+  for (const name in report) {
+    if (!isFactName(name) || report[name] === undefined) continue;
+    merged ??= { ...base };
+    merged[name] = shared(before[name], report[name]);
+  }
+  return (merged as NodeFacts | undefined) ?? base;
 }

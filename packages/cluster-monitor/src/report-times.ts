@@ -38,6 +38,7 @@ export function withOlderAge(fault: OpenFault, earlier: NodeFacts["faults"]): Op
 /** The times of jobs by this program's clock: the node's own says how long ago they were, and nothing else. */
 export function inOwnTime(report: NodeReport, nowSeconds: number): NodeReport {
   const { endedJobs = [], runs = [], endedRuns } = report;
+  if (endedJobs.length === 0 && runs.length === 0 && endedRuns === undefined) return report;
   const aheadSeconds = nowSeconds - report.sentAt;
   return {
     ...report,

@@ -10,7 +10,6 @@ import {
   type NodeState,
   type OpenFault,
   type SignalState,
-  unknownFacts,
 } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import type { Retirement } from "./decisions/retirements.ts";
@@ -60,7 +59,8 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
   const { state, retired, hasFreshReport } = decided;
   const isCurrent = hasFreshReport && state !== "unknown" && state !== "offline";
   const ofLink = record.link === "suspect" ? cost.degraded : 0;
-  const points = record.checks.reduce((sum, check) => sum + cost[check.state], ofLink);
+  const states = record.otherStates ?? record.checks.map((check) => check.state);
+  const points = states.reduce((sum, each) => sum + cost[each], ofLink);
   const present = retired === null ? decided.withRepair(faultsOf(record, decided)) : [];
   const faults = present.map(decided.changed).sort(byUrgency);
   const last = withoutLostGpus(record, record.faults);
@@ -91,13 +91,32 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
   };
 }
 
-const factNames = Object.keys(unknownFacts) as readonly (keyof NodeFacts)[];
-
-/** A rest pattern would be shorter, and takes several times as long as all else of a node. */
+/** A rest pattern or a loop over the names takes several times as long as all else of a node. */
 function factsOf(record: NodeRecord): NodeFacts {
-  const facts: Partial<Record<keyof NodeFacts, unknown>> = { ...unknownFacts };
-  for (const name of factNames) facts[name] = record[name];
-  return facts as NodeFacts;
+  return {
+    state: record.state,
+    faults: record.faults,
+    gpus: record.gpus,
+    jobs: record.jobs,
+    endedJobs: record.endedJobs,
+    runs: record.runs,
+    endedRuns: record.endedRuns,
+    resources: record.resources,
+    daemons: record.daemons,
+    stages: record.stages,
+    circuits: record.circuits,
+    gpuErrors: record.gpuErrors,
+    pendingChecks: record.pendingChecks,
+    expectedGpus: record.expectedGpus,
+    provider: record.provider,
+    labels: record.labels,
+    endpoint: record.endpoint,
+    acceptedOrder: record.acceptedOrder,
+    gateAsked: record.gateAsked,
+    ephemeral: record.ephemeral,
+    bootId: record.bootId,
+    maintenance: record.maintenance,
+  } satisfies Record<keyof NodeFacts, unknown>;
 }
 
 /** True where an agent runs, and the servers refuse it. */
