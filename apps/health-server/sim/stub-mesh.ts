@@ -16,6 +16,7 @@ export function stubMesh(
     forgetNodes: unsupported,
     changeServers: unsupported,
     healthCheck: () => new HealthCheckResult({ status: "healthy" }),
+    statusOfServers: operations.status,
     isWaking: () => false,
     serverClocks: () => [],
     sendAudit: () => [],

@@ -88,8 +88,9 @@ export async function composeServer(
   const lateLoad = Promise.withResolvers<SavedOverview>();
   const saved = cluster.load(lateLoad.resolve);
   const connection = await connect(report, saved?.decided?.at);
-  const { mesh, ownUrl, serverTls } = connection;
-  const meshStatus = (): MeshStatus => serverTls?.withExpiry(mesh.status()) ?? mesh.status();
+  const { ownUrl, serverTls } = connection;
+  const mesh = asServerMesh(connection.mesh);
+  const withExpiry = (status: MeshStatus): MeshStatus => serverTls?.withExpiry(status) ?? status;
   const notifications = new ServerNotifications({ config, clock, meshUrl: ownUrl, mesh, file: outage });
   const reachability = new HostReachability();
   const schedulers = await connectSchedulers(config, {
@@ -122,7 +123,7 @@ export async function composeServer(
         return mesh.servers().length > 1 ? "mesh" : "standalone";
       },
     },
-    mesh: () => departures.holdAll(reachability.addTo(meshStatus())),
+    mesh: () => departures.holdAll(reachability.addTo(withExpiry(mesh.status()))),
     isWaking: () => mesh.isWaking(),
     expectedNodes: config.expectedNodes,
     thresholds,
@@ -153,7 +154,7 @@ export async function composeServer(
   });
   const recovery: ServerRecovery = new ServerRecovery({
     nodeId,
-    mesh: asServerMesh(mesh),
+    mesh,
     overview,
     rules: () => rules.current,
     context,
@@ -174,7 +175,7 @@ export async function composeServer(
   addEvaluationTask(tasks, overview);
   const lastHour = startHistory({ storage, mesh, overview, budget, tasks });
   const access = new ServerAccess(config, context, {
-    mesh: asServerMesh(mesh),
+    mesh,
     overview,
     tasks,
     dataDir: storage.dataDir,
@@ -183,7 +184,7 @@ export async function composeServer(
     roomBytes: () => budget.roomBytes,
     store: storage.usage,
     schedulers,
-    mesh: asServerMesh(mesh),
+    mesh,
     overview,
     context,
     config,
@@ -214,7 +215,7 @@ export async function composeServer(
   });
   let addressProblem = (): string | null => null;
   const selfCheck = (): void =>
-    report.update(meshStatus(), {
+    report.update(withExpiry(mesh.statusOfServers()), {
       address: addressProblem(),
       files: cluster.problem() ?? outage.problem() ?? storage.scheduledNodes.problem(),
       history: historyProblem(),

@@ -1,5 +1,5 @@
 import type { HealthServerConfig } from "@ringrift/config";
-import type { Mesh } from "@ringrift/mesh";
+import type { ServerMesh } from "@ringrift/mesh/internal";
 import { AlertMessages, type SavedOutage } from "@ringrift/notify";
 import type { AlertRules } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
@@ -12,7 +12,7 @@ export interface NotificationParts {
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
   /** This server's URL in the server list. */
   readonly meshUrl: string | undefined;
-  readonly mesh: Pick<Mesh, "status" | "isWaking">;
+  readonly mesh: Pick<ServerMesh, "statusOfServers" | "isWaking">;
   readonly file: StateFile<SavedOutage>;
 }
 
@@ -42,7 +42,7 @@ export class ServerNotifications {
     const notifier = new AlertMessages({
       cluster: config.clusterId,
       nodeId: config.nodeId,
-      servers: () => ({ ...notifierFacts(mesh.status()), isWaking: mesh.isWaking() }),
+      servers: () => ({ ...notifierFacts(mesh.statusOfServers()), isWaking: mesh.isWaking() }),
       alerts: () => overview,
       receivers: this.#settings,
       pageUrl: config.publicUrl ?? dashboardUrl(meshUrl),

@@ -1,6 +1,6 @@
 import { MeshError } from "@ringrift/mesh-link";
 import type { Revocations, UsageMessage } from "@ringrift/protocol/internal";
-import type { Mesh } from "../mesh.ts";
+import type { Mesh, MeshStatus } from "../mesh.ts";
 import type { ClusterFeature } from "./cluster-features.ts";
 
 /** Which servers could lead instead of this one, by node ID. */
@@ -26,6 +26,8 @@ export interface ServerMesh extends Mesh {
   succession(): Succession;
   /** A leader hands over to this server. With etcd, the followers must call it first, so that they do not compete. */
   yieldTo(nodeId: string): void;
+  /** The status without the members, links and warnings of agents, which are expensive to list in a large cluster. */
+  statusOfServers(): MeshStatus;
   /** Without `to`, sends it to all other servers that support it. */
   sendUsage(message: UsageMessage, to?: string): void;
   /** Disconnects, rejects and forgets revoked agents. Call it before `start`. `read` must return the same map until it changes. */

@@ -321,6 +321,14 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
   }
 
   status(): MeshStatus {
+    return this.#status(this.#publisher.views(), this.#links.all());
+  }
+
+  statusOfServers(): MeshStatus {
+    return this.#status(this.#publisher.serverViews(), this.#links.allOfServers());
+  }
+
+  #status(members: MemberView[], links: readonly Link[]): MeshStatus {
     const { leaderVoter, gate: _toAgents, ...head } = this.#publisher.head();
     const {
       leader,
@@ -334,7 +342,6 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
     const { credentials } = this.#local;
     const keyring = credentials.keyring && ownKeys(credentials.keyring, "server");
     const proof = describeCredentials({ ...credentials, keyring }, this.#clock.wallMs());
-    const members = this.#publisher.views();
     if (proof.kid !== null) members[0] = { ...this.#publisher.ownView(), kid: proof.kid };
     return {
       ...head,
@@ -353,8 +360,8 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
       refusingServers: this.#refused.refusingServers(),
       servers: this.#list.views.all(leader),
       dropped: this.#dropped.snapshot(),
-      links: this.#links.all().map((link) => link.view()),
-      warnings: warningsOf(this.#local.timing, this.#links.all()),
+      links: links.map((link) => link.view()),
+      warnings: warningsOf(this.#local.timing, links),
     };
   }
 

@@ -118,6 +118,13 @@ export class StatusPublisher {
     return [this.ownView(), ...others.map((member) => memberTable.view(member, at))];
   }
 
+  /** The same for the servers alone. */
+  serverViews(): MemberView[] {
+    const { memberTable, voter, now } = this.#options;
+    const others = memberTable.verdicts().filter(({ member, role }) => role === "server" && member !== voter);
+    return [this.ownView(), ...others.map((member) => memberTable.view(member, now()))];
+  }
+
   /** The members that agents get, without this server. */
   #viewsOf(members: readonly ClusterMember[]): MemberView[] {
     const { memberTable, voter, now } = this.#options;
