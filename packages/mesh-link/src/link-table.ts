@@ -83,6 +83,11 @@ export class LinkTable {
     return this.of(key).some((link) => this.#isHeard(link));
   }
 
+  /** The number of peers. */
+  get size(): number {
+    return this.#links.size;
+  }
+
   has(key: string): boolean {
     return this.#links.has(key);
   }

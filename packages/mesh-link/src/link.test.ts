@@ -29,10 +29,12 @@ let reader: WebSocket;
 let link: Link;
 let dropped: string[];
 let ended: string[];
+let received: string[];
 
 beforeEach(async () => {
   dropped = [];
   ended = [];
+  received = [];
   http = createServer();
   const sockets = new WebSocketServer({ ...socketOptions, server: http });
   const connected = new Promise<WebSocket>((resolve) => sockets.once("connection", resolve));
@@ -43,7 +45,13 @@ beforeEach(async () => {
   link = new Link(socket, { peer, localRole: "server", direction: "in", now: () => performance.now() });
   const onDrop = (what: string): void => void dropped.push(what);
   link.listen(
-    { onFrame: () => undefined, onPing: () => undefined, onDrop, onEnd: (end) => void ended.push(end) },
+    {
+      onFrame: ({ type }) => void received.push(type),
+      defers: (message) => message.includes("clock_query"),
+      onPing: () => undefined,
+      onDrop,
+      onEnd: (end) => void ended.push(end),
+    },
     1_000,
   );
 });
@@ -123,4 +131,51 @@ it("disconnects an agent that sends a frame that is reserved for servers", async
   await vi.waitFor(() => expect(reader.readyState).toBe(reader.OPEN));
   reader.send(JSON.stringify({ type: "propose", id: 1, proposal: "{}" }));
   await vi.waitFor(() => expect(ended).toEqual(["role"]));
+});
+
+describe("a deferred message", () => {
+  const query = '{"type":"clock_query","askedAt":1}';
+  async function defer(message = query): Promise<void> {
+    await vi.waitFor(() => expect(reader.readyState).toBe(reader.OPEN));
+    reader.send(message);
+    const incarnation = { boot: 1, counter: 0 };
+    reader.send(
+      JSON.stringify({ type: "heartbeat", seq: 1, incarnation, loopLagMs: 0, epoch: "0.0", leaderId: null }),
+    );
+    await vi.waitFor(() => expect(received).toEqual(["heartbeat"]));
+    received = [];
+  }
+
+  it("is read once", async () => {
+    await defer();
+    link.readDeferred();
+    link.readDeferred();
+    expect(received).toEqual(["clock_query"]);
+  });
+
+  it("is read before any later frame but a heartbeat", async () => {
+    await defer();
+    reader.send(query);
+    reader.send('{"type":"leave"}');
+    await vi.waitFor(() => expect(received).toEqual(["clock_query", "clock_query", "leave"]));
+  });
+
+  it("is read when the peer closes", async () => {
+    await defer();
+    reader.close();
+    await vi.waitFor(() => expect([received, ended]).toEqual([["clock_query"], ["closed_by_peer"]]));
+  });
+
+  it("is dropped when the link is cut, as for a revoked node", async () => {
+    await defer();
+    link.end("closed_here");
+    link.readDeferred();
+    expect(received).toEqual([]);
+  });
+
+  it("is still validated", async () => {
+    await defer('{"type":"clock_query"}');
+    link.readDeferred();
+    expect([received, ended]).toEqual([[], ["bad_frame"]]);
+  });
 });

@@ -10,6 +10,7 @@ import {
   type RefusedFrame,
 } from "@ringrift/protocol";
 import type { RawData, WebSocket } from "ws";
+import { directWriter, readDirectly } from "./direct-frames.ts";
 import { maySend } from "./frame-roles.ts";
 import type { LinkTrust } from "./handshake/link-trust.ts";
 import { decodeWithCachedLabels } from "./label-cache.ts";
@@ -49,6 +50,8 @@ export interface LinkHandlers {
   readonly onDrop: (what: string) => void;
   /** Whether packed reports of this node are discarded, so that they need not be decoded. */
   readonly ignoresReportsOf?: (nodeId: string) => boolean;
+  /** Whether this message waits for `readDeferred`. Only heartbeats overtake it, and it is lost if the link is cut. */
+  readonly defers?: (text: string) => boolean;
   /** A ping came: the peer's process runs. */
   readonly onPing: () => void;
   /** Called once. `detail` is for the log. */
@@ -78,6 +81,7 @@ export class Link {
   /** True once the peer sent `leave`. */
   left = false;
   readonly #socket: WebSocket;
+  readonly #send: (message: string | Buffer, bytes: number) => void;
   readonly #localRole: NodeRole;
   readonly #now: () => number;
   readonly #queue = new OutQueue(limits.queueBytes);
@@ -87,13 +91,16 @@ export class Link {
   #budget: FrameBudget | null = null;
   #end: LinkEnd | null = null;
   #heartbeat: HeartbeatFrame | null = null;
+  #deferred: string | null = null;
   #periodMs = tickMs;
+  #isFlushed = true;
   #sentBytes = 0;
   #takenBytes = 0;
   #stuckTicks = 0;
 
   constructor(socket: WebSocket, { peer, trust = noTrust, localRole, direction, now }: LinkFacts) {
     this.#socket = socket;
+    this.#send = direction === "in" ? directWriter(socket) : (message) => socket.send(message);
     this.#localRole = localRole;
     this.#now = now;
     this.peer = peer;
@@ -107,12 +114,25 @@ export class Link {
     this.#periodMs = periodMs;
     this.#handlers = handlers;
     this.#budget = new FrameBudget(this.peer.role, heartbeatMs, this.openedAt);
-    this.#socket.on("message", (data: RawData, binary: boolean) => this.#receive(data, binary));
-    this.#socket.on("ping", (data) => this.#receivePing(data));
+    this.#socket.on("message", (data: RawData, binary: boolean) => {
+      if (this.#takes(lengthOf(data))) this.#receive(binary ? bytesOf(data) : textOf(data));
+    });
+    this.#socket.on("ping", (data) => {
+      if (this.#takes(data.length)) handlers.onPing();
+    });
+    if (this.direction === "in")
+      readDirectly(this.#socket, (text, bytes) => {
+        if (!this.#takes(bytes)) return;
+        if (text === null) handlers.onPing();
+        else this.#receive(text);
+      });
     this.#socket.on("error", (error: Error & { code?: string }) =>
       this.end(faultOf(error) ?? (isOfNetwork(error) ? "silent_peer" : "closed_by_peer"), error.message),
     );
-    this.#socket.on("close", (code: number) => this.#finish("closed_by_peer", `close code ${code}`));
+    this.#socket.on("close", (code: number) => {
+      this.readDeferred();
+      this.#finish("closed_by_peer", `close code ${code}`);
+    });
   }
 
   get isOpen(): boolean {
@@ -132,6 +152,7 @@ export class Link {
       this.#handlers?.onDrop("sent_frame_too_large");
       return false;
     }
+    this.#isFlushed = false;
     if (this.#queue.isEmpty && this.#socket.bufferedAmount + bytes <= limits.socketBytes) {
       this.#write(message, bytes);
       return true;
@@ -152,7 +173,7 @@ export class Link {
   tick(): void {
     this.quietTicks += 1;
     // Most of a server's links have sent nothing since the last tick.
-    if (this.#takenBytes === this.#sentBytes && this.#queue.isEmpty) return;
+    if (this.#isFlushed) return;
     while (this.#socket.bufferedAmount < limits.socketBytes / 2) {
       const next = this.#queue.shift();
       if (next === null) break;
@@ -162,7 +183,15 @@ export class Link {
     const taken = this.#sentBytes - waiting;
     this.#stuckTicks = waiting > 0 && taken <= this.#takenBytes ? this.#stuckTicks + 1 : 0;
     this.#takenBytes = taken;
+    this.#isFlushed = waiting === 0 && this.#queue.isEmpty;
     if (this.#stuckTicks * this.#periodMs >= limits.stuckMs) this.end("slow_peer", `${waiting} bytes queued`);
+  }
+
+  /** Handles the deferred message, if there is one. */
+  readDeferred(): void {
+    const text = this.#deferred;
+    this.#deferred = null;
+    if (text !== null) this.#read(text);
   }
 
   /** The link as the status shows it. */
@@ -202,14 +231,22 @@ export class Link {
 
   #write(message: string | Buffer, bytes: number): void {
     this.#sentBytes += bytes;
-    this.#socket.send(message);
+    this.#send(message, bytes);
   }
 
-  #receive(data: RawData, binary: boolean): void {
+  #receive(message: string | Buffer): void {
+    const isText = typeof message === "string";
+    if (isText && message.startsWith('{"type":"heartbeat"')) {
+      this.#read(message);
+      return;
+    }
+    this.readDeferred();
+    if (isText && this.#handlers?.defers?.(message)) this.#deferred = message;
+    else this.#read(message);
+  }
+
+  #read(message: string | Buffer): void {
     if (this.#end !== null || this.#budget === null) return;
-    this.quietTicks = 0;
-    if (!this.#takes(data)) return;
-    const message = binary ? bytesOf(data) : textOf(data);
     const frame = typeof message === "string" ? decodeFrame(message) : this.#unpack(message);
     if (frame === null) return;
     if (isRefused(frame)) {
@@ -233,14 +270,13 @@ export class Link {
     return decodeWithCachedLabels(text, maxInflatedBytes);
   }
 
-  #receivePing(data: Buffer): void {
-    if (this.#end !== null) return;
+  /** Notes that a message or ping has arrived. False if it must not be read. */
+  #takes(bytes: number): boolean {
+    if (this.#end !== null || this.#budget === null) return false;
+    // An empty ping after a whole tick of silence is far below the rate limit.
+    const isFree = bytes === 0 && this.quietTicks > 1;
     this.quietTicks = 0;
-    if (this.#takes(data)) this.#handlers?.onPing();
-  }
-
-  #takes(unread: RawData): boolean {
-    return this.#budget !== null && this.#isAdmitted(this.#budget.admitUnread(lengthOf(unread), this.#now()));
+    return isFree || this.#isAdmitted(this.#budget.admitUnread(bytes, this.#now()));
   }
 
   #isAdmitted(admission: Admission): boolean {

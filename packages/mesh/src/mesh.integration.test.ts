@@ -2,6 +2,8 @@ import { rankServers } from "@ringrift/mesh-link/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { agree, allAgree, allList, form, states } from "../test/formed-cluster.ts";
 import { emptyReport, eventually, LocalCluster, type LocalNode } from "../test/local-cluster.ts";
+import { minBatchPeers } from "./report/report-batch.ts";
+import { asServerMesh } from "./server/server-mesh.ts";
 
 let cluster: LocalCluster;
 beforeEach(() => {
@@ -159,4 +161,32 @@ describe("a cluster of three servers and three agents", () => {
     const rest = all.filter((node) => node !== agent);
     await allList(rest, "agent-1", "left");
   });
+});
+
+it("a server that reads updates in batches delivers all of them, in order", async () => {
+  const { servers } = await form(cluster, 1, 0);
+  const agents = await Promise.all(Array.from({ length: minBatchPeers }, (_, index) => cluster.agent(index)));
+  await eventually("all are connected", () => agents.every(({ mesh }) => mesh.status().leaderId !== null));
+  const sent = [{ resources: null }, { faults: [] }, { gpus: [] }, { runs: [] }];
+  for (const { mesh } of agents)
+    for (const [index, facts] of sent.entries())
+      mesh.sendReport({ ...emptyReport(index + 2, false), ...facts });
+  const updates = () =>
+    (servers[0]?.events ?? []).flatMap((event) =>
+      event.type === "report" && !event.report.full ? event : [],
+    );
+  await eventually("all updates have arrived", () => updates().length === sent.length * agents.length);
+  for (const events of Map.groupBy(updates(), ({ nodeId }) => nodeId).values())
+    expect(events.map(({ report }) => report)).toMatchObject(sent);
+});
+
+it("the status of the servers is the full status without the agents", async () => {
+  const { servers } = await form(cluster, 3, 1);
+  const mesh = asServerMesh((servers[0] as LocalNode).mesh);
+  const withoutAges = (value: object): string =>
+    JSON.stringify(value, (key, field) => (/(Seconds|Ms|availability)$/.test(key) ? 0 : field));
+  const isServer = ({ role }: { readonly role: string }): boolean => role === "server";
+  const full = mesh.status();
+  const expected = { ...full, members: full.members.filter(isServer), links: full.links.filter(isServer) };
+  expect(withoutAges(mesh.statusOfServers())).toBe(withoutAges(expected));
 });

@@ -80,7 +80,7 @@ export class FrameBudget {
 
   /** Before a frame is read: is there room for one more, of so many bytes? */
   admitUnread(bytes: number, now: number): Admission {
-    const admitted = this.#frames.take(now) && this.#bytes.take(now, bytes);
+    const admitted = this.#frames.take(now) && (bytes === 0 || this.#bytes.take(now, bytes));
     return admitted ? "admitted" : this.#drop(now);
   }
 

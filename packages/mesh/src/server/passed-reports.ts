@@ -1,22 +1,11 @@
 import { type Link, limits, peerKey, readsPacked, TokenBucket } from "@ringrift/mesh-link/internal";
 import type { NodeReport, ObservationFrame } from "@ringrift/protocol";
+import { routineFields } from "../report/report-batch.ts";
 import { sendReport } from "../report/send-report.ts";
 import type { ServerLinks } from "./server-links.ts";
 
 /** A server that has started gets the links of its agents within so many heartbeats. */
 const graceHeartbeats = 10;
-/** A partial report with only these fields has measurements, which the next run of each check replaces. */
-const routineFields: ReadonlySet<string> = new Set<keyof NodeReport>([
-  "full",
-  "seq",
-  "sentAt",
-  "version",
-  "startedAt",
-  "checks",
-  "gpus",
-  "resources",
-  "runs",
-]);
 
 export interface PassedReportsOptions {
   readonly heartbeatMs: number;

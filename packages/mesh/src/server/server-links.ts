@@ -6,6 +6,7 @@ import {
   type AcceptorOptions,
   BoundedLog,
   type Counts,
+  everyTicks,
   type HandshakeClock,
   isFault,
   type Link,
@@ -21,6 +22,7 @@ import {
 } from "@ringrift/mesh-link/internal";
 import type { Frame, PeerIdentity } from "@ringrift/protocol";
 import type { MeshOptions } from "../mesh.ts";
+import { batchMs, minBatchPeers, ReportBatch } from "../report/report-batch.ts";
 import { type DialOutcome, type DialTarget, ServerDialer } from "./server-dialer.ts";
 
 /**
@@ -63,6 +65,8 @@ export class ServerLinks {
   readonly #acceptor: Acceptor;
   readonly #agentLog: BoundedLog;
   readonly #silentTicks: number;
+  readonly #batch = new ReportBatch();
+  readonly #isBatchDue = everyTicks(batchMs);
   #called: string | null = null;
   #stopped = false;
 
@@ -137,6 +141,7 @@ export class ServerLinks {
 
   /** Counts one tick of silence for every peer and cuts those that were silent for too long. */
   tick(): void {
+    if (this.#isBatchDue()) this.#batch.flush();
     this.#table.tick(this.#silentTicks);
   }
 
@@ -213,6 +218,7 @@ export class ServerLinks {
         onFrame: (frame, message) => this.#options.onFrame(link, frame, message),
         // The node's own connection delivers the same reports.
         ignoresReportsOf: (nodeId) => peer.role === "server" && nodeId !== peer.nodeId && this.has(nodeId),
+        defers: (text) => this.#table.size >= minBatchPeers && this.#batch.defers(link, text),
         onPing: () => this.#options.onPing(link),
         onDrop: (what) => this.#options.dropped.add(what),
         onEnd: (end, detail) => this.#closed(link, end, detail),
