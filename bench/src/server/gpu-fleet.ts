@@ -27,7 +27,7 @@ let recorded: Promise<string> | undefined;
 /** Measures one server with 2,048 nodes. */
 export async function run(
   role: Role,
-  { minutes = 1.5 }: { readonly minutes?: number },
+  { minutes = 1 }: { readonly minutes?: number },
   serverEnv: Readonly<Record<string, string>> = {},
 ): Promise<Figure[]> {
   const plan = { servers, serverEnv, only: role, nodes: 2_048, warmUpSeconds: 30, seconds: minutes * 60 };
@@ -40,14 +40,14 @@ export async function run(
 }
 
 /** Measures the leader and then a follower. */
-export async function runWithEtcd({ minutes = 1 }: { readonly minutes?: number }): Promise<Figure[]> {
+export async function runWithEtcd(options: { readonly minutes?: number }): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const role of roles) {
     const etcd = await startEtcd(1);
     try {
       const endpoints = etcd.members.map(({ url }) => url).join();
       const serverEnv = { RINGRIFT_ELECTOR: "etcd", RINGRIFT_ETCD_ENDPOINTS: endpoints };
-      figures.push(...(await run(role, { minutes }, serverEnv)));
+      figures.push(...(await run(role, options, serverEnv)));
     } finally {
       await etcd.stop();
     }
