@@ -206,7 +206,7 @@ export async function composeServer(
   const isBusy = (): boolean => notifier.isSending || tasks.isRunning("repairs");
   const historyProblem = (): string | null => store.problem() ?? access.problem() ?? usage.problem();
   const handover: StorageHandover = new StorageHandover({
-    mesh: asServerMesh(mesh),
+    mesh,
     probe: new WriteProbe(storage.disk, clock.nowSeconds),
     file: storage.handover,
     context,
