@@ -86,9 +86,11 @@ export class AuditFile {
       await makeDataFolder(dirname(this.#path));
       await this.#requeueLost();
       while (this.#pending.length > 0)
-        await this.#append(this.#pending.slice(0, entriesPerChunk)).finally(async () => {
+        try {
+          await this.#append(this.#pending.slice(0, entriesPerChunk));
+        } finally {
           this.#signature = signatureOf(await stat(this.#path).catch(unlessMissing));
-        });
+        }
       this.#writeProblem = null;
     } catch (error) {
       const problem = `Failed to write the audit log to ${this.#path}: ${errorText(error)}.`;
