@@ -5,10 +5,9 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 
-const largeSort = `with recursive n(i) as (select 1 union all select i + 1 from n where i < 10000)
-  select count(*) from (select 1 from n group by printf('%1000d', i))`;
+const largeRow = "insert into state values (1, zeroblob(10000000))";
 
-it("without a writable temporary directory, a large usage query sorts in the data directory", async () => {
+it("without a writable temporary directory, a database is rebuilt in the data directory", async () => {
   const dataDir = mkdtempSync(join(tmpdir(), "ringrift-sort-"));
   const own = join(dataDir, "health-server/s1");
   mkdirSync(own, { recursive: true });
@@ -20,11 +19,12 @@ it("without a writable temporary directory, a large usage query sorts in the dat
   });
   // In a new process, because SQLite chooses the directory once.
   const script = `import("./server-storage.ts").then(async ({ openServerStorage }) => {
-    const { usage } = openServerStorage({ dataDir: process.argv[1], nodeId: "s1" }, { log: console, clock: {} });
+    const { usage, disk } = openServerStorage({ dataDir: process.argv[1], nodeId: "s1" }, { log: console, clock: {} });
     await usage.exclusive(({ run }) => run([{ sql: process.argv[2] }]));
+    await disk.usage.rebuild();
     process.exit();
   })`;
-  await promisify(execFile)(process.execPath, ["-e", script, dataDir, largeSort], {
+  await promisify(execFile)(process.execPath, ["-e", script, dataDir, largeRow], {
     cwd: import.meta.dirname,
     env: { ...process.env, TMPDIR: join(dataDir, "missing") },
   });
