@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
@@ -35,7 +35,7 @@ it.each(["built-in", "etcd"])(
     const first = await agreedLeader(servers, servers);
     const healthy = servers.findLast(({ id }) => id !== first.id) ?? expect.fail();
     const full = servers.filter((server) => server !== healthy);
-    for (const { id } of full) execFileSync("fallocate", ["-l", "60M", join(root, id, "other")]);
+    for (const { id } of full) writeFileSync(join(root, id, "other"), Buffer.alloc(60e6));
     await agreedLeader(servers, [healthy]);
     expect(full.map(({ program }) => program.output()).join()).toContain(`over to ${healthy.id}`);
 

@@ -13,7 +13,7 @@ const marginBytes = 4 * mebibyte;
 const rebuildBytes = { always: 64 * mebibyte, overBudget: 256 * mebibyte };
 
 const databases = ["history", "usage"] as const;
-export type Database = (typeof databases)[number];
+type Database = (typeof databases)[number];
 export type Detail = HistoryTable | "jobUsage";
 
 /** What is dropped, and the days of it that stay. Within a stage, the larger database goes first. */
