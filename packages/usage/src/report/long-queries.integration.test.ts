@@ -4,6 +4,7 @@ import { type Block, emptyBlock } from "../ledger/block.ts";
 import { at, openStore, queryAt, report, slurmJob } from "../ledger.test.kit.ts";
 import { compact } from "../store/retention.ts";
 import { slicesOf } from "../store/scan.ts";
+import { usageSpace } from "../store/usage-space.ts";
 import type { UsageStore } from "../store/usage-store.ts";
 import { usageCsv } from "./usage-csv.ts";
 
@@ -102,4 +103,12 @@ it("does not blame the disk for an invalid statement", async () => {
     code: "HISTORY_REFUSED",
     message: expect.stringContaining("Failed to query"),
   });
+});
+
+it("fails an export if the disk budget combines some of a job's days meanwhile", async () => {
+  const store = openStore();
+  for (const hour of [0, 24]) await store.put({ ...blockOf(0, 4), id: at(hour) + 1, revision: 1 });
+  const { chunks } = await usageCsv(store, queryAt(1000, { by: "job" }));
+  expect(await usageSpace(store).foldJobs(at(24), at(1000))).toBe(true);
+  await expect(text(chunks)).rejects.toThrow("compacted");
 });

@@ -2,6 +2,7 @@ import { RingRiftError } from "@ringrift/protocol";
 import { type UsageAmounts, type UsageGrouping, usageClasses } from "@ringrift/protocol/internal";
 import type { Period } from "../ledger/periods.ts";
 import type { Row } from "../ledger/rows.ts";
+import { overflowGuard } from "../store/overflow-guard.ts";
 import { pagesOf, rankKeys, readPage } from "../store/ranking.ts";
 import { sumScope } from "../store/scan.ts";
 import type { UsageStore } from "../store/usage-store.ts";
@@ -36,7 +37,8 @@ export function usageCsv(store: UsageStore, query: UsageQuery): Promise<UsageExp
       const rows = table === null ? await sumScope(reader, series) : await faultRows(reader, table);
       return { ...recorded, chunks: chunksOf(table?.section ?? "time", [async () => rows], query) };
     }
-    const { ranked, omitted } = await rankKeys(reader, { ...table, needsAll: true });
+    const guard = overflowGuard(table);
+    const { ranked, omitted } = await rankKeys(guard(reader), { ...table, needsAll: true });
     if (omitted > 0)
       throw new RingRiftError(`The export has more than ${query.limit.toLocaleString("en-US")} rows.`, {
         code: "USAGE_EXPORT_TOO_LARGE",
@@ -44,7 +46,7 @@ export function usageCsv(store: UsageStore, query: UsageQuery): Promise<UsageExp
       });
     const pages = Array.from(
       pagesOf(ranked),
-      (page) => () => store.query((next) => readPage(next, table, page), query.signal),
+      (page) => () => store.query((next) => readPage(guard(next), table, page), query.signal),
     );
     return { ...recorded, chunks: chunksOf(table.section, pages, query) };
   }, query.signal);

@@ -7,6 +7,7 @@ import {
 } from "@ringrift/protocol/internal";
 import { dayOf, daySeconds, isDay } from "../ledger/periods.ts";
 import { overflowKey, sumOf } from "../ledger/rows.ts";
+import { overflowGuard } from "../store/overflow-guard.ts";
 import { rankKeys, readRanked } from "../store/ranking.ts";
 import { sumScope } from "../store/scan.ts";
 import type { Reader, Snapshot, UsageStore } from "../store/usage-store.ts";
@@ -63,9 +64,10 @@ async function tableOf(
 ): Promise<Pick<Usage, "by" | "rows" | "omittedRows">> {
   if (table === null) return { by: null, rows: [], omittedRows: 0 };
   const { section: by, limit } = table;
-  const ranking = by === "fault" ? null : await rankKeys(reader, table);
+  const guarded = overflowGuard(table)(reader);
+  const ranking = by === "fault" ? null : await rankKeys(guarded, table);
   const rows =
-    ranking === null ? await faultRows(reader, table) : await readRanked(reader, table, ranking.ranked);
+    ranking === null ? await faultRows(reader, table) : await readRanked(guarded, table, ranking.ranked);
   return {
     by,
     rows: rows.slice(0, limit).map((row) => rowOf(by, row, query)),

@@ -78,7 +78,7 @@ export async function readPage(
       where block = blocks.value and section = ${sections.indexOf(scope.section)} and amount.key = name and ${scope.where ?? "true"}
       having count(*) > 0)) as json from wanted`;
   const [{ json = [] } = {}] = await snapshot.run([{ sql, values: [JSON.stringify(lookups)] }]);
-  if (json.includes(null)) throw unavailable("The usage records were compacted during the query.");
+  if (json.includes(null)) throw unavailable("The usage records were replaced during the query.");
   return JSON.parse(`[${json}]`);
 }
 
