@@ -1,5 +1,4 @@
 // core: pure
-import type { JobArray } from "../api/job-array.ts";
 import type { JobOwner } from "../messages/node-job.ts";
 import type { StateTone } from "./state-text.ts";
 import { amountText } from "./usage-text.ts";
@@ -31,8 +30,15 @@ export function arrayIdOf({ arrayId }: Pick<JobOwner, "arrayId">): string | unde
   return arrayId?.split("_")[0];
 }
 
+interface ArrayCounts {
+  readonly id: string;
+  readonly tasks: number;
+  readonly groups: readonly { readonly outcome: ArrayOutcome; readonly tasks: number }[];
+  readonly truncated: boolean;
+}
+
 /** Such as `Job array 7: 20 failed, 80 completed`, and what the counts cover. */
-export function arrayHeadline({ id, tasks, groups, truncated }: JobArray): {
+export function arrayHeadline({ id, tasks, groups, truncated }: ArrayCounts): {
   readonly tone: StateTone;
   readonly title: string;
   readonly text: string;
