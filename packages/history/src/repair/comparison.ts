@@ -21,8 +21,12 @@ export interface Comparison {
   onBehind(time: number): void;
 }
 
-/** Copies the events that a peer stores and this server lacks. Rejects if it could not copy all of them. */
-export async function copyMissing(parts: ComparisonParts, comparison: Comparison): Promise<void> {
+/**
+ * Copies the events that a peer stores and this server lacks. Rejects if it could not copy all of them.
+ *
+ * @returns True if the peer never received some of the events that this server has lost.
+ */
+export async function copyMissing(parts: ComparisonParts, comparison: Comparison): Promise<boolean> {
   const { log, replica, fetcher } = parts;
   const { peer, theirs, onBehind } = comparison;
   const { generation } = replica;
@@ -44,6 +48,7 @@ export async function copyMissing(parts: ComparisonParts, comparison: Comparison
     if (theirs !== undefined && (isShort || current === undefined || current.since > theirs.since))
       throw new Error(`The history of ${peer} changed during the comparison.`);
   };
+  let isOutdated = false;
   for await (const listed of theirs === undefined ? knownPages(log) : storedPages(parts, peer, verify)) {
     const bounds = await held(listed);
     const starts = listed.filter(
@@ -52,8 +57,21 @@ export async function copyMissing(parts: ComparisonParts, comparison: Comparison
     for (const { emitter, start, upTo, time } of starts)
       if (upTo > log.known.upTo(emitter, start)) onBehind(time);
     await fetcher.fetch({ peer, starts, held, verify, includesAll: true });
+    isOutdated ||= own.isPending && (await hasGapAfter(parts, listed));
   }
   await replica.flush();
+  return isOutdated;
+}
+
+async function hasGapAfter(
+  { log, replica }: ComparisonParts,
+  starts: readonly KnownStart[],
+): Promise<boolean> {
+  const shorter = starts.filter(({ emitter, start, upTo }) => upTo < log.known.upTo(emitter, start));
+  await replica.flush();
+  for (const start of shorter)
+    if ((await replica.eventsAfter(start))[0]?.number !== start.upTo + 1) return true;
+  return false;
 }
 
 function* knownPages(log: EventLog): Generator<readonly StoredStart[]> {

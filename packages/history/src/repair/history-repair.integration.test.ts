@@ -307,3 +307,18 @@ it("adds backfilled events to job records that were indexed before", async () =>
   for await (const page of index.scan({ since: 0 }, "asc")) records.push(...page);
   expect(records).toEqual([601]);
 });
+
+it("waits for an absent server if its only peer never had the lost events", async () => {
+  await seed("a", 1, 100);
+  for (const id of ["b", "c"]) await seed(id, 1, 300);
+  const b = await start("b");
+  rmSync(pathOf("b"));
+  await stored(b);
+  await start("a");
+  await until(async () => expect(await stored(b)).toHaveLength(100));
+  await until(() => expect(b.log.coverage.incomplete() ?? "").not.toContain("being copied"));
+  for (let tick = 0; tick < 20; tick += 1) await until(() => stored(b));
+  expect(b.log.coverage.incomplete()).toContain("incomplete");
+  await start("c");
+  await expectRepaired(b, 300);
+});

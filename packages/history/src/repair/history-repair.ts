@@ -27,7 +27,11 @@ interface Peer {
   wanted: KnownStarts;
   fetching: Promise<boolean> | null;
   activity: "idle" | "requesting" | "comparing" | "catchingUp";
-  compared: { readonly generation: number; readonly wasPending: boolean } | null;
+  compared: {
+    readonly generation: number;
+    readonly wasPending: boolean;
+    readonly isOutdated: boolean;
+  } | null;
   dueTick: number;
   failures: number;
 }
@@ -225,14 +229,14 @@ export class HistoryRepair implements HistoryCoverage {
     // An older version's starts are only known from its announcements.
     if (theirs === undefined && !(await this.#fetchWanted(id, peer)))
       throw new Error(`${id} did not respond.`);
-    await copyMissing(this.#parts, { peer: id, theirs, onBehind });
+    const isOutdated = await copyMissing(this.#parts, { peer: id, theirs, onBehind });
     if (!(await this.#fetchWanted(id, peer))) throw new Error(`${id} did not respond.`);
     if (replica.generation !== generation) return;
-    replica.inherit(state);
-    peer.compared = { generation, wasPending: state.isPending };
+    if (!isOutdated) replica.inherit(state);
+    peer.compared = { generation, wasPending: state.isPending, isOutdated: isOutdated && !state.isPending };
   }
 
-  /** A repair ends with a copy from an intact peer, or from a majority. A peer that returns later can still add to it. */
+  /** A repair ends with a copy from an intact peer, from a majority or, if some are outdated, from all. A peer that returns later can still add to it. */
   #settle(): void {
     const { log, replica, serverCount } = this.#options;
     if (!replica.isPending || !log.isLoaded || replica.problem() !== null) return;
@@ -241,8 +245,9 @@ export class HistoryRepair implements HistoryCoverage {
     const copied = peers.flatMap(({ compared }) =>
       compared?.generation === replica.generation ? compared : [],
     );
-    if (copied.some(({ wasPending }) => !wasPending) || copied.length + 1 > serverCount() / 2)
-      replica.settle(log.known.all());
+    const current = copied.filter(({ isOutdated }) => !isOutdated);
+    const hasEnough = current.some(({ wasPending }) => !wasPending) || current.length + 1 > serverCount() / 2;
+    if (hasEnough || copied.length + 1 >= serverCount()) replica.settle(log.known.all());
   }
 
   /** Agents keep their latest events, which are the only copy if no server has one. */
