@@ -283,3 +283,20 @@ it("counts every failure of a large array, and rereads it at a constant average 
   await runUntil(260);
   expect(state.jobsRead).toBe(50_000);
 });
+
+it("counts new failures from an incomplete history", async () => {
+  const { runUntil, reportOfB } = startCluster();
+  const job = {
+    kind: "slurm",
+    id: "1",
+    name: "",
+    user: "ada",
+    nodes: [],
+    gpus: 1,
+    endedAt: start,
+    failed: true,
+    lostGpuHours: 1,
+  };
+  await runUntil(6, { pastJobs: { jobs: [job], truncated: true } });
+  expect((await reportOfB()).total?.lostWork.failedJobs).toBe(1);
+});

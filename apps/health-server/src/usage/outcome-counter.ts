@@ -54,11 +54,11 @@ export class OutcomeCounter {
     if (oldest === undefined || oldest.time >= until) return 0;
     const outcomes = new HourOutcomes();
     let jobs = 0;
-    const isComplete = await this.#overview.scanPastJobs({ since, until }, (job) => {
+    outcomes.isComplete = await this.#overview.scanPastJobs({ since, until }, (job) => {
       outcomes.add(job);
       jobs += 1;
     });
-    if (isComplete) this.#counted.set(since, outcomes);
+    this.#counted.set(since, outcomes);
     return jobs;
   }
 }

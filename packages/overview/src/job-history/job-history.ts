@@ -87,12 +87,12 @@ export async function scanPastJobs(
   isOpen: (stored: StoredJob) => boolean,
   visit: (job: PastJob) => void,
 ): Promise<boolean> {
-  if (!isCovered(sources, filter.since)) return false;
+  const wasCovered = isCovered(sources, filter.since);
   const isComplete = await scanIndex(sources, filter, "asc", (page) => {
     for (const each of page) if (!isOpen(each)) visit(each.job);
     return true;
   });
-  return isComplete === true && isCovered(sources, filter.since);
+  return isComplete === true && wasCovered && isCovered(sources, filter.since);
 }
 
 function isCovered({ eventLog }: JobHistorySources, since: number): boolean {

@@ -11,6 +11,8 @@ const detectionSeconds = 15;
 
 /** The lost work and failure counts of the attempts that ended in one hour. */
 export class HourOutcomes {
+  /** Counts from an incomplete history are only a lower bound. */
+  isComplete = true;
   readonly #rows = new Rows();
   readonly #incidents = new Map<string, PastJob[]>();
   /** Their fault is known only from the block. */
@@ -49,6 +51,7 @@ export class HourOutcomes {
 
   /** Replaces the block's counts, because records change as nodes report late. @returns Whether any differed. */
   applyTo(block: Block): boolean {
+    if (!this.isComplete && this.#rows.cluster().failed <= block.rows.cluster().failed) return false;
     this.#attributeToFaults(block);
     return sections.map((section) => this.#replace(block.rows, section)).includes(true);
   }
