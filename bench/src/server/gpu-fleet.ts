@@ -74,7 +74,7 @@ export async function compareWithRelease(): Promise<Figure[]> {
     unit,
     value: median(runs.map(({ current }) => read(current))),
     peer: { name: "release", version: "0.2.0", value: median(runs.map(({ released }) => read(released))) },
-    note: `ratio of each run: ${runs.map(({ current, released }) => (read(current) / read(released)).toFixed(2)).join(", ")}`,
+    runs: runs.map(({ current }) => read(current)),
   });
   return roles.flatMap((role) => [
     figure(`${role}_cpu_per_gpu_node`, "millicores", (cost) => (cost[role].cores * 1000) / plan.nodes),
