@@ -118,11 +118,22 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       }),
     },
     "gpu-fleet-etcd": {
-      measures: "gpu-fleet-leader and gpu-fleet-follower with the etcd backend",
+      measures: "the same as gpu-fleet-leader, with the etcd backend",
       minutes: 5,
       goesOn: true,
       needs: ["etcd"],
-      load: async () => ({ run: (await import("./server/gpu-fleet.ts")).runWithEtcd }),
+      load: async () => ({
+        run: async (options) => (await import("./server/gpu-fleet.ts")).runWithEtcd("leader", options),
+      }),
+    },
+    "gpu-fleet-etcd-follower": {
+      measures: "the same as gpu-fleet-follower, with the etcd backend",
+      minutes: 5,
+      goesOn: true,
+      needs: ["etcd"],
+      load: async () => ({
+        run: async (options) => (await import("./server/gpu-fleet.ts")).runWithEtcd("follower", options),
+      }),
     },
     "gpu-fleet-release": {
       measures: "leader and follower CPU usage per eight-GPU node, vs. release 0.2.0",

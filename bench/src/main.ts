@@ -14,7 +14,7 @@ const benchmarks = Object.fromEntries(Object.values(catalog).flatMap((group) => 
 const listing = Object.entries(catalog).flatMap(([subject, group]) => [
   `\n${subject}:`,
   ...Object.entries(group).map(
-    ([name, { minutes, measures }]) => `  ${name.padEnd(19)}${minutes} min  ${measures}`,
+    ([name, { minutes, measures }]) => `  ${name.padEnd(24)}${minutes} min  ${measures}`,
   ),
 ]);
 const names = Object.keys(benchmarks);

@@ -39,20 +39,14 @@ export async function run(
   ];
 }
 
-/** Measures the leader and then a follower. */
-export async function runWithEtcd(options: { readonly minutes?: number }): Promise<Figure[]> {
-  const figures: Figure[] = [];
-  for (const role of roles) {
-    const etcd = await startEtcd(1);
-    try {
-      const endpoints = etcd.members.map(({ url }) => url).join();
-      const serverEnv = { RINGRIFT_ELECTOR: "etcd", RINGRIFT_ETCD_ENDPOINTS: endpoints };
-      figures.push(...(await run(role, options, serverEnv)));
-    } finally {
-      await etcd.stop();
-    }
+export async function runWithEtcd(role: Role, options: { readonly minutes?: number }): Promise<Figure[]> {
+  const etcd = await startEtcd(1);
+  try {
+    const endpoints = etcd.members.map(({ url }) => url).join();
+    return await run(role, options, { RINGRIFT_ELECTOR: "etcd", RINGRIFT_ETCD_ENDPOINTS: endpoints });
+  } finally {
+    await etcd.stop();
   }
-  return figures;
 }
 
 /** Uses 512 nodes, so that both clusters and their load fit on two cores. */
