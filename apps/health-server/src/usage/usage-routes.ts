@@ -74,7 +74,11 @@ export function addUsageRoutes(app: EndpointsApp, parts: UsageRouteParts): void 
     handle: async (given, { req }) => {
       const report = await usageReport(store, queryOf(given, given.limit ?? 100, req.raw.signal));
       const { job = "" } = given;
-      const array = /^\d+$/.test(job) ? await parts.findArray(job, req.raw.signal) : undefined;
+      const isSingleJob = report.rows.some(
+        (row) => row.job?.kind === "slurm" && row.job.arrayId === undefined,
+      );
+      const array =
+        /^\d+$/.test(job) && !isSingleJob ? await parts.findArray(job, req.raw.signal) : undefined;
       return { ...report, ...(array && { array }), notes: [...report.notes, ...parts.notes()] };
     },
   });

@@ -1,10 +1,11 @@
 import { overflowKey, type Row } from "../ledger/rows.ts";
 import { rankKeys, readRanked } from "../store/ranking.ts";
-import { blocksOf, chunksOf, type Scope } from "../store/scan.ts";
+import { blocksOf, chunksOf, type Scope, sumScope } from "../store/scan.ts";
 import { jobLossIndex, type Reader } from "../store/usage-store.ts";
 import { maxLosses } from "./losses.ts";
 
 /** These bound the duration of a statement, and the memory. */
+const blocksPerStatement = 24;
 const maxStatementRows = 50_000;
 const maxSummedJobs = 400_000;
 /** Looking up more jobs in every block is slower than a scan. */
@@ -12,7 +13,8 @@ const maxCandidates = 5000;
 
 /** The jobs with the largest idle time, hung time or lost work. */
 export async function costliestJobs(reader: Reader, scope: Scope): Promise<Row[]> {
-  const keys = scope.keys ?? (scope.where === undefined ? await candidates(reader, scope) : undefined);
+  if (scope.keys !== undefined) return await sumScope(reader, scope);
+  const keys = scope.where === undefined ? await candidates(reader, scope) : undefined;
   const { ranked } = await rankKeys(reader, {
     ...scope,
     keys,
@@ -46,7 +48,7 @@ async function candidates(reader: Reader, scope: Scope): Promise<string[] | unde
     select amount.key, ${loss} as loss from json_each(?) as blocks cross join ${jobs} and ${loss} >= ? limit ${maxStatementRows})`;
   const sums = new Map<string, number>();
   const found = new Set<string>();
-  for (const chunk of chunksOf(snapshot, scope)) {
+  for (const chunk of chunksOf(snapshot, scope, blocksPerStatement)) {
     const current = await reader();
     const values = [JSON.stringify(blocksOf(current, chunk)), half / Math.max(1, blocks.length)];
     const [rows] = await current.run([{ sql, values }]);

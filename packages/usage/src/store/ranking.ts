@@ -2,7 +2,7 @@ import { dayOf, daySeconds } from "../ledger/periods.ts";
 import { type Column, type Row, sections } from "../ledger/rows.ts";
 import { unavailable } from "./query-queue.ts";
 import { blocksOf, type Scope, slicesOf } from "./scan.ts";
-import { rowJson, rowsSql, sumsSql } from "./sums.ts";
+import { parseRows, rowJson, rowsSql, sumsSql } from "./sums.ts";
 import type { Reader } from "./usage-store.ts";
 
 /** Keys times days. */
@@ -79,7 +79,7 @@ export async function readPage(
       having count(*) > 0)) as json from wanted`;
   const [{ json = [] } = {}] = await snapshot.run([{ sql, values: [JSON.stringify(lookups)] }]);
   if (json.includes(null)) throw unavailable("The usage records were replaced during the query.");
-  return JSON.parse(`[${json}]`);
+  return parseRows(`[${json}]`, scope);
 }
 
 export async function readRanked(

@@ -5,6 +5,8 @@ import type { Reader, Snapshot } from "./usage-store.ts";
 
 /** A block has at most 20,000 rows per section. */
 const blocksPerChunk = 8;
+/** Skipping rows is much faster than reading them. */
+const blocksPerSampling = 64;
 const rowsPerSample = 200;
 const samplesPerSlice = 100;
 const keysPerSlice = 100;
@@ -25,10 +27,10 @@ export function blocksOf({ headers }: Snapshot, scope: Period & Pick<Scope, "isH
 }
 
 /** Splits a scope into periods that one statement can scan, oldest first. */
-export function chunksOf(snapshot: Snapshot, scope: Scope): Scope[] {
+export function chunksOf(snapshot: Snapshot, scope: Scope, size: number = blocksPerChunk): Scope[] {
   if (isSmall(scope)) return [scope];
   const starts = blocksOf(snapshot, scope)
-    .filter((_, index) => index > 0 && index % blocksPerChunk === 0)
+    .filter((_, index) => index > 0 && index % size === 0)
     .map(hourOf);
   return [scope.from, ...starts].map((from, index) => ({ ...scope, from, to: starts[index] ?? scope.to }));
 }
@@ -72,7 +74,7 @@ export async function slicesOf(reader: Reader, scope: Scope): Promise<Pick<SumQu
         and key > sample.key order by key limit 1 offset ${rowsPerSample - 1}) from sample where key is not null)
     select key from sample where key > ''`;
   const samples: string[] = [];
-  for (const chunk of chunksOf(await reader(), scope)) {
+  for (const chunk of chunksOf(await reader(), scope, blocksPerSampling)) {
     const snapshot = await reader();
     const [found] = await snapshot.run([{ sql, values: [JSON.stringify(blocksOf(snapshot, chunk))] }]);
     samples.push(...(found?.key ?? []).map(String));

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { SqlStep } from "@ringrift/history/internal";
 import { usageClasses } from "@ringrift/protocol/internal";
-import { type Column, columns, type Row, type Section, sections } from "../ledger/rows.ts";
+import { type Column, columns, type Row, type Section, sections, sumOf } from "../ledger/rows.ts";
 import type { Snapshot } from "./usage-store.ts";
 
 export const totalSql: string = usageClasses.join(" + ");
@@ -45,10 +45,19 @@ export function sumsSql({
   return `${label} as label, ${summed.map((name) => `sum(${name}) as ${name}`)}`;
 }
 
-/** A `Row` from `name` and the results of `sumsSql`. */
+/** The input of `parseRows` for one row, from `name` and the results of `sumsSql`. */
 export function rowJson({ columns: summed = columns }: Pick<SumQuery, "columns">): string {
-  const fields = columns.map((name) => `'${name}', ${summed.includes(name) ? name : 0}`);
-  return `json_object('key', cast(name as text), 'label', label, ${fields})`;
+  return `json_array(cast(name as text), label, ${summed})`;
+}
+
+const emptyRow: Row = { ...sumOf([]), key: "", label: "" };
+
+export function parseRows(json: string, { columns: summed = columns }: Pick<SumQuery, "columns">): Row[] {
+  return JSON.parse(json).map(([key, label, ...values]: [string, string, ...number[]]) => {
+    const row = { ...emptyRow, key, label };
+    for (const [index, name] of summed.entries()) row[name] = values[index] ?? 0;
+    return row;
+  });
 }
 
 /** Adds up one section in one statement. Yields to the event loop between pages, because a blocked leader loses its lease. */
@@ -60,7 +69,7 @@ export async function* readSums({ run }: Snapshot, query: SumQuery): AsyncGenera
     select '[' || group_concat(json order by rank) || ']' as page from ranked group by rank / ${pageRows}`;
   const [{ page = [] } = {}] = await run([{ sql, values: rows.values }]);
   for (const json of page) {
-    yield JSON.parse(String(json));
+    yield parseRows(String(json), query);
     await nextTurn();
   }
 }
