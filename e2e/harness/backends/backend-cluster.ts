@@ -212,7 +212,8 @@ export class BackendCluster {
   /** Each of the two alerts was notified once, and never as resolved. */
   expectNoRepeats(): void {
     const sent = this.notifications().filter(({ node }) => node?.startsWith("agent-"));
-    expect(sent.map(({ node, reason }) => `${node} ${reason}`).sort(), JSON.stringify(sent)).toEqual([
+    const evidence = `${JSON.stringify(this.#webhook.calls)}\n${this.leaders.timeline()}`;
+    expect(sent.map(({ node, reason }) => `${node} ${reason}`).sort(), evidence).toEqual([
       "agent-1 new",
       "agent-2 new",
     ]);
