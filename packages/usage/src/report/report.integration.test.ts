@@ -87,6 +87,8 @@ it("names a repeat offender only for separate failures that are not the job's or
     "ringrift validate gpu-1",
   ]);
   expect((await report(store, 1, { hasNode: () => false })).repeatOffenders).toEqual([]);
+  await recordEnded(store, 1, [endedJob(6, 1.1, "node")]);
+  expect((await report(store, 1.5)).repeatOffenders).toMatchObject([{ jobs: 6, failures: 6 }]);
 });
 
 it("adds up an array by its ID, which one task also has as its job ID", async () => {

@@ -5,7 +5,7 @@ import {
   usageSchemaName,
   type Verdict,
 } from "@ringrift/protocol/internal";
-import { dayOf, daySeconds, isDay } from "../ledger/periods.ts";
+import { isDay } from "../ledger/periods.ts";
 import { overflowKey, sumOf } from "../ledger/rows.ts";
 import { overflowGuard } from "../store/overflow-guard.ts";
 import { rankKeys, readRanked } from "../store/ranking.ts";
@@ -14,11 +14,11 @@ import type { Reader, Snapshot, UsageStore } from "../store/usage-store.ts";
 import { amountsOf, lostWorkOf, nodeLink, rowOf } from "./amounts.ts";
 import { costliestJobs } from "./costliest-jobs.ts";
 import { largestLosses } from "./losses.ts";
+import { nodeFailures } from "./node-failures.ts";
 import { notesOf } from "./notes.ts";
-import { findRepeatOffenders } from "./repeat-offenders.ts";
+import { findRepeatOffenders, type NodeFailures } from "./repeat-offenders.ts";
 import { faultRows, type Selection, select, type UsageQuery } from "./selection.ts";
 
-const offenderDays = 30;
 const faultColumns = ["unavailable", "hung", "lost", "unmarked", "incidents"] as const;
 
 /** The response of `GET /v1/usage`. @throws RingRiftError */
@@ -44,7 +44,7 @@ export function usageReport(store: UsageStore, query: UsageQuery): Promise<Usage
         .sort((a, b) => b.lost - a.lost)
         .map((row) => ({ verdict: row.key as Verdict, ...lostWorkOf(row) })),
       losses: largestLosses(await costliestJobs(reader, selection.jobs), faults, query),
-      repeatOffenders: isCluster ? await repeatOffenders(reader, selection, query) : [],
+      repeatOffenders: isCluster ? repeatOffenders(await nodeFailures(store, reader, to, now), query) : [],
       stepSeconds,
       series: series.map((row) => ({ at: Number(row.key), hours: amountsOf(row, null).hours })),
       ...table,
@@ -83,23 +83,8 @@ async function arrayNotes(reader: Reader, { jobs }: Selection): Promise<Usage["n
   return combined.length === 0 ? [] : [{ code: "partial_array", text }];
 }
 
-async function repeatOffenders(
-  reader: Reader,
-  { to }: Selection,
-  { hasNode }: UsageQuery,
-): Promise<RepeatOffender[]> {
-  const from = dayOf(to) - offenderDays * daySeconds;
-  const columns = ["jobs", "failures", "jobSeconds", "jobShares"] as const;
-  const rows = await sumScope(reader, { from, to, section: "node", columns, where: "jobs > 0" });
-  return findRepeatOffenders(
-    rows.map(({ key, jobs, failures, jobSeconds, jobShares }) => ({
-      node: key,
-      jobs,
-      failures,
-      jobSeconds,
-      jobShares,
-    })),
-  )
+function repeatOffenders(nodes: readonly NodeFailures[], { hasNode }: UsageQuery): RepeatOffender[] {
+  return findRepeatOffenders(nodes)
     .filter(({ node }) => hasNode(node))
     .map((offender) => ({
       ...offender,
