@@ -173,7 +173,7 @@ export { runOnText } from "./words/drain-text.ts";
 export { describeElection } from "./words/election-text.ts";
 export { rankEnds } from "./words/end-text.ts";
 export { gpuNumbers } from "./words/gpu-numbers.ts";
-export { jobAliases, jobOwnerOf, partialExitText } from "./words/job-text.ts";
+export { jobAliases, jobOwnerOf, jobUser, partialExitText } from "./words/job-text.ts";
 export {
   bandwidthText,
   gpuSpeedText,

@@ -45,6 +45,12 @@ export function jobAliases(job: JobName): readonly string[] {
   return [...new Set(names)];
 }
 
+/** The user whom a job belongs to, or null. In Kubernetes it is the namespace, because a container's UID identifies nobody. */
+export function jobUser({ kind, id, name, user }: JobOwner): string | null {
+  if (kind !== "kubernetes") return user || null;
+  return [id, name].find((text) => text.includes("/"))?.split("/")[0] || null;
+}
+
 /** Only the fields that identify the owner. */
 export function jobOwnerOf({ kind, id, name, user, arrayId }: JobOwner): JobOwner {
   return { kind, id, name, user, ...(arrayId !== undefined && { arrayId }) };
