@@ -56,7 +56,8 @@ export function sharedCauses(
     const hang = hangOf(alert);
     if (hang === undefined) return false;
     if (other.node !== null) return hang.faults.has(faultKey(other.node, other));
-    const second = other.kind === "loss_invalid" ? undefined : hangOf(other);
+    const second =
+      other.kind === "loss_invalid" || other.kind === "job_crash_loop" ? undefined : hangOf(other);
     return second !== undefined && areRelated(hang, second);
   };
 }

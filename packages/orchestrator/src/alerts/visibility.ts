@@ -58,6 +58,7 @@ const needNodes: ReadonlySet<string> = new Set([
   "server_differs",
   "job_stuck",
   "job_may_be_stuck",
+  "job_crash_loop",
   "loss_invalid",
 ]);
 

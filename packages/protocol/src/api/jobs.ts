@@ -89,6 +89,9 @@ const row = jobOwnerSchema.extend({
   gpus: z.number(),
   memoryBytes: maybeNumber,
   failed: z.boolean().optional().describe("True if the job has ended and failed."),
+  why: z.string().optional().describe("Why the job failed, as in `/v1/past-jobs`. Ended jobs only."),
+  restarts: z.number().optional().describe("Restarts after a failure or preemption. Absent if none."),
+  isCrashLooping: z.boolean().optional().describe("True after 3 restarts without progress."),
   exitedRanks: z
     .number()
     .optional()

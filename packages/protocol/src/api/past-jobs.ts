@@ -34,6 +34,15 @@ const pastJob = jobOwnerSchema.extend({
   lostGpuHours: maybeNumber.describe(
     "GPU-hours since a failed job's last checkpoint. Null if it reported no checkpoint.",
   ),
+  restarts: z
+    .number()
+    .optional()
+    .describe("Restarts after a failure or preemption, up to this attempt. Absent for a first attempt."),
+  restartsWithoutProgress: z
+    .number()
+    .optional()
+    .describe("Consecutive restarts, up to this attempt, that failed without progress. Absent if none."),
+  hungSince: z.number().optional().describe("When progress stopped, if the attempt ended during a hang."),
   diagnosis: diagnosis.optional().describe("Present if the job failed, or was preempted or evicted."),
 });
 /** A job that has ended. */

@@ -21,6 +21,14 @@ export const jobFaults = faultsOfPart({
     action: "Inspect the job's ranks: `ringrift job ID`",
     alertAfterSeconds: 2,
   },
+  job_crash_loop: {
+    severity: "warning",
+    meaning:
+      "A job was restarted 3 times in a row, and failed each time without reaching a later step or saving a new checkpoint. For a job that does not report steps, each attempt failed within 10 minutes. Preemptions do not count. The job is never killed, and no node is drained.",
+    howToTell: "`ringrift job ID` shows the restart count and the cause of each failed attempt.",
+    action: "Stop the job, and fix the cause of its failures: `ringrift job ID`",
+    alertAfterSeconds: 2,
+  },
   loss_invalid: {
     severity: "warning",
     meaning: "The training loss is NaN or infinite. Further steps will not improve the model.",
