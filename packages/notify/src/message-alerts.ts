@@ -1,5 +1,5 @@
 // core: pure
-import { type AlertResolution, type GroupMember, singleLine } from "@ringrift/protocol/internal";
+import { type AlertResolution, type GroupMember, isJobEnd, singleLine } from "@ringrift/protocol/internal";
 import { inertText } from "./inert-text.ts";
 
 /** One alert of a message, as in the webhook payload. */
@@ -15,6 +15,9 @@ const maxNodesPerLine = 5;
 
 /** The outcomes that may need attention come first, so that truncation does not hide them. */
 const resolutionOrder: readonly (AlertResolution | undefined)[] = [
+  "failed",
+  "restarted",
+  "ended",
   "removed",
   undefined,
   "repaired",
@@ -24,6 +27,9 @@ const resolutionLabels: Readonly<Record<AlertResolution, string>> = {
   recovered: "Recovered",
   repaired: "Repaired",
   removed: "Removed",
+  failed: "Failed",
+  restarted: "Restarted",
+  ended: "Ended",
 };
 
 export function messageAlerts(members: readonly GroupMember[]): readonly MessageAlert[] {
@@ -62,6 +68,7 @@ export function alertLines(alerts: readonly MessageAlert[]): readonly string[] {
 
 function resolutionText({ resolution, resolutionReason }: MessageAlert): string {
   if (resolution === undefined) return "";
+  if (isJobEnd(resolution) && resolutionReason) return sentence(resolutionReason);
   return sentence(resolutionLabels[resolution] + (resolutionReason ? `: ${resolutionReason}` : ""));
 }
 

@@ -1,12 +1,17 @@
 // core: pure
+import { hasUnrecoveredJob } from "./closing-title.ts";
 import type { Message } from "./message.ts";
 import { splitSuffix } from "./plan/grouping.ts";
 
 /** How urgent a message looks, the same with every receiver that has colours. */
 export type MessageTone = "critical" | "warning" | "good" | "plain";
 
-export function toneOf({ reason, severity }: Pick<Message, "reason" | "severity">): MessageTone {
-  if (reason === "over") return "good";
+export function toneOf({
+  reason,
+  severity,
+  alerts = [],
+}: Pick<Message, "reason" | "severity" | "alerts">): MessageTone {
+  if (reason === "over") return hasUnrecoveredJob(alerts) ? "plain" : "good";
   return severity === "info" ? "plain" : severity;
 }
 

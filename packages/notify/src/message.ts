@@ -1,6 +1,7 @@
 // core: pure
 import { durationText, type FaultSeverity, type Notification } from "@ringrift/protocol";
 import { singleLine } from "@ringrift/protocol/internal";
+import { closingTitle, hasUnrecoveredJob } from "./closing-title.ts";
 import { inertText, withInertTexts } from "./inert-text.ts";
 import {
   alertLines,
@@ -196,17 +197,12 @@ function titleOf(
       : fitted(first, `${where} and ${count} more`, summary, last);
   };
   const word = severity.toUpperCase();
-  if (reason === "over")
-    return title("RESOLVED ", `, ${endText(notification)} ${durationText(lastedSeconds)}`);
+  if (reason === "over") {
+    const [status, outcome] = closingTitle(membersOf(notification));
+    return title(`${status} `, `, ${outcome} ${durationText(lastedSeconds)}`);
+  }
   if (reason === "reminder") return title(`STILL ${word} `, `, for ${durationText(lastedSeconds)}`);
   return title(`${word} `, `, since ${clockTime(since, wallSeconds, timeZone)}`);
-}
-
-/** A title that is read alone must not suggest that a removed node recovered. */
-function endText({ members = [] }: Notification): string {
-  const removed = members.filter(({ resolution }) => resolution === "removed").length;
-  if (removed === 0) return "lasted";
-  return removed === members.length ? "removed after" : `${removed} removed after`;
 }
 
 /** Only the summary is cut: the other parts say who must come, where to, and how urgent it is. */
@@ -234,7 +230,9 @@ function opening(notification: Notification, reason: MessageReason, receiver?: s
     case "reminder":
       return [`This alert has been unacknowledged for ${lasted}.`];
     case "over":
-      return [`Resolved${isMixed(notification) ? "." : `: ${sentence(summary)}`} Duration: ${lasted}.`];
+      return [
+        `${hasUnrecoveredJob(membersOf(notification)) ? "Alert closed" : "Resolved"}${isMixed(notification) ? "." : `: ${sentence(summary)}`} Duration: ${lasted}.`,
+      ];
   }
 }
 

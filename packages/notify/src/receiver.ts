@@ -44,7 +44,7 @@ export interface Receiver {
 
 /** An alert, or that there is no leader. */
 export type ListedAlert = Fault &
-  Pick<Alert, "id" | "node" | "state" | "since" | "resolution"> & {
+  Pick<Alert, "id" | "node" | "state" | "since" | "resolution" | "resolutionReason"> & {
     /** How long the fault has been gone; null while it is there. */
     readonly goneSeconds: number | null;
   };

@@ -127,7 +127,13 @@ export {
   type ReportUpdate,
   toReportUpdate,
 } from "./messages/report-update.ts";
-export { decodeResolution, encodeResolution, plainRecovery, type Resolution } from "./messages/resolution.ts";
+export {
+  decodeResolution,
+  encodeResolution,
+  isJobEnd,
+  plainRecovery,
+  type Resolution,
+} from "./messages/resolution.ts";
 export {
   type BlockVersion,
   blockVersionSchema,

@@ -8,7 +8,7 @@ import {
   faultSeverities,
   type Notification,
 } from "@ringrift/protocol";
-import { type GroupMember, maxMemberTextLength } from "@ringrift/protocol/internal";
+import { type GroupMember, isJobEnd, maxMemberTextLength } from "@ringrift/protocol/internal";
 import { isHang } from "./hang-groups.ts";
 
 export function rankOf({ severity }: Pick<Fault, "severity">): number {
@@ -49,7 +49,8 @@ export function hasEscalated(before: GroupMember, now: Pick<Fault, "severity" | 
 export function updatedMember(before: GroupMember, alert: Alert, isMuted: boolean): GroupMember {
   if (alert.state === "resolved") {
     const { resolution, resolutionReason: reason } = alert;
-    return { ...before, state: "resolved", resolution, resolutionReason: reason && shortened(reason) };
+    const resolutionReason = isJobEnd(resolution) ? reason : reason && shortened(reason);
+    return { ...before, state: "resolved", resolution, resolutionReason };
   }
   const isNew = before.state === "resolved" || (!isMuted && hasEscalated(before, alert));
   return { ...(isNew ? newMember(alert) : before), isMuted };

@@ -1,5 +1,6 @@
 // core: pure
 import type { Alert, OpenFault } from "@ringrift/protocol";
+import type { Resolution } from "@ringrift/protocol/internal";
 import type { RuleFaults } from "../rules/rule-faults.ts";
 import type { RebootFacts } from "./reboots.ts";
 import type { AlertNode } from "./visibility.ts";
@@ -35,5 +36,7 @@ export interface AlertFacts {
   /** What the rules of a user change; absent where there are none. */
   readonly rules?: Pick<RuleFaults, "changed" | "isKnown"> & Partial<Pick<RuleFaults, "defines">>;
   readonly reboots?: RebootFacts;
+  /** @internal What became of the job of an alert whose fault is gone. Null while that is being determined. */
+  readonly jobResolution?: (alert: Alert) => Resolution | null;
   readonly isRepairCompleted?: (node: string) => boolean;
 }

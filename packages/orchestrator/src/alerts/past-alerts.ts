@@ -1,6 +1,6 @@
 // core: pure
 import { type AlertRow, type RecordedEvent, readOccurrence } from "@ringrift/protocol";
-import { decodeResolution } from "@ringrift/protocol/internal";
+import { decodeResolution, isJobEnd } from "@ringrift/protocol/internal";
 import { reopenSeconds } from "./alert-step.ts";
 
 /**
@@ -21,7 +21,8 @@ export function pastAlerts(events: readonly RecordedEvent[]): readonly AlertRow[
     const { alertId: id, nodeId = null, durationSeconds, explainedBy = null, reason, ...fault } = event.data;
     const { isImmediate, ...resolution } = decodeResolution(reason);
     // A fault that comes and goes was gone for this long before its alert ended.
-    const quietSeconds = fault.returns > 0 && !isImmediate ? reopenSeconds : 0;
+    const quietSeconds =
+      fault.returns > 0 && !isImmediate && !isJobEnd(resolution.resolution) ? reopenSeconds : 0;
     const resolvedAt = time - quietSeconds;
     rows.set(id, {
       ...fault,

@@ -1,6 +1,6 @@
 // core: pure
 import { type Alert, type FaultKind, faultCatalog, isSameFault, type OpenFault } from "@ringrift/protocol";
-import { plainRecovery, type Resolution } from "@ringrift/protocol/internal";
+import { isJobEnd, plainRecovery, type Resolution } from "@ringrift/protocol/internal";
 import { isUncleanAbsence } from "../node-boots.ts";
 import type { AlertFacts } from "./alert-facts.ts";
 import { hasRebooted, isConfirmed } from "./reboots.ts";
@@ -61,7 +61,8 @@ export function resolutionOf(alert: Alert, context: ResolutionFacts): Resolution
     (node === undefined ? remainingOutage(alert, context) : nodeDoubt(alert, node, facts)) ??
     replacement(alert, context);
   if (doubt !== null) return removed(doubt);
-  if (node === undefined || !hasRebooted(alert, node)) return plainRecovery;
+  if (node === undefined) return jobResolutionOf(alert, facts) ?? plainRecovery;
+  if (!hasRebooted(alert, node)) return plainRecovery;
   if (!isUncleanAbsence(alert.kind) && facts.reboots?.wasOrdered(node, alert.boot ?? ""))
     return {
       resolution: "repaired",
@@ -70,6 +71,19 @@ export function resolutionOf(alert: Alert, context: ResolutionFacts): Resolution
   const reboot = facts.reboots?.crashedBoot(node.id) === alert.boot ? "an unexpected reboot" : "a reboot";
   const outcome = isUncleanAbsence(alert.kind) ? "The node is back" : "The fault cleared";
   return { resolution: "recovered", resolutionReason: `${outcome} after ${reboot}.` };
+}
+
+/** Undefined unless it is a job's alert. Null while the job's state is unknown. */
+export function jobResolutionOf(alert: Alert, facts: AlertFacts): Resolution | null | undefined {
+  if (alert.node !== null || !alert.subject.startsWith("job:")) return undefined;
+  return facts.isSettled ? facts.jobResolution?.(alert) : null;
+}
+
+/** A job can end, or its verdict can change, before the closing notification is sent. */
+export function withLateJobEnd(alert: Alert, facts: AlertFacts): Alert {
+  const late = alert.state === "resolved" ? jobResolutionOf(alert, facts) : null;
+  const isLessInformed = late?.resolution === "ended" && alert.resolution === "restarted";
+  return isJobEnd(late?.resolution) && !isLessInformed ? { ...alert, ...late } : alert;
 }
 
 /** Why the fault may remain, although the node no longer lists it. */

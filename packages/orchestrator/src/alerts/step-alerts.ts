@@ -6,6 +6,7 @@ import {
   joinGpuFaults,
   type OpenFault,
 } from "@ringrift/protocol";
+import { isJobEnd } from "@ringrift/protocol/internal";
 import { isUncleanAbsence } from "../node-boots.ts";
 import { gpusOf, notBackFault } from "../node-health.ts";
 import { alertEvent } from "./alert-events.ts";
@@ -15,7 +16,14 @@ import { limitAlerts } from "./alert-limit.ts";
 import { ageAlert, openAlert } from "./alert-step.ts";
 import { findGroupShutdowns, withNotBack } from "./group-shutdowns.ts";
 import { awaitsBootId, covers, isHeld, markHidden } from "./reboots.ts";
-import { type ResolutionFacts, removed, resolutionOf, withOrigin } from "./resolution.ts";
+import {
+  jobResolutionOf,
+  type ResolutionFacts,
+  removed,
+  resolutionOf,
+  withLateJobEnd,
+  withOrigin,
+} from "./resolution.ts";
 import { findGroupOutages, type GroupOutage, isDown } from "./stopped-together.ts";
 import {
   type AlertNode,
@@ -213,7 +221,12 @@ class Step {
         : node === null || this.#facts.isCarriedOver?.(node, fault) !== true;
     const faults = alertable(listed).filter(counts);
     const stepped = before.flatMap(
-      (alert) => this.#goOn(alert, faults, this.#staysOpen(alert, health) ? invisible : visibility) ?? [],
+      (alert) =>
+        this.#goOn(
+          alert,
+          faults,
+          this.#staysOpen(alert, health) ? invisible : (this.#visibilityOfJob(alert, listed) ?? visibility),
+        ) ?? [],
     );
     const newFaults = faults.filter(
       (fault) => !before.some((alert) => alert.goneSeconds === null && isSameFault(alert, fault)),
@@ -231,13 +244,23 @@ class Step {
       const isNewlyResolved =
         next.state === "resolved" && before.some(({ id, state }) => id === next.id && state !== "resolved");
       if (isNewlyResolved) this.#resolve(next, context, visibility.removed);
-      else this.#keep(withLateReboot(next, context), fault !== undefined);
+      else this.#keep(withLateJobEnd(withLateReboot(next, context), this.#facts), fault !== undefined);
     }
   }
 
   #staysOpen(alert: Alert, node: AlertNode | undefined): boolean {
     const { reboots } = this.#facts;
     return node !== undefined && (isHeld(alert, node, reboots) || awaitsBootId(alert, node, reboots));
+  }
+
+  /** A job's alert stays open until it is known whether the job resumed. The end of a job cannot flap. */
+  #visibilityOfJob(alert: Alert, listed: readonly OpenFault[]): Visibility | undefined {
+    if (alert.state !== "firing" || listed.some((fault) => isSameFault(alert, fault))) return undefined;
+    const outcome = jobResolutionOf(alert, this.#facts);
+    if (outcome === null) return invisible;
+    return outcome && isJobEnd(outcome.resolution)
+      ? visibilityOfRemoved(outcome.resolutionReason)
+      : undefined;
   }
 
   #resolve(alert: Alert, context: ResolutionFacts, removal: string | null): void {

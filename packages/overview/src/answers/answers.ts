@@ -27,14 +27,7 @@ import {
 } from "@ringrift/protocol";
 import type { RevokedNode } from "@ringrift/protocol/internal";
 import { arrayIdOf } from "@ringrift/protocol/internal";
-import {
-  findJobArray,
-  findPastJobs,
-  type JobHistorySources,
-  type PastJobQuery,
-  scanPastJobs,
-} from "../job-history/job-history.ts";
-import { jobProjection } from "../job-history/job-records.ts";
+import { findJobArray, findPastJobs, type PastJobQuery, scanPastJobs } from "../job-history/job-history.ts";
 import { openAttempts } from "../job-history/open-attempt.ts";
 import { decideAll } from "../leader/decide.ts";
 import { electionOf } from "../memory/election.ts";
@@ -231,11 +224,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     });
   }
 
-  const jobHistory: JobHistorySources = {
-    eventLog: options.eventLog,
-    projection: jobProjection(identity.version, options.jobErrors),
-    index: options.jobIndex,
-  };
+  const { jobHistory } = known;
   return {
     alerts: () => (awaitsAlerts() ? null : alertRows()),
     cluster,

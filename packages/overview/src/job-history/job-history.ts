@@ -95,6 +95,21 @@ export async function scanPastJobs(
   return isComplete === true && wasCovered && isCovered(sources, filter.since);
 }
 
+/** The newest matching attempts, also while the index is unusable. */
+export async function recentAttempts(
+  sources: JobHistorySources,
+  filter: JobFilter,
+  limit: number,
+): Promise<readonly StoredJob[]> {
+  await sources.eventLog.opened;
+  const found: StoredJob[] = [];
+  await search(sources, filter, (page) => {
+    for (const each of page) found.push(each);
+    return found.length < limit;
+  });
+  return found;
+}
+
 function isCovered({ eventLog }: JobHistorySources, since: number): boolean {
   return eventLog.coverage.incomplete(since) === undefined;
 }

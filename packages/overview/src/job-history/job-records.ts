@@ -36,6 +36,10 @@ export interface StoredJob {
   readonly isLost: boolean;
   /** Set if the scheduler stopped it. */
   readonly stoppedAs?: (typeof stoppedStates)[number] | undefined;
+  /** Slurm reports a requeue only in the job's output. */
+  readonly isRequeued?: true;
+  /** The scheduler's final state is missing, and may still change the verdict. */
+  readonly awaitsScheduler?: true;
 }
 
 /** Derives one record per attempt from the events, which every server has. */
@@ -79,6 +83,11 @@ function toRecord(attempt: readonly AttemptPart[]): JobRecord<StoredJob> {
       lastSeenAt: Math.max(...parts.map(({ lastSeenAt }) => lastSeenAt)),
       meeting: parts.find(isDistributed)?.meeting,
       stoppedAs: stoppedStates.find((state) => parts.some(({ scheduler }) => scheduler?.state === state)),
+      ...(parts.some(({ logs }) => logs.flat().some(({ rule }) => rule === "requeued")) && {
+        isRequeued: true,
+      }),
+      ...((job.kind === "slurm" || job.kind === "kubernetes") &&
+        parts.every(({ scheduler }) => scheduler === null) && { awaitsScheduler: true }),
       isLost: parts.every(({ nodeLoss }) => nodeLoss === "down"),
     },
   };

@@ -1,7 +1,7 @@
 import { sharedCauses } from "@ringrift/jobs/internal";
 import type { AgreedView, MeshEvent, MeshStatus } from "@ringrift/mesh";
 import { type AlertFacts, decisionEvents } from "@ringrift/orchestrator";
-import type { EventOccurrence, LeaderView, NodeReport, RecoveryMemory } from "@ringrift/protocol";
+import type { Alert, EventOccurrence, LeaderView, NodeReport, RecoveryMemory } from "@ringrift/protocol";
 import { maskReport, maskView } from "@ringrift/protocol/internal";
 import type { ClusterMemory } from "../memory/cluster-memory.ts";
 import type { ClusterFacts, KnownCluster } from "../memory/known-cluster.ts";
@@ -230,6 +230,10 @@ export function createLeaderStep(
       rules: orchestrator.rules,
       reboots,
       isRepairCompleted: (node: string) => memory.repairOf(node)?.state === "completed",
+      jobResolution: (alert: Alert) =>
+        alert.state !== "resolved" || memory.notifications.some(({ id }) => id === alert.notification)
+          ? known.jobResolutions.of(alert)
+          : null,
       sharesCause: sharedCauses(
         known.hungJobs,
         (id) => orchestrator.getNodeHealth(id)?.faults ?? [],

@@ -1,4 +1,5 @@
-import { jobFaults, type RunningJob, runningJobs } from "@ringrift/jobs";
+import type { JobFilter } from "@ringrift/history/internal";
+import { jobFaults, jobKey, type RunningJob, runningJobs } from "@ringrift/jobs";
 import { isHung, JobCurves, jobsAtRisk } from "@ringrift/jobs/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { alertRows, HealthCheckOrchestrator, type StoppedNodes } from "@ringrift/orchestrator";
@@ -6,12 +7,17 @@ import type {
   Alert,
   AlertRow,
   EventOccurrence,
+  JobOwner,
   NodeHealth,
   Notification,
   OpenFault,
   RecoveryMemory,
   ThresholdValues,
 } from "@ringrift/protocol";
+import { type JobHistorySources, maxPastJobs, recentAttempts } from "../job-history/job-history.ts";
+import { jobProjection, type StoredJob } from "../job-history/job-records.ts";
+import { JobResolutions } from "../job-history/job-resolutions.ts";
+import { openAttempts } from "../job-history/open-attempt.ts";
 import type { OverviewOptions } from "../options.ts";
 import { AgreedDecisions } from "./agreed-decisions.ts";
 import { ClusterMemory } from "./cluster-memory.ts";
@@ -65,10 +71,14 @@ export class KnownCluster {
   readonly operators: AgreedDecisions = new AgreedDecisions();
   readonly settling: Settling;
   readonly jobCurves: JobCurves = new JobCurves();
+  readonly jobHistory: JobHistorySources;
+  readonly jobResolutions: JobResolutions;
   readonly nowSeconds: () => number;
   readonly wallSeconds: () => number;
   readonly leadership: Leadership;
   readonly #options: OverviewOptions;
+  /** As of the last call of `facts`. Listing them for each job would be expensive in a large cluster. */
+  #nodes: readonly NodeHealth[] = [];
 
   constructor(options: OverviewOptions, leadership: Leadership, emit: (event: EventOccurrence) => void) {
     const { identity, thresholds, nowSeconds, wallSeconds = nowSeconds } = options;
@@ -91,6 +101,34 @@ export class KnownCluster {
     this.decision = new LastDecision(thresholds);
     this.settling = new Settling(identity.startedAtSeconds);
     this.leadership = leadership;
+    this.jobHistory = {
+      eventLog: options.eventLog,
+      projection: jobProjection(identity.version, options.jobErrors),
+      index: options.jobIndex,
+    };
+    this.jobResolutions = new JobResolutions({
+      running: (job) => runningJobs(this.#nodesOf(job), nowSeconds()).get(jobKey(job, "")),
+      attempts: (job, since) =>
+        this.endedAttempts({ name: `${job.kind}:${job.id}`, since }, maxPastJobs, job),
+      nowSeconds,
+      wallSeconds,
+    });
+  }
+
+  /** Newest first. */
+  async endedAttempts(filter: JobFilter, limit: number, job?: JobOwner): Promise<readonly StoredJob[]> {
+    const found = await recentAttempts(this.jobHistory, filter, limit);
+    if (found.length === 0) return found;
+    const isOpen = openAttempts(
+      job ? this.#nodesOf(job) : this.#nodes,
+      this.wallSeconds() - this.nowSeconds(),
+    );
+    return found.filter((attempt) => !isOpen(attempt));
+  }
+
+  #nodesOf({ id }: JobOwner): readonly NodeHealth[] {
+    const isOwn = (run: JobOwner): boolean => run.id === id;
+    return this.#nodes.filter(({ runs, endedRuns }) => runs.some(isOwn) || endedRuns?.some(isOwn));
   }
 
   /** A server answers for every node, an agent for its own host. */
@@ -158,6 +196,7 @@ export class KnownCluster {
     const { identity, expectedNodes, moreFaults, thresholds } = this.#options;
     const { alerts, notifications, stopped, returned, recovery } = this.memory;
     const nodes = this.ownNodes();
+    this.#nodes = nodes;
     // A lone server may have got others since its start.
     const isLone = (mesh.elector?.kind ?? identity.elector) === "standalone";
     return {

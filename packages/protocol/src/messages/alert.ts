@@ -6,7 +6,7 @@ export const alertStates = ["pending", "firing", "resolved"] as const;
 /** `pending`: the fault has not lasted long enough yet. `resolved`: it is gone. */
 export type AlertState = (typeof alertStates)[number];
 
-const alertResolutions = ["recovered", "repaired", "removed"] as const;
+export const alertResolutions = ["recovered", "repaired", "removed", "failed", "restarted", "ended"] as const;
 export type AlertResolution = (typeof alertResolutions)[number];
 
 export const resolutionFields = {
@@ -15,7 +15,7 @@ export const resolutionFields = {
     .optional()
     .catch(undefined)
     .describe(
-      "Why the alert resolved. `recovered`: the fault cleared. `repaired`: the reboot of an automatic repair cleared it. `removed`: the alert no longer applies, but the fault may remain. Absent if an older version resolved it.",
+      "Why the alert resolved. `recovered`: the fault cleared. `repaired`: the reboot of an automatic repair cleared it. `removed`: the alert no longer applies, but the fault may remain. `failed`, `restarted`, `ended`: the alert's job did so instead of resuming. Absent if an older version resolved it.",
     ),
   resolutionReason: z.string().max(1000).optional().describe("The resolution as a sentence."),
 };

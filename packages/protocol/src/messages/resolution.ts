@@ -1,9 +1,16 @@
 // core: pure
-import type { AlertResolution } from "./alert.ts";
+import { type AlertResolution, alertResolutions } from "./alert.ts";
 
 export interface Resolution {
   readonly resolution: AlertResolution;
   readonly resolutionReason: string;
+}
+
+const taggedReason = new RegExp(`^\\[(${alertResolutions.join("|")})\\] `);
+
+/** Whether the attempt that had the alert is over. */
+export function isJobEnd(resolution: string | undefined): boolean {
+  return resolution === "failed" || resolution === "restarted" || resolution === "ended";
 }
 
 export const plainRecovery: Resolution = {
@@ -28,7 +35,7 @@ export function encodeResolution(
 
 export function decodeResolution(reason: string | undefined): Resolution & { readonly isImmediate: boolean } {
   if (reason === undefined) return { ...plainRecovery, isImmediate: false };
-  const [tag = "", resolution = "removed"] = /^\[(recovered|repaired|removed)\] /.exec(reason) ?? [];
+  const [tag = "", resolution = "removed"] = taggedReason.exec(reason) ?? [];
   return {
     resolution: resolution as AlertResolution,
     resolutionReason: reason.slice(tag.length),

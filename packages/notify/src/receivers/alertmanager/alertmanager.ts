@@ -1,5 +1,6 @@
 import { alertName } from "@ringrift/protocol";
-import { withInertTexts } from "../../inert-text.ts";
+import { isJobEnd } from "@ringrift/protocol/internal";
+import { inertText, withInertTexts } from "../../inert-text.ts";
 import type { Message } from "../../message.ts";
 import { NotifyError } from "../../notify-error.ts";
 import { mistakeInUrl, post } from "../../post.ts";
@@ -120,6 +121,7 @@ function alertOf(alert: ListedAlert, { cluster, pageUrl, wallSeconds }: AlertLis
       description: [evidence ? `Evidence: ${evidence}` : "", action].filter((text) => text !== "").join("\n"),
       alert_id: alert.id,
       ...(state === "resolved" && alert.resolution && { resolution: alert.resolution }),
+      ...(isJobEnd(alert.resolution) && { job_outcome: inertText(alert.resolutionReason ?? "") }),
       ...(page === null ? {} : { runbook_url: `${page}/runbooks/${encodeURIComponent(kind)}` }),
     },
     startsAt: isoTime(since),
