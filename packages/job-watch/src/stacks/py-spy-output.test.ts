@@ -18,6 +18,11 @@ it("finds the main thread by its ID, then by its name, then as the oldest", () =
   expect(mainOf(thread("b"), thread("main"))).toBe("main");
 });
 
+it.each(["42\t7", "42\t8\t7"])("finds the main thread by its ID in a container, with NSpid %j", (ids) => {
+  const output = JSON.stringify([thread("b", { os_thread_id: 8 }), thread("main", { os_thread_id: 7 })]);
+  expect(parseMainThread(output, 42, `NSpid:\t${ids}\nNSpgid:\t8\n`)?.[0]?.function).toBe("main");
+});
+
 it("does not take another thread for the main thread", () => {
   expect(mainOf(thread("b", { os_thread_id: 43 }))).toBeUndefined();
 });

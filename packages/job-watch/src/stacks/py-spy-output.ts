@@ -7,12 +7,16 @@ export type DumpFailure = "denied" | "not_python" | "exited" | "timeout" | "fail
 /**
  * The main thread's frames in the output of `py-spy dump --json`, innermost first.
  * Null if the output is invalid or has no frames.
+ *
+ * @param status `/proc/PID/status`. With Python 3.14, py-spy prints the thread IDs of the process's PID namespace.
  */
-export function parseMainThread(output: string, pid: number): readonly StackFrame[] | null {
+export function parseMainThread(output: string, pid: number, status = ""): readonly StackFrame[] | null {
   const threads = parseList(output).filter(isRecord);
+  const innerPid = Number(/^NSpid:.*\s(\d+)$/m.exec(status)?.[1] ?? pid);
   const main =
     threads.find((thread) => thread.os_thread_id === pid) ??
     threads.find((thread) => thread.thread_name === "MainThread") ??
+    threads.find((thread) => thread.os_thread_id === innerPid) ??
     // Without pausing the process, py-spy may find neither an ID nor a name. It lists the oldest thread last.
     threads.slice(-1).find((thread) => thread.os_thread_id == null && thread.thread_name == null);
   if (!Array.isArray(main?.frames) || main.frames.length === 0) return null;

@@ -31,7 +31,7 @@ export function createPySpy(program: string, nowSeconds: () => number): DumpStac
       if (run.kind === "timed_out" || run.kind === "hung") return "timeout";
       if (run.kind !== "exited") return "failed";
       if (run.code !== 0) return parseFailure(run.stderr);
-      const frames = parseMainThread(run.stdout, pid);
+      const frames = parseMainThread(run.stdout, pid, readRecord(`/proc/${pid}/status`));
       const isRunning = parseProcessState(readRecord(`/proc/${pid}/stat`))?.letter === "R";
       return frames === null ? "failed" : { frames, isRunning };
     } catch {
