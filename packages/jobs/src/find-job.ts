@@ -22,7 +22,7 @@ export function findJob(
     );
   const ofPods = jobs.filter(({ kind }) => kind === "kubernetes");
   return (
-    jobs.find((job) => job.id === name) ??
+    jobs.find((job) => job.id === name || job.arrayId === name) ??
     jobs.find((job) => isJobCalled(job, name)) ??
     ofPods.find(hasPod) ??
     ofPods.find(madeIt)

@@ -26,9 +26,10 @@ const plainName = /^\/(?:default\/)?([^/]+)(?<!\.(?:slice|scope|service))$/;
 export function ownerOfCgroup(text: string, isContained: boolean): CgroupOwner | null {
   // Version 1 has a line for each controller, and not all of them follow the job.
   const paths = text.split("\n").map((line) => line.split(":").slice(2).join(":"));
+  const trusted = paths.map(withoutDelegated);
   return (
-    firstOf(paths, "slurm", jobOfSlurm) ??
-    firstOf(paths, "kubernetes", (path) => podUid.exec(path)?.[1]?.replaceAll("_", "-")) ??
+    firstOf(trusted, "slurm", jobOfSlurm) ??
+    firstOf(trusted, "kubernetes", (path) => podUid.exec(path)?.[1]?.replaceAll("_", "-")) ??
     firstOf(paths, "container", (path) => containerId.exec(path)?.[1]) ??
     firstOf(paths, "container", (path) => nameIn(path, containerNames)) ??
     (isContained ? firstOf(paths, "container", (path) => nameIn(path, [plainName])) : null)
@@ -77,7 +78,12 @@ function jobOfSlurm(path: string): string | undefined {
 
 /** Slurm's other id of a job, by which it names cgroups since 26.05: `/system.slice/slurmstepd.scope/sEKNKTV3WPV500/step_0`. */
 export function slurmIdOfCgroup(text: string): string | null {
-  return /slurm[^/\n]*\/(?:uid_\d+\/)?(s[0-9A-Z]{10,20})(?=\/|$)/m.exec(text)?.[1] ?? null;
+  return /slurm[^/\n]*\/(?:uid_\d+\/)?(s[0-9A-Z]{10,20})(?=\/|$)/m.exec(withoutDelegated(text))?.[1] ?? null;
+}
+
+/** Users choose the names of the cgroups below their own systemd instance. */
+function withoutDelegated(text: string): string {
+  return text.replace(/\/user@\d+\.service\/[^\n]*/g, "");
 }
 
 function nameIn(path: string, patterns: readonly RegExp[]): string | undefined {

@@ -54,6 +54,19 @@ describe("the owner of a process", () => {
     expect(owner(null, "")).toMatchObject({ kind: "slurm", id: "sEKNKTV3WPV500" });
   });
 
+  it("never takes its user from the environment", () => {
+    const environment = "SLURM_JOB_ID=1\0SLURM_JOB_USER=bob\0USER=bob";
+    const userOf = (status: string) => ownerOfProcess({ status, cgroup: "0::/", environment }, names).user;
+    expect([status(1000), status(70001), ""].map(userOf)).toEqual(["alice", "70001", null]);
+  });
+
+  it.each(["slurm/job_42", "slurm/sEKNKTV3WPV500", "pod2c6f9a52-3f0e-4d5c-9a55-0d7f6c1f7a01.scope"])(
+    "is the user who created a cgroup named %s",
+    (name) => {
+      expect(ownerIn(`0::/user.slice/user-1000.slice/user@1000.service/${name}`).id).toBe("alice");
+    },
+  );
+
   it("has no name from the environment of another job", () => {
     const environment = "SLURM_JOB_ID=1\0SLURM_JOB_NAME=first";
     expect(ownerIn("0::/slurm/uid_1000/job_2/step_0", environment)).toMatchObject({ id: "2", name: "" });

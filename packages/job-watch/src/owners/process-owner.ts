@@ -31,6 +31,8 @@ export interface OwnedProcess extends RankNumber {
   readonly owner: JobOwner;
   /** Its own pod, where the owner is a job of pods. */
   readonly pod?: JobOwner;
+  /** Its real UID. */
+  readonly uid?: number;
   /** Program and script. */
   readonly command: string;
   /** True for the kernel of a notebook. */
@@ -55,11 +57,18 @@ export function ownerOfProcess(texts: ProcessTexts, names: HostNames): JobOwner 
   return { ...rest, id: plainText(id), name: plainText(name), user: user === null ? null : plainText(user) };
 }
 
+/** The owner without the environment, if only `SLURM_JOB_ID` ties the process to `owner`. Otherwise null. */
+export function unclaimedOwner(owner: JobOwner, texts: ProcessTexts, names: HostNames): JobOwner | null {
+  if (owner.kind !== "slurm") return null;
+  const proven = ownerOfProcess({ ...texts, environment: "" }, names);
+  return proven.kind === "slurm" && proven.id === owner.id ? null : proven;
+}
+
 function findOwner({ status, cgroup, environment, step = "" }: ProcessTexts, names: HostNames): JobOwner {
   const slurm = parseSlurmEnvironment(environment ?? "");
   const uid = /^Uid:\s+\d+\s+(\d+)/m.exec(status)?.[1];
-  // The host's list lacks the users of a directory service. Slurm knows their names.
-  const user = uid === undefined ? slurm.user : (names.users.get(uid) ?? slurm.user ?? uid);
+  // Notifications are addressed to this name, so it must never come from the environment.
+  const user = uid === undefined ? null : (names.users.get(uid) ?? uid);
   const isContained = /^NSpid:\s+\d+\s+\d/m.test(status);
   const found = ownerOfCgroup(cgroup, isContained);
   const jobId = slurmJobId(found, slurmIdOfCgroup(cgroup), jobOfStepTitle(step), slurm.jobId);

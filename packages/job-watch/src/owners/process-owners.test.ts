@@ -4,7 +4,7 @@ import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync, wri
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { createProcessOwners } from "./process-owners.ts";
 
 const { signal } = new AbortController();
@@ -32,6 +32,9 @@ function write(
 
 describe("the owners of processes", () => {
   it("are found for a real process, by its environment or its user", async () => {
+    writeFileSync(join(folder, "squeue"), `#!/bin/sh\necho 88121 ${userInfo().uid} R 88121`, { mode: 0o755 });
+    vi.stubEnv("PATH", `${folder}:${process.env.PATH}`);
+    onTestFinished(() => void vi.unstubAllEnvs());
     const env = { SLURM_JOB_ID: "88121", SLURM_JOB_NAME: "a=b" };
     const child = spawn("/bin/sleep", ["60"], { env });
     await once(child, "spawn");
@@ -40,7 +43,7 @@ describe("the owners of processes", () => {
     try {
       // Right after its start the kernel shows no environment yet, and on a busy machine the reader gives up.
       let found = await look();
-      for (let tries = 0; tries < 20 && found.get(pid)?.owner.kind === "user"; tries += 1)
+      for (let tries = 0; tries < 20 && found.get(pid)?.owner.kind !== "slurm"; tries += 1)
         found = await look();
       expect(found.get(pid)).toMatchObject({
         command: "sleep",
@@ -77,6 +80,21 @@ describe("the owners of processes", () => {
       kind: "slurm",
       id: "614",
     });
+  });
+
+  it("do not join another user's job by its variable, or by a parent named like its step", async () => {
+    write(5, { cgroup: "/slurm/job_614" });
+    for (const [pid, name] of [
+      [6, "slurmstepd"],
+      [7, "python3"],
+    ] as const) {
+      write(pid, { cgroup: "/", started: 1 });
+      writeFileSync(join(folder, `${pid}/status`), `Name:\t${name}\nPPid:\t${pid - 1}\nUid:\t70001\t70001\n`);
+    }
+    writeFileSync(join(folder, "6/cmdline"), "slurmstepd: [614.0]\0");
+    writeFileSync(join(folder, "7/environ"), "SLURM_JOB_ID=614");
+    const found = await createProcessOwners(roots()).read(new Set([7, 5]), signal);
+    expect(found.get(7)?.owner).toEqual({ kind: "user", id: "70001", name: "", user: "70001" });
   });
 
   it("have the user names of the host, also for an agent in a container", async () => {

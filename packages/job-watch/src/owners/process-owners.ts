@@ -11,14 +11,17 @@ import {
 import { plainText } from "@ringrift/protocol/internal";
 import { containerIdOfCgroup, seesHostFromContainer } from "./cgroup-owner.ts";
 import { commandName, isNotebook } from "./command-name.ts";
+import { hostSources, noSources } from "./identity-sources.ts";
 import { isInNamedPod, joinPods } from "./joined-pods.ts";
 import { createMemoryTextReader } from "./memory-text.ts";
+import { type Candidate, createOwnerVerifier, type VerifyOwners } from "./owner-verifier.ts";
 import {
   type HostNames,
   type OwnedProcess,
   ownerOfProcess,
   parsePodNames,
   parseUserNames,
+  unclaimedOwner,
 } from "./process-owner.ts";
 import { parseRankEnvironment } from "./rank-environment.ts";
 import { parseSlurmEnvironment } from "./slurm-environment.ts";
@@ -48,11 +51,20 @@ interface NewProcess extends ProcessState {
   readonly cgroup: string;
 }
 
+/** Shared, because each reader of an agent sees only some of a job's processes. */
+const verifyOnHost: VerifyOwners = createOwnerVerifier(hostSources, isAliveIn("/proc"));
+
+function isAliveIn(procRoot: string): (pid: number, startTicks: number) => boolean {
+  return (pid, startTicks) =>
+    parseProcessState(readRecord(`${procRoot}/${pid}/stat`))?.startTicks === startTicks;
+}
+
 /** Finds whose work processes are. Each is read once: nobody else can own it while it runs. */
 export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwners {
   const { procRoot, jobOfPod } = options;
   const memory = createMemoryTextReader();
-  let known: ReadonlyMap<number, OwnedProcess> = new Map();
+  const verify = procRoot === "/proc" ? verifyOnHost : createOwnerVerifier(noSources, isAliveIn(procRoot));
+  let known: ReadonlyMap<number, Candidate> = new Map();
 
   function liveState(pid: number): ReturnType<typeof parseProcessState> {
     const state = parseProcessState(readRecord(`${procRoot}/${pid}/stat`));
@@ -63,9 +75,7 @@ export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwner
   async function readOwners(
     processes: readonly NewProcess[],
     signal: AbortSignal,
-  ): Promise<
-    readonly { readonly pid: number; readonly process: OwnedProcess; readonly isSettled: boolean }[]
-  > {
+  ): Promise<readonly (Candidate & { readonly isSettled: boolean })[]> {
     const names = await readNames(options, processes, signal);
     const inMemory = (pid: number) => [`${procRoot}/${pid}/cmdline`, `${procRoot}/${pid}/environ`] as const;
     const statusOf = (pid: number): string => readRecord(`${procRoot}/${pid}/status`);
@@ -79,6 +89,7 @@ export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwner
       const [commandLine, environment = null] = inMemory(pid).map((path) => texts.get(path));
       const step = texts.get(titles[index] ?? "") ?? "";
       const owner = ownerOfProcess({ status, cgroup, environment, step }, names);
+      const uid = /^Uid:\s+(\d+)/m.exec(status)?.[1];
       const command = commandName(commandLine ?? "") || plainText(name);
       const rank = parseRankEnvironment(environment ?? "");
       const containerId = containerIdOfCgroup(cgroup);
@@ -91,11 +102,16 @@ export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwner
           startTicks,
           letter,
           ...rank,
+          ...(uid !== undefined && { uid: Number(uid) }),
           ...(containerId !== undefined && { containerId }),
           ...(slurm?.hasGpus && { hasGpuAllocation: true }),
           ...(slurm?.jobId === owner.id && { appendsOutput: slurm.appendsOutput === true }),
           ...(isNotebook(commandLine ?? "") && { isInteractive: true }),
         },
+        unclaimed: unclaimedOwner(owner, { status, cgroup, environment, step }, names),
+        // The UID of a pod or container is chosen by its image.
+        needsName:
+          !names.isElsewhere && ["slurm", "user"].includes(owner.kind) && /^\d+$/.test(owner.user ?? ""),
         isSettled: environment !== null,
       };
     });
@@ -103,15 +119,17 @@ export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwner
 
   return {
     async read(pids, signal) {
-      const settled = new Map<number, OwnedProcess>();
+      const settled = new Map<number, Candidate>();
       const fresh: NewProcess[] = [];
       for (const pid of pids) {
         const state = liveState(pid);
         if (state === null) continue;
         const before = known.get(pid);
-        if (before?.startTicks === state.startTicks)
-          settled.set(pid, before.letter === state.letter ? before : { ...before, letter: state.letter });
-        else {
+        if (before?.process.startTicks === state.startTicks) {
+          if (before.process.letter !== state.letter)
+            before.process = { ...before.process, letter: state.letter };
+          settled.set(pid, before);
+        } else {
           const status = readRecord(`${procRoot}/${pid}/status`);
           fresh.push({ ...state, status, cgroup: readRecord(`${procRoot}/${pid}/cgroup`) });
         }
@@ -119,9 +137,9 @@ export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwner
       const read = fresh.length === 0 ? [] : await readOwners(fresh, signal);
       // One that ended meanwhile had no environment any more, and would seem to belong to no job.
       const found = read.filter(({ pid }) => liveState(pid) !== null);
-      for (const { pid, process, isSettled } of found) if (isSettled) settled.set(pid, process);
+      for (const one of found) if (one.isSettled) settled.set(one.pid, one);
       known = settled;
-      const all = new Map([...settled, ...found.map(({ pid, process }) => [pid, process] as const)]);
+      const all = await verify([...settled.values(), ...found.filter(({ isSettled }) => !isSettled)]);
       return jobOfPod === undefined ? all : joinPods(all, await jobsOfPods([...all.values()], jobOfPod));
     },
   };
@@ -148,12 +166,12 @@ async function readNames(
   { procRoot, etcRoot, podLogsRoot, hostRoot = "/" }: ProcessOwnersOptions,
   processes: readonly NewProcess[],
   signal: AbortSignal,
-): Promise<HostNames> {
+): Promise<HostNames & { readonly isElsewhere: boolean }> {
   const [own, first] = ["self", "1"].map((pid) => readRecord(`${procRoot}/${pid}/cgroup`));
   const isElsewhere = hostRoot === "/" && seesHostFromContainer(own ?? "", first ?? "");
   const list = isElsewhere ? `${procRoot}/1/root/etc/passwd` : followLinks(hostRoot, join(etcRoot, "passwd"));
   const users = await readKernelFile(list, signal).catch(() => null);
   const hasPods = processes.some(({ cgroup }) => cgroup.includes("pod"));
   const pods = hasPods ? await readdir(podLogsRoot).catch(() => []) : [];
-  return { users: parseUserNames(users ?? "root::0"), pods: parsePodNames(pods) };
+  return { users: parseUserNames(users ?? "root::0"), pods: parsePodNames(pods), isElsewhere };
 }

@@ -5,7 +5,6 @@ export interface SlurmEnvironment {
   /** Null in a process that no job started. */
   readonly jobId: string | null;
   readonly jobName: string;
-  readonly user: string | null;
   /** `JOB_TASK`, for a task of a job array. */
   readonly arrayId?: string;
   readonly hasGpus?: true;
@@ -30,6 +29,5 @@ export function parseSlurmEnvironment(text: string): SlurmEnvironment {
     ...(values.get("SLURM_OPEN_MODE") === "a" && { appendsOutput: true }),
     jobId: /^\d{1,20}$/.test(jobId) ? jobId : null,
     jobName: values.get("SLURM_JOB_NAME") ?? "",
-    user: values.get("SLURM_JOB_USER") ?? null,
   };
 }

@@ -15,7 +15,8 @@ export function findSlurmStep(status: string, statusOf: (pid: number) => string)
     const parent = Number(/^PPid:\s+(\d+)/m.exec(text)?.[1] ?? 0);
     if (parent <= 1) return null;
     text = statusOf(parent);
-    if (/^Name:\s+slurmstepd$/m.test(text)) return parent;
+    // Any user can give a process this name.
+    if (/^Name:\s+slurmstepd$/m.test(text) && /^Uid:\s+0\s/m.test(text)) return parent;
   }
   return null;
 }

@@ -16,6 +16,8 @@ export interface RankReading extends RankNumber {
   readonly owner: JobOwner;
   /** Its own pod, where the owner is a job of pods. */
   readonly pod?: JobOwner;
+  /** Its real UID. Missing for a rank that an older agent saved. */
+  readonly uid?: number | undefined;
   readonly command: string;
   readonly startedAt: number | null;
   /** The kernel's letter for what its main thread does. */
@@ -150,8 +152,8 @@ const killed = rankEnds.unreported;
 export const killedForMemory: string = rankEnds.outOfMemory;
 
 export function rememberedRank(rank: KnownRank): RememberedRank {
-  const { pid, startTicks, owner, startedAt, gpus } = rank;
-  return { pid, startTicks, rank: rank.rank, owner, startedAt, gpus };
+  const { pid, startTicks, owner, startedAt, gpus, uid } = rank;
+  return { pid, startTicks, rank: rank.rank, owner, startedAt, gpus, ...(uid !== undefined && { uid }) };
 }
 
 /** A rank of which an earlier start of the agent knew. It may have ended since. */

@@ -21,7 +21,7 @@ import { nextRanks, toNodeRuns } from "./next-ranks.ts";
 import { createRankReader } from "./rank-reader.ts";
 import { createRequeueWatch } from "./requeue-watch.ts";
 import { isTraining, takeEndedRuns } from "./run-end.ts";
-import { createStatusFiles, statusFileName } from "./status-files.ts";
+import { createStatusFiles, lastStatus, statusFileName } from "./status-files.ts";
 
 export interface RunWatchOptions extends ExitWatchOptions {
   /** Where ranks keep their status files, as the host names it. It is made where that is possible. */
@@ -97,8 +97,7 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
         .map((rank) =>
           rank.process === "ended" ? rank : { ...rank, gpus: onGpus.get(rank.pid) ?? rank.gpus },
         );
-      const lastWords = ({ pid, startTicks }: KnownRank) =>
-        files.find((file) => file.pid === pid && file.status.startTicks === startTicks)?.status ?? null;
+      const lastWords = (rank: KnownRank) => lastStatus(files, rank);
       const outOfMemory = new Set([
         ...faults.flatMap(killedProcess),
         ...oomKills.filter(({ at }) => now - at < recentKillSeconds).map(({ pid }) => pid),

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { createStatusFiles } from "./status-files.ts";
+import { createStatusFiles, lastStatus } from "./status-files.ts";
 
 const startTicks = 5000;
 let top = "";
@@ -41,6 +41,16 @@ function pidsByRank(): Record<string, number | null> {
   const files = createStatusFiles(join(top, "runs"), join(top, "proc"))(0, 10);
   return Object.fromEntries(files.map(({ status, pid, wasSeen }) => [status.rank, wasSeen ? pid : null]));
 }
+
+it("ignores a file that another user wrote for a rank that has exited", () => {
+  write(0);
+  const files = createStatusFiles(join(top, "runs"), join(top, "proc"))(0, 10).map((file) => ({
+    ...file,
+    uid: 1001,
+  }));
+  expect(lastStatus(files, { pid: 1, startTicks, uid: 1000 })).toBeNull();
+  expect(lastStatus(files, { pid: 1, startTicks, uid: 1001 })).toMatchObject({ rank: 0 });
+});
 
 describe("ranks whose containers start in the same 10 ms", () => {
   it.each([

@@ -135,6 +135,23 @@ export function createStatusFiles(folder: string, procRoot: string): ReadStatusF
   };
 }
 
+/** The status that a process left behind. Any user can write a file that names a process which has exited. */
+export function lastStatus(
+  files: readonly StatusFile[],
+  {
+    pid,
+    startTicks,
+    uid,
+  }: { readonly pid: number; readonly startTicks: number; readonly uid?: number | undefined },
+): RankStatus | null {
+  const isOwn = (file: StatusFile): boolean =>
+    file.wasSeen || file.uid === 0 || file.uid === (uid ?? file.uid);
+  return (
+    files.find((file) => file.pid === pid && file.status.startTicks === startTicks && isOwn(file))?.status ??
+    null
+  );
+}
+
 export function listProcesses(procRoot: string): readonly number[] {
   return list(procRoot, /^\d+$/, maxProcesses).map(Number);
 }

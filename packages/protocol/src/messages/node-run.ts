@@ -162,6 +162,7 @@ export const rememberedRankSchema = nodeRank.pick({ pid: true, rank: true }).ext
   /** Ticks after boot; with the pid it names one process for ever. */
   startTicks: z.number(),
   owner: jobOwnerSchema,
+  uid: z.number().optional(),
   startedAt: maybeNumber,
   gpus: z.array(text).max(64),
 });

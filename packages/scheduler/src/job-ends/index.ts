@@ -3,5 +3,6 @@
 export { areJobsHidden } from "../slurm/privacy.ts";
 export type { JobEnd, UnknownEnd } from "./job-end.ts";
 export { type ReadPodEnd, readPodEnd, readPodsEnd } from "./pod-queries.ts";
-export { createSlurmEndReader, readRequeueTarget } from "./slurm-queries.ts";
+export type { SlurmIdentity } from "./slurm-identity.ts";
+export { createSlurmEndReader, readRequeueTarget, readSlurmIdentity } from "./slurm-queries.ts";
 export type { RequeueTarget } from "./slurm-requeue.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { createSlurmEndReader, readRequeueTarget } from "./slurm-queries.ts";
+import { createSlurmEndReader, readRequeueTarget, readSlurmIdentity } from "./slurm-queries.ts";
 
 const { signal } = new AbortController();
 const fail = (message: string): string => `echo 'slurm_load_jobs error: ${message}' >&2; exit 1`;
@@ -41,6 +41,17 @@ it.each([
   ["a missing command", "exit 127", "none"],
 ])("handles %s", async (_, script, expected) => {
   expect(await createSlurmEndReader(slurm(script).env)("7", signal)).toBe(expected);
+});
+
+it.each([
+  ["echo '8 1000 R 7_1\n7 1000 R 7_2'", { uid: 1000, isActive: true, arrayId: "7_2" }],
+  ["echo 7 0 CD 7", { uid: 0, isActive: false, arrayId: null }],
+  [fail("Invalid job id specified"), "unlisted"],
+  [fail("Unable to contact slurm controller"), "unavailable"],
+  [fail("Could not establish a configuration source"), "no_slurm"],
+  ["exec /usr/bin/env /missing/squeue", "no_slurm"],
+])("reads a job's identity from %j", async (script, expected) => {
+  expect(await readSlurmIdentity(slurm(script).env, "7")).toEqual(expected);
 });
 
 it("finds a job by its SLUID", async () => {

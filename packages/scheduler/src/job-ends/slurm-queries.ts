@@ -1,7 +1,9 @@
+import { notConfigured } from "../slurm/access.ts";
 import { failedWith, isOutage, runSlurm, type SlurmCall } from "../slurm/commands.ts";
 import { areJobsHidden } from "../slurm/privacy.ts";
 import type { JobEnd, UnknownEnd } from "./job-end.ts";
 import { endColumns, parseSlurmEnd } from "./slurm-end.ts";
+import { identityColumns, parseSlurmIdentity, type SlurmIdentity } from "./slurm-identity.ts";
 import { parseRequeueTarget, type RequeueTarget, requeueColumns } from "./slurm-requeue.ts";
 
 const timeoutMs = 5000;
@@ -37,6 +39,16 @@ export async function readRequeueTarget(
   return parseRequeueTarget(
     await readColumns({ env, signal, timeoutMs }, id, requeueColumns).catch(() => []),
   );
+}
+
+/** Never throws. */
+export async function readSlurmIdentity(env: NodeJS.ProcessEnv, id: string): Promise<SlurmIdentity> {
+  try {
+    return parseSlurmIdentity(await readColumns({ env, timeoutMs }, id, identityColumns));
+  } catch (error) {
+    if (failedWith(error, /invalid job id/i)) return "unlisted";
+    return failedWith(error, notConfigured) ? "no_slurm" : "unavailable";
+  }
 }
 
 /**

@@ -3,8 +3,8 @@ import { errorText, type SchedulerAccess } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import { failedWith, runSlurm, type SlurmCall } from "./commands.ts";
 
-/** The errors on a host without scontrol, or with neither slurm.conf nor the address of a server that has one. */
-export const notConfigured: RegExp = /dns_srv|configuration source|env: .*scontrol.*No such file/i;
+/** The errors on a host without Slurm's commands, or with neither slurm.conf nor the address of a server that has one. */
+export const notConfigured: RegExp = /dns_srv|configuration source|env: .*(?:scontrol|squeue).*No such file/i;
 
 interface User {
   readonly uid: number;
