@@ -36,26 +36,78 @@ __all__ = ["HuggingFace", "Lightning", "checkpoint", "evaluation", "loss", "watc
 _HEAD = struct.Struct("<8sIIiiQ")  # RINGRIFT, version, pid, rank, world, start in ticks after boot
 _STATE = struct.Struct("<19d")  # in the order of _Rank.write; its first and last number are equal
 _PHASE, _PHASE_AT = struct.Struct("<2d"), slice(64, 80)  # the phase and its time, within the state
+_VALID, _VALID_AT = struct.Struct("<2d"), slice(192, 208)  # step and time of the last checkpoint with a finite loss
 _PLACE_AT, _STATE_AT, _FLAGS_AT, _TEXT_AT, _SIZE = 16, 32, 184, 256, 512
 _NO_LOOP, _INTERACTIVE, _OF_LIBRARY, _IN_GROUP, _OPENS_LOADER = 1, 2, 4, 8, 16  # the flags
 _START = ".start"  # ends the name of the file before the first loop: older agents would take a long start for a hang
 _STARTING, _DATA, _STEP, _CHECKPOINT, _EVALUATION, _DONE = range(6)
 _NONE = float("nan")
 _RECENT = 100  # steps
+_DECAY = 1 - 1 / _RECENT
 
 _rank = None  # of this process, once an agent may read it
+
+
+class _Updates:
+    """A loop that updates the model after every `size` batches, and after its last batch."""
+
+    ends_with_loader = True
+
+    def __init__(self, size=1):
+        self.size, self.batches = size, 0  # batches since the last update
+
+    def due(self):
+        """How many updates the current batch completes."""
+        return 1 if self.batches + 1 >= self.size else 0
+
+
+class _AccelerateUpdates(_Updates):
+    ends_with_loader = False
+
+    def __init__(self, state):
+        super().__init__(state["plugin_kwargs"]["num_steps"])
+        self.state = state
+
+    def due(self):
+        return 1 if self.state.get("sync_gradients", True) else 0
+
+
+class _ReportedUpdates(_Updates):
+    """A callback sets `done` from its framework's step counter."""
+
+    ends_with_loader, done = False, 0
+
+    def due(self):
+        return self.done
+
+
+def _updates_for(accumulate):
+    try:
+        if accumulate is not None:
+            return _Updates(max(1, int(accumulate)))
+        if "accelerate.state" in sys.modules:  # the loader itself may be hidden behind tqdm or enumerate
+            return _AccelerateUpdates(sys.modules["accelerate.state"].GradientState._shared_state)
+    except Exception as error:
+        _drop_any(error)
+    return _Updates()
 
 
 class _Rank:
     def __init__(self):
         self.pid = os.getpid()
-        self.seq = self.step = self.steps = self.end = 0
+        self.seq = self.step = self.steps = self.end = 0  # `step` counts optimizer updates, and `steps` batches
+        self.offset = None  # the last `step` argument that was applied
+        self.updates = _Updates()  # of the current loop
+        self.recent_batches = self.recent_updates = 0.0  # decaying sums
+        self.batches_per_step = 1
+        self.loss_batch = self.finite_batch = -1  # the last batch with a loss, and with a finite one
+        self.unconfirmed = None  # batch, step and time of a checkpoint that no finite loss covers yet
         self.phase, self.phase_at = _STARTING, _now()
         self.step_at = self.mean = self.longest = self.own = self.end_at = _NONE
         self.loss = self.loss_at = self.saved_step = self.saved_at = self.paused_until = _NONE
         self.pauses = {_CHECKPOINT: _NONE, _EVALUATION: _NONE}
         self.loop = None  # the one that counts
-        self.outer = []  # those that go on when it is over, and their phases
+        self.outer = []  # those that go on when it is over, with their phases and updates
         self.pausing = 0
         self.exit_code = None  # until sys.exit is called
         self.worst = self.worst_before = self.loading = self.paused = 0.0
@@ -65,6 +117,7 @@ class _Rank:
         self.thread = None  # of its loop; None before the first one
         self.path = os.path.join(os.path.abspath(_folder()), os.urandom(12).hex())
         self.map = self.open(self.path + _START)
+        self.map[_VALID_AT] = _VALID.pack(_NONE, _NONE)
         self.introduce()
         self.write()
 
@@ -106,7 +159,7 @@ class _Rank:
             _STATE.pack_into(
                 self.map, _STATE_AT, seq,
                 self.step, self.step_at, self.steps, self.phase, self.phase_at,
-                self.mean, self.longest, self.own,
+                self.mean * self.batches_per_step, self.longest, self.own * self.batches_per_step,
                 self.pauses[_CHECKPOINT], self.pauses[_EVALUATION],
                 self.loss, self.loss_at, self.saved_step, self.saved_at, self.paused_until,
                 self.end, self.end_at, seq,
@@ -142,7 +195,10 @@ class _Rank:
         took = now - self.begun - self.paused
         self.begun = self.step_at = now
         self.paused = 0.0
-        self.step += 1
+        done = self.updates.due()
+        self.updates.batches += 1
+        if done:
+            self.advance(done)
         self.steps = steps = self.steps + 1
         if steps <= 2:  # they compile and fill caches
             return
@@ -158,11 +214,56 @@ class _Rank:
             self.worst = took
         self.longest = self.worst if self.worst > self.worst_before else self.worst_before
 
-    def begin(self, loop):
+    def advance(self, done):
+        """Counts optimizer updates. Batches per update are measured, because the last one of an epoch can have fewer."""
+        self.step += done
+        self.recent_batches = self.recent_batches * _DECAY + self.updates.batches
+        self.recent_updates = self.recent_updates * _DECAY + done
+        self.batches_per_step, self.updates.batches = self.recent_batches / self.recent_updates, 0
+
+    def batch(self):
+        """The number of the current batch, or of the last one between batches."""
+        return self.steps + (self.phase == _STEP)
+
+    def step_to_save(self):
+        """A checkpoint includes the current batch's update if it follows the loss or ends an accumulation."""
+        is_late = self.phase == _STEP and (self.loss_batch > self.steps or self.updates.batches > 0)
+        return self.step + (self.updates.due() if is_late else 0)
+
+    def set_loss(self, value, batch, is_reliable=True):
+        # An invalid loss keeps the time of the first one.
+        if isfinite(value) or not self.has_invalid_loss():
+            self.loss_at = _now()
+        self.loss, self.loss_batch = value, batch
+        if not isfinite(value):
+            self.unconfirmed = None
+        elif is_reliable:
+            self.finite_batch = max(batch, self.finite_batch)
+            self.confirm()
+        self.write()
+
+    def has_invalid_loss(self):
+        return not isfinite(self.loss) and not isnan(self.loss_at)
+
+    def set_checkpoint(self, batch, step):
+        self.saved_step, self.saved_at = step, _now()
+        if not self.has_invalid_loss():
+            self.unconfirmed = batch, step, self.saved_at
+            self.confirm()
+
+    def confirm(self):
+        """The loss may be reported only at intervals, so a checkpoint after the last finite one proves nothing."""
+        saved = self.unconfirmed
+        if saved and saved[0] <= self.finite_batch and self.map is not None:
+            self.map[_VALID_AT], self.unconfirmed = _VALID.pack(*saved[1:]), None
+
+    def begin(self, loop, updates):
         """The loop that began last counts, so that one left in its middle stops nothing."""
         if self.loop is not None:
-            self.outer.append((self.loop, self.phase))
-        self.loop, self.phase = loop, _STARTING
+            self.outer.append((self.loop, self.phase, self.updates))
+        self.loop, self.phase, self.updates = loop, _STARTING, updates
+        if not self.recent_updates:
+            self.batches_per_step = updates.size
         self.begun, self.paused, self.exit_code, self.cut = _now(), 0.0, None, False
         self.phase_at = self.begun
         is_first, self.thread = self.thread is None, _thread()
@@ -178,7 +279,9 @@ class _Rank:
             self.left = self.phase, self.step, self.steps, self.step_at
             if self.phase == _STEP:
                 self.count(_now())
-            self.loop, phase = self.outer.pop() if self.outer else (None, _DONE)
+            elif self.updates.batches and self.updates.ends_with_loader:
+                self.advance(1)
+            self.loop, phase, self.updates = self.outer.pop() if self.outer else (None, _DONE, self.updates)
             self.enter(phase)
         else:
             self.outer = [other for other in self.outer if other[0] is not loop]
@@ -348,8 +451,8 @@ class _Loop:
 
     rank, mark = None, False  # the rank is False where nobody reads it
 
-    def __init__(self, loader, step):
-        self.loader, self.step = loader, step
+    def __init__(self, loader, step, accumulate):
+        self.loader, self.step, self.accumulate = loader, step, accumulate
         self.ask, self.kept = partial(next, loader), []
 
     def begin(self, stand_in):
@@ -357,13 +460,14 @@ class _Loop:
         if rank is None:
             self.rank = False
         elif not rank.pausing:
+            updates = _updates_for(self.accumulate)
             # Weak, or the rank would keep the loader alive. Python drops the error of a signal's handler
             # in such a callback, so it exists only while the loop is open.
             self.rank, self.mark = rank, ref(stand_in, partial(_let_go, rank))
-            rank.begin(self.mark)
+            rank.begin(self.mark, updates)
             step, self.step = self.step, None
-            if step is not None:
-                rank.step = int(step)
+            if step is not None and int(step) != rank.offset:  # each epoch may pass the same one
+                rank.step = rank.offset = int(step)
         return self.rank
 
     @_safe
@@ -405,7 +509,7 @@ class _StandIn:
             batches = iter(loop.loader)
         finally:
             _opens_loader(False)
-        return self if batches is loop.loader else watch(batches, loop.step)
+        return self if batches is loop.loader else watch(batches, loop.step, loop.accumulate)
 
     def __getattribute__(self, name):
         if name in ("__iter__", "__next__"):
@@ -559,22 +663,24 @@ def _must_stay(loader, caller):
     return False
 
 
-def watch(loader, step=None):
-    """Wraps a data loader and reports a step per batch. Everything else is delegated to the loader.
+def watch(loader, step=None, accumulate=None):
+    """Wraps a data loader and reports its steps. Everything else is delegated to the loader.
 
     `step` is the number of steps already completed, when resuming from a checkpoint.
+    `accumulate` is the number of batches per optimizer step. The default is 1, or Accelerate's setting.
     """
     if _rank is None and not _has_folder():
         return loader  # nobody would read the steps
     try:
         if type(type(loader)) is _Type:
-            if step is None:
+            if step is None and accumulate is None:
                 return loader
-            loader = _own(loader)
+            inner = _loop(loader)
+            loader, step, accumulate = inner.loader, inner.step if step is None else step, accumulate or inner.accumulate
         if _must_stay(loader, sys._getframe(1)):
             return loader
         watched = object.__new__(_type_for(type(loader)))
-        _StandIn._loop.__set__(watched, _Loop(loader, step))
+        _StandIn._loop.__set__(watched, _Loop(loader, step, accumulate))
     except Exception as error:
         _drop_any(error)
         return loader
@@ -589,12 +695,7 @@ def loss(value):
     """Reports the loss, including NaN. Tensors are ignored because reading one may block."""
     if _rank and isinstance(value, Real):
         try:
-            value, before = float(value), _rank.loss
-            # Of one that is no number, the time is that of the first.
-            if isfinite(value) or isfinite(before) or isnan(_rank.loss_at):
-                _rank.loss_at = _now()
-            _rank.loss = value
-            _rank.write()
+            _rank.set_loss(float(value), _rank.batch())
         except Exception as error:
             _drop_any(error)
 
@@ -602,14 +703,16 @@ def loss(value):
 class _Pause:
     rank = None
 
-    def __init__(self, phase):
-        self.phase = phase
+    def __init__(self, phase, step=None):
+        self.phase, self.step = phase, step
 
     @_safe
     def __enter__(self):
         self.rank = rank = _rank if _rank and _rank.thread and not _rank.pausing else None
         # The steps go on while another thread saves.
-        self.beside = rank and rank.thread != _thread() and rank.loop is not None and (rank.step,)
+        self.beside = rank and rank.thread != _thread() and rank.loop is not None
+        if rank:
+            self.saved = rank.batch(), self.step if isinstance(self.step, Real) else rank.step_to_save()
         if rank and not self.beside:
             self.before, rank.pausing = rank.phase, 1
             rank.enter(self.phase)
@@ -620,7 +723,7 @@ class _Pause:
         rank = self.rank
         if rank and self.beside:
             if kind is None and self.phase == _CHECKPOINT:
-                rank.saved_step, rank.saved_at = self.beside[0], _now()
+                rank.set_checkpoint(*self.saved)
         elif rank:
             rank.pausing = 0
             rank.paused_until = _now()
@@ -629,13 +732,16 @@ class _Pause:
             if kind is None:
                 rank.pauses[self.phase] = max(took, rank.pauses[self.phase])
                 if self.phase == _CHECKPOINT:
-                    rank.saved_step, rank.saved_at = rank.step, rank.paused_until
+                    rank.set_checkpoint(*self.saved)
             rank.enter(self.before)
 
 
-def checkpoint():
-    """Context manager that marks checkpoint saving, during which other ranks may wait."""
-    return _Pause(_CHECKPOINT)
+def checkpoint(step=None):
+    """Context manager that marks checkpoint saving, during which other ranks may wait.
+
+    `step` is the checkpoint's step number. The default is the number of completed steps.
+    """
+    return _Pause(_CHECKPOINT, step)
 
 
 def evaluation():
@@ -652,12 +758,13 @@ class _Hooks:
         return self._make, ()
 
     @_safe
-    def _begin(self):
+    def _begin(self, state):
         self._leave()  # of a training that an error ended
         self._end()
         self._rank = _here()
         if self._rank:
-            self._rank.begin(self)
+            self._rank.begin(self, _ReportedUpdates(getattr(state, "accumulate_grad_batches", 1)))
+            self._rank.step = getattr(state, "global_step", 0)
             self._rank.load(self)
 
     @_safe
@@ -667,9 +774,12 @@ class _Hooks:
 
     @_safe
     def _load(self, step):
-        if self._rank and self._rank.loop is self:
-            self._rank.step = step - 1
-            self._rank.load(self)
+        rank = self._rank
+        if rank and rank.loop is self:
+            done = max(0, step - rank.step) if rank.phase == _STEP else 0
+            rank.step, rank.updates.done = step - done, done
+            rank.load(self)
+            rank.updates.done = 0
 
     @_safe
     def _end(self):
@@ -708,7 +818,7 @@ def HuggingFace():
                 self._enter(_CHECKPOINT)
 
         def on_train_begin(self, args, state, control, **_):
-            self._begin()
+            self._begin(state)
 
         def on_step_begin(self, args, state, control, **_):
             self._leave()  # another callback may have called it off
@@ -740,10 +850,12 @@ def HuggingFace():
             value, norm = map((logs or {}).get, ("loss", "grad_norm"))
             # By default, the Trainer omits non-finite losses and logs 0 if none is left.
             # A non-finite norm alone is normal with fp16 loss scaling.
-            if isinstance(value, Real) and value == 0 and isinstance(norm, Real) and not isfinite(norm):
-                if getattr(args, "logging_nan_inf_filter", True):
-                    value = float("nan")
-            loss(value)
+            if not (isinstance(value, Real) and isinstance(norm, Real)) or isfinite(norm):
+                loss(value)
+            elif value == 0 and getattr(args, "logging_nan_inf_filter", True):
+                loss(float("nan"))
+            elif _rank:  # the mean can hide NaN in the interval's last steps
+                _rank.set_loss(float(value), _rank.batch(), is_reliable=False)
 
         def on_train_end(self, args, state, control, **_):
             self._leave()
@@ -752,8 +864,43 @@ def HuggingFace():
     return Callback()
 
 
+class _TensorLoss:
+    """Reports loss tensors without waiting for a GPU: each is copied asynchronously, and read once it has arrived."""
+
+    pending = None
+
+    def add(self, trainer, module, outputs):
+        self.poll()
+        try:
+            value = outputs.get("loss") if isinstance(outputs, dict) else outputs
+            if self.pending or value is None:
+                return
+            value, copied = value.detach(), None
+            if value.device.type == "cuda":
+                stream = sys.modules["torch"].cuda.current_stream(value.device)
+                value, copied = value.to("cpu", non_blocking=True), stream.record_event()
+            elif value.device.type != "cpu":
+                return
+            # Lightning has divided the loss by this number.
+            scale = trainer.accumulate_grad_batches if module.automatic_optimization else 1
+            self.pending = value, copied, scale, _rank.batch()
+        except Exception as error:
+            _drop_any(error)
+        self.poll()
+
+    def poll(self):
+        try:
+            if self.pending:
+                value, copied, scale, batch = self.pending
+                if copied is None or copied.query():
+                    self.pending = None
+                    _rank.set_loss(float(value) * scale, batch)
+        except Exception as error:
+            _drop_any(error)
+
+
 def _save_checkpoint(trainer, *args, **kwargs):
-    with checkpoint():
+    with checkpoint(getattr(trainer, "global_step", None)):
         return type(trainer).save_checkpoint(trainer, *args, **kwargs)
 
 
@@ -771,7 +918,8 @@ def Lightning():
             self._introduce()
 
         def on_train_start(self, trainer, module):
-            self._begin()
+            self._loss = _TensorLoss()
+            self._begin(trainer)
             if self._rank:  # Lightning has no hook at the end of a checkpoint, and none for one of weights alone
                 vars(trainer).setdefault("save_checkpoint", partial(_save_checkpoint, trainer))
 
@@ -781,9 +929,13 @@ def Lightning():
 
         def on_train_batch_start(self, trainer, module, *_):
             self._work()
+            if self._rank:
+                self._loss.poll()
 
-        def on_train_batch_end(self, trainer, module, *_):
+        def on_train_batch_end(self, trainer, module, outputs=None, *_):
             self._load(trainer.global_step)
+            if self._rank and not self._rank.updates.batches:  # once per optimizer step
+                self._loss.add(trainer, module, outputs)
 
         def on_validation_start(self, trainer, module):
             self._enter(_EVALUATION)
