@@ -21,6 +21,7 @@ export { jobAdvice } from "./runs/job-advice.ts";
 export { joinRuns } from "./runs/join-runs.ts";
 export { gpusShowHang } from "./runs/motion-by-gpus.ts";
 export { ReportedRuns } from "./runs/reported-runs.ts";
+export { waitingBetweenBatches } from "./runs/waiting-ranks.ts";
 export { sharedCauses } from "./shared-causes.ts";
 export { isHung, needsStacks } from "./suspected-hangs.ts";
 export {

@@ -3,6 +3,7 @@ import { type Alert, type FaultKind, jobOfSubject, type OpenFault, stopsWork } f
 import type { RunningJob } from "./running-jobs.ts";
 import { isLost, type PlacedRank, phaseOf } from "./runs/placed-rank.ts";
 import { waitsForDisk } from "./runs/rank-signs.ts";
+import { waitingBetweenBatches } from "./runs/waiting-ranks.ts";
 
 type AlertIdentity = Pick<Alert, "node" | "kind" | "subject">;
 
@@ -100,7 +101,10 @@ function faultKey(node: string, { kind, subject }: Pick<Alert, "kind" | "subject
 }
 
 function symptomOf({ run: { ranks }, judged }: RunningJob, now: number): Symptom | null {
-  const isLoading = (rank: PlacedRank): boolean => phaseOf(rank) === "data" || rank.stack?.state === "loader";
+  // Ranks that all wait for storage can be a batch apart.
+  const waiting = waitingBetweenBatches(ranks.some((rank) => phaseOf(rank) === "step") ? ranks : [], now);
+  const isLoading = (rank: PlacedRank): boolean =>
+    (phaseOf(rank) === "data" && !waiting.has(rank)) || rank.stack?.state === "loader";
   // One rank in its loader is more likely a bug in that job.
   if (ranks.some((rank) => waitsForDisk(rank, now)) || 2 * ranks.filter(isLoading).length > ranks.length)
     return "storage";

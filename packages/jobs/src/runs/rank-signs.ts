@@ -2,6 +2,7 @@
 import { endOrder, type RankPhase } from "@ringrift/protocol";
 import { oddStackText } from "./compare-stacks.ts";
 import { isGpuBusy, isLost, type PlacedRank, phaseOf, stepsToStart, stillSince } from "./placed-rank.ts";
+import { batchGap, isInCollective } from "./waiting-ranks.ts";
 
 /** Shorter waits for a disk are ordinary. */
 const diskWaitSeconds = 10;
@@ -42,7 +43,13 @@ export function signsOf(
   const resting = running.filter(({ load }) => load?.kind === "idle" && now - load.at >= gpuRestSeconds);
   const busy = running.filter(isGpuBusy);
   const isMoving = running.some((rank) => now - stillSince(rank) < diskWaitSeconds);
-  const isInOnePhase = telling.every((rank, _, [first = rank]) => phaseOf(rank) === phaseOf(first));
+  const { ahead, behind } = batchGap(telling, now);
+  const occupied = some(telling, (rank) => ownText(rank) !== "" && !ahead.has(rank)).filter(
+    (rank) => !isInCollective(rank, resting.length > 0),
+  );
+  const isInOnePhase = new Set(telling.filter((rank) => !ahead.has(rank)).map(phaseOf)).size <= 1;
+  const hasPeerInPhase = (rank: PlacedRank): boolean =>
+    isInOnePhase || (occupied.length > 1 && occupied.includes(rank));
   const outside = telling.some(({ hasJoined }) => hasJoined)
     ? telling.filter(({ hasJoined }) => hasJoined === false)
     : [];
@@ -56,7 +63,7 @@ export function signsOf(
       ranks: some(running, (rank) => waitsForDisk(rank, now)),
       why: () => "is blocked on disk or driver I/O",
     },
-    { ranks: some(telling, (rank) => ownText(rank) !== ""), why: ownText },
+    { ranks: occupied, why: ownText },
     unevenLoops(done, telling),
     unevenEnds(done, telling),
     { ranks: ranks.filter(({ rank }) => byStack.some((odd) => odd.rank === rank)), why: oddStackText },
@@ -66,14 +73,17 @@ export function signsOf(
     },
     // Ranks in other parts of the script differ in this anyway.
     {
-      ranks: isInOnePhase ? oddThread(running).filter(({ stack }) => stack?.state !== "communication") : [],
+      ranks: oddThread(running).filter(
+        (rank) => hasPeerInPhase(rank) && rank.stack?.state !== "communication",
+      ),
       why: ({ thread }) => threadTexts[thread ?? "waiting"],
     },
     {
       // Ranks that are a step apart may be so by the moment at which they were read.
       ranks: isMoving ? [] : some(telling, ({ progress }) => (progress?.step ?? least) === least),
-      why: ({ progress }) => `is at step ${progress?.step ?? 0}, behind the others`,
+      why: behindText,
     },
+    { ranks: behind, why: behindText },
   ];
 }
 
@@ -123,6 +133,7 @@ function startedAgain(ranks: readonly PlacedRank[]): readonly PlacedRank[] {
 const stepOf = ({ progress }: PlacedRank): number => progress?.step ?? 0;
 const left: Sign["why"] = (rank) =>
   `${rank.process === "ended" ? "exited" : "left its loop"} at step ${stepOf(rank)}`;
+const behindText: Sign["why"] = (rank) => `is at step ${stepOf(rank)}, behind the others`;
 const nobody: Sign = { ranks: [], why: left };
 
 /** Where some ranks have left their loop and the others are in a step: the fewer of the two. */

@@ -1,7 +1,7 @@
 // core: pure
 
 import type { PlacedRank, RunningJob } from "@ringrift/jobs";
-import { concernsJob, jobAdvice, progressOf } from "@ringrift/jobs/internal";
+import { concernsJob, jobAdvice, progressOf, waitingBetweenBatches } from "@ringrift/jobs/internal";
 import {
   type AlertRow,
   durationText,
@@ -46,9 +46,11 @@ export function composeJobDetail(parts: JobDetailParts): JobDetail {
   const gpus = new Map(
     nodes.flatMap((node) => (node.gpus ?? []).map((gpu) => [`${node.id} ${gpu.busId}`, gpu])),
   );
-  const ranks = (job?.run.ranks ?? []).map((rank) =>
-    jobRank(rank, job as RunningJob, gpus.get(`${rank.node} ${rank.gpu}`), nowSeconds, shown),
-  );
+  const waiting = waitingBetweenBatches(job?.judged.motion === "stuck" ? job.run.ranks : [], nowSeconds);
+  const ranks = (job?.run.ranks ?? []).map((rank) => ({
+    ...jobRank(rank, job as RunningJob, gpus.get(`${rank.node} ${rank.gpu}`), nowSeconds, shown),
+    ...(waiting.has(rank) && { doing: "waiting for other ranks" }),
+  }));
   const own = new Set(row.nodes.map(({ node }) => node));
   const isOwn = (alert: AlertRow): boolean =>
     own.has(alert.node ?? "") &&
