@@ -66,6 +66,7 @@ export { clip, maxTextLength } from "./faults/fault.ts";
 export { directReportText } from "./faults/runbook.ts";
 export { EventSubscribers } from "./health/event-subscribers.ts";
 export { SchedulerError } from "./health/scheduler-error.ts";
+export { checkpointBeforeInvalidLoss, resumeAfterInvalidLoss } from "./health/valid-checkpoint.ts";
 export { hostAndPort } from "./host-and-port.ts";
 export { readSeconds } from "./input/duration.ts";
 export { matchesGlob } from "./input/glob.ts";

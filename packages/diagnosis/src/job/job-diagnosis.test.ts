@@ -173,6 +173,8 @@ describe("a job that the scheduler does not call failed", () => {
 it("does not advise the last checkpoint for a job that ended with an invalid loss", () => {
   expect(diagnose(timeLimit, timeLimit).advice[0]?.text).toContain("the last checkpoint");
   expect(diagnose(timeLimit, { ...timeLimit, loss: "NaN" }).advice).toMatchObject([
-    { text: expect.stringContaining("before the loss became invalid") },
+    { text: expect.stringContaining("No checkpoint from before the invalid loss") },
   ]);
+  const diverged = { ...timeLimit, loss: "NaN", validCheckpointStep: 60 } as const;
+  expect(diagnose(timeLimit, diverged).advice[0]?.text).toContain("checkpoint at step 60,");
 });

@@ -1,9 +1,10 @@
 // core: pure
-import { faultCatalog, type JobAdvice, type JobOwner } from "@ringrift/protocol";
+import type { JobAdvice, JobOwner } from "@ringrift/protocol";
 import {
   type JobDiagnosis,
   type JobOutcome,
   type OutputStatus,
+  resumeAfterInvalidLoss,
   shellWord,
 } from "@ringrift/protocol/internal";
 import { describeFinding } from "../core/description.ts";
@@ -108,7 +109,8 @@ function adviceFor({ verdict, node, action }: Cause, parts: readonly JobOutcome[
 function adviceAfterInvalidLoss(cause: Cause, parts: readonly JobOutcome[]): readonly JobAdvice[] {
   // The advice for a job that the scheduler stopped is to resume from the last checkpoint.
   const others = cause.verdict === "scheduler" ? [] : adviceFor(cause, parts);
-  return [...others, { text: faultCatalog.loss_invalid.action, command: null }];
+  const [step] = parts.flatMap((part) => part.validCheckpointStep ?? []).sort((a, b) => a - b);
+  return [...others, { text: resumeAfterInvalidLoss(step), command: null }];
 }
 
 function avoid(node: string, kind: JobOwner["kind"] | undefined): JobAdvice {

@@ -1,6 +1,12 @@
 // core: pure
 import { diagnoseJob, diagnoseLogs, showsFailure } from "@ringrift/diagnosis/internal";
-import type { JobOutcome, LinkedFault, LogFinding, OutputStatus } from "@ringrift/protocol/internal";
+import {
+  checkpointBeforeInvalidLoss,
+  type JobOutcome,
+  type LinkedFault,
+  type LogFinding,
+  type OutputStatus,
+} from "@ringrift/protocol/internal";
 import { type KnownRank, killedForMemory } from "../ranks/known-rank.ts";
 import { describeRunEnd, type EndReason, type RunEnd } from "../ranks/run-end.ts";
 
@@ -43,6 +49,7 @@ export function composeOutcome({
   const worlds = group.flatMap(({ world }) => world ?? []);
   const meeting = group.find((rank) => rank.meeting !== undefined)?.meeting;
   const pods = new Set(group.flatMap(({ pod }) => pod?.name.slice(pod.name.indexOf("/") + 1) ?? []));
+  const valid = checkpointBeforeInvalidLoss(group.flatMap(({ status }) => status?.progress ?? []));
   const outcome: Outcome = {
     ...describeRunEnd(group, said ?? (hasRestarted ? nodeRestarted : null)),
     firstExitAt: Math.min(...exits),
@@ -50,6 +57,7 @@ export function composeOutcome({
     lastSeenAt: Math.max(...group.map(({ aliveAt }) => aliveAt)),
     world: worlds.length === 0 ? null : Math.max(...worlds),
     ...(meeting !== undefined && { meeting }),
+    ...(valid !== null && { validCheckpointStep: valid.step }),
     rankIds: [...new Set(group.flatMap(({ rank }) => rank ?? []))].sort((a, b) => a - b).slice(0, 128),
     ...(pods.size > 0 && { pods: [...pods].slice(0, 8) }),
     scheduler: said?.scheduler ?? null,

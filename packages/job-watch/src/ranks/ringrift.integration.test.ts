@@ -297,6 +297,16 @@ os.wait()`);
     ]);
   });
 
+  it("reports the last checkpoint before an invalid loss, which files of older clients lack", () => {
+    train(`
+for value in ringrift.watch([1, 1, "nan"]):
+  ringrift.loss(float(value))
+  with ringrift.checkpoint(): pass`);
+    expect(statuses()[0]?.progress).toMatchObject({ checkpoint: { step: 3 }, validCheckpoint: { step: 2 } });
+    const older = readFileSync(files()[0] ?? "").fill(0, 185, 256);
+    expect(parseStatusFile(older, 0)?.progress).not.toHaveProperty("validCheckpoint");
+  });
+
   it("keeps since when the loss is no number", () => {
     train(`
 for i, value in ringrift.watch(enumerate([1, "nan", "inf", "nan"])):

@@ -33,6 +33,8 @@ export interface RankStatus {
 const phases: readonly RankPhase[] = ["starting", "data", "step", "checkpoint", "evaluation", "done"];
 const stateAt = 32;
 const numbers = 19;
+/** Step and time. Older clients leave both 0. */
+const validCheckpointAt = 192;
 const textAt = 256;
 /** The bits of this byte are 0 in files of older writers. */
 const flagsAt = 184;
@@ -56,7 +58,11 @@ export function parseStatusFile(bytes: Buffer, bootedAt: number): RankStatus | n
   };
   const phaseTime = time(phaseAt);
   if (phaseTime === null) return null;
-  const savedTime = time(savedAt);
+  const saved = (step: number | undefined, when: number | undefined): RankProgress["checkpoint"] => {
+    const at = time(when);
+    return at === null ? null : { step: positive(step) ?? 0, at };
+  };
+  const [validStep, validAt] = [0, 8].map((offset) => bytes.readDoubleLE(validCheckpointAt + offset));
   const endTime = time(endAt);
   const lossTime = time(lossAt);
   const isValid = Number.isFinite(loss);
@@ -80,7 +86,8 @@ export function parseStatusFile(bytes: Buffer, bootedAt: number): RankStatus | n
       pausedUntil: time(pausedUntil),
       loss: lossTime === null ? null : lossOf(loss ?? Number.NaN),
       invalidLossSince: isValid ? null : lossTime,
-      checkpoint: savedTime === null ? null : { step: positive(savedStep) ?? 0, at: savedTime },
+      checkpoint: saved(savedStep, savedAt),
+      ...(!isValid && lossTime !== null && validAt !== 0 && { validCheckpoint: saved(validStep, validAt) }),
     },
     end: end === 0 || endTime === null ? null : { at: endTime, text: endText(bytes) },
     phaseAt: phaseTime,

@@ -32,13 +32,33 @@ it("asks for the nodes where no rank stands out, for nothing while the job moves
   ]);
   expect(commandsFor({}, "slurm", 1)).toEqual([]);
   expect(commandsFor({ progress: { loss: "NaN" } }, "slurm", 1)).toEqual([
-    "Resume from a checkpoint saved before the loss became invalid, and verify that its weights are finite. Lower the learning rate, or skip the bad data.",
+    "No checkpoint from before the invalid loss is known: resume from one whose weights are finite. Lower the learning rate, or skip the bad data.",
   ]);
 });
 
 it.each(["running", "ended"] as const)("names no checkpoint if a %s rank has an invalid loss", (process) => {
   const progress = stillFor(100, { phase: "data", loss: "NaN" });
-  expect(commandsFor({ process, progress }, "user").at(-1)).toBe(
-    "Restart the job from a checkpoint saved before the loss became invalid.",
-  );
+  expect(commandsFor({ process, progress }, "user").at(-1)).toMatch(/^Restart the job. No checkpoint/);
+});
+
+const saved = (step: number) => ({ step, at: now - 400 + step });
+const invalid = { loss: "NaN", invalidLossSince: saved(61).at, checkpoint: saved(280) } as const;
+
+it.each([
+  ["step 60,", [{ ...invalid, validCheckpoint: saved(60) }]],
+  [
+    "step 60,",
+    [
+      { ...invalid, checkpoint: null, validCheckpoint: null },
+      { ...invalid, validCheckpoint: saved(60) },
+    ],
+  ],
+  ["No checkpoint", [{ ...invalid, checkpoint: saved(60), validCheckpoint: null }]],
+  ["No checkpoint", [invalid, { ...invalid, invalidLossSince: now, validCheckpoint: saved(80) }]],
+  // Older clients and agents.
+  ["step 60,", [{ ...invalid, checkpoint: saved(60) }]],
+  ["No checkpoint", [invalid]],
+])("names the last checkpoint before an invalid loss, case %#: %s", (text, ranks) => {
+  const run = runOf(ranks.map((progress, rank) => rankAt(rank, { progress })));
+  expect(jobAdvice({ kind: "user", id: "a" }, judgeRun(run, now), run.ranks)[0]?.text).toContain(text);
 });

@@ -1,6 +1,6 @@
 // core: pure
-import { faultCatalog, type JobAdvice, type JobOwner } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import type { JobAdvice, JobOwner } from "@ringrift/protocol";
+import { checkpointBeforeInvalidLoss, resumeAfterInvalidLoss, shellWord } from "@ringrift/protocol/internal";
 import type { JobRequeue } from "./job-requeue.ts";
 import type { JudgedRun } from "./judge-run.ts";
 import { isLost, type PlacedRank, phaseOf } from "./placed-rank.ts";
@@ -15,12 +15,12 @@ export function jobAdvice(
   const warning =
     kind === "slurm" && !appends ? " Copy its output first, because a restart can overwrite it." : "";
   const restart: JobAdvice = {
-    text: `Restart the job${resumePoint(checkpoint, ranks)}.${warning}`,
+    text: `${restartText(checkpoint, ranks)}${warning}`,
     command: kind === "slurm" && target !== null ? `scontrol requeue ${shellWord(target)}` : null,
   };
   // It runs on, and whether it is worth that is for its owner to say.
   if (typeof loss === "string" && motion !== "stuck")
-    return [{ text: faultCatalog.loss_invalid.action, command: null }];
+    return [{ text: invalidLossText(ranks), command: null }];
   if (motion !== "stuck" && motion !== "may_be_stuck") return [];
   if (heldUpBy?.node === "")
     return [{ text: "Check the launcher's output on each node.", command: null }, restart];
@@ -43,11 +43,15 @@ export function jobAdvice(
   ];
 }
 
-function resumePoint(checkpoint: JudgedRun["checkpoint"], ranks: readonly PlacedRank[]): string {
-  // The loss is reported at intervals, so even a checkpoint from before the first invalid report can be affected.
+function restartText(checkpoint: JudgedRun["checkpoint"], ranks: readonly PlacedRank[]): string {
   if (ranks.some(({ progress }) => typeof progress?.loss === "string"))
-    return " from a checkpoint saved before the loss became invalid";
-  return checkpoint === null ? "" : ` from step ${checkpoint.step}`;
+    return `Restart the job. ${invalidLossText(ranks)}`;
+  return checkpoint === null ? "Restart the job." : `Restart the job from step ${checkpoint.step}.`;
+}
+
+function invalidLossText(ranks: readonly PlacedRank[]): string {
+  const saved = checkpointBeforeInvalidLoss(ranks.flatMap(({ progress }) => progress ?? []));
+  return resumeAfterInvalidLoss(saved?.step);
 }
 
 function readOutput(job: string, { pod }: PlacedRank): JobAdvice {

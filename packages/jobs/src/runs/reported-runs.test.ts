@@ -101,3 +101,20 @@ it("There is one run for each owner, and no more runs and ranks than a node may 
     runs.record("training", job, { step: 1, rank }, start);
   expect(runs.runs(start).at(-1)?.ranks).toHaveLength(maxRanksPerRun);
 });
+
+it("remembers the last checkpoint that a finite loss covers", () => {
+  const runs = new ReportedRuns();
+  const reports = [
+    { step: 20, loss: 1, state: "checkpoint" },
+    { step: 21 },
+    { step: 40, state: "checkpoint" },
+    { step: 41 },
+    { step: 50, loss: "NaN" },
+  ];
+  for (const report of reports)
+    runs.record("training", { kind: "slurm", id: "1", name: "", user: null }, report, report.step);
+  expect(runs.runs(50)[0]?.ranks[0]?.progress).toMatchObject({
+    checkpoint: { step: 40 },
+    validCheckpoint: { step: 20 },
+  });
+});

@@ -26,6 +26,9 @@ interface Rank {
   readonly reportedAt: number;
   readonly mark: StepMark;
   readonly progress: RankProgress;
+  /** The last step with a finite loss, and the last checkpoint that such a step covers. */
+  readonly finiteStep?: number | undefined;
+  readonly validCheckpoint?: RankProgress["checkpoint"];
 }
 
 /** What one owner's processes report about one stage. */
@@ -115,6 +118,7 @@ function firstOf(report: TrainerReport, now: number, earlier: EarlierStep): Rank
     firstAt: now,
     reportedAt: now,
     mark: firstMark(step),
+    ...(typeof loss === "number" && { finiteStep: step }),
     progress: {
       step,
       stepAt: earlier.step === step ? (earlier.progressAt ?? now) : now,
@@ -143,11 +147,17 @@ function nextOf(before: Rank, report: TrainerReport, now: number): Rank {
   const inPhase = phase === old.phase ? old : { ...old, phase, phaseAt: now, ...ofPhase(old, now) };
   const progress = moved ? { ...inPhase, ...ofStep(before, mark.last, now) } : inPhase;
   const invalidLossSince = typeof loss === "string" ? (old.invalidLossSince ?? now) : null;
+  const finiteStep = typeof lossIn(report) === "number" ? progress.step : before.finiteStep;
+  const isCovered =
+    typeof old.loss !== "string" && (progress.checkpoint?.step ?? Infinity) <= (finiteStep ?? -1);
+  const validCheckpoint = isCovered ? progress.checkpoint : (before.validCheckpoint ?? null);
   return {
+    finiteStep,
+    validCheckpoint,
     firstAt: before.firstAt,
     reportedAt: now,
     mark,
-    progress: { ...progress, loss, invalidLossSince },
+    progress: { ...progress, loss, invalidLossSince, ...(typeof loss === "string" && { validCheckpoint }) },
   };
 }
 

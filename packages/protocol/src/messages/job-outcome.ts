@@ -70,6 +70,8 @@ export const jobOutcomeSchema = z.object({
   /** When a rank was last seen running. Long before `endedAt` if the agent was not running at the end. */
   lastSeenAt: z.number(),
   world: count.nullable(),
+  /** After an invalid loss: the step of the last checkpoint before it, if one is known. */
+  validCheckpointStep: z.number().optional(),
   /** `MASTER_ADDR:MASTER_PORT`, which tells one user's runs apart. */
   meeting: short.optional(),
   /** The global ranks on this node. */

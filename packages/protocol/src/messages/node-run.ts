@@ -31,7 +31,7 @@ const rankProgress = z.object({
   /** The last step that it finished, and when; null before its first one. */
   step: seconds,
   stepAt: time.nullable(),
-  /** How many steps this process has made. */
+  /** How many loop iterations this process has made. With gradient accumulation, a step can have several. */
   steps: z.int().min(0),
   phase: z.enum(rankPhases).catch("step"),
   phaseAt: time,
@@ -49,6 +49,8 @@ const rankProgress = z.object({
   /** Since when the loss is no number; null for one that is. */
   invalidLossSince: time.nullable(),
   checkpoint: savedStep.nullable(),
+  /** While the loss is invalid: the last checkpoint that a finite loss covers. Older agents and clients omit it. */
+  validCheckpoint: savedStep.nullable().optional(),
 });
 /** How far a rank is, by what it says itself. */
 export interface RankProgress extends Shape<typeof rankProgress> {}
@@ -188,6 +190,9 @@ export function shiftRuns(runs: readonly NodeRun[], by: number): readonly NodeRu
         pausedUntil: moved(progress.pausedUntil),
         invalidLossSince: moved(progress.invalidLossSince),
         checkpoint: progress.checkpoint && { ...progress.checkpoint, at: progress.checkpoint.at + by },
+        ...(progress.validCheckpoint && {
+          validCheckpoint: { ...progress.validCheckpoint, at: progress.validCheckpoint.at + by },
+        }),
       },
     };
   };
