@@ -12,7 +12,7 @@ export {
 } from "./attempts.ts";
 export { findJob } from "./find-job.ts";
 export { JobCurves } from "./job-curves.ts";
-export { causingFault } from "./job-faults.ts";
+export { causingFault, jobProblem } from "./job-faults.ts";
 export { concernsJob, hitJobs, liveParts, mostHitJobs, progressOf } from "./jobs.ts";
 export { lostParts } from "./lost-parts.ts";
 export { composePastJob } from "./past-jobs.ts";

@@ -9,6 +9,7 @@ import {
   type OpenFault,
   stopsWork,
 } from "@ringrift/protocol";
+import { jobUser } from "@ringrift/protocol/internal";
 import type { RunningJob } from "./running-jobs.ts";
 import { jobAdvice } from "./runs/job-advice.ts";
 import { isAlertDeferred } from "./suspected-hangs.ts";
@@ -30,15 +31,22 @@ export function jobFaults(
   const found: OpenFault[] = [];
   for (const job of jobs) {
     if (found.length >= mostFaults) break;
-    const fault = faultOf(job);
-    if (fault === null || isAlertDeferred(job, now)) continue;
-    const { since, invalidLossSince } = job.judged;
-    const began = (fault.kind === "loss_invalid" ? invalidLossSince : since) ?? now;
+    const fault = jobProblem(job, now);
     // The alert of that node names the job, and one cause is one alert.
-    if (causingFault(job, began, faultsOf, now) !== null) continue;
-    found.push({ ...fault, ageSeconds: Math.max(0, Math.round(now - began)) });
+    if (fault !== null && causingFault(job, now - fault.ageSeconds, faultsOf, now) === null)
+      found.push(fault);
   }
   return found;
+}
+
+/** A job's hang or invalid loss, whatever its cause. */
+export function jobProblem(job: RunningJob, now: number): OpenFault | null {
+  const fault = faultOf(job);
+  if (fault === null || isAlertDeferred(job, now)) return null;
+  const { since, invalidLossSince } = job.judged;
+  const began = (fault.kind === "loss_invalid" ? invalidLossSince : since) ?? now;
+  const user = jobUser(job.owner);
+  return { ...fault, ...(user !== null && { user }), ageSeconds: Math.max(0, Math.round(now - began)) };
 }
 
 /** The node fault that explains a problem of the job that began at `began`. */

@@ -5,13 +5,22 @@ import { inertText } from "./inert-text.ts";
 /** One alert of a message, as in the webhook payload. */
 export type MessageAlert = Pick<
   GroupMember,
-  "id" | "node" | "kind" | "subject" | "severity" | "summary" | "state" | "resolution" | "resolutionReason"
+  | "id"
+  | "node"
+  | "kind"
+  | "subject"
+  | "severity"
+  | "summary"
+  | "state"
+  | "user"
+  | "resolution"
+  | "resolutionReason"
 >;
 
 export const maxMessageAlerts = 100;
 /** Leaves room for the action and command in a chat message. */
 const maxListLength = 1200;
-const maxNodesPerLine = 5;
+const maxNamesPerLine = 5;
 
 /** The outcomes that may need attention come first, so that truncation does not hide them. */
 const resolutionOrder: readonly (AlertResolution | undefined)[] = [
@@ -35,7 +44,7 @@ const resolutionLabels: Readonly<Record<AlertResolution, string>> = {
 export function messageAlerts(members: readonly GroupMember[]): readonly MessageAlert[] {
   return members
     .toSorted((a, b) => resolutionOrder.indexOf(a.resolution) - resolutionOrder.indexOf(b.resolution))
-    .map(({ id, node, kind, subject, severity, summary, state, resolution, resolutionReason }) => ({
+    .map(({ id, node, kind, subject, severity, summary, state, user, resolution, resolutionReason }) => ({
       id,
       node,
       kind,
@@ -43,6 +52,7 @@ export function messageAlerts(members: readonly GroupMember[]): readonly Message
       severity,
       summary: inertText(summary),
       state,
+      ...(user && { user: singleLine(user) }),
       ...(resolution && { resolution }),
       ...(resolutionReason && { resolutionReason: inertText(resolutionReason) }),
     }));
@@ -66,6 +76,16 @@ export function alertLines(alerts: readonly MessageAlert[]): readonly string[] {
   return [...shared, ...lines, ...more];
 }
 
+export function usersOf(alerts: readonly MessageAlert[]): readonly string[] {
+  return [...new Set(alerts.flatMap(({ user }) => user ?? []))];
+}
+
+export function userLines(users: readonly string[]): readonly string[] {
+  return users.length === 0
+    ? []
+    : [`${users.length === 1 ? "User" : "Users"}: ${inertText(shortList(users))}.`];
+}
+
 function resolutionText({ resolution, resolutionReason }: MessageAlert): string {
   if (resolution === undefined) return "";
   if (isJobEnd(resolution) && resolutionReason) return sentence(resolutionReason);
@@ -73,10 +93,13 @@ function resolutionText({ resolution, resolutionReason }: MessageAlert): string 
 }
 
 function nodeList(alerts: readonly MessageAlert[]): string {
-  const nodes = [...new Set(alerts.map(({ node }) => node ?? "Cluster"))];
-  const more = nodes.length - maxNodesPerLine;
+  return shortList([...new Set(alerts.map(({ node }) => node ?? "Cluster"))]);
+}
+
+function shortList(names: readonly string[]): string {
+  const more = names.length - maxNamesPerLine;
   return (
-    nodes.slice(0, maxNodesPerLine).join(", ") + (more > 0 ? ` and ${more.toLocaleString("en")} more` : "")
+    names.slice(0, maxNamesPerLine).join(", ") + (more > 0 ? ` and ${more.toLocaleString("en")} more` : "")
   );
 }
 

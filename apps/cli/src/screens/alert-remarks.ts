@@ -12,6 +12,7 @@ export function remarksOf(alert: AlertRow, followers: number, now: number): stri
   const soon = firesAt === undefined ? "" : ` in ${durationText(Math.max(1, firesAt - now))}`;
   const told = toldText(alert, now);
   return [
+    ...(alert.user === undefined ? [] : [`User: ${alert.user}`]),
     // Those of a node are on its own screen.
     ...(node === null ? [evidence, action].filter((text) => text !== "") : []),
     ...(acknowledged === null

@@ -33,9 +33,21 @@ export function isUndelivered(member: GroupMember, receiver: string): boolean {
 }
 
 export function newMember(alert: Fault & Pick<Alert, "id" | "node">): GroupMember {
-  const { id, node, kind, subject, severity, parts } = alert;
+  const { id, node, kind, subject, severity, parts, user } = alert;
   const summary = shortened(alert.summary);
-  return { id, node, kind, subject, severity, summary, parts, state: "firing", isMuted: false, sent: [] };
+  return {
+    id,
+    node,
+    kind,
+    subject,
+    severity,
+    summary,
+    parts,
+    ...(user && { user }),
+    state: "firing",
+    isMuted: false,
+    sent: [],
+  };
 }
 
 /** A higher severity, or a critical fault on more GPUs, must be delivered like a new alert. */

@@ -42,7 +42,15 @@ export const liveNeedSchema = z.object({
   /** The label that they have in common and others have not, as `rack=r7`. */
   shared: text.optional(),
   fault: faultSchema
-    .pick({ kind: true, severity: true, summary: true, action: true, drainAdvice: true, evidence: true })
+    .pick({
+      kind: true,
+      severity: true,
+      summary: true,
+      action: true,
+      drainAdvice: true,
+      evidence: true,
+      user: true,
+    })
     /** Given where it is of no node, as `job:slurm:4711`. */
     .extend({ subject: text.optional() }),
   /** `new`: it has not lasted long enough to be an alert. `back`: its check no longer finds it. */

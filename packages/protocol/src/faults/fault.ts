@@ -30,6 +30,7 @@ export const faultSchema = z.object({
     .describe("Whether a reboot only hides the fault. If absent, the fault kind decides."),
   /** What was measured or read, where the summary does not say it all. */
   evidence: z.string().max(maxTextLength).optional(),
+  user: z.string().max(200).optional().describe("The user of a job's fault; in Kubernetes, the namespace."),
   /** How long it lasts before it is an alert. Older servers need it for kinds that they lack. */
   alertAfterSeconds: z.number().min(0).max(maxAlertAfterSeconds).optional(),
   /** How many GPUs of the node have it, where one fault stands for several. */

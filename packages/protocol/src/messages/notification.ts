@@ -31,7 +31,7 @@ export interface Delivery extends Shape<typeof delivery> {}
 export const maxMemberTextLength = 200;
 
 const groupMember = faultSchema
-  .pick({ kind: true, subject: true, severity: true, summary: true, parts: true })
+  .pick({ kind: true, subject: true, severity: true, summary: true, parts: true, user: true })
   .extend({
     /** The alert's ID. */
     id: z.string().max(20),

@@ -131,6 +131,7 @@ export function NeedBody(props: {
       )}
       <p>
         {shared !== undefined && `Common label: ${shared}. `}
+        {fault.user !== undefined && `User: ${fault.user}. `}
         {!isBrief && <Cost need={need} />}
       </p>
       <DrainedText nodes={of} drains={drains} schedulable={need.schedulable} />

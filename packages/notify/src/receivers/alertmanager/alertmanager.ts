@@ -120,6 +120,7 @@ function alertOf(alert: ListedAlert, { cluster, pageUrl, wallSeconds }: AlertLis
       summary: node === null ? summary : `${node}: ${summary}`,
       description: [evidence ? `Evidence: ${evidence}` : "", action].filter((text) => text !== "").join("\n"),
       alert_id: alert.id,
+      ...(alert.user && { user: inertText(alert.user) }),
       ...(state === "resolved" && alert.resolution && { resolution: alert.resolution }),
       ...(isJobEnd(alert.resolution) && { job_outcome: inertText(alert.resolutionReason ?? "") }),
       ...(page === null ? {} : { runbook_url: `${page}/runbooks/${encodeURIComponent(kind)}` }),

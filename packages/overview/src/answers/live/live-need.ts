@@ -54,7 +54,7 @@ export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
     (alert) =>
       alert.node === id && alert.state !== "resolved" && others.some((other) => isSameFault(other, alert)),
   );
-  const { kind, subject, severity, summary, action, drainAdvice, evidence } = fault;
+  const { kind, subject, severity, summary, action, drainAdvice, evidence, user } = fault;
   const command = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, drains, cause.alerts);
   const otherCount = id === null ? Math.max(0, faults.length - nodes.length) : others.length;
   const affected = faults.reduce((sum, one) => sum + (one.kind === kind ? (one.parts ?? 1) : 0), 0);
@@ -67,6 +67,7 @@ export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
       ...(drainAdvice === undefined ? {} : { drainAdvice }),
       ...((nodes.length > 0 || id !== null) && kind !== "nodes_down_together" ? {} : { subject }),
       ...(evidence === undefined ? {} : { evidence }),
+      ...(user === undefined ? {} : { user }),
     },
     ...(fault.backSeconds !== undefined ? { phase: "back" } : isNew ? { phase: "new" } : {}),
     since: cause.alerts[0]?.since ?? Math.round(parts.wallSeconds - fault.ageSeconds),
