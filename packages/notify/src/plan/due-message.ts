@@ -13,6 +13,8 @@ export interface ReceiverRules {
   readonly name: string;
   /** Faults that are less severe are not sent. */
   readonly severity: "warning" | "critical";
+  /** Each notification pages an on-call operator. */
+  readonly pages?: boolean;
   /** The repeat interval; null for never. */
   readonly remindSeconds: number | null;
   /** Warnings wait until the quiet hours are over. */
@@ -54,7 +56,9 @@ function dueWhileFiring(
   last?: Delivery,
 ): MessageReason | null {
   const minRank = rankOf(rules.isQuiet ? { severity: "critical" } : rules);
-  const matching = membersOf(notification).filter((member) => isActive(member) && rankOf(member) >= minRank);
+  const matching = membersOf(notification).filter(
+    (member) => isActive(member) && rankOf(member) >= minRank && !(rules.pages && isCrashLoopWarning(member)),
+  );
   if (matching.length === 0) return null;
   const undelivered = matching.filter((member) => isUndelivered(member, rules.name));
   if (last === undefined) return undelivered.length > 0 && hasGroupWaitPassed(notification) ? "new" : null;
@@ -66,6 +70,11 @@ function dueWhileFiring(
   const severity = undelivered.some((member) => member.severity === "critical") ? "critical" : "warning";
   const hasEscalated = rankOf({ severity }) > rankOf(last);
   return isRepeatDue || hasEscalated || passed >= groupIntervalSeconds[severity] ? "grown" : null;
+}
+
+/** Only the job's owner can fix it. */
+function isCrashLoopWarning({ kind, severity }: GroupMember): boolean {
+  return kind === "job_crash_loop" && severity === "warning";
 }
 
 function hasGroupWaitPassed({ ageSeconds, grownAt, nodes, kind }: Notification): boolean {

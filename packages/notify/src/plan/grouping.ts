@@ -51,7 +51,8 @@ export function groupFor(
   );
   const related =
     recent.find(({ notification }) => notification.node === alert.node) ??
-    recent.find(({ notification }) => isAlike(notification, alert));
+    recent.find(({ notification }) => isAlike(notification, alert)) ??
+    alike.find(({ alerts }) => alerts.some((other) => isSameSweep(alert, other) && isActive(other)));
   const mustJoin = isFull || (alert.severity === "warning" && alike.length >= maxWarnings);
   return related ?? (mustJoin ? (alike.at(-1) ?? open.at(-1)) : undefined);
 }
@@ -65,6 +66,10 @@ export function withoutEscalated(group: Group, isActive: (alert: Alert) => boole
   const left = new Set(alerts.filter((alert) => !stays(alert)).map(({ id }) => id));
   const members = notification.members?.filter(({ id }) => !left.has(id));
   return { notification: { ...notification, members }, alerts: staying };
+}
+
+function isSameSweep(a: Alert, b: Alert): boolean {
+  return a.kind === "job_crash_loop" && a.kind === b.kind && a.user === b.user;
 }
 
 /** The text distinguishes the causes of GPU faults. For other components it only names them, and one switch affects many. */
