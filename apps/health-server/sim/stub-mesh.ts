@@ -21,6 +21,7 @@ export function stubMesh(
     serverClocks: () => [],
     sendAudit: () => [],
     verifyNodeToken: () => null,
+    protocolOf: () => undefined,
     assertLeader: ignore,
     assertUpgraded: ignore,
     enforceRevocations: ignore,

@@ -91,7 +91,14 @@ export async function composeServer(
   const { ownUrl, serverTls } = connection;
   const mesh = asServerMesh(connection.mesh);
   const withExpiry = (status: MeshStatus): MeshStatus => serverTls?.withExpiry(status) ?? status;
-  const notifications = new ServerNotifications({ config, clock, meshUrl: ownUrl, mesh, file: outage });
+  const notifications = new ServerNotifications({
+    config,
+    clock,
+    meshUrl: ownUrl,
+    mesh,
+    file: outage,
+    warn: (text) => log.warn(text),
+  });
   const reachability = new HostReachability();
   const schedulers = await connectSchedulers(config, {
     ...clock,
@@ -227,6 +234,7 @@ export async function composeServer(
     rules.checkHistory();
   });
   baselines.addTasks(tasks);
+  notifications.addOwnerTasks(overview, tasks);
   tasks.every("slurm_detection", slurmDetectionMs, () => schedulers.detectSlurm());
   departures.addTasks(tasks);
   usage.addTasks(tasks);

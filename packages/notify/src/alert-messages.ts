@@ -13,10 +13,12 @@ import {
   type ReceiverTest,
   type Shape,
 } from "@ringrift/protocol";
+import { isOwnerReceiver } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { composeMessage, type Message, type MessageContext, testMessage } from "./message.ts";
 import type { Outbox } from "./message-sender.ts";
 import { Notifier, type Outgoing, type ReceiverState } from "./notifier.ts";
+import type { OwnerStore } from "./owners/owner-sender.ts";
 import type { MessageReason } from "./plan/due-message.ts";
 import { messageContent } from "./plan/message-content.ts";
 import { stepOutage } from "./plan/outage.ts";
@@ -79,6 +81,8 @@ export interface AlertMessagesOptions {
     load(onLateLoad?: (saved: SavedOutage) => void): SavedOutage | null;
     save(outage: SavedOutage): void;
   };
+  /** @internal */
+  readonly owners?: OwnerStore;
   /** For tests in virtual time. */
   readonly wait?: (milliseconds: number) => Promise<void>;
   /** Finds the way to a type of receiver; those of this package unless given. */
@@ -167,20 +171,22 @@ export class AlertMessages extends HealthCheckBase {
   readonly faults = (): readonly OpenFault[] =>
     this.#notifier
       .failing(failingSeconds, () => this.#outgoing())
-      .map(({ name, answer, advice = "", seconds }) => {
+      .map(({ name, answer, advice = "", seconds, isForOwners }) => {
         const summary = `notifications to receiver ${name} are failing`;
         // Followers get the advice with the fault.
         const action = `${generalAdvice} ${advice}`.trim();
         const fault = createFault("messages_not_taken", subjectOf(name), summary, {
           action,
           evidence: answer,
+          // A user without a mailbox must not page an operator.
+          ...(isForOwners && { severity: "info" }),
         });
         return { ...fault, ageSeconds: Math.round(seconds) };
       });
 
   /** Few messages are sent, so one receiver that takes none says more than their error rate. */
   override healthCheck(): HealthCheckResult {
-    const [fault] = this.faults();
+    const fault = this.faults().find(({ severity }) => severity !== "info");
     return fault === undefined
       ? super.healthCheck()
       : new HealthCheckResult({ status: "degraded", message: fault.summary });
@@ -211,6 +217,10 @@ export class AlertMessages extends HealthCheckBase {
   #listen(): void {
     this.#renewReceivers();
     this.#news.takeMessages(this.#options.alerts().notifications(), this.#options.nowSeconds());
+    const { owners, nowSeconds, wallSeconds } = this.#options;
+    const [receiver, deliveredAt] = [this.#settings.find(isOwnerReceiver), owners?.state()?.deliveredAt];
+    if (receiver && deliveredAt)
+      this.#news.delivered(receiver.name, deliveredAt + nowSeconds() - wallSeconds());
   }
 
   /** Where another server sends the messages, what it decided says how that goes. */
@@ -240,10 +250,10 @@ export class AlertMessages extends HealthCheckBase {
   }
 
   /** Null for a receiver that there is not. */
-  async test(name: string): Promise<ReceiverTest | null> {
+  async test(name: string, user?: string): Promise<ReceiverTest | null> {
     this.#renewReceivers();
     const { cluster, pageUrl, nodeId, nowSeconds, wallSeconds } = this.#options;
-    const message = testMessage({ cluster, pageUrl, wallSeconds: wallSeconds() }, nodeId);
+    const message = testMessage({ cluster, pageUrl, wallSeconds: wallSeconds() }, nodeId, user);
     const settings = this.#settings;
     const result = await this.#notifier.test(name, message, nodeId);
     // The test of a target that was replaced meanwhile says nothing of the new one.
@@ -252,10 +262,17 @@ export class AlertMessages extends HealthCheckBase {
   }
 
   #outgoing(status = this.#options.servers()): Outgoing {
-    const { wallSeconds } = this.#options;
+    const { cluster, pageUrl, owners, wallSeconds } = this.#options;
     const own = this.#outage === null ? [] : [this.#outageOutbox(status)];
     const outboxes = status.isLeader ? [this.#clusterOutbox(), ...own] : own;
-    return { outboxes, alertList: this.#alertList(status.isLeader), wallSeconds: wallSeconds() };
+    const { isLeader } = status;
+    const context = { cluster, pageUrl, wallSeconds: wallSeconds() };
+    return {
+      outboxes,
+      alertList: this.#alertList(isLeader),
+      wallSeconds: wallSeconds(),
+      ...(owners && { owners: { ...owners, isLeader, context, isShared: this.#clusterOutbox().isShared } }),
+    };
   }
 
   #stepOutage({ leaderId, epoch, members, outage, outageSenders }: ServerFacts): void {

@@ -1,3 +1,9 @@
 // For RingRift packages only. These names can change in any version.
 
 export { inertText } from "./inert-text.ts";
+export {
+  type OwnerFailure,
+  type OwnerProblem,
+  ownerWindowSeconds,
+  stepOwners,
+} from "./owners/step-owners.ts";

@@ -28,11 +28,13 @@ export function colourOf(message: Message): string {
 }
 
 /** The message without its title as plain text. */
-export function plainBody({ lines, command, links, source }: Message): string {
+export function plainBody({ lines, command, links, source, events }: Message): string {
   return [
     ...lines,
     ...(command === null ? [] : [`Next command:\n  ${command}`]),
     ...links.map(({ text, url }) => `${text}: ${url}`),
-    `Cluster ${source.cluster}, alert ${source.id.replace(splitSuffix, "")}`,
+    events
+      ? `Cluster ${source.cluster}, jobs of ${source.user}`
+      : `Cluster ${source.cluster}, alert ${source.id.replace(splitSuffix, "")}`,
   ].join("\n");
 }

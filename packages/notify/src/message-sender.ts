@@ -115,7 +115,7 @@ export class MessageSender {
       outbox.change(id, (current) =>
         isSameMessage(current, begun, name) ? withDelivered(current, name, reason, begun) : current,
       );
-    const limitMs = Math.max(this.#type.answerMs ?? answerMs, isRepeat ? retryTimeoutMs : 0);
+    const limitMs = timeoutMs(this.#type, isRepeat);
     try {
       const message = outbox.compose(begun, reason, {
         isRepeat: isRepeat && !this.#type.removesDoubles,
@@ -141,7 +141,11 @@ interface Due extends DueMessage {
   readonly reason: MessageReason;
 }
 
-function failedTry(error: unknown, isRepeat: boolean): FailedTry {
+export function timeoutMs(type: ReceiverType, isRepeat: boolean): number {
+  return Math.max(type.answerMs ?? answerMs, isRepeat ? retryTimeoutMs : 0);
+}
+
+export function failedTry(error: unknown, isRepeat: boolean): FailedTry {
   const { answer, advice } = describeFailure(error);
   // A mistake in this program, which other messages may not meet.
   if (!(error instanceof NotifyError))

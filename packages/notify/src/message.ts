@@ -1,6 +1,6 @@
 // core: pure
 import { durationText, type FaultSeverity, type Notification } from "@ringrift/protocol";
-import { singleLine } from "@ringrift/protocol/internal";
+import { type OwnerEvent, type OwnerEventGroup, singleLine } from "@ringrift/protocol/internal";
 import { closingTitle, hasUnrecoveredJob } from "./closing-title.ts";
 import { inertText, withInertTexts } from "./inert-text.ts";
 import {
@@ -9,6 +9,8 @@ import {
   maxMessageAlerts,
   messageAlerts,
   sentence,
+  userLines,
+  usersOf,
 } from "./message-alerts.ts";
 import { deliveryTo, type MessageReason, messageNumber } from "./plan/due-message.ts";
 import { isHang } from "./plan/hang-groups.ts";
@@ -35,6 +37,8 @@ export interface Message {
   readonly alerts?: readonly MessageAlert[];
   /** How many alerts are missing from `alerts`. */
   readonly truncatedAlerts?: number;
+  /** @internal What an owner notification reports. */
+  readonly events?: readonly (Omit<OwnerEvent, "cause"> & Pick<OwnerEventGroup, "count" | "jobs">)[];
   /** Further keys under which older versions opened incidents of the same cause. */
   readonly olderKeys: readonly string[];
 }
@@ -56,6 +60,8 @@ interface MessageSource {
   readonly nodes: number;
   readonly kind: string;
   readonly subject: string;
+  /** The owner of its jobs, if they have exactly one. */
+  readonly user?: string | undefined;
   /** Seconds since 1970. */
   readonly since: number;
   readonly lastedSeconds: number;
@@ -78,6 +84,7 @@ export interface MessageContext {
   readonly receiver?: string;
 }
 
+export const duplicateNote = "This may be a duplicate: delivery of the previous attempt was not confirmed.";
 const longestTitle = 100;
 const longestName = 28;
 
@@ -86,6 +93,7 @@ export function composeMessage(raw: Notification, reason: MessageReason, context
   const { severity, id, node, nodes, kind, subject, since, lastedSeconds } = notification;
   const isOver = reason === "over";
   const alerts = messageAlerts(membersOf(raw));
+  const users = usersOf(alerts);
   const [key = "", ...olderKeys] = (notification.incidents ?? [incidentName(raw)]).map(
     (name) => `${context.cluster} ${name}`,
   );
@@ -100,9 +108,8 @@ export function composeMessage(raw: Notification, reason: MessageReason, context
       ...(isOver
         ? alertLines(alerts)
         : [...details(notification, alerts), ...context.effects.map(inertText)]),
-      ...(context.isRepeat
-        ? ["This may be a duplicate: delivery of the previous attempt was not confirmed."]
-        : []),
+      ...userLines(users),
+      ...(context.isRepeat ? [duplicateNote] : []),
     ],
     command: isOver || context.command === null ? null : singleLine(context.command),
     links: linksOf(notification, context, isOver),
@@ -114,6 +121,7 @@ export function composeMessage(raw: Notification, reason: MessageReason, context
       nodes,
       kind,
       subject,
+      ...(users.length === 1 && { user: users[0] }),
       since,
       lastedSeconds,
     },
@@ -137,7 +145,7 @@ function idOf(notification: Notification, reason: MessageReason, receiver?: stri
   return isUnchanged ? base : `${base}-${checksum(content.sort().join())}`;
 }
 
-function checksum(text: string): string {
+export function checksum(text: string): string {
   let sum = 0;
   for (const character of text) sum = (sum * 131 + character.charCodeAt(0)) % 4_294_967_291;
   return sum.toString(36);
@@ -153,6 +161,7 @@ function isMixed({ members = [] }: Notification): boolean {
 export function testMessage(
   { cluster, pageUrl, wallSeconds }: Pick<MessageContext, "cluster" | "pageUrl" | "wallSeconds">,
   sender: string,
+  user?: string,
 ): Message {
   const id = `test-${Math.round(wallSeconds * 1000)}`;
   return {
@@ -171,6 +180,7 @@ export function testMessage(
       node: null,
       nodes: 0,
       kind: "test",
+      ...(user !== undefined && { user }),
       subject: "cluster",
       since: Math.round(wallSeconds),
       lastedSeconds: 0,
@@ -206,7 +216,7 @@ function titleOf(
 }
 
 /** Only the summary is cut: the other parts say who must come, where to, and how urgent it is. */
-function fitted(first: string, where: string, summary: string, last: string): string {
+export function fitted(first: string, where: string, summary: string, last: string): string {
   const room = longestTitle - first.length - where.length - 2 - last.length;
   const cut = summary.length <= room ? summary : `${summary.slice(0, room - 1).trimEnd()}…`;
   return `${first}${where}: ${cut}${last}`;
@@ -279,7 +289,7 @@ function linksOf(
 }
 
 /** "02:14 UTC", and with its date when that was not in the last day. */
-function clockTime(seconds: number, now: number, timeZone: string | null): string {
+export function clockTime(seconds: number, now: number, timeZone: string | null): string {
   const isRecent = Math.abs(now - seconds) < 20 * 3600;
   return new Intl.DateTimeFormat("en-GB", {
     ...(timeZone === null ? {} : { timeZone }),
@@ -290,6 +300,6 @@ function clockTime(seconds: number, now: number, timeZone: string | null): strin
   }).format(seconds * 1000);
 }
 
-function capitalized(text: string): string {
+export function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -1,8 +1,10 @@
 import { type ReceiverSettings, type ReceiverTest, receiverTestSchemaName } from "@ringrift/protocol";
+import { isOwnerReceiver } from "@ringrift/protocol/internal";
 import { AlertListSender } from "./alert-list-sender.ts";
 import type { Message } from "./message.ts";
 import { MessageSender, type Outbox } from "./message-sender.ts";
 import { describeFailure } from "./notify-error.ts";
+import { type OwnerOutbox, OwnerSender } from "./owners/owner-sender.ts";
 import type { ReceiverRules } from "./plan/due-message.ts";
 import type { SenderState } from "./plan/send-schedule.ts";
 import { isQuiet, readQuietHours } from "./quiet-hours.ts";
@@ -15,6 +17,8 @@ export interface Outgoing {
   readonly outboxes: readonly Outbox[];
   /** For receivers that keep a list of their own; null where another server tells them. */
   readonly alertList: AlertList | null;
+  /** Only the leader sends these. */
+  readonly owners?: OwnerOutbox & { readonly isLeader: boolean };
   readonly wallSeconds: number;
 }
 
@@ -24,6 +28,7 @@ interface Working {
   readonly type: ReceiverType;
   readonly messageSender: MessageSender | null;
   readonly listSender: AlertListSender | null;
+  readonly ownerSender?: OwnerSender;
 }
 
 /** Who runs a test waits for it, also where the receiver may need longer. */
@@ -67,11 +72,11 @@ export class Notifier {
   }
 
   get isSending(): boolean {
-    return this.#working.some(({ messageSender }) => messageSender?.isSending);
+    return this.#working.some(({ messageSender, ownerSender }) => (messageSender ?? ownerSender)?.isSending);
   }
 
   /** Begins to send what is due. Call it after each change and once a second. */
-  run({ outboxes, alertList, wallSeconds }: Outgoing): void {
+  run({ outboxes, alertList, owners, wallSeconds }: Outgoing): void {
     const isSender = alertList !== null;
     if (isSender && !this.#isSender)
       for (const { messageSender, listSender } of this.#working) {
@@ -83,6 +88,7 @@ export class Notifier {
     for (const item of this.#working) {
       if (this.#isOff(item)) continue;
       item.messageSender?.run(outboxes, rulesOf(item.settings, wallSeconds));
+      if (owners?.isLeader) item.ownerSender?.run(owners, item.settings.timeZone);
       // Without a leader every server goes on; who counts the calls hears one of them.
       if (alertList !== null && (isFirst || item.type.removesDoubles)) item.listSender?.run(alertList);
     }
@@ -91,8 +97,8 @@ export class Notifier {
   /** How messages to each receiver go. */
   states(): readonly ReceiverState[] {
     return this.#working.map((item) => {
-      const { settings, messageSender, listSender } = item;
-      const { works, answer, advice } = (messageSender ?? listSender)?.state ?? unused;
+      const { settings, listSender } = item;
+      const { works, answer, advice } = stateOf(item);
       return { settings, isOff: this.#isOff(item), getsList: listSender !== null, works, answer, advice };
     });
   }
@@ -100,20 +106,21 @@ export class Notifier {
   /** Receivers that have taken nothing for so long although something waits for them. */
   failing(leastSeconds: number, outgoing: () => Outgoing): readonly FailingReceiver[] {
     return this.#working.flatMap((item) => {
-      const { answer, advice, failingSince } = (item.messageSender ?? item.listSender)?.state ?? unused;
+      const { answer, advice, failingSince } = stateOf(item);
       const seconds = failingSince === null ? 0 : (this.#nowMs() - failingSince) / 1000;
       if (seconds < leastSeconds || this.#isOff(item)) return [];
       const { name } = item.settings;
       return item.listSender === null && this.waiting(name, outgoing()) === 0
         ? []
-        : [{ name, answer, advice, seconds }];
+        : [{ name, answer, advice, seconds, isForOwners: item.ownerSender !== undefined }];
     });
   }
 
   /** How many messages wait for a receiver. */
-  waiting(name: string, { outboxes, wallSeconds }: Outgoing): number {
+  waiting(name: string, { outboxes, owners, wallSeconds }: Outgoing): number {
     const item = this.#working.find(({ settings }) => settings.name === name);
     if (item === undefined || this.#isOff(item)) return 0;
+    if (item.ownerSender) return owners?.state()?.queues.filter(({ outgoing }) => outgoing).length ?? 0;
     return item.messageSender?.waiting(outboxes, rulesOf(item.settings, wallSeconds)) ?? 0;
   }
 
@@ -147,6 +154,10 @@ export class Notifier {
     // A newer version may know it.
     if (type === undefined) return [];
     const receiver = type.open(settings.target);
+    if (isOwnerReceiver(type)) {
+      const ownerSender = new OwnerSender(type, receiver, this.#nowMs);
+      return [{ settings, type, messageSender: null, listSender: null, ownerSender }];
+    }
     const { keep } = receiver;
     return keep === undefined
       ? [
@@ -168,8 +179,8 @@ export class Notifier {
   }
 
   /** An Alertmanager tells people itself, so others would tell them twice. */
-  #isOff({ settings, listSender }: Working): boolean {
-    if (listSender !== null || settings.besideAlertmanager) return false;
+  #isOff({ settings, messageSender }: Working): boolean {
+    if (messageSender === null || settings.besideAlertmanager) return false;
     return this.#working.some(({ type }) => type.type === "alertmanager");
   }
 }
@@ -188,6 +199,11 @@ interface FailingReceiver {
   /** How to fix the failure, if known. */
   readonly advice?: string | undefined;
   readonly seconds: number;
+  readonly isForOwners: boolean;
+}
+
+function stateOf({ messageSender, listSender, ownerSender }: Working): SenderState {
+  return (messageSender ?? listSender ?? ownerSender)?.state ?? unused;
 }
 
 function rulesOf(settings: ReceiverSettings, wallSeconds: number): ReceiverRules {
@@ -196,6 +212,7 @@ function rulesOf(settings: ReceiverSettings, wallSeconds: number): ReceiverRules
   return {
     name,
     severity,
+    pages: settings.type === "pagerduty",
     remindSeconds,
     isQuiet: hours !== null && isQuiet(hours, wallSeconds, timeZone),
     timeZone,

@@ -41,16 +41,16 @@ export class ReceiverNews {
   takeMessages(notifications: readonly Notification[], now: number): void {
     for (const { deliveries, ageSeconds } of notifications)
       for (const { receiver, state, at } of deliveries)
-        if (state === "told" || state === "ended") this.#taken(receiver, now - (ageSeconds - at));
+        if (state === "told" || state === "ended") this.delivered(receiver, now - (ageSeconds - at));
   }
 
   takeTest({ receiver, ok, answer, advice }: ReceiverTest, now: number): void {
     const news = this.#news.get(receiver);
-    if (ok) this.#taken(receiver, now);
+    if (ok) this.delivered(receiver, now);
     else if (news !== undefined) news.failed = { at: now, answer, advice };
   }
 
-  #taken(name: string, at: number): void {
+  delivered(name: string, at: number): void {
     const news = this.#news.get(name);
     if (news === undefined || at < Math.max(news.from, news.takenAt ?? news.from)) return;
     news.takenAt = at;

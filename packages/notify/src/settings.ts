@@ -5,6 +5,7 @@ import {
   type ReceiverSettings,
   receiverSettingsSchema,
 } from "@ringrift/protocol";
+import { isOwnerReceiver } from "@ringrift/protocol/internal";
 import { exampleLines } from "./example-message.ts";
 import { mistake } from "./mistake.ts";
 import { readQuietHours } from "./quiet-hours.ts";
@@ -31,6 +32,11 @@ export function completeReceiver(given: NewReceiver): ReceiverSettings {
       : type.mistakeIn(target);
   if (wrong !== null)
     throw mistake(wrong, `Receiver type ${name} requires the ${type.target}, such as ${type.example}`);
+  if (isOwnerReceiver(type) && (quiet !== null || given.severity === "critical" || given.remindSeconds))
+    throw mistake(
+      "An owner receiver has no severity filter, quiet hours or reminders.",
+      "Remove these options.",
+    );
   if (quiet !== null && readQuietHours(quiet) === null)
     throw mistake(`Invalid quiet hours: ${quiet}.`, "Use the format 22:00-07:00.");
   if (timeZone !== null && !isTimeZone(timeZone))

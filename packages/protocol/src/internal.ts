@@ -112,6 +112,14 @@ export {
   nodeListRevisionSchema,
 } from "./messages/node-table.ts";
 export { type GroupMember, maxMemberTextLength } from "./messages/notification.ts";
+export {
+  firstVersionWithOwners,
+  type OwnerEvent,
+  type OwnerEventGroup,
+  type OwnerQueue,
+  type OwnerState,
+  ownerEventTypes,
+} from "./messages/owner-queue.ts";
 export { encodeTimes, type ReadingTimes, timeDecoder } from "./messages/reading-times.ts";
 export { type SchedulableNode, schedulers } from "./messages/recovery.ts";
 export {
@@ -192,6 +200,7 @@ export {
 export { namedAction } from "./words/named-action.ts";
 export { byNodeSeverity } from "./words/node-order.ts";
 export { podJobId, podJobName, rendezvousName } from "./words/pod-job.ts";
+export { isOwnerReceiver } from "./words/receiver-text.ts";
 export { repairAdvice } from "./words/repair-advice.ts";
 export { repairTimeline, repairTitle } from "./words/repair-timeline.ts";
 export { schedulingText } from "./words/scheduling-text.ts";

@@ -15,6 +15,8 @@ interface Options {
   readonly besideAlertmanager?: boolean;
 }
 
+const templateWarning =
+  "Warning: {user} is not replaced for this type. To notify job owners, use owner-email.";
 const receivers = "/v1/receivers";
 /** A server waits for a mail server for a minute. */
 const longestTestMs = 65_000;
@@ -48,7 +50,9 @@ export function addNotify(program: Command, line: CommandLine): void {
   notify
     .command("test [name]")
     .description("Send a test notification to one or all receivers")
-    .action(async (name: string | undefined) => {
+    .option("--user <name>", "User that an owner receiver notifies (default for email: the sender's address)")
+    .action(async (name: string | undefined, { user }: { readonly user?: string }) => {
+      const query = user === undefined ? "" : `?user=${encodeURIComponent(user)}`;
       const { value, server } = await line.ask((each) => getAnswer(receivers, receiverListSchema, each));
       const names = name === undefined ? value.receivers.map((row) => row.name) : [name];
       if (names.length === 0) return line.print({ json: [], screen: receiversScreen(value) });
@@ -57,7 +61,7 @@ export function addNotify(program: Command, line: CommandLine): void {
           line.change(
             async (asked) =>
               receiverTestSchema.parse(
-                await postJson(`${receivers}/${encodeURIComponent(each)}/test`, asked, {}),
+                await postJson(`${receivers}/${encodeURIComponent(each)}/test${query}`, asked, {}),
               ),
             // Each server that is asked sends a message.
             { server, timeoutMs: longestTestMs },
@@ -73,7 +77,7 @@ function addAdd(notify: Command, line: CommandLine): void {
   notify
     .command("add <type> <target>")
     .description(
-      "Add a receiver. Types: slack, teams, discord, ntfy, email, pagerduty, webhook, alertmanager, heartbeat",
+      "Add a receiver. Types: slack, teams, discord, ntfy, email, pagerduty, webhook, alertmanager, heartbeat; for job owners: owner-email, owner-webhook",
     )
     .option("--name <name>", "Receiver name; replaces any receiver with the same name (default: the type)")
     .addOption(
@@ -95,6 +99,7 @@ function addAdd(notify: Command, line: CommandLine): void {
         'ringrift notify add email "smtp://user:password@mail.example.org:587?from=ringrift@example.org&to=ops@example.org" --quiet 22:00-07:00',
         "ringrift notify add alertmanager http://alertmanager:9093",
         "ringrift notify add heartbeat https://hc-ping.com/SECRET",
+        'ringrift notify add owner-email "smtp://mail.example.org?from=ringrift@example.org&to={user}@example.org"',
       ),
     )
     .action(async (type: string, target: string, { remind, ...settings }: Options) => {
@@ -107,7 +112,8 @@ function addAdd(notify: Command, line: CommandLine): void {
       const answer = await line.change(async (server) =>
         receiverListSchema.parse(await postJson(receivers, server, body)),
       );
-      line.print({ json: answer, screen: newReceiverText(answer) });
+      const warning = type === "email" && target.includes("{user}") ? `\n${templateWarning}` : "";
+      line.print({ json: answer, screen: newReceiverText(answer) + warning });
     });
 }
 

@@ -1,6 +1,7 @@
 // core: pure
+
 import type { AlertMessage, AlertRow, ReceiverRow } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { isOwnerReceiver, shellWord } from "@ringrift/protocol/internal";
 
 /**
  * What happened to the alert of a drill since it was looked at before, in sentences.
@@ -53,7 +54,9 @@ export interface DrillOutcome {
 /** Whether a message about a real fault would have arrived. */
 export function drillOutcome(alert: AlertRow, receivers: readonly ReceiverRow[]): DrillOutcome {
   const { told = [], silenced, acknowledged } = alert;
-  const used = receivers.filter(({ type, state }) => type !== "heartbeat" && state !== "off");
+  const used = receivers.filter(
+    ({ type, state }) => type !== "heartbeat" && !isOwnerReceiver({ type }) && state !== "off",
+  );
   const hasIt = ({ name, type, state }: ReceiverRow): boolean =>
     // It gets the list of all alerts, and no message of its own.
     type === "alertmanager"

@@ -1,6 +1,7 @@
 import type { EndpointsApp } from "@ringrift/endpoints";
 import type { EventLog } from "@ringrift/history";
 import type { Mesh } from "@ringrift/mesh";
+import { asServerMesh } from "@ringrift/mesh/internal";
 import type { AlertMessages } from "@ringrift/notify";
 import { type AlertRules, FormerAlerts, type Proposal, tidyProposal } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
@@ -40,7 +41,8 @@ export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts
   });
   addSilenceRoutes(app, { ...shared, decisions, nodes: () => orchestrator.getNodes() });
   const isInFile = (name: string): boolean => rules.current.receivers.some((each) => each.name === name);
-  addReceiverRoutes(app, { ...shared, notifier, isInFile });
+  const assertOwnerSupport = (): void => asServerMesh(mesh).assertUpgraded("owners");
+  addReceiverRoutes(app, { ...shared, notifier, isInFile, assertOwnerSupport });
   const former = new FormerAlerts(alerts() ?? []);
   const until = wallSeconds() + transferWindowSeconds;
   tasks.every("acknowledgement_transfer", tickMs, async (task) => {

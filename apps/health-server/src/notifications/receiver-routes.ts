@@ -9,6 +9,7 @@ import {
   receiverSettingsSchema,
   receiverTestSchema,
 } from "@ringrift/protocol";
+import { isOwnerReceiver } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import type { AlertParts } from "../alerts/alert-routes.ts";
 import { decisionRefusals, refusedOrUndecided } from "../decisions/proposals.ts";
@@ -27,6 +28,8 @@ export interface ReceiverParts extends Pick<AlertParts, "propose" | "wallSeconds
   readonly notifier: AlertMessages;
   /** Whether the rules file names this receiver. */
   isInFile(name: string): boolean;
+  /** @throws if a server is too old to notify owners */
+  assertOwnerSupport(): void;
 }
 
 /** Adds the routes that manage and test notification receivers. */
@@ -35,6 +38,8 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
     RECEIVER_UNKNOWN: { status: 404, title: "Receiver not found" },
+    SECOND_OWNER_RECEIVER: { status: 409, title: "Rejected" },
+    SERVER_TOO_OLD: { status: 409, title: "Upgrade required" },
     RECEIVER_IN_FILE: { status: 409, title: "Rejected" },
   });
   const list = (name?: string): ReceiverList => {
@@ -77,6 +82,11 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
       if (isInFile(name)) refuseInFile(name, "Change");
       const target = body.target ?? receiverForms.targetOf(type, fields, notifier.settingsOf(name));
       const receiver = completeReceiver({ ...body, target });
+      if (isOwnerReceiver(receiver)) {
+        parts.assertOwnerSupport();
+        const other = notifier.rows().find((row) => isOwnerReceiver(row) && row.name !== name);
+        if (other !== undefined) refuseSecondOwnerReceiver(other.name);
+      }
       await propose({ type: "set_receiver", receiver });
       return list(receiver.name);
     },
@@ -105,13 +115,13 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     },
   });
   addRoute("POST /v1/receivers/:name/test", {
-    ...onReceiver,
+    parameters: { ...onReceiver.parameters, user: "The user to notify, for an owner receiver." },
     // The status is 200 even if the receiver rejects the notification.
     does: "Sends a test notification from this server and returns the receiver's response.",
     role: "admin",
     audit: ({ name }) => `Request a test notification for receiver ${name}`,
     answers: { 200: receiverTestSchema, 404: noReceiver },
-    handle: async ({ name }) => (await notifier.test(name)) ?? refuseUnknown(name),
+    handle: async ({ name, user }) => (await notifier.test(name, user)) ?? refuseUnknown(name),
   });
 }
 
@@ -119,5 +129,12 @@ function refuseInFile(name: string, verb: string): never {
   throw new RingRiftError(`Receiver ${name} is defined in the rules file.`, {
     code: "RECEIVER_IN_FILE",
     nextStep: `${verb} it in that file on every server. The file is reloaded within 1 minute.`,
+  });
+}
+
+function refuseSecondOwnerReceiver(existing: string): never {
+  throw new RingRiftError(`There can be only one owner receiver, and ${existing} is one.`, {
+    code: "SECOND_OWNER_RECEIVER",
+    nextStep: `Remove it first: ringrift notify remove ${existing}`,
   });
 }

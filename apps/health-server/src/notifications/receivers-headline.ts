@@ -1,5 +1,6 @@
 // core: pure
 import type { ReceiverList, ReceiverRow } from "@ringrift/protocol";
+import { isOwnerReceiver } from "@ringrift/protocol/internal";
 
 const and = new Intl.ListFormat("en-GB");
 
@@ -14,12 +15,14 @@ function titleOf({ title, name }: ReceiverRow): string {
 }
 
 /**
- * Summarizes whether faults are notified. Heartbeat receivers get no alerts, and an untested receiver is not known to
+ * Summarizes whether faults are notified. Heartbeat and owner receivers get no alerts, and an untested receiver is not known to
  * work.
  */
 export function receiversHeadline(all: readonly ReceiverRow[]): NonNullable<ReceiverList["headline"]> {
   const failing = all.filter(({ state }) => state === "fails");
-  const enabled = all.filter(({ type, state }) => type !== "heartbeat" && state !== "off");
+  const enabled = all.filter(
+    ({ type, state }) => type !== "heartbeat" && !isOwnerReceiver({ type }) && state !== "off",
+  );
   const working = enabled.filter(({ state }) => state === "works");
   const untested = enabled.filter(({ state }) => state === "unknown");
   const works = working.length === 0 ? "" : `${subjectAndVerb(working, "is", "are")} receiving notifications`;
@@ -30,7 +33,9 @@ export function receiversHeadline(all: readonly ReceiverRow[]): NonNullable<Rece
   if (enabled.length === 0)
     return {
       tone: "warning",
-      title: "No notification receivers configured",
+      title: all.some(isOwnerReceiver)
+        ? "No receivers configured for operators"
+        : "No notification receivers configured",
       text: "Add a receiver to be notified of faults. Open alerts are sent to it immediately.",
     };
   if (failing.length > 0)

@@ -6,14 +6,18 @@ import type { Overview } from "@ringrift/overview";
 import { notifierFacts } from "@ringrift/overview/internal";
 import type { Clock, StateFile } from "@ringrift/program";
 import { isLoopbackAddress, type OpenFault, type ReceiverSettings } from "@ringrift/protocol";
+import { isOwnerReceiver } from "@ringrift/protocol/internal";
+import type { TaskRunner } from "../tasks/task-runner.ts";
+import { OwnerNotifications } from "./owner-notifications.ts";
 
 export interface NotificationParts {
-  readonly config: Pick<HealthServerConfig, "clusterId" | "nodeId" | "publicUrl">;
+  readonly config: Pick<HealthServerConfig, "clusterId" | "nodeId" | "publicUrl" | "tokenToRead">;
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
   /** This server's URL in the server list. */
   readonly meshUrl: string | undefined;
-  readonly mesh: Pick<ServerMesh, "statusOfServers" | "isWaking">;
+  readonly mesh: Pick<ServerMesh, "statusOfServers" | "isWaking" | "protocolOf">;
   readonly file: StateFile<SavedOutage>;
+  warn(text: string): void;
 }
 
 /** This server's alert notifications. It is created before the overview, whose alerts depend on the receivers. */
@@ -34,7 +38,7 @@ export class ServerNotifications {
 
   /** Starts sending notifications after every evaluation. */
   start(overview: Overview, rules: () => AlertRules): AlertMessages {
-    const { config, clock, meshUrl, mesh, file } = this.#parts;
+    const { config, clock, meshUrl, mesh, file, warn } = this.#parts;
     this.#settings = memoized(
       () => [rules().receivers, overview.operatorDecisions().receivers],
       allReceivers,
@@ -49,20 +53,28 @@ export class ServerNotifications {
       nowSeconds: clock.nowSeconds,
       wallSeconds: clock.wallSeconds,
       file,
+      owners: { state: overview.ownerState, setState: overview.setOwnerState, warn },
     });
     this.#notifier = notifier;
     overview.onDecision(() => notifier.run());
     return notifier;
   }
+
+  addOwnerTasks(overview: Overview, tasks: TaskRunner): void {
+    const { tokenToRead } = this.#parts.config;
+    const hasReceiver = (): boolean => this.#settings().some(isOwnerReceiver);
+    new OwnerNotifications({ ...this.#parts, overview, tokenToRead, hasReceiver }).addTasks(tasks);
+  }
 }
 
-/** A receiver in the rules file overrides one of the same name that was added through the API. */
+/** A receiver in the rules file overrides one of the same name that was added through the API. Only the first owner receiver counts. */
 function allReceivers(
   fromFile: readonly ReceiverSettings[],
   added: readonly ReceiverSettings[],
 ): readonly ReceiverSettings[] {
   const names = new Set(fromFile.map(({ name }) => name));
-  return [...fromFile, ...added.filter(({ name }) => !names.has(name))];
+  const all = [...fromFile, ...added.filter(({ name }) => !names.has(name))];
+  return all.filter((each) => !isOwnerReceiver(each) || each === all.find(isOwnerReceiver));
 }
 
 /** Recomputes a value only when its inputs change. */

@@ -1,6 +1,6 @@
 // core: pure
 import { MeshError } from "@ringrift/mesh-link";
-import { firstVersionWithUsage } from "@ringrift/protocol/internal";
+import { firstVersionWithOwners, firstVersionWithUsage } from "@ringrift/protocol/internal";
 
 interface Feature {
   /** The subject of the error message. */
@@ -17,6 +17,7 @@ export type ClusterFeature =
   | "undoRevocation"
   | "validation"
   | "repair"
+  | "owners"
   | "usage";
 
 /** The features that need support on every server. */
@@ -28,6 +29,7 @@ export const clusterFeatures: Readonly<Record<ClusterFeature, Feature>> = {
   undoRevocation: { title: "Undoing a revocation", minProtocol: 6 },
   validation: { title: "Validating nodes", minProtocol: 6 },
   repair: { title: "Automatic repair", minProtocol: 6 },
+  owners: { title: "Notifying job owners", minProtocol: firstVersionWithOwners },
   usage: { title: "Uninterrupted usage accounting", minProtocol: firstVersionWithUsage },
 };
 

@@ -23,6 +23,8 @@ export interface ServerMesh extends Mesh {
    * @throws MeshError `SERVER_TOO_OLD`, naming the servers
    */
   assertUpgraded(feature: ClusterFeature): void;
+  /** The mesh protocol version of an agent's last connection to this process, if there was one. */
+  protocolOf(nodeId: string): number | undefined;
   succession(): Succession;
   /** A leader hands over to this server. With etcd, the followers must call it first, so that they do not compete. */
   yieldTo(nodeId: string): void;

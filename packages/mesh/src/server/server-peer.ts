@@ -475,6 +475,10 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
     assertSupported(clusterFeatures[feature], servers);
   }
 
+  protocolOf(nodeId: string): number | undefined {
+    return this.#memberTable.nameOf(nodeId)?.protocol;
+  }
+
   enforceRevocations(read: () => Revocations): void {
     this.#local.revocations = read;
   }

@@ -31,6 +31,7 @@ const itemSchemas = [
   shape.notifications.element,
   shape.recovery.unwrap().shape.drains.element,
   shape.returned.unwrap().element,
+  shape.owners.unwrap().unwrap().shape.queues.element,
 ] as const;
 type List = readonly unknown[];
 type ItemOf<Schema> = Schema extends { parse(value: unknown): infer Item } ? Item : never;
@@ -38,14 +39,24 @@ type ListsOf<Schemas> = { readonly [Place in keyof Schemas]: readonly ItemOf<Sch
 type Lists = ListsOf<typeof itemSchemas>;
 
 function listsOf(view: LeaderView): readonly List[] {
-  const { faults, nodes, alerts, notifications, recovery, returned } = view;
+  const { faults, nodes, alerts, notifications, recovery, returned, owners } = view;
   const head: LeaderView = {
     ...view,
     ...{ faults: [], nodes: [], alerts: [], notifications: [] },
     recovery: recovery && { ...recovery, drains: [] },
     returned: returned && [],
+    owners: owners && { ...owners, queues: [] },
   };
-  return [[head], faults, nodes, alerts, notifications, recovery?.drains ?? [], returned ?? []];
+  return [
+    [head],
+    faults,
+    nodes,
+    alerts,
+    notifications,
+    recovery?.drains ?? [],
+    returned ?? [],
+    owners?.queues ?? [],
+  ];
 }
 
 interface Pieces {
@@ -136,7 +147,7 @@ export function* inflating(bytes: Buffer, before: LeaderView | null): Work<Infla
     lists.push(list);
     unread.push(piecesOfLists.get(list)?.unread ?? 0);
   }
-  const [[head], faults, nodes, alerts, notifications, drains, returned] = lists as unknown as Lists;
+  const [[head], faults, nodes, alerts, notifications, drains, returned, queues] = lists as unknown as Lists;
   if (head === undefined) return null;
   const [, , unreadNodes = 0] = unread;
   const view: LeaderView = {
@@ -144,6 +155,7 @@ export function* inflating(bytes: Buffer, before: LeaderView | null): Work<Infla
     ...{ faults, nodes, alerts, notifications },
     ...(head.recovery && { recovery: { ...head.recovery, drains } }),
     ...(head.returned && { returned }),
+    ...(head.owners && { owners: { ...head.owners, queues } }),
     // Else they would count as healthy.
     omitted: head.omitted + unreadNodes,
   };

@@ -1,9 +1,10 @@
 import type { ReceiverType } from "../receiver.ts";
 import { alertmanager } from "./alertmanager/alertmanager.ts";
 import { email } from "./email/email.ts";
+import { ownerEmail } from "./email/owner-email.ts";
 import { heartbeat } from "./heartbeat/heartbeat.ts";
 import { pagerduty } from "./pagerduty/pagerduty.ts";
-import { cloudEvents } from "./webhook/cloudevents.ts";
+import { cloudEvents, ownerWebhook } from "./webhook/cloudevents.ts";
 import { discord } from "./webhook/discord.ts";
 import { ntfy } from "./webhook/ntfy.ts";
 import { slack } from "./webhook/slack.ts";
@@ -20,6 +21,8 @@ export const receiverTypes: readonly ReceiverType[] = [
   cloudEvents,
   alertmanager,
   heartbeat,
+  ownerEmail,
+  ownerWebhook,
 ];
 
 export function receiverType(name: string): ReceiverType | undefined {

@@ -1,5 +1,5 @@
 import { type NewReceiver, type ReceiverSettings, RingRiftError, readSpan } from "@ringrift/protocol";
-import { readBoolean } from "@ringrift/protocol/internal";
+import { isOwnerReceiver, readBoolean } from "@ringrift/protocol/internal";
 import type { YamlEntry, YamlPlaces } from "./yaml-places.ts";
 
 /** Checks a receiver and adds what was left out. @throws RingRiftError that says what is wrong */
@@ -7,8 +7,19 @@ export type CompleteReceiver = (given: NewReceiver) => ReceiverSettings;
 
 const keys = ["type", "target", "severity", "quiet", "timeZone", "remind", "besideAlertmanager"] as const;
 
+export function readReceivers(
+  places: YamlPlaces,
+  entries: readonly YamlEntry[],
+  complete: CompleteReceiver,
+): readonly ReceiverSettings[] {
+  const receivers = entries.flatMap((entry) => readReceiver(places, entry, complete));
+  const second = entries.find(({ key }) => key === receivers.filter(isOwnerReceiver)[1]?.name);
+  if (second !== undefined) places.mistake(second, "is a second owner receiver; only one is allowed");
+  return receivers;
+}
+
 /** `slack: URL`, or `night: { type: pagerduty, target: KEY, severity: critical }`. */
-export function readReceiver(
+function readReceiver(
   places: YamlPlaces,
   entry: YamlEntry,
   complete: CompleteReceiver,

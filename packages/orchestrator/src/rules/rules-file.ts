@@ -17,7 +17,7 @@ import {
   maxRules,
   type RuleCondition,
 } from "./alert-rule.ts";
-import { type CompleteReceiver, readReceiver } from "./file-receivers.ts";
+import { type CompleteReceiver, readReceivers } from "./file-receivers.ts";
 import { readCondition, readingLabels } from "./read-condition.ts";
 import { placeholdersOf } from "./rule-fault.ts";
 import { RulesError } from "./rules-error.ts";
@@ -81,9 +81,7 @@ export function parseRulesFile(
   if (excess !== undefined)
     places.mistake(excess, `is rule number ${maxRules + 1}; the limit is ${maxRules}`);
   const rules = entries.flatMap((entry) => readRule(places, entry) ?? []);
-  const receivers = entriesOf(places, parts.get("receivers")).flatMap((entry) =>
-    readReceiver(places, entry, complete),
-  );
+  const receivers = readReceivers(places, entriesOf(places, parts.get("receivers")), complete);
   if (places.mistakes.length > 0) throw new RulesError([...places.mistakes, ...places.warnings]);
   for (const warning of places.warnings) warn?.(warning);
   return { faults: new Map(faults), rules, receivers };

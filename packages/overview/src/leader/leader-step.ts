@@ -2,7 +2,7 @@ import { sharedCauses } from "@ringrift/jobs/internal";
 import type { AgreedView, MeshEvent, MeshStatus } from "@ringrift/mesh";
 import { type AlertFacts, decisionEvents } from "@ringrift/orchestrator";
 import type { Alert, EventOccurrence, LeaderView, NodeReport, RecoveryMemory } from "@ringrift/protocol";
-import { maskReport, maskView } from "@ringrift/protocol/internal";
+import { maskReport, maskView, type OwnerState } from "@ringrift/protocol/internal";
 import type { ClusterMemory } from "../memory/cluster-memory.ts";
 import type { ClusterFacts, KnownCluster } from "../memory/known-cluster.ts";
 import { listedNames, serverStanding, standsAside } from "../memory/listed-servers.ts";
@@ -40,6 +40,8 @@ export interface LeaderStep {
   changeNotification(...change: Parameters<ClusterMemory["changeNotification"]>): void;
   /** Notes which nodes are drained, and what happened to them. The other servers get it at once. */
   setRecovery(recovery: RecoveryMemory, occurrences: readonly EventOccurrence[]): void;
+  /** @internal Replicates and saves the queued notifications of job owners. */
+  setOwnerState(owners: OwnerState): void;
   /** @internal Sets the test for a node whose automatic drain may be missing from the recovery state. */
   setUnknownDrains(isUnknown: (node: string) => boolean): void;
   /** Calls the listener after each decision, of this server or another. */
@@ -250,7 +252,11 @@ export function createLeaderStep(
     const { alerts, notifications, stopped, returned } = memory;
     const facts = { ...before, alerts, notifications, stopped, returned };
     const view = decideAll(facts, (score) => decision.judgeGate(score, nowSeconds()));
-    return { ...view, nodeListRevision: known.agents.revision().number };
+    return {
+      ...view,
+      ...(memory.owners && { owners: memory.owners }),
+      nodeListRevision: known.agents.revision().number,
+    };
   }
 
   function share(view: LeaderView, at = nowSeconds()): void {
@@ -307,6 +313,12 @@ export function createLeaderStep(
       for (const event of occurrences) events.add(event);
       const { last } = decision;
       if (leadership.isLeader && last !== null) share({ ...last.view, recovery }, last.at);
+    },
+    setOwnerState: (owners) => {
+      memory.owners = owners;
+      const { last } = decision;
+      if (leadership.isLeader && last !== null) share({ ...last.view, owners }, last.at);
+      stepSoon();
     },
     setUnknownDrains: (isUnknown) => {
       memory.isDrainUnknown = isUnknown;

@@ -1,5 +1,9 @@
 // core: pure
+import type { JobFilter } from "@ringrift/history/internal";
 import type { Alert, AlertRow, Notification } from "@ringrift/protocol";
+import type { OwnerState, Resolution } from "@ringrift/protocol/internal";
+import type { StoredJob } from "../job-history/job-records.ts";
+import type { JobProblem } from "../job-history/job-resolution.ts";
 import type { KnownCluster } from "../memory/known-cluster.ts";
 import { adviseOn, type MessageAdvice } from "./notification-advice.ts";
 
@@ -12,6 +16,12 @@ export interface NotificationSource {
   /** Whether every firing alert of a notification is acknowledged or silenced. */
   isTakenCareOf(notification: Notification): boolean;
   adviseOn(notification: Notification): MessageAdvice;
+  /** @internal */
+  ownerState(): OwnerState | undefined;
+  /** @internal Newest first. */
+  endedAttempts(filter: JobFilter, limit: number): Promise<readonly StoredJob[]>;
+  /** @internal What became of a job whose problem is no longer detected. Null while that is being determined. */
+  jobResolution(problem: JobProblem): Resolution | null;
 }
 
 export function createNotificationSource(known: KnownCluster): NotificationSource {
@@ -21,6 +31,9 @@ export function createNotificationSource(known: KnownCluster): NotificationSourc
   let handled: ReadonlySet<string> = new Set();
   return {
     notifications: () => memory.notifications,
+    ownerState: () => memory.owners,
+    endedAttempts: (filter, limit) => known.endedAttempts(filter, limit),
+    jobResolution: (problem) => (known.isSettled() ? known.jobResolutions.of(problem) : null),
     toldAlerts: () => memory.alerts.filter((alert) => alert.notification !== null),
     isTakenCareOf: ({ id }) => {
       const { alerts } = memory;

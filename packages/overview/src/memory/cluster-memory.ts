@@ -17,7 +17,7 @@ import {
   noRecovery,
   type RecoveryMemory,
 } from "@ringrift/protocol";
-import { blocksUndrain, needsInspection, type Repair } from "@ringrift/protocol/internal";
+import { blocksUndrain, needsInspection, type OwnerState, type Repair } from "@ringrift/protocol/internal";
 import { mergedRecovery } from "./merged-recovery.ts";
 import type { DatedView } from "./shared-view.ts";
 
@@ -39,6 +39,7 @@ export class ClusterMemory {
   #at = 0;
   /** The drained nodes. */
   recovery: RecoveryMemory = noRecovery;
+  owners: OwnerState | undefined;
   #indexedRepairs: RecoveryMemory["repairs"];
   #repairByNode: ReadonlyMap<string, Repair> = new Map();
   #indexedDrains: RecoveryMemory["drains"] = [];
@@ -140,6 +141,7 @@ export class ClusterMemory {
     );
     if (view.returned !== undefined) this.#returned = new Map(view.returned);
     this.recovery = view.recovery ?? this.recovery;
+    this.owners = view.owners ?? this.owners;
     this.#at = at;
   }
 
@@ -153,6 +155,7 @@ export class ClusterMemory {
     this.#alerts = [...firing, ...this.#alerts.filter((alert) => !keys.has(keyOf(alert)))];
     const ids = new Set(saved.notifications.map(({ id }) => id));
     this.#notifications = [...saved.notifications, ...this.#notifications.filter(({ id }) => !ids.has(id))];
+    this.owners = saved.owners ?? this.owners;
     this.recovery = mergedRecovery(saved.recovery ?? noRecovery, this.recovery);
   }
 

@@ -33,7 +33,7 @@ export function decidedBefore({ decided }: SavedOverview): DatedView | null {
  */
 export function urgentPart(decided: DatedView | null): string {
   if (decided === null) return "";
-  const { gate, nodes, alerts, notifications, recovery } = decided.view;
+  const { gate, nodes, alerts, notifications, recovery, owners } = decided.view;
   const offline = nodes.filter(({ state }) => state === "offline");
   return [
     gate.state,
@@ -41,5 +41,12 @@ export function urgentPart(decided: DatedView | null): string {
     ...alerts.map(({ id, state }) => id + state),
     ...notifications.map(({ id, deliveries }) => id + JSON.stringify(deliveries)),
     ...(recovery?.repairs ?? []).map(({ alert, state, rebootAt }) => `${alert}${state}${rebootAt}`),
+    ...(owners
+      ? [
+          owners.since,
+          owners.deliveredAt,
+          ...owners.queues.flatMap(({ outgoing }) => outgoing?.wasAttempted ?? []),
+        ]
+      : []),
   ].join(" ");
 }

@@ -4,6 +4,7 @@ import { healthLevels, type NodeRole, type NodeState } from "../health/health.ts
 import type { Shape } from "../shape.ts";
 import type { Alert } from "./alert.ts";
 import type { Notification } from "./notification.ts";
+import type { OwnerState } from "./owner-queue.ts";
 import type { RecoveryMemory } from "./recovery.ts";
 
 const text = z.string().max(1000);
@@ -86,6 +87,8 @@ export interface LeaderView {
   readonly recovery?: RecoveryMemory | undefined;
   /** Nodes that took no work in the last 24 hours and work again: seconds since they stopped. */
   readonly returned?: readonly (readonly [id: string, seconds: number])[] | undefined;
+  /** @internal Undefined from an older leader, and until an owner receiver is added. */
+  readonly owners?: OwnerState | undefined;
   /** Nodes that are left out of `nodes` because the view came in the cut form of older servers. */
   readonly omitted: number;
   /** False while agents may still be connecting for the first time since the leader started. */

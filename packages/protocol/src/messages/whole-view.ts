@@ -4,6 +4,7 @@ import { nodeRoles, nodeStates } from "../health/health.ts";
 import { alertSchema } from "./alert.ts";
 import { clusterScoreSchema, gateDecisionSchema, nodeCountsSchema } from "./leader-view.ts";
 import { notificationSchema } from "./notification.ts";
+import { ownerStateSchema } from "./owner-queue.ts";
 import { drainSchema, recoveryMemorySchema } from "./recovery.ts";
 
 const id = z.string().max(200);
@@ -28,6 +29,7 @@ export const leaderViewSchema = z.object({
   notifications: z.array(notificationSchema),
   recovery: recoveryMemorySchema.extend({ drains: z.array(drainSchema) }).optional(),
   returned: z.array(z.tuple([id, seconds])).optional(),
+  owners: ownerStateSchema.optional().catch(undefined),
   omitted: z.int().min(0),
   isSettled: z.boolean(),
   nodeListRevision: z.int().min(0).optional(),

@@ -2,10 +2,16 @@
 import type { ReceiverRow } from "../api/receivers.ts";
 import { durationText } from "./duration.ts";
 
+/** Whether it notifies job owners instead of operators. */
+export function isOwnerReceiver({ type }: Pick<ReceiverRow, "type">): boolean {
+  return type === "owner-email" || type === "owner-webhook";
+}
+
 /** What a receiver gets: "critical alerts, reminders every 4 h". */
 export function getsText({ type, severity, remindSeconds, quiet, timeZone }: ReceiverRow): string {
   if (type === "alertmanager") return "all alerts";
   if (type === "heartbeat") return "a ping every minute";
+  if (isOwnerReceiver({ type })) return "job problems and failures, sent to each job's owner";
   return [
     severity === "critical" ? "critical alerts" : "critical alerts and warnings",
     ...(quiet === null || severity === "critical"

@@ -1,10 +1,10 @@
 import { Readable } from "node:stream";
 import { errorText } from "@ringrift/protocol";
 import { NotifyError } from "../../notify-error.ts";
-import type { ReceiverType } from "../../receiver.ts";
+import type { Receiver, ReceiverType } from "../../receiver.ts";
 import { type SmtpError, smtpAdvice } from "../../repair-advice.ts";
 import { emailForm } from "./email-form.ts";
-import { mistakeInEmailTarget, readEmailTarget } from "./email-target.ts";
+import { type EmailTarget, mistakeInEmailTarget, readEmailTarget } from "./email-target.ts";
 import { mailOf } from "./mail.ts";
 
 /** For the connection and the greeting. Some servers let unknown clients wait for half a minute. */
@@ -24,40 +24,41 @@ export const email: ReceiverType = {
   gapMs: 1000,
   answerMs: 2 * silenceMs,
   mistakeIn: mistakeInEmailTarget,
-  open: (target) => {
-    const { server, from, to } = readEmailTarget(target);
-    server.searchParams.set("connectionTimeout", String(greetingMs));
-    server.searchParams.set("greetingTimeout", String(greetingMs));
-    server.searchParams.set("socketTimeout", String(silenceMs));
-    return {
-      tell: async (message, signal) => {
-        // Loaded with the first mail: most servers send none.
-        const { createTransport } = await import("nodemailer");
-        const transport = createTransport(server.href, { from, to });
-        let isSent = false;
-        transport.use("stream", (mail, done) => {
-          mail.message.processFunc((text) =>
-            Readable.from(
-              whenRead(text, () => {
-                isSent = true;
-              }),
-            ),
-          );
-          done();
-        });
-        try {
-          const { response, rejected } = await transport.sendMail({ ...mailOf(message), signal });
-          const refused = (rejected ?? []).map(String);
-          return refused.length === 0
-            ? String(response)
-            : `${response}; rejected recipients: ${refused.join(", ")}`;
-        } catch (cause) {
-          throw untaken(cause, isSent);
-        }
-      },
-    };
-  },
+  open: (target) => openEmail(readEmailTarget(target)),
 };
+
+export function openEmail({ server, from, to }: EmailTarget): Receiver {
+  server.searchParams.set("connectionTimeout", String(greetingMs));
+  server.searchParams.set("greetingTimeout", String(greetingMs));
+  server.searchParams.set("socketTimeout", String(silenceMs));
+  return {
+    tell: async (message, signal) => {
+      // Loaded with the first mail: most servers send none.
+      const { createTransport } = await import("nodemailer");
+      const transport = createTransport(server.href, { from, to });
+      let isSent = false;
+      transport.use("stream", (mail, done) => {
+        mail.message.processFunc((text) =>
+          Readable.from(
+            whenRead(text, () => {
+              isSent = true;
+            }),
+          ),
+        );
+        done();
+      });
+      try {
+        const { response, rejected } = await transport.sendMail({ ...mailOf(message), signal });
+        const refused = (rejected ?? []).map(String);
+        return refused.length === 0
+          ? String(response)
+          : `${response}; rejected recipients: ${refused.join(", ")}`;
+      } catch (cause) {
+        throw untaken(cause, isSent);
+      }
+    },
+  };
+}
 
 /** The text as it is. A mail server asks for it last, so once it is read, the mail may arrive. */
 async function* whenRead(text: Readable, done: () => void): AsyncGenerator<unknown> {

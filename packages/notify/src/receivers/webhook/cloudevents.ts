@@ -16,17 +16,34 @@ export const cloudEvents: ReceiverType = webhook({
   body: cloudEventBody,
 });
 
+export const ownerWebhook: ReceiverType = {
+  ...cloudEvents,
+  type: "owner-webhook",
+  example: "https://example.org/job-events",
+  form: oneField(
+    { label: "URL", example: "https://…" },
+    {
+      title: "Webhook for job owners",
+      needs: "a URL",
+      hint: "Your endpoint receives CloudEvents 1.0 as JSON, and forwards each one to the user in `data.user`.",
+      keepsList: true,
+    },
+  ),
+  remindSeconds: null,
+};
+
 function cloudEventBody(message: Message): unknown {
-  const { id, reason, severity, title, lines, command, links, source, alerts, truncatedAlerts } = message;
+  const { id, reason, severity, title, lines, command, links, source, alerts, truncatedAlerts, events } =
+    message;
   const { cluster, lastedSeconds, since } = source;
   return {
     specversion: "1.0",
     id,
     source: `/ringrift/${encodeURIComponent(cluster)}`,
-    type: `io.ringrift.health.notification.${reason}`,
-    subject: source.node ?? "cluster",
+    type: `io.ringrift.health.notification.${events ? "owner" : reason}`,
+    subject: (events ? source.user : source.node) ?? "cluster",
     time: new Date((since + lastedSeconds) * 1000).toISOString(),
     datacontenttype: "application/json",
-    data: { reason, severity, title, lines, command, links, ...source, alerts, truncatedAlerts },
+    data: { reason, severity, title, lines, command, links, ...source, alerts, truncatedAlerts, events },
   };
 }

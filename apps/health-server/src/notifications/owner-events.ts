@@ -1,0 +1,114 @@
+// core: pure
+import type { RunningJob } from "@ringrift/jobs";
+import { jobAdvice } from "@ringrift/jobs/internal";
+import type { OwnerFailure, OwnerProblem } from "@ringrift/notify/internal";
+import type { StoredJob } from "@ringrift/overview/internal";
+import { type JobAdvice, type JobOwner, jobText, type OpenFault, type PastJob } from "@ringrift/protocol";
+import { arrayIdOf, type OwnerEvent, shellWord } from "@ringrift/protocol/internal";
+
+/** The other nodes' records and the scheduler's final state usually arrive within this time. */
+const settleSeconds = { complete: 20, withoutScheduler: 60 } as const;
+const crashLoopRestarts = 3;
+const maxEvidence = 4;
+
+/** An allowlist, so that new advice for operators never reaches an owner. */
+const unprivilegedCommands =
+  /^(?:scontrol requeue|kubectl logs|kubectl get pods|kill -CONT|ringrift diagnose) /;
+
+export interface Recipient {
+  readonly user: string;
+  /** Whether the API can be read without a token. */
+  readonly mayRead: boolean;
+}
+
+function identify(job: JobOwner): Pick<OwnerEvent, "job" | "name" | "array"> {
+  return { job: job.arrayId ?? job.id, name: job.name, array: arrayIdOf(job) };
+}
+
+function ownerAdvice(
+  advice: readonly JobAdvice[],
+  job: JobOwner,
+  { mayRead }: Recipient,
+): readonly JobAdvice[] {
+  const allowed = advice.filter(({ command }) => command === null || unprivilegedCommands.test(command));
+  const fallback = {
+    text: "Check the job's output, then restart the job. If it recurs, contact an administrator.",
+    command: null,
+  };
+  const details = { text: "Show the details.", command: `ringrift job ${shellWord(identify(job).job)}` };
+  return [...(allowed.length > 0 ? allowed : [fallback]), ...(mayRead ? [details] : [])];
+}
+
+/** @param nodeFault The node fault that explains the problem. */
+export function ownerProblem(
+  { owner, judged, run, requeue }: RunningJob,
+  fault: OpenFault,
+  nodeFault: string | undefined,
+  recipient: Recipient,
+  wallSeconds: number,
+): OwnerProblem {
+  const event: OwnerEvent = {
+    ...identify(owner),
+    type: fault.kind === "loss_invalid" ? "invalid_loss" : "hang",
+    at: Math.round(wallSeconds - fault.ageSeconds),
+    summary: fault.summary,
+    cause: nodeFault ?? fault.kind,
+    details: [
+      ...(nodeFault ? [`Node fault: ${nodeFault}`] : []),
+      ...(fault.evidence ? [`Evidence: ${fault.evidence}`] : []),
+    ],
+    advice: ownerAdvice(jobAdvice(owner, judged, run.ranks, requeue), owner, recipient),
+  };
+  return { user: recipient.user, subject: fault.subject, event };
+}
+
+export function ownerFailure(
+  { job, meeting, isRequeued, awaitsScheduler }: StoredJob,
+  hasLaterAttempt: boolean,
+  recipient: Recipient,
+  wallSeconds: number,
+): OwnerFailure {
+  const { diagnosis, why, endedAt, restartsWithoutProgress: restarts = 0 } = job;
+  const isRestarted = hasLaterAttempt || isRequeued === true;
+  // The failure that ends a known crash loop is news.
+  const isLoop = restarts === crashLoopRestarts || (restarts > crashLoopRestarts && isRestarted);
+  const failed =
+    restarts >= crashLoopRestarts ? `failed after ${restarts} restarts without progress` : "failed";
+  const outcome =
+    isRequeued && !isLoop ? "was requeued" : `${failed}${isRestarted ? " and was restarted" : ""}`;
+  const event: OwnerEvent = {
+    ...identify(job),
+    type: isLoop ? "crash_loop" : isRestarted ? "restarted" : "failed",
+    at: endedAt,
+    summary: `${jobText(job)} ${outcome}${why === "" ? "" : `: ${why}`}`,
+    verdict: diagnosis?.verdict ?? "unknown",
+    cause: `${diagnosis?.verdict} ${diagnosis?.summary.replaceAll(/\d+/g, "")}`,
+    details: failureDetails(job),
+    advice: ownerAdvice([...nodeAdvice(job), ...(diagnosis?.advice ?? [])], job, recipient),
+  };
+  return {
+    user: recipient.user,
+    subject: `job:${job.kind}:${job.id}`,
+    run: job.kind === "user" ? (meeting ?? job.nodes[0] ?? "") : "",
+    startedAt: job.startedAt ?? endedAt,
+    isDistributed: job.nodes.length > 1,
+    isSettled: wallSeconds - endedAt >= settleSeconds[awaitsScheduler ? "withoutScheduler" : "complete"],
+    event,
+  };
+}
+
+/** Replaces the advice to cordon the node. */
+function nodeAdvice({ kind, diagnosis }: PastJob): readonly JobAdvice[] {
+  if (kind !== "kubernetes" || diagnosis?.verdict !== "node" || diagnosis.node === null) return [];
+  return [{ text: `Restart the job on a node other than ${diagnosis.node}.`, command: null }];
+}
+
+function failureDetails({ diagnosis, step, checkpoint, loss }: PastJob): readonly string[] {
+  // After an invalid loss, the advice names the checkpoint to use.
+  const saved =
+    checkpoint === null || typeof loss === "string" ? "" : `. Last checkpoint: step ${checkpoint.step}`;
+  return [
+    ...(diagnosis?.evidence ?? []).slice(0, maxEvidence).map((text) => `Evidence: ${text}`),
+    ...(step === null ? [] : [`Last step: ${step}${saved}`]),
+  ];
+}

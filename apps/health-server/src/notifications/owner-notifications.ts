@@ -1,0 +1,136 @@
+import { jobKey } from "@ringrift/jobs";
+import { causingFault, jobProblem, jobsAtRisk, liveParts } from "@ringrift/jobs/internal";
+import type { ServerMesh } from "@ringrift/mesh/internal";
+import {
+  type OwnerFailure,
+  type OwnerProblem,
+  ownerWindowSeconds,
+  stepOwners,
+} from "@ringrift/notify/internal";
+import type { Overview } from "@ringrift/overview";
+import type { Clock } from "@ringrift/program";
+import { alertDelaySeconds, type JobOwner, type OpenFault } from "@ringrift/protocol";
+import { firstVersionWithOwners, jobUser } from "@ringrift/protocol/internal";
+import type { TaskRunner } from "../tasks/task-runner.ts";
+import { ownerFailure, ownerProblem, type Recipient } from "./owner-events.ts";
+
+const stepMs = 5000;
+const scanMs = 10_000;
+/** Most scans cover only this period. At the same interval, one covers the whole day, for records that arrived late. */
+const recentSeconds = 600;
+const maxScannedAttempts = 50_000;
+
+export interface OwnerParts {
+  readonly overview: Overview;
+  readonly mesh: Pick<ServerMesh, "statusOfServers" | "isWaking" | "protocolOf">;
+  readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
+  readonly tokenToRead: boolean;
+  hasReceiver(): boolean;
+  warn(text: string): void;
+}
+
+/** On the leader, queues each user's job problems and failures for the owner receiver. */
+export class OwnerNotifications {
+  readonly #parts: OwnerParts;
+  #failures: readonly OwnerFailure[] = [];
+  #fullScanAt = Number.NEGATIVE_INFINITY;
+  #hasWarnedOfOldAgent = false;
+
+  constructor(parts: OwnerParts) {
+    this.#parts = parts;
+  }
+
+  /** Separate tasks, so that a slow disk does not delay the notification of a hang. */
+  addTasks(tasks: TaskRunner): void {
+    tasks.every("owner_failures", scanMs, (task) => this.#scan().catch(task.reportFailure));
+    tasks.every("owner_notifications", stepMs, () => this.#step());
+  }
+
+  #isLeader(): boolean {
+    const { mesh } = this.#parts;
+    return mesh.statusOfServers().isLeader && !mesh.isWaking();
+  }
+
+  #step(): void {
+    const { overview, clock, hasReceiver } = this.#parts;
+    if (!this.#isLeader()) return;
+    const before = overview.ownerState();
+    if (!hasReceiver()) {
+      if (before?.since != null && overview.areDecisionsCurrent())
+        overview.setOwnerState({ since: null, queues: [] });
+      return;
+    }
+    const next = stepOwners(
+      before,
+      {
+        problems: this.#problems(),
+        failures: this.#failures,
+        resolutionOf: ({ type, subject, since }) =>
+          overview.jobResolution({ kind: type === "hang" ? "job_stuck" : "loss_invalid", subject, since }),
+      },
+      clock.wallSeconds(),
+    );
+    if (JSON.stringify(next) !== JSON.stringify(before)) overview.setOwnerState(next);
+  }
+
+  /** Unlike job alerts, they include those that a node fault explains. */
+  #problems(): readonly OwnerProblem[] {
+    const { overview, clock } = this.#parts;
+    const { orchestrator } = overview;
+    const now = clock.nowSeconds();
+    const faultsOf = (node: string): readonly OpenFault[] => orchestrator.getNodeHealth(node)?.faults ?? [];
+    return [...jobsAtRisk(orchestrator.getNodes(), now).values()].flatMap((job) => {
+      const found = jobProblem(job, now);
+      const fault = found && orchestrator.rules.changed(found);
+      if (fault === null || fault.ageSeconds < (alertDelaySeconds(fault) ?? Number.POSITIVE_INFINITY))
+        return [];
+      const recipient = this.#recipient(job.owner, job.nodes);
+      const cause = causingFault(job, now - fault.ageSeconds, faultsOf, now);
+      const nodeFault = cause ? `${cause.node}: ${cause.fault.summary}` : undefined;
+      return recipient ? ownerProblem(job, fault, nodeFault, recipient, clock.wallSeconds()) : [];
+    });
+  }
+
+  async #scan(): Promise<void> {
+    const { overview, clock } = this.#parts;
+    const addedAt = overview.ownerState()?.since;
+    if (addedAt == null || !this.#isLeader()) {
+      this.#failures = [];
+      this.#fullScanAt = Number.NEGATIVE_INFINITY;
+      return;
+    }
+    const [now, wallSeconds] = [clock.nowSeconds(), clock.wallSeconds()];
+    const isFull = now - this.#fullScanAt >= recentSeconds;
+    const since = Math.max(addedAt, wallSeconds - (isFull ? ownerWindowSeconds : recentSeconds));
+    const attempts = await overview.endedAttempts({ since, failed: true }, maxScannedAttempts);
+    if (isFull) this.#fullScanAt = now;
+    const running = attempts.length === 0 ? [] : liveParts(overview.orchestrator.getNodes());
+    const continued = new Set(running.map(({ owner }) => jobKey(owner, "")));
+    this.#failures = attempts.flatMap((attempt) => {
+      const { job, stoppedAs } = attempt;
+      // One user's runs outside a scheduler need not be related.
+      const hasLaterAttempt = job.kind !== "user" && continued.has(jobKey(job, ""));
+      continued.add(jobKey(job, ""));
+      const isOnlyCanceled =
+        stoppedAs === "cancelled" && (job.diagnosis?.verdict === "scheduler" || job.hungSince !== undefined);
+      const recipient = isOnlyCanceled ? null : this.#recipient(job, job.nodes);
+      return recipient ? ownerFailure(attempt, hasLaterAttempt, recipient, wallSeconds) : [];
+    });
+    this.#step();
+  }
+
+  /** Null if the job could have chosen its user: a container picks its UID, and older agents trust the job's environment. */
+  #recipient(job: JobOwner, nodes: readonly string[]): Recipient | null {
+    const { mesh, tokenToRead, warn } = this.#parts;
+    const user = job.kind === "container" || job.kind === "unknown" ? null : jobUser(job);
+    if (user === null) return null;
+    const old = nodes.find(
+      (node) => (mesh.protocolOf(node) ?? firstVersionWithOwners) < firstVersionWithOwners,
+    );
+    if (old === undefined || job.kind === "kubernetes") return { user, mayRead: !tokenToRead };
+    if (!this.#hasWarnedOfOldAgent)
+      warn(`Owners are not notified of jobs on nodes with an agent of 0.2.0 or earlier, such as ${old}.`);
+    this.#hasWarnedOfOldAgent = true;
+    return null;
+  }
+}

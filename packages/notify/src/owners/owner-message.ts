@@ -1,0 +1,139 @@
+// core: pure
+import {
+  type OwnerEvent,
+  type OwnerEventGroup,
+  type OwnerQueue,
+  ownerEventTypes,
+  singleLine,
+} from "@ringrift/protocol/internal";
+import { inertText } from "../inert-text.ts";
+import {
+  capitalized,
+  checksum,
+  clockTime,
+  duplicateNote,
+  fitted,
+  type Message,
+  type MessageContext,
+} from "../message.ts";
+import { sentence } from "../message-alerts.ts";
+import { maxListedJobs } from "./batching.ts";
+
+type Context = Pick<MessageContext, "cluster" | "pageUrl" | "timeZone" | "wallSeconds" | "isRepeat">;
+
+const words: Readonly<Record<OwnerEvent["type"], readonly [status: string, one: string, several: string]>> = {
+  hang: ["STUCK", "is stuck", "are stuck"],
+  invalid_loss: ["INVALID LOSS", "has an invalid loss", "have an invalid loss"],
+  crash_loop: ["CRASH LOOP", "failed in a crash loop", "failed in a crash loop"],
+  failed: ["FAILED", "failed", "failed"],
+  restarted: ["RESTARTED", "was restarted", "were restarted"],
+  ended: ["ENDED", "ended", "ended"],
+  resumed: ["RESUMED", "resumed", "resumed"],
+};
+
+export function ownerMessage(
+  user: string,
+  outgoing: NonNullable<OwnerQueue["outgoing"]>,
+  context: Context,
+): Message {
+  const { cluster, pageUrl, isRepeat } = context;
+  const isOneJob = new Set(outgoing.groups.flatMap(({ jobs }) => jobs)).size === 1;
+  const order = ({ latest }: OwnerEventGroup): number =>
+    isOneJob ? -latest.at : ownerEventTypes.indexOf(latest.type);
+  const groups = outgoing.groups.map(withInertEvent).sort((a, b) => order(a) - order(b) || b.count - a.count);
+  const { latest: first } = groups[0] as OwnerEventGroup;
+  const isOneArray = groups.every(({ latest, isMixed }) => latest.array === first.array && !isMixed);
+  const array = isOneArray ? first.array : undefined;
+  const target = isOneJob ? first.job : array;
+  const id = `owner-${checksum(user)}-${Math.round(outgoing.at)}`;
+  const isOver = groups.every(({ latest }) => latest.type === "resumed" || latest.type === "ended");
+  const url = `${pageUrl?.replace(/\/$/, "")}/#/jobs${target === undefined ? "" : `/${encodeURIComponent(target)}`}`;
+  return {
+    id,
+    thread: id,
+    reason: isOver ? "over" : "new",
+    severity: isOver ? "info" : "warning",
+    title: fitted(
+      `${words[first.type][0]} `,
+      cluster,
+      isOneJob ? first.summary : overview(groups, array),
+      "",
+    ),
+    lines: [
+      ...groups.flatMap((group, index) => [...groupLines(group, context, isOneJob && index > 0), ""]),
+      ...(isRepeat ? [duplicateNote] : []),
+    ],
+    command: null,
+    links: pageUrl === null ? [] : [{ text: "Dashboard", url }],
+    source: {
+      ...{ key: `${cluster} owner ${user}`, id, cluster, node: null, nodes: 0, user },
+      ...{ kind: first.type, subject: `user:${user}`, since: Math.round(first.at), lastedSeconds: 0 },
+    },
+    events: groups.map(({ latest: { cause, ...event }, count, jobs }) => ({ ...event, count, jobs })),
+    olderKeys: [],
+  };
+}
+
+function withInertEvent(group: OwnerEventGroup): OwnerEventGroup {
+  const { name, summary, details, advice } = group.latest;
+  const steps = advice.map(({ text, command }) => ({
+    text: singleLine(text),
+    command: command && singleLine(command),
+  }));
+  const texts = {
+    name: inertText(name),
+    summary: inertText(summary),
+    details: details.map(inertText),
+    advice: steps,
+  };
+  return { ...group, jobs: group.jobs.map(inertText), latest: { ...group.latest, ...texts } };
+}
+
+function countText({ type, array }: OwnerEvent, count: number): string {
+  const noun =
+    type === "restarted" || type === "crash_loop" ? "attempt" : array === undefined ? "job" : "task";
+  return count === 1
+    ? `1 ${noun} ${words[type][1]}`
+    : `${count.toLocaleString("en")} ${noun}s ${words[type][2]}`;
+}
+
+function overview(groups: readonly OwnerEventGroup[], array: string | undefined): string {
+  const counts = [...Map.groupBy(groups, ({ latest }) => latest.type).values()].map((own) =>
+    countText(
+      { ...(own[0] as OwnerEventGroup).latest, array },
+      own.reduce((sum, { count }) => sum + count, 0),
+    ),
+  );
+  return (array === undefined ? "" : `job array ${inertText(array)}: `) + counts.join(", ");
+}
+
+/** @param isSuperseded A later event of the same job makes its advice obsolete. */
+function groupLines(
+  group: OwnerEventGroup,
+  { wallSeconds, timeZone }: Context,
+  isSuperseded: boolean,
+): readonly string[] {
+  const { latest, count, jobs, isMixed } = group;
+  const { name, job, at, summary, verdict, details, advice } = latest;
+  const time = clockTime(at, wallSeconds, timeZone);
+  const times = count > 1 && jobs.length === 1 ? ` This happened ${count} times.` : "";
+  if (isSuperseded) return [`Earlier, at ${time}: ${sentence(summary)}${times}`];
+  const more =
+    jobs.length === maxListedJobs && count > jobs.length
+      ? ` and ${(count - jobs.length).toLocaleString("en")} more`
+      : "";
+  return [
+    ...(jobs.length === 1
+      ? []
+      : [
+          `${countText(latest, count)}${isMixed ? " for various reasons" : ""}: ${jobs.join(", ")}${more}. The most recent:`,
+        ]),
+    sentence(capitalized(summary)) + times,
+    ...(name === "" || name === job ? [] : [`Name: ${name}`]),
+    `${latest.type === "hang" || latest.type === "invalid_loss" ? "Since" : "Time"}: ${time}`,
+    ...(verdict === undefined ? [] : [`Verdict: ${verdict}`]),
+    ...details.map(sentence),
+    ...(advice.length === 0 ? [] : ["Next steps:"]),
+    ...advice.map(({ text, command }) => `- ${text}${command === null ? "" : ` Run: ${command}`}`),
+  ];
+}
