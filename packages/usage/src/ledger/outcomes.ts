@@ -1,8 +1,7 @@
 // core: pure
 import type { PastJob } from "@ringrift/protocol";
-import { arrayIdOf } from "@ringrift/protocol/internal";
 import type { Block } from "./block.ts";
-import { jobRowKey, nodeOfFault, outcomeColumns, type Row, Rows, type Section, sections } from "./rows.ts";
+import { jobRowKey, nodeOfRow, outcomeColumns, type Row, Rows, type Section, sections } from "./rows.ts";
 
 /** Concurrent jobs that fail on one node within this time share a cause. */
 const incidentSeconds = 120;
@@ -38,15 +37,17 @@ export class HourOutcomes {
       }
       const earlier = this.#incidents.get(node) ?? [];
       if (earlier.some((other) => isSameIncident(other, job))) return;
+      if (!hasNodeEvidence(job)) {
+        // A broken script, and its sweep or array, tends to land on the node that it has just freed.
+        const ofUser = rows.unconfirmed(node, job);
+        if (ofUser.failures > 0) return;
+        ofUser.failures = 1;
+        addExposure(ofUser, job);
+      }
       this.#incidents.set(node, [...earlier, job]);
       rows.row("node", node).failures += 1;
     }
-    for (const id of job.nodes) {
-      const row = rows.row("node", id);
-      row.jobs += 1;
-      row.jobSeconds += Math.max(0, Math.round(job.endedAt - (job.startedAt ?? job.endedAt)));
-      row.jobShares += 1 / job.nodes.length;
-    }
+    for (const id of job.nodes) addExposure(rows.row("node", id), job);
   }
 
   /** Replaces the block's counts, because records change as nodes report late. @returns Whether any differed. */
@@ -57,7 +58,7 @@ export class HourOutcomes {
   }
 
   #attributeToFaults({ rows, state }: Block): void {
-    const faults = Map.groupBy(rows.of("fault").values(), nodeOfFault);
+    const faults = Map.groupBy(rows.of("fault").values(), nodeOfRow);
     const stalledSince = new Map(state.stalledSince);
     for (const [node, job] of this.#nodeFailures.splice(0)) {
       const [outage] = (faults.get(node) ?? [])
@@ -97,13 +98,18 @@ function addLostWork(row: Row, { lostGpuHours }: PastJob, excludedSeconds: numbe
   else row.lost += Math.max(0, Math.round(lostGpuHours * 3600 - excludedSeconds));
 }
 
-function isSameIncident(earlier: PastJob, later: PastJob): boolean {
-  const wasConcurrent = later.startedAt !== null && later.startedAt < earlier.endedAt - detectionSeconds;
-  if (wasConcurrent && later.endedAt - earlier.endedAt <= incidentSeconds) return true;
-  // A broken job that is retried, or its array, tends to land on the node that it has just freed.
-  return later.diagnosis?.verdict !== "node" && submissionOf(earlier) === submissionOf(later);
+function addExposure(row: Row, { startedAt, endedAt, nodes }: PastJob): void {
+  row.jobs += 1;
+  row.jobSeconds += Math.max(0, Math.round(endedAt - (startedAt ?? endedAt)));
+  row.jobShares += 1 / nodes.length;
 }
 
-function submissionOf(job: PastJob): string {
-  return arrayIdOf(job) ?? jobRowKey(job);
+function isSameIncident(earlier: PastJob, later: PastJob): boolean {
+  const wasConcurrent = later.startedAt !== null && later.startedAt < earlier.endedAt - detectionSeconds;
+  return wasConcurrent && later.endedAt - earlier.endedAt <= incidentSeconds;
+}
+
+/** A network error names no rank, so only a fault can single out one of several nodes. */
+function hasNodeEvidence({ diagnosis, nodes }: PastJob): boolean {
+  return diagnosis?.verdict === "node" || (diagnosis?.verdict === "network" && nodes.length > 1);
 }

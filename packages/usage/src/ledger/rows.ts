@@ -2,8 +2,11 @@
 import type { JobOwner } from "@ringrift/protocol";
 import { jobOwnerOf, usageClasses } from "@ringrift/protocol/internal";
 
-/** Each section is a separate breakdown of the same time. Stored by index. */
-export const sections = ["cluster", "node", "user", "job", "fault", "verdict"] as const;
+/**
+ * Each section is a separate breakdown of the same time. Stored by index.
+ * `unconfirmed` holds the part of each node's failures that has no node evidence, by user.
+ */
+export const sections = ["cluster", "node", "user", "job", "fault", "verdict", "unconfirmed"] as const;
 export type Section = (typeof sections)[number];
 
 /** Derived from ended jobs, and replaced whenever their records change. */
@@ -88,6 +91,10 @@ export class Rows {
     return this.row("fault", JSON.stringify([node, name]), name);
   }
 
+  unconfirmed(node: string, owner: JobOwner): Row {
+    return this.row("unconfirmed", JSON.stringify([node, userOf(owner)]));
+  }
+
   /** The rows that may differ from the last save. */
   changes(): (readonly [Section, Row])[] {
     return Array.from(this.#changed, ([row, section]) => [section, row]);
@@ -115,7 +122,8 @@ export function jobRowKey({ kind, id }: JobOwner): string {
   return `${kind}:${id}`;
 }
 
-export function nodeOfFault({ key }: Pick<Row, "key">): string {
+/** The node of a `fault` or `unconfirmed` row. */
+export function nodeOfRow({ key }: Pick<Row, "key">): string {
   return key === overflowKey ? "" : JSON.parse(key)[0];
 }
 

@@ -1,6 +1,6 @@
 // core: pure
 import { amountText, type UsageLoss } from "@ringrift/protocol/internal";
-import { nodeOfFault, overflowKey, type Row, sumOf } from "../ledger/rows.ts";
+import { nodeOfRow, overflowKey, type Row, sumOf } from "../ledger/rows.ts";
 import { costOf, faultSeconds, nodeLink, type ReportContext, rowOf, toHours } from "./amounts.ts";
 
 export const maxLosses = 10;
@@ -17,7 +17,7 @@ export function largestLosses(
   context: ReportContext,
 ): UsageLoss[] {
   const isNamed = ({ key }: Row): boolean => key !== overflowKey;
-  const nodes = Array.from(Map.groupBy(faults.filter(isNamed), nodeOfFault), ([node, rows]) => ({
+  const nodes = Array.from(Map.groupBy(faults.filter(isNamed), nodeOfRow), ([node, rows]) => ({
     node,
     rows,
     seconds: rows.reduce((sum, row) => sum + faultSeconds(row), 0),

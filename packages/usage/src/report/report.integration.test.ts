@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import {
   at,
   endedJob,
+  memoryStore,
   node,
   openStore,
   queryAt,
@@ -82,13 +83,31 @@ it("names a repeat offender only for separate failures that are not the job's or
   expect(await evidence((id) => endedJob(id, id / 10, "scheduler"))).toEqual([]);
   expect(await evidence((id) => endedJob(id, 0.5, "node"))).toEqual([]);
   expect(await evidence((id) => endedJob(id, id / 10, "unknown", { arrayId: `9_${id}` }))).toEqual([]);
-  expect(await evidence((id) => endedJob(id, id / 10, "unknown"))).toEqual([
+  expect(await evidence((id) => endedJob(id, id / 10, "unknown", { user: `user${id}` }))).toEqual([
     "5 of 5 jobs failed here, 0 of 20 elsewhere",
     "ringrift validate gpu-1",
   ]);
   expect((await report(store, 1, { hasNode: () => false })).repeatOffenders).toEqual([]);
   await recordEnded(store, 1, [endedJob(6, 1.1, "node")]);
   expect((await report(store, 1.5)).repeatOffenders).toMatchObject([{ jobs: 6, failures: 6 }]);
+});
+
+it.each([
+  ["unknown", []],
+  ["storage", []],
+  ["node", [{ jobs: 8, failures: 8 }]],
+] as const)("counts one user's failures across hours only with node evidence: %s", async (verdict, found) => {
+  const store = memoryStore();
+  await record(store, [0, 4], [node("gpu-1")]);
+  for (const hour of [0, 1, 2, 3]) {
+    const jobs = Array.from({ length: 30 }, (_, id) =>
+      id < 2
+        ? endedJob(100 * hour + id, hour + 0.1 + id / 4, verdict, { name: `lr-${hour}-${id}` })
+        : endedJob(100 * hour + id, hour + 0.5, null, { nodes: ["gpu-2"] }),
+    );
+    await recordEnded(store, hour, jobs);
+  }
+  expect((await report(store, 3.9)).repeatOffenders).toMatchObject(found);
 });
 
 it("adds up an array by its ID, which one task also has as its job ID", async () => {
