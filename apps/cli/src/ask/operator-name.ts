@@ -6,13 +6,13 @@ export function byOption(): Option {
   return new Option(
     "--by <name>",
     "Operator name to show; a named token or single sign-on overrides it",
-  ).default(loginName(), "your login name");
+  ).default(loginName().slice(0, 40), "your login name");
 }
 
 /** Who is at the keyboard: behind sudo, not root. Empty for a user without a name, as in some containers. */
-function loginName(): string {
+export function loginName(): string {
   try {
-    return (process.env.SUDO_USER || userInfo().username).slice(0, 40);
+    return process.env.SUDO_USER || userInfo().username;
   } catch {
     return "";
   }

@@ -1,6 +1,6 @@
 import { type JobRow, jobListSchemaName, type PastJob, pastJobListSchemaName } from "@ringrift/protocol";
 import { afterEach, expect, it } from "vitest";
-import { ringrift, SmallServer } from "../cli.test.kit.ts";
+import { ringrift, SmallServer, StartedCli } from "../cli.test.kit.ts";
 
 const now = 1_800_000_000;
 const owner = { kind: "slurm", id: "4711", name: "llama", user: "anna" } as const;
@@ -63,6 +63,24 @@ it("says how a job ended that is over, and lists all of them", async () => {
   const unknown = await ringrift([server], "job", "1");
   expect(unknown).toMatchObject({ code: 1, stdout: "" });
   expect(unknown.stderr).toContain("Job 1 not found");
+});
+
+it("filters by user itself if the server does not, and then claims no complete list", async () => {
+  const pod = { kind: "kubernetes", id: "ml/train", name: "ml/train" };
+  const server = await serverWith({
+    "/v1/jobs": { ...jobs, jobs: [running, { ...running, ...pod }] },
+    "/v1/past-jobs": { ...ended, jobs: [past, { ...past, ...pod }] },
+    "/v1/past-jobs?user=anna": { ...ended, user: "anna" },
+  });
+  const [mine, old, current] = await Promise.all([
+    new StartedCli(["jobs", "--mine", "--json"], [server], { SUDO_USER: "anna" }).ended,
+    ringrift([server], "jobs", "--ended", "--user", "ml", "--json"),
+    ringrift([server], "jobs", "--ended", "--user", "anna"),
+  ]);
+  expect(JSON.parse(mine.stdout)).toMatchObject({ jobs: [{ id: "4711" }] });
+  expect(JSON.parse(old.stdout)).toMatchObject({ jobs: [{ id: "ml/train" }], truncated: true });
+  expect(old.stderr).toContain("too old to filter by user");
+  expect(current).toMatchObject({ stdout: expect.stringContaining("job 4700"), stderr: "" });
 });
 
 it("lets the server filter, and says when its list is truncated", async () => {

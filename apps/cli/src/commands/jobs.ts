@@ -8,12 +8,14 @@ import {
   pastJobListSchema,
   RingRiftError,
 } from "@ringrift/protocol";
-import { arrayIdOf, expandNodeList } from "@ringrift/protocol/internal";
-import type { Command } from "commander";
+import { arrayIdOf, expandNodeList, jobUser } from "@ringrift/protocol/internal";
+import { type Command, Option } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { filteredNodes } from "../ask/node-names.ts";
+import { loginName } from "../ask/operator-name.ts";
 import { fetchJobUsage } from "../ask/usage.ts";
 import { type Answer, type CommandLine, examples, notice } from "../command-line.ts";
+import { badValue, readOnce } from "../option-value.ts";
 import { arrayScreen } from "../screens/array-screen.ts";
 import { jobDetailScreen } from "../screens/job-screen.ts";
 import { jobNodesTable, jobScreen, jobsScreen } from "../screens/jobs-screen.ts";
@@ -22,29 +24,53 @@ import { addRowFilter, filterNodes, filterRows, noneLeft, type RowFilter } from 
 import { jobUsageScreen, ledgerJobScreen } from "../screens/usage-screen.ts";
 import { printJobStacks } from "./job-stacks.ts";
 
+interface JobsOptions extends RowFilter {
+  readonly ended?: boolean;
+  readonly user?: string;
+  readonly mine?: boolean;
+}
+
 export function addJobs(program: Command, line: CommandLine): void {
   addRowFilter(program.command("jobs"))
     .description("List GPU jobs, least healthy first")
     .option("--ended", "Show jobs that ended in the last 30 days, with the cause of each failure")
-    .addHelpText("after", examples("ringrift jobs --bad", "ringrift jobs --node gpu-7"))
-    .action(async ({ ended = false, ...filter }: RowFilter & { readonly ended?: boolean }) => {
-      if (ended) return await printPastJobs(line, filter);
+    .option("--user <name>", "Filter by username, or by namespace for Kubernetes jobs", readOnce("user"))
+    .addOption(new Option("--mine", "Filter by your login name").conflicts("user"))
+    .addHelpText(
+      "after",
+      examples("ringrift jobs --bad", "ringrift jobs --node gpu-7", "ringrift jobs --mine --ended"),
+    )
+    .action(async (filter: JobsOptions) => {
+      const user = selectedUser(filter);
+      if (filter.ended) return await printPastJobs(line, filter, user);
       const { value } = await line.ask((server) => getAnswer("/v1/jobs", jobListSchema, server));
       const selected = await filteredNodes(
         line,
         filter.node,
         value.jobs.flatMap(({ nodes }) => nodes.map(({ node }) => node)),
       );
-      const { rows, more } = filterRows(value.jobs, { ...filter, selected }, (job) => ({
+      const { rows, more } = filterRows(jobsOf(user, value.jobs), { ...filter, selected }, (job) => ({
         isBad:
           job.nodes.some(({ fault }) => fault !== null) ||
           ["warning", "critical"].includes(jobState(job).tone),
         nodes: job.nodes.map(({ node }) => node),
       }));
       const unknownNodes = filterNodes(value.unknownNodes, selected);
-      const shown = { ...value, jobs: rows, unknownNodes };
+      const shown = { ...value, jobs: rows, user, unknownNodes };
       line.print({ json: shown, screen: noneLeft(value.jobs, rows, "jobs") ?? jobsScreen(shown, more) });
     });
+}
+
+/** @throws CommanderError */
+function selectedUser({ user, mine }: JobsOptions): string | undefined {
+  // Agents also report an account without a name by its UID.
+  if (mine) return loginName() || String(process.getuid?.());
+  if (user?.trim() === "") throw badValue("user", user, "a username or namespace");
+  return user?.trim();
+}
+
+function jobsOf<Job extends JobOwner>(user: string | undefined, jobs: readonly Job[]): readonly Job[] {
+  return jobs.filter((job) => user === undefined || jobUser(job) === user);
 }
 
 /** Released servers ignore the query, so the caller applies the filters too. */
@@ -61,7 +87,7 @@ async function fetchPastJobs(
   return value;
 }
 
-async function printPastJobs(line: CommandLine, filter: RowFilter): Promise<void> {
+async function printPastJobs(line: CommandLine, filter: RowFilter, user: string | undefined): Promise<void> {
   // An invalid list gets the same error as in other commands.
   // The server rejects malformed parts. `filteredNodes` reports them.
   let node = filter.node;
@@ -69,20 +95,27 @@ async function printPastJobs(line: CommandLine, filter: RowFilter): Promise<void
     expandNodeList(node, () => {
       node = undefined;
     });
-  const value = await fetchPastJobs(line, { node, failed: filter.bad ? "true" : undefined });
+  const value = await fetchPastJobs(line, { node, user, failed: filter.bad ? "true" : undefined });
+  const isPartialSearch = value.user !== user && value.truncated !== false;
+  if (isPartialSearch)
+    notice("warning: This server is too old to filter by user, so only its most recent jobs were searched.");
   const selected = await filteredNodes(
     line,
     filter.node,
     value.jobs.flatMap(({ nodes }) => nodes),
   );
-  const { rows, more } = filterRows(value.jobs, { ...filter, selected }, ({ failed, nodes }) => ({
-    isBad: failed === true,
-    nodes,
-  }));
-  const isFiltered = filter.bad === true || filter.node !== undefined;
+  const { rows, more } = filterRows(
+    jobsOf(user, value.jobs),
+    { ...filter, selected },
+    ({ failed, nodes }) => ({
+      isBad: failed === true,
+      nodes,
+    }),
+  );
+  const isFiltered = filter.bad === true || filter.node !== undefined || user !== undefined;
   const screen =
     rows.length === 0 && isFiltered
-      ? "No ended jobs match the filters."
+      ? `No ${isPartialSearch ? "recently " : ""}ended jobs match the filters.`
       : pastJobsScreen(rows, value.timestamp, value);
   const notes = [
     ...(more > 0 ? [`and ${more} more`] : []),
@@ -91,7 +124,7 @@ async function printPastJobs(line: CommandLine, filter: RowFilter): Promise<void
       : []),
   ];
   line.print({
-    json: { ...value, jobs: rows, ...(more > 0 && { truncated: true }) },
+    json: { ...value, jobs: rows, user, ...((more > 0 || isPartialSearch) && { truncated: true }) },
     screen: [screen, ...notes].join("\n\n"),
   });
 }

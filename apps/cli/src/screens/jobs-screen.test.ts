@@ -48,7 +48,7 @@ describe("the screen of the jobs", () => {
       ]).slice(1),
     ).toEqual([
       "job 88121 | llama | alice | ■ running | 24 | 8.0 GiB | gpu-3 and 2 more | 2 h ago | gpu-3: GPU 5 fell off the bus, job ended there 48 min ago, and 1 more with a fault",
-      "pod ml/trainer-0 | python3 train.py | ? | ● running | 8 | gpu-1 | ?",
+      "pod ml/trainer-0 | python3 train.py | ml | ● running | 8 | gpu-1 | ?",
       "container 0f3c9a1b2d4e | python3 train.py | alice | ● running | 8 | 8.0 GiB | gpu-1 | 2 h ago",
     ]);
   });

@@ -8,7 +8,7 @@ import {
   jobState,
   jobText,
 } from "@ringrift/protocol";
-import { partialExitText } from "@ringrift/protocol/internal";
+import { jobUser, partialExitText } from "@ringrift/protocol/internal";
 import {
   age,
   columnTable,
@@ -35,7 +35,7 @@ export function jobsScreen({ jobs, unknownNodes, timestamp }: JobList, more = 0)
               cell: (job) => (job.kind === "slurm" && job.name !== "" ? job.name : job.command),
               spare: 1,
             },
-            { heading: "USER", cell: ({ user }) => user ?? "?", spare: 4 },
+            { heading: "USER", cell: (job) => jobUser(job) ?? "?", spare: 4 },
             {
               heading: "STATE",
               cell: (job) => {
@@ -68,7 +68,7 @@ export function jobsScreen({ jobs, unknownNodes, timestamp }: JobList, more = 0)
 export function jobScreen(job: JobRow, timestamp: number): string {
   const name = job.kind === "slurm" && job.name !== "" ? ` (${job.name})` : "";
   return [
-    `${jobText(job)}${name}, user ${job.user ?? "unknown"}, ${job.gpus} ${job.gpus === 1 ? "GPU" : "GPUs"}, started ${startText(job, timestamp)}`,
+    `${jobText(job)}${name}, user ${jobUser(job) ?? "unknown"}, ${job.gpus} ${job.gpus === 1 ? "GPU" : "GPUs"}, started ${startText(job, timestamp)}`,
     jobNodesTable(job),
   ].join("\n\n");
 }

@@ -1,5 +1,6 @@
 import { durationText, figureText, jobText, type PastJob, type PastJobList } from "@ringrift/protocol";
 import type { JobDiagnosis } from "@ringrift/protocol/internal";
+import { jobUser } from "@ringrift/protocol/internal";
 import { adviceText, counted, nameText } from "./job-screen.ts";
 import { age, columnTable, dateTime, signed, wrap } from "./table.ts";
 
@@ -16,7 +17,7 @@ export function pastJobScreen(job: PastJob, now: number): string {
       `${nameText(job)} ${pastJobWord(job)} ${age(Math.max(0, now - endedAt))} (${dateTime(endedAt)})${ran}`,
     ),
     why === "" ? "Exit status unknown." : why,
-    `user ${job.user ?? "unknown"}, ${counted(gpus, "GPU")} on ${nodes.join(", ")}`,
+    `user ${jobUser(job) ?? "unknown"}, ${counted(gpus, "GPU")} on ${nodes.join(", ")}`,
     [
       ...(step === null ? [] : [`last step ${step}`]),
       ...(loss === null ? [] : [`loss ${figureText(loss)}`]),
@@ -82,7 +83,7 @@ export function pastJobsScreen(
     [
       { heading: "JOB", cell: jobText },
       { heading: "NAME", cell: ({ kind, name }) => (kind === "slurm" ? name : ""), spare: 1 },
-      { heading: "USER", cell: ({ user }) => user ?? "?", spare: 3 },
+      { heading: "USER", cell: (job) => jobUser(job) ?? "?", spare: 3 },
       {
         heading: "STATE",
         cell: (job) =>

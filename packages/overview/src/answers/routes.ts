@@ -20,11 +20,17 @@ import {
   RingRiftError,
   resourceListSchema,
 } from "@ringrift/protocol";
-import { expandNodeList } from "@ringrift/protocol/internal";
+import { expandNodeList, jobUser } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { maxPastJobs } from "../job-history/job-history.ts";
 import type { Overview } from "../overview.ts";
 import { addEventRoute } from "./event-route.ts";
+
+const userParameter = z
+  .string()
+  .min(1, "expected a username or namespace")
+  .optional()
+  .describe("Filter by username, or by namespace for Kubernetes jobs.");
 
 export function unknownNode(id: string, identity: Overview["identity"]): RingRiftError {
   return new RingRiftError(`Node ${id} was not found.`, {
@@ -84,8 +90,14 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
   addRoute("GET /v1/jobs", {
     does: "Lists running GPU jobs, and jobs that ended when a fault started.",
     role: "viewer",
+    parameters: { user: userParameter },
     answers: { 200: jobListSchema },
-    handle: () => overview.jobs(),
+    handle: ({ user }) => {
+      const list = overview.jobs();
+      return user === undefined
+        ? list
+        : { ...list, jobs: list.jobs.filter((job) => jobUser(job) === user), user };
+    },
   });
   addRoute("GET /v1/jobs/:id", {
     does: "Returns the details of a job, including its ranks and progress.",
@@ -107,17 +119,19 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     parameters: {
       job: "Filter by job ID or name, array, array task or pod.",
       node: "Filter by node list, such as `gpu-[01-04]`.",
+      user: userParameter,
       failed: z.stringbool("expected true or false").optional().describe("Filter by whether the job failed."),
       limit: wholeNumber(1, maxPastJobs)
         .optional()
         .describe("Maximum number of attempts, applied after the filters."),
     },
     answers: { 200: pastJobListSchema },
-    handle: ({ job, node, failed, limit }, { req }) =>
+    handle: ({ job, node, user, failed, limit }, { req }) =>
       overview.pastJobs({
         signal: req.raw.signal,
         name: job,
         nodes: node === undefined ? undefined : expandNodeList(node),
+        user,
         failed,
         limit,
       }),

@@ -13,7 +13,7 @@ import {
   type PastJobQuery,
   scanPastJobs,
 } from "./job-history.ts";
-import { jobProjection } from "./job-records.ts";
+import { jobProjection, userIndexName } from "./job-records.ts";
 import { openAttempts } from "./open-attempt.ts";
 
 const now = 1_800_000_000;
@@ -83,6 +83,20 @@ describe.each([
       expect(await find(sources, query)).toEqual(["2", false]);
     expect(await find(sources, { name: "sweep", limit: 2 })).toEqual(["2099,2098", true]);
     expect(await find(sources, { name: "100" })).toEqual(["", false]);
+  });
+
+  it("filters by user or namespace before it limits, whatever a job calls itself", async () => {
+    const sources = await open(hasIndex);
+    const jobs = [
+      { kind: "slurm", id: "1", name: "sweep", user: "bob" },
+      { kind: "kubernetes", id: "ml/train", name: "ml/train", user: "bob" },
+      { kind: "slurm", id: "3", name: userIndexName("bob"), user: "ada" },
+      { kind: "slurm", id: "4", name: "sweep", user: "ada" },
+    ] as const;
+    for (const [index, job] of jobs.entries()) record(sources, 0, "gpu-1", 900 - index, { job });
+    expect(await find(sources, { user: "bob", limit: 1 })).toEqual(["1", false]);
+    expect(await find(sources, { user: "bob", name: "sweep", limit: 1 })).toEqual(["1", false]);
+    expect(await find(sources, { user: "ml" })).toEqual(["ml/train", false]);
   });
 
   it("omits an attempt while it runs on another node, and then lists it once", async () => {

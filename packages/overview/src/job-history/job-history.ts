@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { EventLog } from "@ringrift/history";
 import type { JobFilter, JobIndex, JobProjection } from "@ringrift/history/internal";
-import type { JobRow, PastJob, PastJobList } from "@ringrift/protocol";
+import type { JobOwner, JobRow, PastJob, PastJobList } from "@ringrift/protocol";
+import { jobUser } from "@ringrift/protocol/internal";
 import { ArraySummary } from "./array-summary.ts";
-import { matchesJob, type StoredJob } from "./job-records.ts";
+import { matchesJob, type StoredJob, userIndexName } from "./job-records.ts";
 
 const jobHistorySeconds = 30 * 86_400;
 export const maxPastJobs = 1000;
@@ -15,6 +16,8 @@ const updateWaitMs = 3000;
 const maxArrayAttempts = 200_000;
 
 export interface PastJobQuery extends Partial<JobFilter> {
+  /** A username, or a Kubernetes namespace. */
+  readonly user?: string | undefined;
   readonly limit?: number | undefined;
   /** Ends a long search early, with a truncated result. */
   readonly signal?: AbortSignal | undefined;
@@ -27,29 +30,31 @@ export interface JobHistorySources {
   readonly index: JobIndex<StoredJob> | undefined;
 }
 
-type Found = Pick<PastJobList, "jobs" | "truncated" | "incomplete" | "recordedSince">;
+type Found = Pick<PastJobList, "jobs" | "user" | "truncated" | "incomplete" | "recordedSince">;
 
 /** The attempts that have ended and match the query. Filters apply before the limit. */
 export async function findPastJobs(
   sources: JobHistorySources,
-  { limit = maxPastJobs, signal, ...query }: PastJobQuery,
+  { limit = maxPastJobs, signal, user, ...query }: PastJobQuery,
   isOpen: (stored: StoredJob) => boolean,
   now: number,
 ): Promise<Found> {
-  const filter = { ...query, since: Math.max(query.since ?? 0, now - jobHistorySeconds) };
+  const name = query.name ?? (user === undefined ? undefined : userIndexName(user));
+  const filter = { ...query, name, since: Math.max(query.since ?? 0, now - jobHistorySeconds) };
   await sources.eventLog.opened;
   const { coverage } = sources.eventLog;
   // A repair can finish during the query, and the query can reveal damage.
   const incompleteBefore = coverage.incomplete(filter.since);
   const stored: StoredJob[] = [];
   const isComplete = await search(sources, filter, (page) => {
-    for (const each of page) if (!isOpen(each)) stored.push(each);
+    for (const each of page) if (belongsTo(each.job, user) && !isOpen(each)) stored.push(each);
     return stored.length <= limit && !signal?.aborted;
   });
   const incomplete = coverage.incomplete(filter.since) ?? incompleteBefore;
   const recordedSince = coverage.recordedSince();
   return {
     jobs: stored.slice(0, limit).map(({ job }) => job),
+    ...(user !== undefined && { user }),
     truncated: stored.length > limit || !isComplete || incomplete !== undefined,
     ...(incomplete !== undefined && { incomplete }),
     ...(recordedSince > Math.max(0, filter.since) && { recordedSince }),
@@ -59,18 +64,18 @@ export async function findPastJobs(
 /** Summarizes the Slurm job array that `name` identifies, if there is one. */
 export async function findJobArray(
   sources: JobHistorySources,
-  { name = "", signal }: PastJobQuery,
+  { name = "", user, signal }: PastJobQuery,
   running: () => readonly JobRow[],
   now: number,
 ): Promise<PastJobList["array"]> {
   if (!/^\d+$/.test(name)) return undefined;
   const summary = new ArraySummary(name);
-  for (const job of running()) summary.addRunning(job);
+  for (const job of running()) if (belongsTo(job, user)) summary.addRunning(job);
   const since = now - jobHistorySeconds;
   const wasCovered = isCovered(sources, since);
   let attempts = 0;
   const isComplete = await search(sources, { name, since }, (page) => {
-    for (const each of page) summary.addEnded(each);
+    for (const each of page) if (belongsTo(each.job, user)) summary.addEnded(each);
     attempts += page.length;
     return attempts <= maxArrayAttempts && !signal?.aborted;
   });
@@ -108,6 +113,10 @@ export async function recentAttempts(
     return found.length < limit;
   });
   return found;
+}
+
+function belongsTo(job: JobOwner, user: string | undefined): boolean {
+  return user === undefined || jobUser(job) === user;
 }
 
 function isCovered({ eventLog }: JobHistorySources, since: number): boolean {

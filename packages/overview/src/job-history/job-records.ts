@@ -18,13 +18,14 @@ import {
   arrayIdOf,
   type JobErrorDetail,
   jobAliases,
+  jobUser,
   maskEvent,
   matchesGlob,
 } from "@ringrift/protocol/internal";
 
 const stoppedStates = ["preempted", "cancelled"] as const;
 /** Raise it when the records change between releases. */
-const recordRevision = 2;
+const recordRevision = 3;
 
 export interface StoredJob {
   readonly job: PastJob;
@@ -65,6 +66,11 @@ export function jobProjection(
   };
 }
 
+/** The name under which the index lists all jobs of a user. */
+export function userIndexName(user: string | null): string {
+  return user === null ? "" : `\nuser ${user}`;
+}
+
 function toRecord(attempt: readonly AttemptPart[]): JobRecord<StoredJob> {
   const parts = finalParts(attempt);
   const job = composePastJob(parts, diagnoseJob);
@@ -75,7 +81,9 @@ function toRecord(attempt: readonly AttemptPart[]): JobRecord<StoredJob> {
     startedAt: Math.min(...attempt.map(startOf)),
     endedAt: job.endedAt,
     failed: job.failed === true,
-    names: [...new Set([...jobAliases(job), arrayIdOf(job) ?? "", ...pods])].filter((name) => name !== ""),
+    names: [
+      ...new Set([...jobAliases(job), arrayIdOf(job) ?? "", userIndexName(jobUser(job)), ...pods]),
+    ].filter((name) => name !== ""),
     nodes: job.nodes,
     events: attempt.flatMap(({ seqs }) => seqs),
     body: {

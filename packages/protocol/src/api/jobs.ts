@@ -107,9 +107,15 @@ export const jobRowSchema = row;
 /** One owner's work on the GPUs of all its nodes. */
 export interface JobRow extends Shape<typeof row> {}
 
+export const userFilterSchema = z
+  .string()
+  .optional()
+  .describe("The `user` filter that was applied. Version 0.2.0 ignores the filter and omits this field.");
+
 export const jobListSchemaName = "ringrift.jobs/1";
 export const jobListSchema = answer("JobList", jobListSchemaName, {
   jobs: z.array(row),
+  user: userFilterSchema,
   unknownNodes: z.array(z.string()).describe("Nodes without job data."),
   timestamp: z.number(),
 });

@@ -5,7 +5,7 @@ import { lossSchema } from "../messages/node-run.ts";
 import type { Shape } from "../shape.ts";
 import { answer, incompleteHistory } from "./answer.ts";
 import { jobArraySchema } from "./job-array.ts";
-import { savedStepSchema } from "./jobs.ts";
+import { savedStepSchema, userFilterSchema } from "./jobs.ts";
 
 const maybeNumber = z.number().nullable();
 
@@ -51,6 +51,7 @@ export interface PastJob extends Shape<typeof pastJob> {}
 export const pastJobListSchemaName = "ringrift.past-jobs/1";
 export const pastJobListSchema = answer("PastJobList", pastJobListSchemaName, {
   jobs: z.array(pastJob).describe("One entry per attempt, most recent first."),
+  user: userFilterSchema,
   truncated: z.boolean().optional().describe("True if older matching jobs may have been omitted."),
   incomplete: incompleteHistory,
   recordedSince: z.number().optional().describe("When the history begins, if within the last 30 days."),

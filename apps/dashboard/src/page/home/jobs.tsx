@@ -1,4 +1,5 @@
 import { figureText, type LiveHome, type LiveJob } from "@ringrift/protocol";
+import { jobUser } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { jobLink, link } from "../address.ts";
 import { Plot } from "../curve/plot.tsx";
@@ -51,7 +52,7 @@ function Row({ job }: { job: LiveJob }): JSX.Element {
         <Sign tone={job.tone} /> <JobName job={job} />{" "}
         {job.kind === "slurm" && job.name !== "" && <small class="dim">{job.id}</small>}
       </td>
-      <td>{job.user ?? unknown}</td>
+      <td>{jobUser(job) ?? unknown}</td>
       <td>{count(job.gpus)}</td>
       <td>{step === null ? unknown : count(step)}</td>
       <td>{rate || unknown}</td>

@@ -11,7 +11,7 @@ import {
   type PastJobList,
   signs,
 } from "@ringrift/protocol";
-import { partialExitText } from "@ringrift/protocol/internal";
+import { jobUser, partialExitText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { jobLink, nodeLink } from "../address.ts";
@@ -37,7 +37,7 @@ const ownerColumns: readonly Column<JobOwner>[] = [
       </div>
     ),
   },
-  { name: "User", value: ({ user }) => user, choice: true },
+  { name: "User", value: jobUser, choice: true },
 ];
 
 const columns: readonly Column<JobRow>[] = [
@@ -186,13 +186,17 @@ export function JobsPage(): JSX.Element {
 
 function PastJobs(): JSX.Element {
   const [job, setJob] = useState("");
+  const [user, setUser] = useState("");
   const [onlyFailed, setOnlyFailed] = useState(false);
   const query = new URLSearchParams({
     limit: "100",
     ...(job && { job }),
+    ...(user && { user }),
     ...(onlyFailed && { failed: "true" }),
   });
   const { value, problem } = useAnswer<PastJobList>(`v1/past-jobs?${query}`, 15);
+  // During an upgrade, the response can come from a server that ignores the filter.
+  const jobs = value?.jobs.filter((each) => user === "" || jobUser(each) === user) ?? [];
   return (
     <section class="card" aria-labelledby="ended">
       <div class="head">
@@ -211,13 +215,19 @@ function PastJobs(): JSX.Element {
           placeholder="Exact job ID or name"
           onChange={({ currentTarget }) => setJob(currentTarget.value.trim())}
         />
+        <input
+          type="search"
+          aria-label="Filter ended jobs by user or namespace"
+          placeholder="User or namespace"
+          onChange={({ currentTarget }) => setUser(currentTarget.value.trim())}
+        />
         <button type="button" aria-pressed={onlyFailed} onClick={() => setOnlyFailed(!onlyFailed)}>
           Failed only
         </button>
       </div>
       {problem !== "" && <p class="critical">{problem}</p>}
       <Incomplete of={value} />
-      {value !== null && (value.jobs.length > 0 || !value.incomplete) && <PastJobsTable jobs={value.jobs} />}
+      {value !== null && (jobs.length > 0 || !value.incomplete) && <PastJobsTable jobs={jobs} />}
       {value?.truncated && !value.incomplete && (
         <p class="dim">Older jobs are omitted. Search for a job to find it.</p>
       )}
