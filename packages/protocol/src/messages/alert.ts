@@ -1,12 +1,12 @@
 import { z } from "zod";
 import { faultSchema } from "../faults/fault.ts";
 import type { Shape } from "../shape.ts";
+import { alertResolutions } from "./resolution.ts";
 
 export const alertStates = ["pending", "firing", "resolved"] as const;
 /** `pending`: the fault has not lasted long enough yet. `resolved`: it is gone. */
 export type AlertState = (typeof alertStates)[number];
 
-export const alertResolutions = ["recovered", "repaired", "removed", "failed", "restarted", "ended"] as const;
 export type AlertResolution = (typeof alertResolutions)[number];
 
 export const resolutionFields = {

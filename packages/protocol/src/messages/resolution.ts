@@ -1,5 +1,7 @@
 // core: pure
-import { type AlertResolution, alertResolutions } from "./alert.ts";
+import type { AlertResolution } from "./alert.ts";
+
+export const alertResolutions = ["recovered", "repaired", "removed", "failed", "restarted", "ended"] as const;
 
 export interface Resolution {
   readonly resolution: AlertResolution;
