@@ -82,6 +82,7 @@ export { type BackendRecord, backendRecordSchema } from "./messages/backend-reco
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
 export { decodeLabelSets } from "./messages/frame-codec.ts";
 export type { HistoryState, StoredStart } from "./messages/history-message.ts";
+export type { JobHang } from "./messages/job-hang.ts";
 export {
   type JobOutcome,
   type LinkedFault,
@@ -183,6 +184,7 @@ export {
   arrayOutcomeTones,
   singleJobId,
 } from "./words/array-text.ts";
+export { hangText, restartText } from "./words/attempt-text.ts";
 export { pendingFaultText } from "./words/concerns.ts";
 export { runOnText } from "./words/drain-text.ts";
 export { describeElection } from "./words/election-text.ts";

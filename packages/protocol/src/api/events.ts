@@ -14,6 +14,12 @@ export const listedEventSchema = z
     time: z.number(),
     epoch: z.string().nullable(),
     data: z.record(z.string(), z.unknown()),
+    cause: z
+      .string()
+      .optional()
+      .describe(
+        "For `JOB_ENDED` of a failed attempt: its `why` in `/v1/past-jobs`. `data` has only one node's evidence.",
+      ),
   })
   .meta({ id: "ListedEvent" });
 /** One event and its place in the log of the program that answers. */

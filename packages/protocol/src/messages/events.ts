@@ -4,6 +4,7 @@ import { RingRiftError } from "../health/errors.ts";
 import { circuitStates, nodeStates } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
 import type { RecordedEvent } from "./history-message.ts";
+import { jobHangSchema } from "./job-hang.ts";
 import { jobEndedSchema, jobOutcomeSchema } from "./job-outcome.ts";
 import { gpuErrorSeverities } from "./node-report.ts";
 import { schedulers } from "./recovery.ts";
@@ -141,6 +142,10 @@ export const eventSchemas = {
   JOB_ENDED: jobEndedSchema,
   /** The full record from which `JOB_ENDED` is derived. Event lists omit it unless it is requested by name. */
   JOB_OUTCOME: jobOutcomeSchema,
+  /** Recorded again if the stalled rank is identified later. */
+  JOB_HUNG: jobHangSchema,
+  /** The same processes continued after this hang. */
+  JOB_RESUMED: jobHangSchema,
   CIRCUIT_OPENED: circuitEvent,
   CIRCUIT_CLOSED: circuitEvent,
   PIPELINE_PAUSED: pipelineEvent,
@@ -192,13 +197,15 @@ const cloudEvent = z.object({
   time: z.string(),
   datacontenttype: z.string(),
   epoch: z.string().optional(),
+  /** As in a listed event. */
+  cause: z.string().optional(),
   data: z.record(z.string(), z.unknown()),
 });
 /** An event as CloudEvents 1.0 JSON; `source` and `id` are its identity. */
 export interface CloudEvent extends Shape<typeof cloudEvent> {}
 export const cloudEventSchema = cloudEvent.loose();
 
-export function toCloudEvent(event: RecordedEvent): CloudEvent {
+export function toCloudEvent(event: RecordedEvent & Pick<CloudEvent, "cause">): CloudEvent {
   return {
     specversion: "1.0",
     id: eventId(event),
@@ -207,6 +214,7 @@ export function toCloudEvent(event: RecordedEvent): CloudEvent {
     time: new Date(event.time * 1000).toISOString(),
     datacontenttype: "application/json",
     ...(event.epoch === null ? {} : { epoch: event.epoch }),
+    ...(event.cause !== undefined && { cause: event.cause }),
     data: event.data,
   };
 }

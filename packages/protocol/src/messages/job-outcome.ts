@@ -53,6 +53,8 @@ const linkedFault = faultSchema.pick({ kind: true, subject: true, severity: true
   link: z.enum(["pid", "cgroup", "gpu", "node"]).catch("node"),
   /** The rank whose process or GPU it hit. Null unless there is exactly one. */
   rank: count.nullable(),
+  /** It concerns a network file system, so other nodes are no better. */
+  isRemote: z.boolean().optional(),
 });
 /** A node fault that is attributed to a job. */
 export interface LinkedFault extends Shape<typeof linkedFault> {}
@@ -74,6 +76,12 @@ export const jobOutcomeSchema = z.object({
   validCheckpointStep: z.number().optional(),
   /** `MASTER_ADDR:MASTER_PORT`, which tells one user's runs apart. */
   meeting: short.optional(),
+  /** Program and script, without arguments. */
+  command: short.optional(),
+  /** The lowest PID, which distinguishes launches that are only seconds apart. */
+  pid: count.optional(),
+  /** For how long the loss had been invalid at the exit. */
+  invalidLossSeconds: z.number().optional(),
   /** The global ranks on this node. */
   rankIds: z.array(count).max(maxRanksPerRun),
   /** Without the namespace. */
@@ -83,7 +91,11 @@ export const jobOutcomeSchema = z.object({
   isHidden: z.boolean().optional(),
   /** `down` is recorded by the leader on behalf of a node that stopped responding; the job may still be running. */
   nodeLoss: z.enum(["restarted", "down"]).optional().catch(undefined),
+  /** With `down`: how the leader knows that the job did not survive. */
+  confirmedLoss: z.enum(["rebooted", "gone"]).optional().catch(undefined),
   faults: z.array(linkedFault).max(maxLinkedFaults),
+  /** Older faults of the whole node. They are separate because 0.2.0 servers would treat them as new. */
+  standingFaults: z.array(linkedFault).max(maxLinkedFaults).optional(),
   output: outputStatus.catch("missed"),
   /** One list per file. */
   logs: z.array(z.array(logFindingSchema)),

@@ -2,6 +2,7 @@
 
 import type { EventOccurrence } from "../messages/events.ts";
 import { decodeResolution } from "../messages/resolution.ts";
+import { hangText } from "./attempt-text.ts";
 import { schedulerNames } from "./drain-text.ts";
 import { durationText } from "./duration.ts";
 import { jobText } from "./job-text.ts";
@@ -19,10 +20,12 @@ export function eventTitle(name: string): string {
  * What happened, for people.
  *
  * @param timeText Writes a time, in seconds since 1970, as the reader has it.
+ * @param cause The `cause` of a listed event.
  */
 export function occurrenceText(
   { name, data }: EventOccurrence,
   timeText: (seconds: number) => string,
+  cause?: string,
 ): string {
   switch (name) {
     case "HEALTH_CHECK_PASSED":
@@ -104,9 +107,13 @@ export function occurrenceText(
     case "JOB_OUTCOME":
       // The job may still be running on other nodes.
       return withReason(
-        `${data.ranks} ${data.ranks === 1 ? "rank" : "ranks"} of ${jobText(data.job)} ${data.failed === true ? "failed" : "exited"}`,
-        jobEndText(data),
+        `${data.ranks} ${data.ranks === 1 ? "rank" : "ranks"} of ${jobText(data.job)} ${data.failed === true || cause !== undefined ? "failed" : "exited"}`,
+        cause ?? jobEndText(data),
       );
+    case "JOB_HUNG":
+      return `${jobText(data.job)} hung: ${hangText(data)}`;
+    case "JOB_RESUMED":
+      return `${jobText(data.job)} resumed after a hang`;
     case "CIRCUIT_OPENED":
     case "CIRCUIT_CLOSED":
       return `circuit breaker ${data.circuit}: ${data.reason}`;

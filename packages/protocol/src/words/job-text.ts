@@ -73,7 +73,7 @@ export function jobFaultText({ endedAt, fault }: Pick<JobNode, "endedAt" | "faul
 }
 
 /** Whether a job runs, and whether it moves where that is known. The sign stands for its worst fault as well. */
-export function jobState({ endedAt, failed, progress, nodes }: JobRow): {
+export function jobState({ endedAt, isCrashLooping, failed, progress, nodes }: JobRow): {
   readonly tone: StateTone;
   readonly text: string;
 } {
@@ -83,7 +83,11 @@ export function jobState({ endedAt, failed, progress, nodes }: JobRow): {
   const text = motion === "unknown" ? (endedAt === null ? "running" : "ended") : known;
   const severity = nodes[0]?.fault?.severity;
   const ofFault = severity === undefined ? "ok" : severity === "info" ? "unknown" : severity;
+  const ofRestarts = isCrashLooping ? "warning" : "ok";
   const ofMotion = motion === "unknown" ? "ok" : motionTones[motion];
   const order: readonly StateTone[] = ["critical", "warning", "unknown"];
-  return { tone: order.find((tone) => tone === ofFault || tone === ofMotion) ?? "ok", text };
+  return {
+    tone: order.find((tone) => tone === ofFault || tone === ofMotion || tone === ofRestarts) ?? "ok",
+    text,
+  };
 }
