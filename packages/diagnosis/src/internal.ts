@@ -1,6 +1,8 @@
 // For RingRift packages only. These names can change in any version.
 
 export { diagnoseLogs } from "./core/judge/diagnosis.ts";
-export { showsFailure } from "./job/failure.ts";
-export { faultRole, faultWindowSeconds, kernelDelaySeconds } from "./job/fault-role.ts";
-export { diagnoseJob } from "./job/job-diagnosis.ts";
+export { restartPhrases } from "./core/scan/progress.ts";
+export { hasInvalidLoss, showsFailure } from "./job/failure.ts";
+export { canFailLaterJobs } from "./job/fault-fit.ts";
+export { faultRole, faultWindowSeconds, isFresh, kernelDelaySeconds } from "./job/fault-role.ts";
+export { decidingFault, diagnoseJob } from "./job/job-diagnosis.ts";

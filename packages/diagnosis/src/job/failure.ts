@@ -1,4 +1,5 @@
 // core: pure
+import { faultCatalog } from "@ringrift/protocol";
 import type { JobOutcome } from "@ringrift/protocol/internal";
 import { diagnoseLogs } from "../core/judge/diagnosis.ts";
 import { ruleOf } from "../core/rules/catalog.ts";
@@ -25,4 +26,12 @@ export function showsFailure(
   if (verdict === "scheduler") return true;
   // Without a dead process, the job may have handled the error.
   return logs.flat().some((finding) => finding.severity === "fatal" || ruleOf(finding)?.role === "exit");
+}
+
+/** Whether the attempt ended with an invalid loss that had lasted long enough to alert, or that it failed with. */
+export function hasInvalidLoss({ loss, invalidLossSeconds = 0, failed }: JobOutcome): boolean {
+  return (
+    typeof loss === "string" &&
+    (failed === true || invalidLossSeconds >= (faultCatalog.loss_invalid.alertAfterSeconds ?? 0))
+  );
 }

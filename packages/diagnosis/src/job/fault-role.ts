@@ -35,6 +35,7 @@ const roles: ReadonlyMap<string, FaultRole> = new Map<FaultKind, FaultRole>([
   ["disk_hung", "storage"],
   ["drive_missing", "storage"],
   ["disk_full", "storage"],
+  ["inodes_low", "storage"],
   ["filesystem_read_only", "storage"],
   ["filesystem_damaged", "storage"],
   ["volume_disconnected", "storage"],

@@ -1,8 +1,17 @@
 // core: pure
-import { type JobOutcome, type LinkedFault, rankEnds, type Verdict } from "@ringrift/protocol/internal";
+import {
+  hangText,
+  type JobHang,
+  type JobOutcome,
+  type LinkedFault,
+  rankEnds,
+  type Verdict,
+} from "@ringrift/protocol/internal";
 import { describeFinding, type FindingDescription } from "../core/description.ts";
 import { type Diagnosis, diagnoseLogs } from "../core/judge/diagnosis.ts";
 import { evictionCauses } from "./evictions.ts";
+import { hasInvalidLoss } from "./failure.ts";
+import { fitsFailure } from "./fault-fit.ts";
 import { faultRole, faultWindowSeconds, isFatal, isFresh } from "./fault-role.ts";
 
 export interface Cause {
@@ -11,6 +20,10 @@ export interface Cause {
   readonly rank: number | null;
   readonly node: string | null;
   readonly action: string | null;
+  /** The node fault that decided. */
+  readonly fault?: LinkedFault;
+  /** Whether the job would probably succeed on another node, although the verdict is not `node`. */
+  readonly isLocal?: boolean;
 }
 
 /** The evidence from all nodes of one attempt. */
@@ -18,26 +31,41 @@ export interface JobEvidence {
   readonly parts: readonly JobOutcome[];
   readonly log: Diagnosis;
   readonly lead: FindingDescription | null;
-  /** Earliest first. */
+  /** The hang during which the attempt ended. */
+  readonly hang: JobHang | undefined;
+  /** Earliest first, without faults of a whole node that do not fit the failure. */
   readonly faults: readonly { readonly fault: LinkedFault; readonly part: JobOutcome }[];
 }
 
 /** The peers of a dead node give up after PyTorch's longest default timeout, 30 minutes. */
 const peerTimeoutSeconds = 2100;
-/** Exceptions that a failing mount raises in healthy code. */
-const fileErrors: readonly (string | undefined)[] = ["OSError", "FileNotFoundError", "PermissionError"];
 const moreMemory = "Request more memory, or reduce the batch size or the number of data loader workers.";
 
-export function collectEvidence(parts: readonly JobOutcome[]): JobEvidence {
+export function collectEvidence(outcomes: readonly JobOutcome[], hang?: JobHang): JobEvidence {
+  // A hung job failed when its progress stopped, however much later it exited.
+  const parts = hang
+    ? outcomes.map((part) => ({ ...part, firstExitAt: Math.min(part.firstExitAt, hang.since) }))
+    : outcomes;
   const log = diagnoseLogs(
     parts.flatMap(({ logs }) => logs),
     { hasFailed: true },
   );
-  const faults = parts.flatMap((part) => part.faults.map((fault) => ({ fault, part })));
+  const symptoms = {
+    log,
+    hang,
+    isDistributed: parts.length > 1 || parts.some(({ world, ranks }) => (world ?? 0) > ranks),
+    origin: hang?.stalled ? hang.nodeId : nodeOfRank({ parts }, log.rank),
+  };
+  const faults = parts.flatMap((part) =>
+    [...part.faults, ...(part.standingFaults ?? [])]
+      .filter((fault) => fault.link !== "node" || fitsFailure(fault, part, symptoms))
+      .map((fault) => ({ fault, part })),
+  );
   const [lead] = log.deciding;
   return {
     parts,
     log,
+    hang,
     lead: lead === undefined ? null : describeFinding(lead),
     faults: faults.sort((a, b) => a.fault.at - b.fault.at),
   };
@@ -45,23 +73,75 @@ export function collectEvidence(parts: readonly JobOutcome[]): JobEvidence {
 
 /** The first explanation that the evidence supports, from the most to the least conclusive. */
 export function findCause(evidence: JobEvidence): Cause {
-  return (
+  const cause =
     failedGpu(evidence) ??
+    hangCause(evidence) ??
     oomKill(evidence) ??
     evictedPod(evidence, "job") ??
     evictedPod(evidence, "node") ??
     lostNode(evidence) ??
     schedulerStop(evidence) ??
     corroboratedFault(evidence) ??
-    logCause(evidence)
-  );
+    logCause(evidence);
+  const invalid = evidence.parts.find(hasInvalidLoss);
+  const isIncidental =
+    cause.verdict === "scheduler" || cause.verdict === "unknown" || isInterrupted(evidence);
+  if (invalid === undefined || !isIncidental || evidence.hang !== undefined) return cause;
+  return { verdict: "job", summary: `The loss became ${invalid.loss}`, rank: null, node: null, action: null };
+}
+
+function isInterrupted({ log }: JobEvidence): boolean {
+  return log.deciding[0]?.exception === "KeyboardInterrupt";
+}
+
+/** Whatever ended a hung job is a consequence. Only what can have caused the hang outranks it. */
+function hangCause(evidence: JobEvidence): Cause | null {
+  const { hang, log, parts, faults } = evidence;
+  if (hang === undefined) return null;
+  const { state = null, rank = null } = hang.stalled ?? {};
+  const node = state === null || state === "missing" ? null : hang.nodeId;
+  const before = {
+    ...evidence,
+    parts: parts.filter(({ endedAt }) => endedAt <= hang.detectedAt),
+    faults: faults.filter(({ fault }) => fault.at <= hang.detectedAt),
+  };
+  const isLost = before.parts.some(({ nodeLoss }) => nodeLoss !== undefined) || state === "unreachable";
+  const ofNode =
+    oomKill(state === "exited" ? evidence : before) ??
+    evictedPod(before, "job") ??
+    evictedPod(before, "node") ??
+    (isLost ? lostNode(evidence) : null) ??
+    corroboratedFault(evidence);
+  if (ofNode !== null) return ofNode.node === node ? { ...ofNode, rank: rank ?? ofNode.rank } : ofNode;
+  const isVictim = state === "running" && rank !== null && log.rank !== rank;
+  if (
+    blames(evidence, "node", "storage") ||
+    (blames(evidence, "job", "network") && !isVictim && !isInterrupted(evidence))
+  )
+    return logCause(evidence);
+  const stop = state === "exited" ? schedulerStop(before) : null;
+  return stop ?? ofHang(hang, node);
+}
+
+function ofHang(hang: JobHang, node: string | null): Cause {
+  const { state = null, rank = null } = hang.stalled ?? {};
+  return {
+    verdict: state === "running" ? "job" : state === "unreachable" ? "node" : "unknown",
+    summary: `The job hung: ${hangText(hang)}`,
+    rank,
+    node,
+    action:
+      state === "running"
+        ? `Check what the stalled rank does${hang.step === null ? "" : ` after step ${hang.step}`}. Then restart the job.`
+        : "Check the storage and network of the job's nodes. Then restart the job.",
+  };
 }
 
 function blames({ log }: JobEvidence, ...verdicts: readonly Verdict[]): boolean {
   return verdicts.some((verdict) => verdict === log.verdict);
 }
 
-function nodeOfRank({ parts }: JobEvidence, rank: number | null): string | null {
+function nodeOfRank({ parts }: Pick<JobEvidence, "parts">, rank: number | null): string | null {
   const [only] = parts;
   if (parts.length === 1 && only !== undefined && (only.world ?? 1) <= only.ranks) return only.nodeId;
   const owners = parts.filter(({ rankIds }) => rank !== null && rankIds.includes(rank));
@@ -75,7 +155,14 @@ function ofFault(
 ): Cause {
   const { rank } = evidence.log;
   const ofLog = rank !== null && part.rankIds.includes(rank) ? rank : null;
-  return { verdict, summary: fault.summary, rank: fault.rank ?? ofLog, node: part.nodeId, action: null };
+  return {
+    verdict,
+    summary: fault.summary,
+    rank: fault.rank ?? ofLog,
+    node: part.nodeId,
+    action: null,
+    fault,
+  };
 }
 
 function firstExit({ parts }: JobEvidence): number {
@@ -84,6 +171,7 @@ function firstExit({ parts }: JobEvidence): number {
 
 /** An error of the job's own stands against a fault that came only after it, or long before. */
 function isOverruled(evidence: JobEvidence, { fault, part }: JobEvidence["faults"][number]): boolean {
+  if (fault.at > (evidence.hang?.detectedAt ?? Number.POSITIVE_INFINITY) + faultWindowSeconds) return true;
   return blames(evidence, "job", "storage") && (fault.at > firstExit(evidence) + 1 || !isFresh(fault, part));
 }
 
@@ -130,16 +218,20 @@ function lostNode(evidence: JobEvidence): Cause | null {
   const { parts } = evidence;
   const isNodeFail = parts.some(({ scheduler }) => scheduler?.state === "node_fail");
   // The peers of a dead node report network errors.
-  if (!isNodeFail && blames(evidence, "job", "storage", "scheduler")) return null;
+  const isConfirmed = ({ nodeLoss, confirmedLoss }: JobOutcome): boolean =>
+    nodeLoss === "restarted" || confirmedLoss !== undefined;
+  const isStopped = blames(evidence, "scheduler") && evidence.hang === undefined;
+  if (!isNodeFail && (isStopped || blames(evidence, "job", "storage"))) return null;
   const exits = parts.filter(({ nodeLoss }) => nodeLoss === undefined).map(({ firstExitAt }) => firstExitAt);
   // An agent can also die alone, so the peers must have noticed, and soon enough.
   const isNoticed = ({ endedAt }: JobOutcome): boolean =>
-    (isNodeFail || evidence.lead?.role === "consequence" || blames(evidence, "network")) &&
+    (isNodeFail ||
+      evidence.hang !== undefined ||
+      evidence.lead?.role === "consequence" ||
+      blames(evidence, "network")) &&
     Math.min(...exits) >= endedAt - faultWindowSeconds &&
     Math.min(...exits) <= endedAt + peerTimeoutSeconds;
-  const lost = parts.filter(
-    (part) => part.nodeLoss === "restarted" || (part.nodeLoss === "down" && isNoticed(part)),
-  );
+  const lost = parts.filter((part) => isConfirmed(part) || (part.nodeLoss === "down" && isNoticed(part)));
   const [part] = lost;
   if (part === undefined && !isNodeFail) return null;
   const what = part?.nodeLoss === "restarted" ? "restarted" : "stopped responding";
@@ -150,7 +242,7 @@ function lostNode(evidence: JobEvidence): Cause | null {
         ? `${lost.length} nodes ${what}`
         : `The node ${what}`;
   // Nodes that vanish together may have lost their switch or their power.
-  const verdict = lost.length > 1 && part?.nodeLoss === "down" && !isNodeFail ? "unknown" : "node";
+  const verdict = lost.length > 1 && !lost.some(isConfirmed) && !isNodeFail ? "unknown" : "node";
   return {
     verdict,
     summary,
@@ -182,25 +274,21 @@ function schedulerStop(evidence: JobEvidence): Cause | null {
   return rule && { verdict: "scheduler", summary: rule.summary, rank: null, node: null, action: rule.action };
 }
 
-/** A fault of the whole node decides only if it began with the failure, and the output fits it. */
+/** Of the faults of a whole node, a new one outranks a standing one, and a critical one a warning. */
 function corroboratedFault(evidence: JobEvidence): Cause | null {
-  const { lead, log, parts } = evidence;
-  const isUnexplained = log.verdict === "unknown";
-  const isDistributed = parts.length > 1 || parts.some(({ world, ranks }) => (world ?? 0) > ranks);
-  const fits = {
-    hardware: isUnexplained || blames(evidence, "node"),
-    network: blames(evidence, "network") || (isUnexplained && isDistributed && lead?.role === "consequence"),
-    storage:
-      blames(evidence, "storage") ||
-      (blames(evidence, "job", "unknown") && fileErrors.includes(log.deciding[0]?.exception)),
-  };
-  for (const each of evidence.faults) {
-    const role = faultRole(each.fault);
-    if (role !== "hardware" && role !== "network" && role !== "storage") continue;
-    if (each.fault.link !== "node" || !fits[role]) continue;
+  const weight = ({ fault, part }: JobEvidence["faults"][number]): number =>
+    2 * Number(isFresh(fault, part)) + Number(fault.severity === "critical");
+  for (const each of evidence.faults.toSorted((a, b) => weight(b) - weight(a))) {
+    const { fault } = each;
+    const role = faultRole(fault);
+    if (fault.link !== "node" || (role !== "hardware" && role !== "network" && role !== "storage")) continue;
     const cause = ofFault(evidence, each, role === "hardware" ? "node" : role);
+    if (role === "storage" && fault.kind !== "network_mount_down" && !fault.isRemote)
+      return { ...cause, isLocal: true };
     // The output names the failing rank and operation, which a mount or port cannot.
-    return blames(evidence, "storage", "network") ? { ...logCause(evidence), node: cause.node } : cause;
+    return blames(evidence, "storage", "network")
+      ? { ...logCause(evidence), node: cause.node, fault }
+      : cause;
   }
   return null;
 }

@@ -178,3 +178,50 @@ it("does not advise the last checkpoint for a job that ended with an invalid los
   const diverged = { ...timeLimit, loss: "NaN", validCheckpointStep: 60 } as const;
   expect(diagnose(timeLimit, diverged).advice[0]?.text).toContain("checkpoint at step 60,");
 });
+
+describe("a standing fault of a node", () => {
+  const standing = (kind: FaultKind, more: Partial<LinkedFault> = {}): Fields => ({
+    standingFaults: faulty(kind, "node", 3600).faults?.map((fault) => ({ ...fault, ...more })),
+  });
+
+  it.each([
+    ["filesystem_read_only", "io_error", "storage"],
+    ["filesystem_read_only", "unreadable_file", "storage"],
+    ["disk_full", "disk_full", "storage"],
+    ["gpu_driver_failed", "gpu_unavailable", "node"],
+  ] as const)("%s explains %s, and the node should be excluded", (kind, rule, verdict) => {
+    const diagnosis = diagnose(logged(finding(rule, 9)), standing(kind));
+    expect(diagnosis).toMatchObject({ verdict, summary: kind, node: "gpu-17" });
+    expect(diagnosis.advice[0]?.text).toContain("--exclude=gpu-17");
+  });
+
+  it.each([
+    ["another symptom", "disk_full", logged(finding("io_error", 9))],
+    ["a rank on another node", "filesystem_read_only", logged(finding("io_error", 0))],
+    [
+      "a wrong path",
+      "filesystem_read_only",
+      logged(finding("exception", 9, { exception: "FileNotFoundError" })),
+    ],
+    ["a timeout", "port_down", timeout],
+    ["an unexplained exit", "hardware_error", {}],
+  ] as const)("is not mentioned for %s", (_, kind, output) => {
+    expect(diagnose(output, standing(kind))).toEqual(diagnose(output));
+  });
+
+  it("is no reason to exclude the node if the file system is shared", () => {
+    const { evidence, advice } = diagnose(
+      logged(finding("disk_full", 9)),
+      standing("disk_full", { isRemote: true }),
+    );
+    expect(evidence.join()).toContain("gpu-17: disk_full");
+    expect(JSON.stringify(advice)).not.toContain("--exclude");
+  });
+});
+
+it("does not blame a machine check that the kernel logged after the exit", () => {
+  expect([3, -30].map((ago) => diagnose(faulty("hardware_error", "node", ago)).verdict)).toEqual([
+    "node",
+    "unknown",
+  ]);
+});

@@ -1,8 +1,11 @@
 // core: pure
-import type { JobAdvice, JobOwner } from "@ringrift/protocol";
+import { durationText, type JobAdvice, type JobOwner } from "@ringrift/protocol";
 import {
+  hangText,
   type JobDiagnosis,
+  type JobHang,
   type JobOutcome,
+  type LinkedFault,
   type OutputStatus,
   resumeAfterInvalidLoss,
   shellWord,
@@ -22,8 +25,8 @@ const unreadOutput: Readonly<Record<Exclude<OutputStatus, "read">, string>> = {
 };
 
 /** Why an attempt failed, from the records of all its nodes. It never acts on the result. */
-export function diagnoseJob(parts: readonly JobOutcome[]): JobDiagnosis {
-  const evidence = collectEvidence(parts);
+export function diagnoseJob(parts: readonly JobOutcome[], hang?: JobHang): JobDiagnosis {
+  const evidence = collectEvidence(parts, hang);
   const cause = findCause(evidence);
   const { verdict, summary, rank, node } = cause;
   return {
@@ -38,7 +41,17 @@ export function diagnoseJob(parts: readonly JobOutcome[]): JobDiagnosis {
   };
 }
 
-function listEvidence({ parts, log, faults }: JobEvidence, cause: Cause): readonly string[] {
+/** The node fault that decides the verdict, if one does. */
+export function decidingFault(part: JobOutcome): LinkedFault | undefined {
+  return findCause(collectEvidence([part])).fault;
+}
+
+function hangEvidence(hang: JobHang, parts: readonly JobOutcome[]): string {
+  const seconds = Math.max(hang.detectedAt, ...parts.map(({ lastSeenAt }) => lastSeenAt)) - hang.since;
+  return `Stuck for ${durationText(seconds)}${hang.step === null ? "" : ` after step ${hang.step}`}: ${hangText(hang)}`;
+}
+
+function listEvidence({ parts, log, hang, faults }: JobEvidence, cause: Cause): readonly string[] {
   const ofFaults = faults.slice(0, maxFaults).map(({ fault, part }) => {
     const scope =
       fault.link === "node"
@@ -69,6 +82,7 @@ function listEvidence({ parts, log, faults }: JobEvidence, cause: Cause): readon
   const isLogDeciding =
     log.deciding[0] !== undefined && describeFinding(log.deciding[0])?.summary === cause.summary;
   return [
+    ...(hang ? [hangEvidence(hang, parts)] : []),
     ...(isLogDeciding ? [...ofLogs, ...ofNode] : [...ofNode, ...ofLogs]),
     ...ofScheduler,
     ...(parts.some(({ isHidden }) => isHidden) && !parts.some(({ scheduler }) => scheduler)
@@ -87,7 +101,10 @@ function outputNote(parts: readonly JobOutcome[], findings: number): readonly st
   return [`The output was not read: ${unreadOutput[status]}`];
 }
 
-function adviceFor({ verdict, node, action }: Cause, parts: readonly JobOutcome[]): readonly JobAdvice[] {
+function adviceFor(
+  { verdict, node, action, isLocal }: Cause,
+  parts: readonly JobOutcome[],
+): readonly JobAdvice[] {
   const own = action === null ? [] : [{ text: action, command: null }];
   const inspect =
     node === null ? [] : [{ text: `Check ${node} for faults.`, command: `ringrift node ${shellWord(node)}` }];
@@ -98,7 +115,7 @@ function adviceFor({ verdict, node, action }: Cause, parts: readonly JobOutcome[
   if (verdict === "scheduler") return own;
   if (verdict === "job") return parts.some(({ logs }) => logs.length > 0) ? [...own, readOutput] : own;
   if (verdict === "unknown") return [...own, readOutput];
-  if (verdict !== "node") return [...own, ...inspect];
+  if (verdict !== "node" && !isLocal) return [...own, ...inspect];
   if (node !== null) return [avoid(node, parts[0]?.job.kind), ...inspect];
   return [
     ...own,
