@@ -114,5 +114,8 @@ function outcomeInWallTime(outcome: Omit<JobOutcome, "nodeId">, ahead: number): 
     endedAt: outcome.endedAt + ahead,
     lastSeenAt: outcome.lastSeenAt + ahead,
     faults: outcome.faults.map((fault) => ({ ...fault, at: fault.at + ahead })),
+    ...(outcome.standingFaults && {
+      standingFaults: outcome.standingFaults.map((fault) => ({ ...fault, at: fault.at + ahead })),
+    }),
   };
 }

@@ -1,5 +1,5 @@
 // core: pure
-import { diagnoseJob, faultRole, faultWindowSeconds } from "@ringrift/diagnosis/internal";
+import { decidingFault, diagnoseJob, isFresh } from "@ringrift/diagnosis/internal";
 import { type EndedJob, maxEndedJobs } from "@ringrift/protocol";
 import type { Outcome } from "./job-outcome.ts";
 
@@ -22,16 +22,20 @@ export function nextEndedJobs(
 }
 
 function endedJob(outcome: Outcome): readonly EndedJob[] {
-  const { job, startedAt, endedAt, firstExitAt, gpus, ranks, failed, faults } = outcome;
-  const cause = faults.find(
+  const { job, startedAt, endedAt, gpus, ranks, failed, faults } = outcome;
+  if (failed === false) return [];
+  const part = { ...outcome, nodeId: "" };
+  // A fault of the job's own GPU is worth naming when nothing else explains the end.
+  const suspect = faults.find(
     (fault) =>
-      fault.at >= firstExitAt - faultWindowSeconds &&
-      (fault.severity === "critical" || faultRole(fault) === "oom" || fault.kind === "nvlink_down"),
+      fault.link !== "node" &&
+      isFresh(fault, outcome) &&
+      (fault.severity === "critical" || fault.kind === "nvlink_down"),
   );
-  if (cause === undefined || failed === false) return [];
-  // The fault is a coincidence if the job's own error or the scheduler explains the end.
-  const { verdict } = diagnoseJob([{ ...outcome, nodeId: "" }]);
-  if (verdict === "scheduler" || (verdict === "job" && faultRole(cause) !== "oom")) return [];
+  const cause =
+    decidingFault(part) ??
+    (suspect && ["unknown", "node"].includes(diagnoseJob([part]).verdict) ? suspect : undefined);
+  if (cause === undefined) return [];
   const { kind, subject, severity, summary } = cause;
   return [
     {

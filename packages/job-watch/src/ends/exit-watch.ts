@@ -3,12 +3,12 @@ import type { EndedJob } from "@ringrift/protocol";
 import type { ReadPodEnd } from "@ringrift/scheduler/internal/job-ends";
 import { createJobOutputs } from "../output/job-outputs.ts";
 import { scanReportedErrors } from "../output/scan-output.ts";
-import { isSameProcess, type KnownRank } from "../ranks/known-rank.ts";
+import { isRank, isSameProcess, type KnownRank } from "../ranks/known-rank.ts";
 import { type RunEnd, takeEndedRuns } from "../ranks/run-end.ts";
 import { RunEnds, withFaults } from "../ranks/run-ends.ts";
 import { nextEndedJobs } from "./ended-jobs.ts";
 import { composeOutcome, type Outcome, type RunOutput } from "./job-outcome.ts";
-import { createLaunches } from "./launches.ts";
+import { createLaunches, type Launches } from "./launches.ts";
 import type { NodeEvidence } from "./linked-faults.ts";
 import { createSchedulerEnd } from "./scheduler-end.ts";
 
@@ -37,14 +37,18 @@ export interface Exits {
   readonly endedJobs: readonly EndedJob[];
 }
 
+type NewExit = Parameters<RunEnds["add"]>[0];
+
 interface Ranks {
   /** Those of runs that have not ended, or have only just ended. */
   readonly known: readonly KnownRank[];
   readonly ended: readonly (readonly KnownRank[])[];
+  /** Launches that another one has followed, oldest first. */
+  readonly superseded: readonly (readonly KnownRank[])[];
   readonly bootedAt: number;
 }
 
-export interface ExitWatch {
+export interface ExitWatch extends Pick<Launches, "takeSuperseded"> {
   findLaunches(known: readonly KnownRank[], signal: AbortSignal): Promise<void>;
   look(ranks: Ranks, node: NodeEvidence, now: number, signal: AbortSignal): Promise<Exits>;
   /** The ranks whose record is not published yet. */
@@ -60,16 +64,35 @@ export function createExitWatch(options: ExitWatchOptions): ExitWatch {
   let endedJobs = options.endedJobsBefore ?? [];
   let seen: readonly KnownRank[] = [];
 
-  const outputOf = async (group: readonly KnownRank[], signal: AbortSignal): Promise<RunOutput> =>
-    (await outputs?.read(group, signal)) ?? { status: "disabled", logs: [await scanReportedErrors(group)] };
+  const outputOf = async (
+    group: readonly KnownRank[],
+    signal: AbortSignal,
+    isSuperseded = false,
+  ): Promise<RunOutput> =>
+    (await outputs?.read(group, signal, isSuperseded)) ?? {
+      status: "disabled",
+      logs: [await scanReportedErrors(group)],
+    };
+
+  /** A script that runs after the training must not take the job's final state away from it. */
+  function addLaunch(exit: NewExit, isSuperseded: boolean, now: number): void {
+    const { group } = exit;
+    const hasFailed = composeOutcome({ ...unread, ...exit }).failed === true;
+    const isIgnored =
+      (isSuperseded && !hasFailed) || group.some((one) => ends.awaitsTraining(one, hasFailed));
+    if (isIgnored && !group.some(isRank)) return;
+    if (isSuperseded) launches.forgetParents(group);
+    ends.add(exit, now);
+  }
 
   return {
+    takeSuperseded: launches.takeSuperseded,
     held: () => ends.held,
     async findLaunches(known, signal) {
       for (const launch of await launches.poll(known, nowSeconds(), signal))
         await outputs?.hold(launch, signal);
     },
-    async look({ known, ended, bootedAt }, node, now, signal) {
+    async look({ known, ended, superseded, bootedAt }, node, now, signal) {
       const running = known.filter(({ process }) => process !== "ended");
       for (const rank of running)
         if (now - (rank.startedAt ?? 0) < startupSeconds || !seen.some((one) => isSameProcess(one, rank)))
@@ -77,15 +100,18 @@ export function createExitWatch(options: ExitWatchOptions): ExitWatch {
       seen = running;
       const hasRestarted = (group: readonly KnownRank[]): boolean =>
         group.every(({ startedAt }) => startedAt !== null && startedAt < bootedAt - 5);
-      const add = async (group: readonly KnownRank[]): Promise<void> =>
-        ends.add({ group, hasRestarted: hasRestarted(group), output: await outputOf(group, signal) }, now);
+      const exitOf = async (group: readonly KnownRank[], isSuperseded = false): Promise<NewExit> => ({
+        group,
+        hasRestarted: hasRestarted(group),
+        output: await outputOf(group, signal, isSuperseded),
+      });
+      for (const group of superseded.filter(isIdentified)) addLaunch(await exitOf(group, true), true, now);
       const failedStarts = launches.takeEnded([...known, ...ended.flat()], now);
       for (const group of ended)
-        if (isIdentified(group)) await add([...group, ...launches.takeMissing(group)]);
-      // A script that runs after the training must not take the job's final state away from it.
-      for (const group of failedStarts) if (!group.some((one) => ends.awaitsTraining(one))) await add(group);
+        if (isIdentified(group)) ends.add(await exitOf([...group, ...launches.takeMissing(group)]), now);
+      for (const group of failedStarts) addLaunch(await exitOf(group), false, now);
       outputs?.keepOnly([...launches.all(), ...known]);
-      const taken = await ends.take(known, node, now, signal);
+      const taken = await ends.take([...known, ...launches.all()], node, now, signal);
       // A fault's notification is sent before the record is, and should already name the job.
       const settling = takeEndedRuns(known, Number.POSITIVE_INFINITY)
         .ended.filter(isIdentified)

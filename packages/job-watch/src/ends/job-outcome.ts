@@ -1,5 +1,6 @@
 // core: pure
-import { diagnoseJob, diagnoseLogs, showsFailure } from "@ringrift/diagnosis/internal";
+
+import { diagnoseJob, diagnoseLogs, isFresh, showsFailure } from "@ringrift/diagnosis/internal";
 import {
   checkpointBeforeInvalidLoss,
   type JobOutcome,
@@ -7,7 +8,7 @@ import {
   type LogFinding,
   type OutputStatus,
 } from "@ringrift/protocol/internal";
-import { type KnownRank, killedForMemory } from "../ranks/known-rank.ts";
+import { isRank, type KnownRank, killedForMemory } from "../ranks/known-rank.ts";
 import { describeRunEnd, type EndReason, type RunEnd } from "../ranks/run-end.ts";
 
 /** The record of an attempt on this node, without the node's name. */
@@ -30,8 +31,8 @@ export interface Exit {
   readonly isHidden?: boolean;
 }
 
-/** Servers discard an event of more than 8,000 characters. The other fields can take 4,000. */
-const maxLogsLength = 3500;
+/** Servers discard an event of more than 8,000 characters. The other fields can take 4,400. */
+const maxLogsLength = 3300;
 const nodeRestarted: EndReason = { failed: true, reason: "The node restarted." };
 
 export function composeOutcome({
@@ -50,9 +51,17 @@ export function composeOutcome({
   const meeting = group.find((rank) => rank.meeting !== undefined)?.meeting;
   const pods = new Set(group.flatMap(({ pod }) => pod?.name.slice(pod.name.indexOf("/") + 1) ?? []));
   const valid = checkpointBeforeInvalidLoss(group.flatMap(({ status }) => status?.progress ?? []));
+  const firstExitAt = Math.min(...exits);
+  const standingFaults = faults.filter((fault) => fault.link === "node" && !isFresh(fault, { firstExitAt }));
+  const invalidSince = Math.min(...group.flatMap(({ status }) => status?.progress?.invalidLossSince ?? []));
+  // A launch that failed before it used a GPU is listed after the scripts that started it.
+  const main = group.find(({ status }) => status !== null) ?? group.find(isRank) ?? group.at(-1);
   const outcome: Outcome = {
     ...describeRunEnd(group, said ?? (hasRestarted ? nodeRestarted : null)),
-    firstExitAt: Math.min(...exits),
+    command: main?.command.slice(0, 200) ?? "",
+    pid: Math.min(...group.map(({ pid }) => pid)),
+    ...(Number.isFinite(invalidSince) && { invalidLossSeconds: Math.round(firstExitAt - invalidSince) }),
+    firstExitAt,
     endedAt: Math.max(...exits),
     lastSeenAt: Math.max(...group.map(({ aliveAt }) => aliveAt)),
     world: worlds.length === 0 ? null : Math.max(...worlds),
@@ -63,7 +72,8 @@ export function composeOutcome({
     scheduler: said?.scheduler ?? null,
     ...(isHidden && { isHidden }),
     ...(hasRestarted && { nodeLoss: "restarted" }),
-    faults,
+    faults: faults.filter((fault) => !standingFaults.includes(fault)),
+    ...(standingFaults.length > 0 && { standingFaults }),
     output: output.status,
     logs: fitting(output.logs),
   };

@@ -7,7 +7,9 @@ import {
 } from "@ringrift/probe-kit/internal";
 import type { OwnedProcess } from "../owners/process-owner.ts";
 import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
-import { endedRank, isSameProcess, type KnownRank, seenRank } from "../ranks/known-rank.ts";
+import { endedRank, isRank, isSameProcess, type KnownRank, seenRank } from "../ranks/known-rank.ts";
+import type { Look } from "../ranks/next-ranks.ts";
+import { supersededLaunches } from "../ranks/relaunches.ts";
 import { attemptKey, takeEndedRuns } from "../ranks/run-end.ts";
 
 /** Process names of interpreters and launchers. PyTorch renames its processes to `pt_*`. */
@@ -28,6 +30,14 @@ const ticksPerSecond = 100;
 export interface Launches {
   /** Returns the processes that started since the last call. On an idle host it reads one file. */
   poll(ranks: readonly KnownRank[], now: number, signal: AbortSignal): Promise<readonly KnownRank[]>;
+  /** Notices exits, and returns the launches that another one has followed, including their ranks. */
+  takeSuperseded(
+    ranks: readonly KnownRank[],
+    lastWords: Look["lastWords"],
+    now: number,
+  ): readonly (readonly KnownRank[])[];
+  /** Forgets the scripts and launchers that started a recorded launch, so that they do not become part of the next. */
+  forgetParents(group: readonly KnownRank[]): void;
   /** Returns the runs whose processes all exited before any became a rank. */
   takeEnded(ranks: readonly KnownRank[], now: number): readonly (readonly KnownRank[])[];
   /** Forgets the processes of a run that has ended, and returns the ranks among them that it lacks. */
@@ -79,11 +89,20 @@ export function createLaunches(hostRoot: string, jobOfPod: JobOfPod | undefined)
       undefined,
       now,
     );
-    const isReplaced = (one: KnownRank): boolean =>
-      one.process === "ended" && one.rank === launch.rank && attemptKey(one) === attemptKey(launch);
     // A parent that starts ranks with other numbers is their launcher.
-    launches = [...launches.filter((one) => one !== parent && !isReplaced(one)), launch].slice(-maxLaunches);
+    launches = [...launches.filter((one) => one !== parent), launch].slice(-maxLaunches);
     return launch;
+  }
+
+  function noticeExits(lastWords: Look["lastWords"], now: number): void {
+    launches = launches.map((one) => {
+      if (one.process === "ended" || one.aliveAt >= now) return one;
+      const state = stateOf(one.pid);
+      if (state?.startTicks === one.startTicks && !/[ZX]/.test(state.letter)) return { ...one, aliveAt: now };
+      const status = lastWords(one);
+      // A launcher can import ringrift.py too.
+      return endedRank(one, status?.progress ? status : null, now);
+    });
   }
 
   return {
@@ -115,20 +134,37 @@ export function createLaunches(hostRoot: string, jobOfPod: JobOfPod | undefined)
         return (process && add(state, process, now)) ?? [];
       });
     },
+    takeSuperseded(ranks, lastWords, now) {
+      noticeExits(lastWords, now);
+      const others = launches.filter((one) => !ranks.some((rank) => isSameProcess(rank, one)));
+      const superseded = supersededLaunches([...ranks, ...others]);
+      const taken = superseded.flat();
+      launches = launches.filter((one) => !taken.some((other) => isSameProcess(one, other)));
+      return superseded.map(withoutLaunchers);
+    },
+    forgetParents(group) {
+      const isParent = (one: KnownRank): boolean =>
+        group.some((rank) => attemptKey(rank) === attemptKey(one) && one.startTicks <= rank.startTicks);
+      launches = launches.filter((one) => !isParent(one));
+    },
     takeEnded(ranks, now) {
-      launches = launches.map((one) => {
-        if (one.process === "ended") return one;
-        const state = stateOf(one.pid);
-        const isAlive = state?.startTicks === one.startTicks && !/[ZX]/.test(state.letter);
-        return isAlive ? { ...one, aliveAt: now } : endedRank(one, null, now);
-      });
+      noticeExits(() => null, now);
+      const replaces = (next: KnownRank, one: KnownRank): boolean =>
+        next.rank === one.rank &&
+        next.startTicks > one.startTicks &&
+        (next.process === "ended" || next.command === one.command) &&
+        (next.startedAt ?? 0) >= one.aliveAt - 1 &&
+        attemptKey(next) === attemptKey(one);
+      launches = launches.filter(
+        (one) => one.process !== "ended" || !launches.some((next) => replaces(next, one)),
+      );
       const busy = new Set(ranks.map(attemptKey));
       const { ended } = takeEndedRuns(
         launches.filter((one) => !busy.has(attemptKey(one))),
         now,
       );
       launches = launches.filter((one) => !ended.some((group) => group.includes(one)));
-      return ended.map((group) => (group.some(isNumbered) ? group.filter(isNumbered) : group));
+      return ended.map(withoutLaunchers);
     },
     takeMissing(group) {
       const keys = new Set(group.map(attemptKey));
@@ -146,6 +182,7 @@ export function createLaunches(hostRoot: string, jobOfPod: JobOfPod | undefined)
   };
 }
 
-function isNumbered({ rank }: KnownRank): boolean {
-  return rank !== null;
+function withoutLaunchers(group: readonly KnownRank[]): readonly KnownRank[] {
+  const ranks = group.filter((one) => one.rank !== null || isRank(one));
+  return ranks.length > 0 ? ranks : group;
 }

@@ -77,10 +77,11 @@ describe("a GPU fault", () => {
 it.each([
   [fault("gpu_driver_hung", "node"), 1],
   [fault("network_mount_down", "server:nfs"), 1],
-  [fault("network_mount_down", "server:nfs", 61), 0],
+  [fault("network_mount_down", "server:nfs", 61), 1],
+  [fault("hardware_error", "node", 61), 0],
   [fault("stage_failing", "stage:training"), 0],
   [fault("drill", "drill:k3f9"), 0],
-])("links a fault of the whole node only if it is new and can end jobs: %o", (open, count) => {
+])("links a fault of the whole node only if it can still end jobs: %o", (open, count) => {
   expect(link({ faults: [open] })).toHaveLength(count);
 });
 
@@ -104,4 +105,30 @@ it("names a job in its fault's alert for a day, unless it turns out to have comp
   );
   const said = { failed: false, reason: "Slurm: completed", scheduler: { state: "completed" } } as const;
   expect(nextEndedJobs(listed, [composeOutcome({ ...exit, said })], now + 15)).toEqual([]);
+});
+
+it("attributes a memory error only to the process that the kernel killed", () => {
+  const killing = (pid: number) =>
+    link({
+      faults: [fault("hardware_error", "node")],
+      oomKills: [{ pid, cgroup: null, isAtLimit: false, isMemoryError: true, at: now - 3 }],
+    });
+  expect(killing(101)).toMatchObject([{ kind: "hardware_error", link: "pid", rank: 1 }]);
+  expect(killing(999)).toEqual([]);
+});
+
+it("lists a job with a standing fault only if that fault decides its verdict", () => {
+  const faults = link({ faults: [fault("filesystem_read_only", "disk:nvme1n1", 3600)] });
+  const outcomeOf = (rule: string) =>
+    composeOutcome({
+      group,
+      faults,
+      hasRestarted: false,
+      said: null,
+      output: { status: "read", logs: [[{ rule, line: 1, rank: 0, severity: "fatal" }]] },
+    });
+  expect(outcomeOf("io_error")).toMatchObject({ faults: [], standingFaults: faults });
+  expect(
+    ["io_error", "native_crash"].map((rule) => nextEndedJobs([], [outcomeOf(rule)], now).length),
+  ).toEqual([1, 0]);
 });

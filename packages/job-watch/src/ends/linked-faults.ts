@@ -1,7 +1,12 @@
 // core: pure
-import { faultRole, faultWindowSeconds, kernelDelaySeconds } from "@ringrift/diagnosis/internal";
+import {
+  canFailLaterJobs,
+  faultRole,
+  faultWindowSeconds,
+  kernelDelaySeconds,
+} from "@ringrift/diagnosis/internal";
 import type { OomKill } from "@ringrift/probe-kit/internal";
-import { byUrgency, type GpuError, type OpenFault } from "@ringrift/protocol";
+import { byUrgency, type CheckReport, type GpuError, type OpenFault } from "@ringrift/protocol";
 import { type LinkedFault, maxLinkedFaults } from "@ringrift/protocol/internal";
 import { ownerOfCgroup } from "../owners/cgroup-owner.ts";
 import type { KnownRank } from "../ranks/known-rank.ts";
@@ -11,6 +16,7 @@ export interface NodeEvidence {
   readonly faults: readonly OpenFault[];
   readonly gpuErrors: readonly GpuError[];
   readonly oomKills: readonly OomKill[];
+  readonly checks?: readonly CheckReport[];
 }
 
 /** When a fault must have begun to be related to the exits. Unlike a check, the kernel log has the exact time. */
@@ -20,7 +26,7 @@ interface Window {
   readonly lastFound: number;
 }
 
-type Link = Pick<LinkedFault, "at" | "link" | "rank">;
+type Link = Pick<LinkedFault, "at" | "link" | "rank" | "isRemote">;
 
 /**
  * The faults that concern these exited ranks: by PID, cgroup or GPU, or because they affect the whole node.
@@ -30,9 +36,10 @@ type Link = Pick<LinkedFault, "at" | "link" | "rank">;
 export function linkFaults(
   group: readonly KnownRank[],
   childPids: readonly number[],
-  { faults, gpuErrors, oomKills }: NodeEvidence,
+  node: NodeEvidence,
   now: number,
 ): readonly LinkedFault[] {
+  const { faults, gpuErrors, oomKills } = node;
   const exits = group.map(({ processAt }) => processAt);
   const [from, last] = [Math.min(...exits) - faultWindowSeconds, Math.max(...exits)];
   const window = { from, lastLogged: last + kernelDelaySeconds, lastFound: last + faultWindowSeconds };
@@ -42,11 +49,35 @@ export function linkFaults(
     const at = Math.round(now - fault.ageSeconds);
     const role = faultRole(fault);
     if (role === null || role === "oom" || at > window.lastFound) return [];
-    const ofNode: Link | null = at < from ? null : { at, link: "node", rank: null };
-    const link = subject.startsWith("gpu:") ? linkGpuFault(fault, at, group, gpuErrors, window) : ofNode;
+    const link = subject.startsWith("gpu:")
+      ? linkGpuFault(fault, at, group, gpuErrors, window)
+      : linkNodeFault(fault, at, node, window);
     return link === null ? [] : [{ kind, subject, severity, summary, ...link }];
   });
-  return [...killed.slice(0, 1), ...others].slice(0, maxLinkedFaults);
+  const priority = (fault: LinkedFault): number =>
+    fault.link !== "node" ? 0 : fault.at >= from ? 1 : faultRole(fault) === "storage" ? 2 : 3;
+  return [...killed.slice(0, 1), ...others.sort((a, b) => priority(a) - priority(b))].slice(
+    0,
+    maxLinkedFaults,
+  );
+}
+
+/** A candidate only: the output that it must fit can be on another node. */
+function linkNodeFault(
+  fault: OpenFault,
+  at: number,
+  { oomKills, checks = [] }: NodeEvidence,
+  { from }: Window,
+): Link | null {
+  if (at < from && (!canFailLaterJobs(fault) || fault.backSeconds !== undefined)) return null;
+  // The kernel contained this memory error by killing the processes that used the page.
+  const isContained = oomKills.some(
+    (kill) => kill.isMemoryError && Math.abs(kill.at - at) <= faultWindowSeconds,
+  );
+  if (fault.kind === "hardware_error" && isContained) return null;
+  const networkMounts = checks.find(({ check }) => check === "network-mounts")?.readings ?? [];
+  const isRemote = networkMounts.some(({ labels }) => fault.subject === `mount:${labels.mount}`);
+  return { at, link: "node", rank: null, ...(isRemote && { isRemote }) };
 }
 
 function linkKill(
@@ -57,13 +88,13 @@ function linkKill(
 ): LinkedFault | null {
   if (kill.at > window.lastLogged) return null;
   const victim = group.find(({ pid, startedAt }) => pid === kill.pid && kill.at >= (startedAt ?? 0) - 1);
-  if (victim !== undefined) return oomFault(kill, "pid", victim.rank);
+  if (victim !== undefined) return killFault(kill, "pid", victim.rank);
   if (kill.at < window.from) return null;
   const [member, ...others] = group.filter((rank) => isInCgroup(rank, kill.cgroup));
   // In a pod with one rank, the victim is that rank or one of its workers.
   const isOnlyRankOfPod = member?.owner.kind === "kubernetes" && others.length === 0;
-  if (member !== undefined) return oomFault(kill, "cgroup", isOnlyRankOfPod ? member.rank : null);
-  return childPids.includes(kill.pid) ? oomFault(kill, "pid", null) : null;
+  if (member !== undefined) return killFault(kill, "cgroup", isOnlyRankOfPod ? member.rank : null);
+  return childPids.includes(kill.pid) ? killFault(kill, "pid", null) : null;
 }
 
 function linkGpuFault(
@@ -97,15 +128,24 @@ function isInCgroup({ owner, pod }: KnownRank, cgroup: string | null): boolean {
   return found?.kind === own.kind && found.id === own.id;
 }
 
-function oomFault({ pid, isAtLimit, at }: OomKill, link: "pid" | "cgroup", rank: number | null): LinkedFault {
+function killFault(
+  { pid, isAtLimit, isMemoryError, at }: OomKill,
+  link: "pid" | "cgroup",
+  rank: number | null,
+): LinkedFault {
+  const hit = { subject: `process:${pid}`, at: Math.round(at), link, rank };
+  if (isMemoryError)
+    return {
+      ...hit,
+      kind: "hardware_error",
+      severity: "critical",
+      summary: `Process ${pid} was killed by an uncorrectable memory error`,
+    };
   const why = isAtLimit ? "the job exceeded its memory limit" : "the node ran out of memory";
   return {
     kind: "out_of_memory",
-    subject: `process:${pid}`,
+    ...hit,
     severity: isAtLimit ? "info" : "warning",
     summary: `Process ${pid} was OOM-killed: ${why}`,
-    at: Math.round(at),
-    link,
-    rank,
   };
 }

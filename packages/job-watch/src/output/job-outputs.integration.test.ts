@@ -154,3 +154,15 @@ it("reads a pod's log from the kubelet's directory", async () => {
     exceptions(await outputs.read([seenRank(undefined, reading, undefined, now())], never)),
   ).toHaveLength(1);
 });
+
+it("gives each launch only its own part of a shared file", async () => {
+  let clock = 0;
+  outputs = createJobOutputs("/", () => now() + clock);
+  const first = await start(0, ">>log");
+  await finish([first], `${traceback("KeyError: 1")}will restart worker group\n`);
+  clock = 2;
+  const second = await start(1, ">>log");
+  const exceptions = ({ logs }: RunOutput) => logs.flat().map(({ exception }) => exception);
+  expect(exceptions(await finish([second], traceback("TypeError: 2")))).toEqual(["TypeError"]);
+  expect(exceptions(await outputs.read([first], never, true))).toEqual(["KeyError"]);
+});

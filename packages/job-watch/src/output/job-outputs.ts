@@ -1,3 +1,4 @@
+import { restartPhrases } from "@ringrift/diagnosis/internal";
 import type { LogFinding, OutputStatus } from "@ringrift/protocol/internal";
 import type { RunOutput } from "../ends/job-outcome.ts";
 import type { KnownRank } from "../ranks/known-rank.ts";
@@ -17,7 +18,8 @@ const sizeFreshSeconds = 1;
 /** Holds the output files of running ranks, whose links in procfs vanish at exit, and reads their tails afterwards. */
 export interface JobOutputs {
   hold(rank: KnownRank, signal: AbortSignal): Promise<void>;
-  read(group: readonly KnownRank[], signal: AbortSignal): Promise<RunOutput>;
+  /** @param isSuperseded Whether another launch has followed, whose output is then left out. */
+  read(group: readonly KnownRank[], signal: AbortSignal, isSuperseded?: boolean): Promise<RunOutput>;
   /** Releases the files of all other processes. */
   keepOnly(ranks: readonly KnownRank[]): void;
 }
@@ -32,6 +34,9 @@ interface Output {
 
 interface Writer {
   readonly attempt: string;
+  readonly startTicks: number;
+  readonly startedAt: number;
+  readonly command: string;
   isDirect: boolean;
   readonly isContainerLog: boolean;
   /** A file that was created before this time may begin with the output of earlier attempts. */
@@ -47,6 +52,8 @@ export function createJobOutputs(hostRoot: string, nowSeconds: () => number): Jo
   const outputs = new Map<string, Output>();
   /** Processes that were seen alive. */
   const inspected = new Set<string>();
+  /** By file, the first launch that it was read for. It outlives the hold, because a retry can come minutes later. */
+  const firstReaders = new Map<string, string>();
 
   async function attach(rank: KnownRank, { path, via, leadSeconds }: OutputPath): Promise<void> {
     const file = await holdFile(path);
@@ -64,6 +71,9 @@ export function createJobOutputs(hostRoot: string, nowSeconds: () => number): Jo
     const launchedAt = (rank.startedAt ?? Number.POSITIVE_INFINITY) - leadSeconds - creationLeadSeconds;
     output.writers.set(processKey(rank), {
       attempt: attemptKey(rank),
+      startTicks: rank.startTicks,
+      command: rank.command,
+      startedAt: rank.startedAt ?? 0,
       isDirect,
       isContainerLog: via === "container",
       launchedAt,
@@ -78,23 +88,36 @@ export function createJobOutputs(hostRoot: string, nowSeconds: () => number): Jo
     for (const path of await pathsOf(rank, signal)) await attach(rank, path);
   }
 
+  function hasEarlierLaunch(file: string, group: readonly KnownRank[]): boolean {
+    const keys = group.map(processKey);
+    const first = firstReaders.get(file) ?? keys[0] ?? "";
+    firstReaders.set(file, first);
+    if (firstReaders.size > maxHeldFiles) firstReaders.delete(firstReaders.keys().next().value ?? "");
+    return !keys.includes(first);
+  }
+
   async function readOne(
     output: Output,
     group: readonly KnownRank[],
     limit: number,
+    isSuperseded: boolean,
   ): Promise<readonly LogFinding[] | null> {
     const own = group.filter((rank) => output.writers.has(processKey(rank)));
     const writers = own.flatMap((rank) => output.writers.get(processKey(rank)) ?? []);
     const size = await access.size(output.file);
     if (size === null) return null;
+    const isReused = hasEarlierLaunch(`${output.file.identity} ${size.createdAt}`, group);
     const offsetOf = async ({ launchedAt, sizeAtStart }: Writer): Promise<number | undefined> =>
-      size.createdAt >= launchedAt ? 0 : (await sizeAtStart)?.bytes;
+      size.createdAt >= launchedAt && !isReused ? 0 : (await sizeAtStart)?.bytes;
     const offsets = (await Promise.all(writers.map(offsetOf))).flatMap((offset) => offset ?? []);
     if (offsets.length === 0) return null;
     const offset = Math.min(...offsets);
     const bytes = Math.min(limit, size.bytes < offset ? size.bytes : size.bytes - offset);
-    const text = bytes === 0 ? "" : await access.tail(output.file, bytes);
-    if (text === null) return null;
+    const tail = bytes === 0 ? "" : await access.tail(output.file, bytes);
+    if (tail === null) return null;
+    const text = isSuperseded
+      ? ownPart(tail, size.bytes - bytes, await nextLaunchOffset(output, group))
+      : tail;
     // With one rank on this node, a file may be shared with ranks on other nodes. A container's log is not.
     const ranks = new Set(own.map(({ rank }) => rank));
     const isOwnFile =
@@ -108,7 +131,7 @@ export function createJobOutputs(hostRoot: string, nowSeconds: () => number): Jo
 
   return {
     hold,
-    async read(group, signal) {
+    async read(group, signal, isSuperseded = false) {
       // The kubelet may have rotated or only just linked a container's log.
       for (const rank of group) if (rank.containerId !== undefined) await hold(rank, signal);
       const own = [...outputs.values()].filter(({ writers }) =>
@@ -116,9 +139,9 @@ export function createJobOutputs(hostRoot: string, nowSeconds: () => number): Jo
       );
       const usable = own.filter(({ isShared }) => !isShared);
       const limit = Math.min(maxTailBytes, Math.floor(maxBytesPerRun / usable.length));
-      const logs = (await Promise.all(usable.map((output) => readOne(output, group, limit)))).filter(
-        (log) => log !== null,
-      );
+      const logs = (
+        await Promise.all(usable.map((output) => readOne(output, group, limit, isSuperseded)))
+      ).filter((log) => log !== null);
       const wasSeen = group.some((rank) => inspected.has(processKey(rank)));
       const status = statusOf(logs.length, usable.length, own.length, wasSeen);
       return { status, logs: logs.flat().length > 0 ? logs : [await scanReportedErrors(group)] };
@@ -138,6 +161,31 @@ export function createJobOutputs(hostRoot: string, nowSeconds: () => number): Jo
       }
     },
   };
+}
+
+/** Where the output of the launch after this one begins. */
+async function nextLaunchOffset(
+  { writers }: Output,
+  group: readonly KnownRank[],
+): Promise<number | undefined> {
+  const [next] = [...writers.values()]
+    .filter(
+      (writer) =>
+        group.every(
+          ({ startTicks, aliveAt }) => writer.startTicks > startTicks && writer.startedAt >= aliveAt,
+        ) && group.some(({ command }) => command === writer.command),
+    )
+    .sort((a, b) => a.startTicks - b.startTicks);
+  return (await next?.sizeAtStart)?.bytes;
+}
+
+/** Cuts the tail, which begins at byte `start` of its file, before the next launch. */
+function ownPart(tail: string, start: number, end = Number.POSITIVE_INFINITY): string {
+  const text = Buffer.from(tail)
+    .subarray(0, Math.max(0, end - start))
+    .toString();
+  // The scanner discards everything before a launcher's announcement of the next launch.
+  return restartPhrases.reduce((rest, phrase) => rest.replaceAll(phrase, ""), text);
 }
 
 function statusOf(read: number, usable: number, found: number, wasSeen: boolean): OutputStatus {

@@ -206,3 +206,8 @@ function progressOf({ status, process }: KnownRank): NodeRank["progress"] {
   if (progress === null || end?.text !== "" || process === "ended") return progress;
   return { ...progress, phase: "done", phaseAt: end.at };
 }
+
+/** False for a process that was only seen starting. */
+export function isRank({ gpus, status }: KnownRank): boolean {
+  return gpus.length > 0 || status !== null;
+}

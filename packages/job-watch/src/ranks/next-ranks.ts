@@ -33,7 +33,22 @@ export interface Look {
 }
 
 /** All ranks that run, and those that have ended while others of their run go on. */
-export function nextRanks(
+export function nextRanks(known: readonly KnownRank[], look: Look, now: number): readonly KnownRank[] {
+  return withoutReplaced(observeRanks(known, look, now), look.readings);
+}
+
+/** Without the ended ranks whose places these processes have taken. */
+export function withoutReplaced(
+  ranks: readonly KnownRank[],
+  readings: readonly RankReading[],
+): readonly KnownRank[] {
+  const isGone = (rank: KnownRank): boolean =>
+    rank.process === "ended" && !readings.some((one) => isSameProcess(one, rank));
+  return ranks.filter((rank) => !isGone(rank) || !readings.some((next) => replaces(next, rank)));
+}
+
+/** Like {@link nextRanks}, including the ranks that were replaced. */
+export function observeRanks(
   known: readonly KnownRank[],
   { readings, lastWords, outOfMemory, gpus }: Look,
   now: number,
@@ -48,8 +63,7 @@ export function nextRanks(
     .map((rank) => endedRank(rank, lastWords(rank), now))
     // The kernel log may be read after the process is gone.
     .map((rank) => (outOfMemory.has(rank.pid) ? { ...rank, end: killedForMemory } : rank))
-    .filter((rank) => now - rank.processAt < keepEndedSeconds || seen.some((other) => waitsFor(other, rank)))
-    .filter((rank) => !seen.some((other) => replaces(other, rank)));
+    .filter((rank) => now - rank.processAt < keepEndedSeconds || seen.some((other) => waitsFor(other, rank)));
   return [...groupRanks(seen).flatMap((group) => withStops(group, now)), ...gone];
 }
 
@@ -65,7 +79,7 @@ function waitsFor(rank: KnownRank, ended: KnownRank): boolean {
 }
 
 /** A launcher may start ranks again, also fewer, before their end is seen. And the next step of a job has its own. */
-function replaces(next: KnownRank, ended: KnownRank): boolean {
+function replaces(next: RankReading, ended: KnownRank): boolean {
   if (!isSameRun(next, ended)) return false;
   const startedAt = next.startedAt ?? 0;
   const saidLast = ended.status?.phaseAt ?? Math.min(ended.aliveAt, ended.processAt);

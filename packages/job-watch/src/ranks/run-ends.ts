@@ -2,7 +2,7 @@ import { faultWindowSeconds } from "@ringrift/diagnosis/internal";
 import type { JobEnd, UnknownEnd } from "@ringrift/scheduler/internal/job-ends";
 import { composeOutcome, type Exit, type Outcome, toRunEnd } from "../ends/job-outcome.ts";
 import { linkFaults, type NodeEvidence } from "../ends/linked-faults.ts";
-import { isSameRun, type KnownRank } from "./known-rank.ts";
+import { isRank, isSameRun, type KnownRank } from "./known-rank.ts";
 import { isTraining, type RunEnd } from "./run-end.ts";
 
 /** So long an end is held back while Slurm is about to know it. */
@@ -47,10 +47,20 @@ export class RunEnds {
     return this.#followed.flatMap(({ exit, isHeld }) => (isHeld ? exit.group : []));
   }
 
-  /** Whether a run of this process's job has used a GPU or reported steps, and has only just ended or awaits its state. */
-  awaitsTraining(process: KnownRank): boolean {
+  /**
+   * Whether a run of this process's job has used a GPU or reported steps, and has only just ended or awaits its state.
+   *
+   * @param hasFailed A process that failed in the same script is a retry, which takes over.
+   */
+  awaitsTraining(process: KnownRank, hasFailed = false): boolean {
     return this.#followed.some(({ exit }) =>
-      exit.group.some((one) => one.owner.kind === "slurm" && isSameRun(one, process) && isRank(one)),
+      exit.group.some(
+        (one) =>
+          one.owner.kind === "slurm" &&
+          isSameRun(one, process) &&
+          isRank(one) &&
+          !(hasFailed && one.command === process.command),
+      ),
     );
   }
 
@@ -71,7 +81,7 @@ export class RunEnds {
     });
   }
 
-  /** @param running The ranks that run now. */
+  /** @param running The ranks that run now, and the processes that are starting. */
   async take(
     running: readonly KnownRank[],
     node: NodeEvidence,
@@ -108,10 +118,12 @@ export class RunEnds {
   ): Promise<void> {
     const { group } = each.exit;
     const waited = now - each.addedAt;
-    const goesOn = running.some(
+    const later = running.filter(
       (one) => one.owner.kind === "slurm" && group.some((other) => isSameRun(one, other)),
     );
-    const said = goesOn || waited > followedSeconds ? "none" : await this.#ask(group, signal);
+    const isRetried = later.some((one) => group.some(({ command }) => command === one.command));
+    const isOver = later.some(isRank) || waited > followedSeconds;
+    const said = isOver ? "none" : isRetried ? "running" : await this.#ask(group, signal);
     if (typeof said === "object") each.exit = { ...each.exit, said };
     if (said === "hidden") each.exit = { ...each.exit, isHidden: true };
     each.askedAt = now;
@@ -129,11 +141,6 @@ export function withFaults(exit: Exit, node: NodeEvidence, now: number): Exit {
     (one) => !exit.faults.some(({ kind, subject }) => kind === one.kind && subject === one.subject),
   );
   return isNew ? { ...exit, faults } : exit;
-}
-
-/** False for a process that was only seen starting. */
-function isRank({ gpus, status }: KnownRank): boolean {
-  return gpus.length > 0 || status !== null;
 }
 
 /** A brief use of a GPU is recorded only if it failed or was a whole Slurm job. */

@@ -17,7 +17,7 @@ import { endedParts } from "./ended-parts.ts";
 import type { GpuSample } from "./gpu-load.ts";
 import { isSameProcess, type KnownRank, recalledRank, rememberedRank } from "./known-rank.ts";
 import { missedRanks } from "./missed-ranks.ts";
-import { nextRanks, toNodeRuns } from "./next-ranks.ts";
+import { observeRanks, toNodeRuns, withoutReplaced } from "./next-ranks.ts";
 import { createRankReader } from "./rank-reader.ts";
 import { createRequeueWatch } from "./requeue-watch.ts";
 import { isTraining, takeEndedRuns } from "./run-end.ts";
@@ -100,24 +100,32 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
       const lastWords = (rank: KnownRank) => lastStatus(files, rank);
       const outOfMemory = new Set([
         ...faults.flatMap(killedProcess),
-        ...oomKills.filter(({ at }) => now - at < recentKillSeconds).map(({ pid }) => pid),
+        ...oomKills
+          .filter(({ at, isMemoryError }) => !isMemoryError && now - at < recentKillSeconds)
+          .map(({ pid }) => pid),
       ]);
-      const ranks = nextRanks(
+      const observed = observeRanks(
         known,
         { readings, lastWords, outOfMemory, gpus: readings.length === 0 ? [] : samplesOf(gpus, checks) },
         now,
       );
+      const superseded = exits.takeSuperseded(observed, lastWords, now);
+      const earlier = superseded.flat();
+      const ranks = withoutReplaced(
+        observed.filter((rank) => !earlier.some((one) => isSameProcess(one, rank))),
+        readings,
+      );
       const read = new Set([...owned, ...[...readings, ...strangers].map(({ pid }) => pid)]);
       owned = new Set(files.flatMap(({ pid, wasSeen }) => (wasSeen && read.has(pid) ? pid : [])));
-      const seen = files.map((file) =>
-        file.goneAt === null || owned.has(file.pid) ? file : { ...file, wasSeen: false },
-      );
+      const seen = files
+        .filter((file) => !earlier.some(({ pid }) => pid === file.pid))
+        .map((file) => (file.goneAt === null || owned.has(file.pid) ? file : { ...file, wasSeen: false }));
       const { ended, left } = takeEndedRuns([...ranks, ...missedRanks(ranks, seen, now)], now);
       known = left;
       parts = endedParts(parts, ended.filter(isTraining).flat(), now);
       const records = await exits.look(
-        { known, ended, bootedAt },
-        { faults, gpuErrors, oomKills },
+        { known, ended, superseded, bootedAt },
+        { faults, gpuErrors, oomKills, checks },
         now,
         signal,
       );

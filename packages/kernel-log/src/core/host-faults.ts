@@ -12,7 +12,7 @@ import {
 import { createLineContext } from "./host-rules/line-context.ts";
 import type { KernelLine } from "./kernel-line.ts";
 import type { KeptFault, KernelMemory } from "./kernel-memory.ts";
-import { withOomKill } from "./oom-kills.ts";
+import { withMemoryErrorKill, withOomKill } from "./oom-kills.ts";
 import { createOpenFaults, type OpenFaults } from "./open-faults.ts";
 import { createPcieRecovery } from "./pcie-recovery.ts";
 import { createVolumes, type DiskFacts } from "./volumes.ts";
@@ -155,6 +155,7 @@ export function createHostFaults(
         takeOther(line, at);
         return ended.length > 0;
       }
+      oomKills = withMemoryErrorKill(oomKills, message, at);
       if (isSecondLine(line) || (found.kind === "gpu_taken" && passesGpusOn)) return true;
       fileSystems.takeFault(found);
       const fault = volumes.judge(found, at);

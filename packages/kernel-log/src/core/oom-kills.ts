@@ -18,3 +18,14 @@ export function withOomKill(kills: readonly OomKill[], message: string, at: numb
     );
   return [...kills, { pid, cgroup, isAtLimit, at }].slice(-maxKills);
 }
+
+/** Adds the process that the kernel killed because of a poisoned page, if the message names one. */
+export function withMemoryErrorKill(
+  kills: readonly OomKill[],
+  message: string,
+  at: number,
+): readonly OomKill[] {
+  const pid = Number(/:(\d+) due to hardware memory corruption/.exec(message)?.[1]);
+  if (Number.isNaN(pid)) return kills;
+  return [...kills, { pid, cgroup: null, isAtLimit: false, isMemoryError: true, at }].slice(-maxKills);
+}
