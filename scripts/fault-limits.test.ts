@@ -1,6 +1,7 @@
 import { alertAfterSeconds, type FaultKind, faultCatalog, HealthThresholds } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { reportedSeconds } from "../apps/node-agent/src/own-delay.ts";
+import { crashLoopRestarts, productiveSeconds } from "../packages/jobs/src/restarts.ts";
 import { gpusAloneSeconds } from "../packages/jobs/src/runs/motion-by-gpus.ts";
 import { stopsOfPatience, workingSeconds } from "../packages/jobs/src/runs/run-work.ts";
 import { machineCheckRules } from "../packages/kernel-log/src/core/host-rules/machine-checks.ts";
@@ -151,6 +152,7 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
   full_report_missing: [noFullReportSeconds],
   stage_failing: [HealthThresholds.CIRCUIT_OPEN_FAILURES],
   job_stuck: [leastSeconds.inLoop, leastSeconds.outside],
+  job_crash_loop: [crashLoopRestarts, productiveSeconds],
   job_may_be_stuck: [workingSeconds, stopsOfPatience, 0, gpusAloneSeconds, 1, 1],
 };
 

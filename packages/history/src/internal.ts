@@ -5,6 +5,6 @@ export type { Replica } from "./repair/replica.ts";
 export { type DatabaseSize, type DatabaseSpace, databaseSpace } from "./store/database-space.ts";
 export { createHistoryFile, type HistoryFile } from "./store/history-file.ts";
 export type { HistorySpace, HistoryTable } from "./store/history-space.ts";
-export type { JobIndex, JobProjection } from "./store/job-index.ts";
-export type { JobFilter, JobRecord, JobSpan } from "./store/job-table.ts";
+export { type JobIndex, type JobProjection, maxPreceding } from "./store/job-index.ts";
+export type { JobFilter, JobMoment, JobRecord, JobSpan } from "./store/job-table.ts";
 export type { SqlStep } from "./store/sqlite-worker.ts";

@@ -50,18 +50,53 @@ export function startOf({ startedAt, lastSeenAt }: AttemptPart): number {
 export function groupAttempts(parts: readonly AttemptPart[]): readonly (readonly AttemptPart[])[] {
   return [...Map.groupBy(parts, ({ job, nodeId }) => jobKey(job, nodeId)).values()].flatMap((ofJob) => {
     const current = [...Map.groupBy(ofJob, ({ nodeId }) => nodeId).values()].flatMap(withoutRevised);
+    const nextStarts = new Map(
+      current.map((part, index) => {
+        const next = current[index + 1];
+        return [part, next?.nodeId === part.nodeId ? startOf(next) : Number.POSITIVE_INFINITY];
+      }),
+    );
     const closed: AttemptPart[][] = [];
     let open: AttemptPart[][] = [];
     for (const part of current.sort(byStart)) {
       const isOver = (group: readonly AttemptPart[]): boolean =>
         group.every(({ lastSeenAt }) => lastSeenAt + attemptGapSeconds < startOf(part));
-      const linked = open.filter((group) => group.some((other) => isSameAttempt(other, part)));
+      const linked = groupsOf(part, open, nextStarts);
       const others = open.filter((group) => !linked.includes(group));
       closed.push(...others.filter(isOver));
       open = [...others.filter((group) => !isOver(group)), [...linked.flat(), part]];
     }
     return [...closed, ...open].map((group) => group.sort(byStart));
   });
+}
+
+/**
+ * The groups that a part joins into one attempt. Launches of a crash loop are closer than the nodes of a slow start.
+ *
+ * @param nextStarts When the job was next launched on each part's node.
+ */
+function groupsOf(
+  part: AttemptPart,
+  open: readonly AttemptPart[][],
+  nextStarts: ReadonlyMap<AttemptPart, number>,
+): readonly AttemptPart[][] {
+  const start = startOf(part);
+  const outlasts = ({ lastSeenAt }: AttemptPart): boolean =>
+    lastSeenAt > start + 1 + Math.min(launchSeconds, (part.endedAt - start) / 2);
+  const isSuperseded = (other: AttemptPart): boolean =>
+    (nextStarts.get(other) ?? 0) - start < start - startOf(other);
+  const linked: AttemptPart[][] = [];
+  for (const group of open.toReversed()) {
+    const nodes = new Set([part, ...linked.flat()].map(({ nodeId }) => nodeId));
+    const isRelaunch = group.some(({ nodeId }) => nodes.has(nodeId));
+    if (
+      group.some(
+        (other) => isSameAttempt(other, part) && (outlasts(other) || !(isRelaunch || isSuperseded(other))),
+      )
+    )
+      linked.push(group);
+  }
+  return linked;
 }
 
 function byStart(a: AttemptPart, b: AttemptPart): number {
@@ -74,8 +109,8 @@ function byStart(a: AttemptPart, b: AttemptPart): number {
 
 /** Of the records that describe the same end on one node, keeps the best informed. */
 function withoutRevised(ofNode: readonly AttemptPart[]): readonly AttemptPart[] {
-  const quality = ({ nodeLoss, isLegacy }: AttemptPart): number =>
-    nodeLoss === "down" ? 0 : isLegacy ? 1 : 2;
+  const quality = ({ nodeLoss, confirmedLoss, isLegacy }: AttemptPart): number =>
+    nodeLoss === "down" ? [undefined, "gone", "rebooted"].indexOf(confirmedLoss) : isLegacy ? 3 : 4;
   const kept: AttemptPart[] = [];
   for (const part of ofNode.toSorted(byStart)) {
     // Sorted by start, so a revision is among the last few.
@@ -95,7 +130,22 @@ function withoutRevised(ofNode: readonly AttemptPart[]): readonly AttemptPart[] 
       lastSeenAt: first.lastSeenAt,
     };
   }
-  return kept;
+  return kept.map((part) => withReboot(part, ofNode));
+}
+
+/** After a reboot, only the leader knows when the node went down and how far the job had got. */
+function withReboot(part: AttemptPart, ofNode: readonly AttemptPart[]): AttemptPart {
+  if (part.confirmedLoss === "rebooted") return { ...part, nodeLoss: "restarted", failed: true };
+  if (part.nodeLoss !== "restarted") return part;
+  const [down] = ofNode
+    .filter(
+      ({ confirmedLoss, seqs }) =>
+        confirmedLoss === "rebooted" && seqs.some((seq) => part.seqs.includes(seq)),
+    )
+    .sort((a, b) => b.endedAt - a.endedAt);
+  if (down === undefined) return part;
+  const { step, loss, checkpoint, firstExitAt, endedAt, lastSeenAt, command } = down;
+  return { ...part, step, loss, checkpoint, firstExitAt, endedAt, lastSeenAt, command };
 }
 
 /** @param later Started no earlier than `earlier`, on the same node. */
@@ -111,6 +161,8 @@ function isSameEnd(earlier: AttemptPart, later: AttemptPart): boolean {
     return false;
   if (earlier.startedAt === null || later.startedAt === null)
     return earlier.isLegacy !== later.isLegacy && Math.abs(earlier.recordedAt - later.recordedAt) < 1;
+  const isNextLaunch = earlier.pid !== undefined && later.pid !== undefined && earlier.pid !== later.pid;
+  if (isNextLaunch && later.startedAt >= earlier.lastSeenAt) return false;
   const isSameStart = later.startedAt - earlier.startedAt < sameStartSeconds;
   // A released agent repeats an end only to add Slurm's state.
   const isRepeat = earlier.job.kind === "slurm" && earlier.reason !== later.reason;

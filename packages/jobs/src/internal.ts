@@ -11,11 +11,33 @@ export {
   startOf,
 } from "./attempts.ts";
 export { findJob } from "./find-job.ts";
+export {
+  describeHang,
+  finalHang,
+  hangEvents,
+  hasResumed,
+  isHangOf,
+  type RecordedHang,
+  readHang,
+} from "./hangs.ts";
 export { JobCurves } from "./job-curves.ts";
+
 export { causingFault, jobProblem } from "./job-faults.ts";
-export { concernsJob, hitJobs, liveParts, mostHitJobs, progressOf } from "./jobs.ts";
+export { concernsJob, hitJobs, liveParts, mostHitJobs, progressOf, silentNodeSeconds } from "./jobs.ts";
+
 export { lostParts } from "./lost-parts.ts";
-export { composePastJob } from "./past-jobs.ts";
+export { composePastJob, hasFailed } from "./past-jobs.ts";
+export { requeuedRuns } from "./requeued-runs.ts";
+export {
+  type Attempt,
+  crashLoopFault,
+  hasProgressed,
+  isInCrashLoop,
+  type Launch,
+  nextLaunchDeadline,
+  restartedAttempt,
+  withRestarts,
+} from "./restarts.ts";
 export { jobsAtRisk } from "./running-jobs.ts";
 export { jobAdvice } from "./runs/job-advice.ts";
 export { joinRuns } from "./runs/join-runs.ts";

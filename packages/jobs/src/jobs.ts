@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   type EndedJob,
   faultSeverities,
@@ -18,10 +19,11 @@ import {
 } from "@ringrift/protocol";
 import { jobOwnerOf } from "@ringrift/protocol/internal";
 import { jobKey } from "./job-key.ts";
+import { requeuedRuns } from "./requeued-runs.ts";
 import { type RunningJob, runningJobs } from "./running-jobs.ts";
 
 /** What a silent node said last counts for so long: people ask which jobs ran on it. */
-const silentNodeSeconds = 3600;
+export const silentNodeSeconds = 3600;
 
 /** One job's part on one node, with what the whole job is made of. */
 interface Part {
@@ -136,10 +138,11 @@ function jobsByNode(nodes: readonly NodeHealth[]): ReadonlyMap<NodeHealth, reado
     (ended.get(jobKey(job, "")) ?? []).some(({ ranks }) =>
       ranks.some(({ processAt }) => processAt > (job.startedAt ?? Infinity)),
     );
+  const requeued = new Set([...requeuedRuns(agents)].map((run) => jobKey(run, "")));
   for (const node of down)
     all.set(
       node,
-      (all.get(node) ?? []).filter((job) => !isOver(job)),
+      (all.get(node) ?? []).filter((job) => !isOver(job) && !requeued.has(jobKey(job, ""))),
     );
   return all;
 }

@@ -1,5 +1,5 @@
 // core: pure
-import type { NodeHealth } from "@ringrift/protocol";
+import type { NodeHealth, NodeRun } from "@ringrift/protocol";
 import { type JobOutcome, jobOwnerOf } from "@ringrift/protocol/internal";
 
 /** Records for the jobs of a node that is down, which its agent cannot send. Its own record later replaces them. */
@@ -22,9 +22,8 @@ export function lostParts(
       failed: null,
       first: null,
       reason: `${node.id} stopped responding.`,
-      step: null,
-      loss: null,
-      checkpoint: null,
+      ...lastProgress(run, wallSeconds - nowSeconds),
+      command: run.command,
       firstExitAt: wallSeconds,
       endedAt: wallSeconds,
       lastSeenAt: wallSeconds,
@@ -37,4 +36,17 @@ export function lostParts(
       output: "missed",
       logs: [],
     }));
+}
+
+function lastProgress(
+  { ranks }: NodeRun,
+  aheadSeconds: number,
+): Pick<JobOutcome, "step" | "loss" | "checkpoint"> {
+  const all = ranks.flatMap(({ progress }) => progress ?? []);
+  const [saved] = all.flatMap(({ checkpoint }) => checkpoint ?? []).sort((a, b) => b.at - a.at);
+  return {
+    step: all.length === 0 ? null : Math.min(...all.map(({ step }) => step)),
+    loss: all.flatMap(({ loss }) => loss ?? [])[0] ?? null,
+    checkpoint: saved === undefined ? null : { step: saved.step, at: saved.at + aheadSeconds },
+  };
 }

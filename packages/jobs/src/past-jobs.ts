@@ -13,7 +13,7 @@ function endTime({ first }: JobOutcome): number {
   return (first?.at ?? 0) + (endOrder(first?.how) === 2 ? lookSeconds : 0);
 }
 
-function hasFailed(ends: readonly JobOutcome[]): boolean | null {
+export function hasFailed(ends: readonly JobOutcome[]): boolean | null {
   // A node that restarted or is down cannot know how the job ended, if other nodes saw it complete.
   const isCompleted = ends.some(
     ({ scheduler, nodeLoss }) => scheduler?.state === "completed" && nodeLoss === undefined,
@@ -22,13 +22,33 @@ function hasFailed(ends: readonly JobOutcome[]): boolean | null {
     ({ nodeLoss }) => nodeLoss === undefined || (nodeLoss === "restarted" && !isCompleted),
   );
   if (witnesses.some((end) => end.failed === true)) return true;
+  if (witnesses.length === 0 && ends.every(({ confirmedLoss }) => confirmedLoss !== undefined)) return true;
   return witnesses.length > 0 && witnesses.every((end) => end.failed === false) ? false : null;
+}
+
+/** What was wrong with an attempt before it ended. */
+interface Condition {
+  readonly hungSince?: number | undefined;
+  readonly hasInvalidLoss?: boolean;
+}
+
+/** Null without a checkpoint: a job that marks none may still have saved some. */
+export function lostGpuHoursOf({
+  failed,
+  checkpoint,
+  startedAt,
+  endedAt,
+  gpus,
+}: Pick<PastJob, "failed" | "checkpoint" | "startedAt" | "endedAt" | "gpus">): number | null {
+  if (failed !== true || checkpoint === null) return null;
+  return Number(((gpus * Math.max(0, endedAt - Math.max(checkpoint.at, startedAt ?? 0))) / 3600).toFixed(2));
 }
 
 /** One attempt of a job, from one record for each of its nodes. */
 export function composePastJob(
   ends: readonly JobOutcome[],
   diagnose: (ends: readonly JobOutcome[]) => JobDiagnosis,
+  { hungSince, hasInvalidLoss = false }: Condition = {},
 ): PastJob {
   const { job } = ends.find((end) => end.job.name !== "") ?? (ends[0] as JobOutcome);
   const noticed = ends.filter((end) => end.endedAt - end.lastSeenAt <= noticedSeconds);
@@ -36,14 +56,13 @@ export function composePastJob(
   const starts = ends.flatMap(({ startedAt }) => startedAt ?? []);
   const startedAt = starts.length === 0 ? null : Math.min(...starts);
   const gpus = ends.reduce((sum, end) => sum + end.gpus, 0);
-  const failed = hasFailed(ends);
+  const failed = hungSince !== undefined || hasInvalidLoss || hasFailed(ends);
   const isPreempted = ends.some(({ scheduler }) => scheduler?.state === "preempted");
   const diagnosis = failed === true || isPreempted ? diagnose(ends) : undefined;
   const checkpoint =
     ends.flatMap((end) => end.checkpoint ?? []).toSorted((a, b) => b.step - a.step)[0] ?? null;
   const steps = ends.flatMap(({ step }) => step ?? []);
-  // A job that marks no checkpoints may have saved them all the same.
-  const savedAt = checkpoint?.at ?? null;
+  const losses = ends.flatMap(({ loss }) => loss ?? []);
   return {
     ...job,
     startedAt,
@@ -51,14 +70,12 @@ export function composePastJob(
     nodes: ends.map(({ nodeId }) => nodeId),
     gpus,
     failed,
-    why: whyText(ends, failed, diagnosis),
+    why: whyText(ends, failed, diagnosis, { hungSince, hasInvalidLoss }),
     step: steps.length === 0 ? null : Math.max(...steps),
-    loss: ends.flatMap(({ loss }) => loss ?? [])[0] ?? null,
+    loss: losses.find((loss) => typeof loss === "string") ?? losses[0] ?? null,
     checkpoint,
-    lostGpuHours:
-      failed !== true || savedAt === null
-        ? null
-        : Number(((gpus * Math.max(0, endedAt - savedAt)) / 3600).toFixed(2)),
+    lostGpuHours: lostGpuHoursOf({ failed, checkpoint, startedAt, endedAt, gpus }),
+    ...(hungSince !== undefined && { hungSince }),
     ...(diagnosis && { diagnosis }),
   };
 }
@@ -68,6 +85,7 @@ function whyText(
   ends: readonly JobOutcome[],
   failed: boolean | null,
   diagnosis: JobDiagnosis | undefined,
+  { hungSince, hasInvalidLoss }: Condition,
 ): string {
   const { rank = null, node = null, verdict = "unknown", summary = "" } = diagnosis ?? {};
   // What went first is the cause more often than what followed.
@@ -79,8 +97,10 @@ function whyText(
     (each) => each.reason ?? [],
   );
   const first = end?.first ?? null;
-  const isOwnError = endOrder(first?.how) === 0 && verdict !== "node";
-  const isExplained = verdict !== "unknown" || rank !== null;
+  const isHung = hungSince !== undefined;
+  const isOwnError =
+    endOrder(first?.how) === 0 && (verdict === "job" || verdict === "unknown") && !isHung && !hasInvalidLoss;
+  const isExplained = verdict !== "unknown" || rank !== null || isHung;
   if (isOwnError || !isExplained)
     return (
       jobEndText(
@@ -90,5 +110,12 @@ function whyText(
     );
   const place = [rank === null ? "" : `rank ${rank}`, node ?? ""].filter(Boolean).join(" on ");
   const ofScheduler = ends.find(({ scheduler }) => scheduler !== null)?.reason;
-  return [place === "" ? summary : `${place}: ${summary}`, ofScheduler].filter(Boolean).join("; ");
+  return [
+    place === "" || (isHung && (verdict === "job" || verdict === "unknown"))
+      ? summary
+      : `${place}: ${summary}`,
+    ofScheduler,
+  ]
+    .filter(Boolean)
+    .join("; ");
 }

@@ -4,6 +4,7 @@ import type { JobOwner, NodeHealth, NodeRun } from "@ringrift/protocol";
 import { gpuNumbers, jobOwnerOf } from "@ringrift/protocol/internal";
 import { jobKey } from "./job-key.ts";
 import { presentRanks } from "./present-ranks.ts";
+import { requeuedRuns } from "./requeued-runs.ts";
 import { type JobRequeue, jobRequeue } from "./runs/job-requeue.ts";
 import { type JudgedRun, judgeRun } from "./runs/judge-run.ts";
 import { isProgressing } from "./runs/motion-by-steps.ts";
@@ -54,9 +55,10 @@ function judgedJobs(
       counting.flatMap((node) => runsOf(node).map((run) => ({ node, run }))),
       ({ node, run }) => jobKey(run, node.id),
     );
+  const requeued = requeuedRuns(counting);
   const ended = byJob(({ endedRuns = [] }) => endedRuns);
   return new Map(
-    [...byJob(({ runs }) => runs)]
+    [...byJob(({ runs }) => (requeued.size === 0 ? runs : runs.filter((run) => !requeued.has(run))))]
       .filter(([key, parts]) => ended.has(key) || !parts.every(isOmitted))
       .map(([key, parts]) => [key, joined(parts, ended.get(key) ?? [], now)]),
   );

@@ -1,12 +1,12 @@
 import type { EventLog } from "@ringrift/history";
 import type { RunningJob } from "@ringrift/jobs";
-import { lostParts } from "@ringrift/jobs/internal";
 import type { HealthCheckOrchestrator, OperatorDecisions } from "@ringrift/orchestrator";
 import type { LeaderView } from "@ringrift/protocol";
 import type { NodeTable } from "@ringrift/protocol/internal";
 import { type Answers, createAnswers } from "./answers/answers.ts";
 import { ClusterEvents } from "./leader/cluster-events.ts";
 import { createLeaderStep, type LeaderStep } from "./leader/leader-step.ts";
+import { LostJobs } from "./leader/lost-jobs.ts";
 import { createNotificationSource, type NotificationSource } from "./leader/notification-source.ts";
 import { GateQuestions } from "./memory/gate-questions.ts";
 import { KnownCluster } from "./memory/known-cluster.ts";
@@ -68,10 +68,9 @@ export function createOverview(options: OverviewOptions): Overview {
   const events = new ClusterEvents({ log: eventLog, identity, wallSeconds, leadership, isWaking });
   const known: KnownCluster = new KnownCluster(options, leadership, (event) => {
     events.add(event);
-    const down = event.name === "NODE_DOWN" ? known.orchestrator.getNodeHealth(event.data.nodeId) : null;
-    for (const data of down ? lostParts(down, nowSeconds(), wallSeconds()) : [])
-      events.add({ name: "JOB_OUTCOME", data });
+    lostJobs.onEvent(event);
   });
+  const lostJobs = new LostJobs(known, eventLog, (event) => events.add(event));
   const { orchestrator, decision, operators, agents } = known;
   const questions = new GateQuestions();
   return {
@@ -80,7 +79,7 @@ export function createOverview(options: OverviewOptions): Overview {
     events: eventLog,
     nodeTable: agents,
     wallSeconds,
-    ...createLeaderStep(options, known, events),
+    ...createLeaderStep(options, known, events, lostJobs),
     ...createNotificationSource(known),
     ...createAnswers(options, known),
     isSettled: () => known.isSettled(),

@@ -16,10 +16,12 @@ import {
   discardSteps,
   findStep,
   type JobFilter,
+  type JobMoment,
   type JobOrder,
   type JobRecord,
   type JobSpan,
   overlappingStep,
+  precedingStep,
   replaceSteps,
   splitStep,
 } from "./job-table.ts";
@@ -31,7 +33,8 @@ export interface JobProjection<Body> {
   readonly eventNames: readonly string[];
   /** The records that these events can change. */
   spansOf(events: readonly ListedEvent[]): readonly JobSpan[];
-  compose(events: readonly ListedEvent[]): readonly JobRecord<Body>[];
+  /** @param preceding The last records of the same jobs that ended before these events, oldest first. */
+  compose(events: readonly ListedEvent[], preceding?: readonly Body[]): readonly JobRecord<Body>[];
 }
 
 /** One stored record per attempt. It follows the stored events, so it also catches up after an upgrade or a rollback. */
@@ -40,10 +43,14 @@ export interface JobIndex<Body> {
   update(): Promise<void>;
   /** The matching records by the time of their end, in pages that can be empty. @throws HistoryError */
   scan(filter: JobFilter, order: JobOrder): AsyncIterable<readonly Body[]>;
+  /** For each moment, the last few records before it, oldest first. @throws HistoryError */
+  preceding?(moments: readonly JobMoment[]): Promise<readonly (readonly Body[])[]>;
 }
 
 /** Composing them takes the main thread about 10 ms. */
 const eventsPerBatch = 500;
+/** Other scripts of the same job or user can end between two attempts. */
+export const maxPreceding = 8;
 const minPageRows = 125;
 const maxPageRows = 2000;
 
@@ -54,6 +61,21 @@ export function createJobIndex<Body>(
 ): JobIndex<Body> {
   let running: Promise<unknown> = Promise.resolve();
   let queued: Promise<void> | null = null;
+
+  const parse = (body: unknown): Body => JSON.parse(String(body));
+
+  /** A row without a body keeps an event about a running attempt until that attempt has a record. */
+  const placeholder = (event: ListedEvent): readonly JobRecord<null>[] =>
+    spansOf([event]).map(([key, startedAt, endedAt]) => ({
+      key,
+      startedAt,
+      endedAt,
+      failed: false,
+      names: [],
+      nodes: [],
+      events: [event.seq],
+      body: null,
+    }));
 
   /** False when there are no further events. */
   async function applyBatch(): Promise<boolean> {
@@ -72,12 +94,23 @@ export function createJobIndex<Body>(
     if (next.length + backfilled.length === 0) return false;
     const behind = eventsIn((await file.run([ofSeqsStep(backfilled.filter((seq) => seq <= after))]))[0]);
     const events = [...behind.filter(({ name }) => names.includes(name)), ...next];
-    const [known] = await file.run([overlappingStep(spansOf(events))]);
+    const spans = spansOf(events);
+    // Each attempt inherits from the one before it, so a change affects all later ones.
+    const [known, before] = await file.run([
+      overlappingStep(spans.map(([key, from]) => [key, from, Number.MAX_SAFE_INTEGER])),
+      precedingStep(
+        spans.map(([key, from]) => [key, from]),
+        maxPreceding,
+      ),
+    ]);
     const seqs = (known?.events ?? []).flatMap((list): number[] => JSON.parse(String(list)));
     const earlier = seqs.length === 0 ? [] : eventsIn((await file.run([ofSeqsStep(seqs)]))[0]);
     const ids = (known?.id ?? []).map(Number);
     const distinct = new Map([...earlier, ...events].map((event) => [event.seq, event]));
-    const records = compose([...distinct.values()].sort((a, b) => a.seq - b.seq));
+    const sorted = [...distinct.values()].sort((a, b) => a.seq - b.seq);
+    const composed = compose(sorted, (before?.body ?? []).map(parse));
+    const used = new Set(composed.flatMap((record) => record.events));
+    const records = [...composed, ...sorted.filter(({ seq }) => !used.has(seq)).flatMap(placeholder)];
     await file.run([
       ...replaceSteps(ids, records, { version, seq: next.at(-1)?.seq ?? after }),
       dequeueBackfilledStep(backfilled),
@@ -99,6 +132,13 @@ export function createJobIndex<Body>(
       running = queued.catch(() => undefined);
       return queued;
     },
+    async preceding(moments) {
+      const columns = await file.read(precedingStep(moments, maxPreceding));
+      const found = Map.groupBy((columns?.body ?? []).map(parse), (_, row) =>
+        Number(columns?.position?.[row]),
+      );
+      return moments.map((_, position) => found.get(position) ?? []);
+    },
     async *scan(filter, order) {
       let rest: JobFilter | undefined = filter;
       for (let rows = minPageRows; rest !== undefined; rows = Math.min(2 * rows, maxPageRows)) {
@@ -112,7 +152,7 @@ export function createJobIndex<Body>(
               ];
         if (order === "desc") parts.reverse();
         const columns = await file.read(findStep(parts[0] ?? rest, order));
-        yield (columns?.body ?? []).map((body): Body => JSON.parse(String(body)));
+        yield (columns?.body ?? []).flatMap((body) => parse(body) ?? []);
         rest = parts[1];
       }
     },

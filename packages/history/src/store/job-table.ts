@@ -65,6 +65,20 @@ export function overlappingStep(spans: readonly JobSpan[]): SqlStep {
   };
 }
 
+/** A job's key, and the time before which its attempts must have ended. */
+export type JobMoment = readonly [key: string, before: number];
+
+/** For each moment by its `position`, the last records before it, oldest first. */
+export function precedingStep(moments: readonly JobMoment[], limit: number): SqlStep {
+  return {
+    sql: `select moment.key as position, job.body from json_each(?) as moment cross join job
+      where job.id in (select id from job as own where own.key = moment.value ->> 0 and own.endedAt < moment.value ->> 1
+        and own.body != 'null' order by own.endedAt desc limit ?)
+      order by job.endedAt`,
+    values: [JSON.stringify(moments), limit],
+  };
+}
+
 export function replaceSteps(
   ids: readonly number[],
   records: readonly JobRecord<unknown>[],

@@ -13,6 +13,7 @@ import {
   type JobDetail,
   type JobList,
   type JobRow,
+  type ListedEvent,
   type LiveSummary,
   type NodeHealth,
   type PastJobList,
@@ -27,6 +28,7 @@ import {
 } from "@ringrift/protocol";
 import type { RevokedNode } from "@ringrift/protocol/internal";
 import { arrayIdOf } from "@ringrift/protocol/internal";
+import { withCauses } from "../job-history/event-causes.ts";
 import { findJobArray, findPastJobs, type PastJobQuery, scanPastJobs } from "../job-history/job-history.ts";
 import { openAttempts } from "../job-history/open-attempt.ts";
 import { decideAll } from "../leader/decide.ts";
@@ -88,6 +90,8 @@ export interface Answers extends LiveAnswers {
     period: Readonly<Record<"since" | "until", number>>,
     visit: (job: PastJobList["jobs"][number]) => void,
   ): Promise<boolean>;
+  /** For RingRift's routes only. Adds the `cause` of each failed job. */
+  withCauses(events: readonly ListedEvent[]): Promise<readonly ListedEvent[]>;
   /** Every member that the mesh knows, not cut to what fits in a status; servers first, by name. */
   members(): readonly StatusMember[];
   /** Oldest first. Undefined on agents. */
@@ -269,11 +273,11 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
         nowSeconds: nowSeconds(),
         wallSeconds: wallSeconds(),
       }),
-    jobs: () => composeJobs(sortedNodes(), nowSeconds(), wallSeconds()),
+    jobs: () => known.jobList(sortedNodes()),
     job: (name) => {
       const nodes = sortedNodes();
       const running = runningJobs(nodes, nowSeconds());
-      const { jobs } = composeJobs(nodes, nowSeconds(), wallSeconds(), running);
+      const { jobs } = known.jobList(nodes, running);
       const row = findJob(jobs, running, name);
       if (row === undefined) return null;
       const key = jobKey(row, row.nodes[0]?.node ?? "");
@@ -306,6 +310,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     },
     scanPastJobs: (period, visit) =>
       scanPastJobs(jobHistory, period, openAttempts(known.ownNodes(), wallSeconds() - nowSeconds()), visit),
+    withCauses: (events) => withCauses(jobHistory, events),
     members: () =>
       options
         .mesh()

@@ -19,7 +19,7 @@ const eventsPerWrite = 100;
 const keepAliveMs = 15_000;
 
 /** Adds the route that gives a page of events, or a stream that goes on with each new one. */
-export function addEventRoute(app: EndpointsApp, { events, identity }: Overview): void {
+export function addEventRoute(app: EndpointsApp, { events, identity, withCauses }: Overview): void {
   const readers = new StreamReaders(maxEventStreams);
   events.subscribe(() => readers.wake());
   const addRoute = routeAdder(app, "cluster");
@@ -53,8 +53,10 @@ export function addEventRoute(app: EndpointsApp, { events, identity }: Overview)
       // `JOB_ENDED` reports the same end.
       const ofNames = names?.length ? { names } : { exceptName: "JOB_OUTCOME" };
       const asked = { after, since, until, node, ...ofNames, limit };
-      if (context.req.header("accept")?.includes("text/event-stream") !== true)
-        return await listEvents(events, { ...asked, signal: context.req.raw.signal });
+      if (context.req.header("accept")?.includes("text/event-stream") !== true) {
+        const list = await listEvents(events, { ...asked, signal: context.req.raw.signal });
+        return { ...list, events: await withCauses(list.events) };
+      }
       const resumed = lastId === undefined ? undefined : resumeAfter(lastId, identity.id, events.lastSeq);
       if (resumed === null)
         throw new QueryError(
@@ -64,7 +66,7 @@ export function addEventRoute(app: EndpointsApp, { events, identity }: Overview)
       const first = since === undefined ? events.lastSeq : 0;
       const begin = after === undefined ? first : placeAfter(after, events.lastSeq);
       return readers.answer(context, (stream, waker) =>
-        sendEvents(events, identity.id, { ...asked, after: resumed ?? begin }, stream, waker),
+        sendEvents({ events, identity, withCauses }, { ...asked, after: resumed ?? begin }, stream, waker),
       );
     },
   });
@@ -91,8 +93,7 @@ async function listEvents(events: EventLog, query: EventQuery): Promise<EventLis
  * queue: a slow reader holds nothing in memory.
  */
 async function sendEvents(
-  log: EventLog,
-  server: string,
+  { events: log, identity, withCauses }: Pick<Overview, "events" | "identity" | "withCauses">,
   query: EventQuery & { readonly after: number },
   stream: SSEStreamingApi,
   waker: Waker,
@@ -102,10 +103,10 @@ async function sendEvents(
   while (!stream.aborted) {
     const { lastSeq } = log;
     const events = await log.query({ ...query, after, limit: eventsPerWrite });
-    for (const event of events) {
+    for (const event of await withCauses(events)) {
       after = event.seq;
       const data = JSON.stringify(toCloudEvent(event));
-      await stream.writeSSE({ id: streamId(after, server), event: event.name, data });
+      await stream.writeSSE({ id: streamId(after, identity.id), event: event.name, data });
       writtenAt = performance.now();
     }
     if (events.length === eventsPerWrite) continue;

@@ -1,7 +1,7 @@
 // core: pure
 
 import type { PlacedRank, RunningJob } from "@ringrift/jobs";
-import { concernsJob, jobAdvice, progressOf, waitingBetweenBatches } from "@ringrift/jobs/internal";
+import { concernsJob, jobAdvice, waitingBetweenBatches } from "@ringrift/jobs/internal";
 import {
   type AlertRow,
   durationText,
@@ -18,7 +18,7 @@ import {
   type RankWork,
   type StateTone,
 } from "@ringrift/protocol";
-import { partialExitText } from "@ringrift/protocol/internal";
+import { partialExitText, restartText } from "@ringrift/protocol/internal";
 import { jobParts } from "./without-steps/job-parts.ts";
 import { loadHeadline, lossHeadline } from "./without-steps/known-headline.ts";
 import { composeWithoutSteps } from "./without-steps/without-steps.ts";
@@ -61,7 +61,11 @@ export function composeJobDetail(parts: JobDetailParts): JobDetail {
     schema: jobDetailSchemaName,
     job: row,
     ...state,
-    headline: { ...state.headline, more: [partialExitText(row), ...state.headline.more].filter(Boolean) },
+    headline: {
+      ...state.headline,
+      ...(row.isCrashLooping && state.headline.tone !== "critical" && { tone: "warning" }),
+      more: [restartText(row), partialExitText(row), ...state.headline.more].filter(Boolean),
+    },
     ranks: (isUnclear(job) ? markOdd(ranks) : ranks).toSorted(
       (a, b) => order.indexOf(a.tone) - order.indexOf(b.tone),
     ),
@@ -91,7 +95,7 @@ function stateOf(facts: JobDetailParts): Pick<JobDetail, "headline" | "withoutSt
   if (row.endedAt !== null || (ranks.length > 0 && ranks.every(({ process }) => process === "ended")))
     return { headline: endHeadline(row) };
   const aheadSeconds = wallSeconds - nowSeconds;
-  const progress = progressOf(job, aheadSeconds);
+  const progress = row.progress;
   const isKnown = job !== undefined && progress !== null && progress.motion !== "unknown";
   const ofMotion = isKnown ? motionHeadline(progress, job, aheadSeconds, wallSeconds) : null;
   const hasSteps = ranks.some((rank) => rank.progress !== null);
@@ -115,12 +119,12 @@ function stateOf(facts: JobDetailParts): Pick<JobDetail, "headline" | "withoutSt
 }
 
 /** With the worst fault that began when it ended on a node. */
-function endHeadline({ nodes, failed }: JobRow): JobDetail["headline"] {
+function endHeadline({ nodes, failed, why }: JobRow): JobDetail["headline"] {
   const hit = nodes.find(({ endedAt, fault }) => endedAt !== null && fault !== null);
   return {
     tone: failed || hit?.fault?.severity === "critical" ? "critical" : "unknown",
     title: failed ? "Failed" : "Ended",
-    more: hit === undefined ? [] : [`${hit.node}: ${hit.fault?.summary}`],
+    more: why ? [why] : hit === undefined ? [] : [`${hit.node}: ${hit.fault?.summary}`],
   };
 }
 

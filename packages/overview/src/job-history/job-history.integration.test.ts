@@ -202,3 +202,32 @@ it("scans each attempt of a period once, oldest first, unless the history is inc
     .mockReturnValue("Repairing.");
   expect(await scan()).toBe(false);
 });
+
+it("keeps a hang until its attempt ends, and passes restarts on across a long wait in the queue", async () => {
+  const sources = await open(true);
+  const job = { kind: "slurm", id: "1", name: "", user: null } as const;
+  const since = now - 3 * day;
+  const data = { job, nodeId: "gpu-1", since, detectedAt: since + 60, step: null, stalled: null };
+  sources.eventLog.record({ name: "JOB_HUNG", data }, since + 60, null);
+  expect(await find(sources, {})).toEqual(["", false]);
+  // The first attempt is reported late.
+  for (const [ago, fields] of [
+    [day, {}],
+    [2 * day, { startedAt: since - 60 }],
+    [0, {}],
+  ] as const) {
+    record(sources, 1, "gpu-1", ago, { failed: true, ...fields });
+    await sources.index?.update();
+  }
+  const { jobs } = await findPastJobs(sources, {}, () => false, now);
+  expect(jobs).toMatchObject([{ restarts: 2 }, { restarts: 1 }, { hungSince: since }]);
+  const key = JSON.stringify(["slurm", "1"]);
+  const found = await sources.index?.preceding?.([
+    ["other", now],
+    [key, now],
+  ]);
+  expect(found?.map((attempts) => attempts.map(({ job }) => now - job.endedAt))).toEqual([
+    [],
+    [2 * day, day],
+  ]);
+});

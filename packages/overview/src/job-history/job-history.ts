@@ -1,6 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { EventLog } from "@ringrift/history";
-import type { JobFilter, JobIndex, JobProjection } from "@ringrift/history/internal";
+import {
+  type JobFilter,
+  type JobIndex,
+  type JobMoment,
+  type JobProjection,
+  maxPreceding,
+} from "@ringrift/history/internal";
 import type { JobOwner, JobRow, PastJob, PastJobList } from "@ringrift/protocol";
 import { jobUser } from "@ringrift/protocol/internal";
 import { ArraySummary } from "./array-summary.ts";
@@ -119,6 +125,37 @@ function belongsTo(job: JobOwner, user: string | undefined): boolean {
   return user === undefined || jobUser(job) === user;
 }
 
+/** For each moment, the job's last few attempts before it, oldest first. Without an index, only recent ones are found. */
+export async function findPrecedingAttempts(
+  { index, projection, eventLog }: JobHistorySources,
+  moments: readonly JobMoment[],
+): Promise<readonly (readonly StoredJob[])[]> {
+  try {
+    if (index?.preceding !== undefined && (await isUpdated(index))) return await index.preceding(moments);
+  } catch {
+    // The store reports its own problem.
+  }
+  const events = eventLog.newest.filter(({ name }) => projection.eventNames.includes(name));
+  const records = Map.groupBy(projection.compose(events), ({ key }) => key);
+  return moments.map(([key, before]) =>
+    (records.get(key) ?? [])
+      .filter(({ endedAt }) => endedAt < before)
+      .slice(-maxPreceding)
+      .map(({ body }) => body),
+  );
+}
+
+/** False while the index is being built. @throws HistoryError */
+async function isUpdated(index: JobIndex<StoredJob>): Promise<boolean> {
+  const waiting = new AbortController();
+  try {
+    const timeout = sleep(updateWaitMs, false, { signal: waiting.signal, ref: false });
+    return await Promise.race([index.update().then(() => true), timeout]);
+  } finally {
+    waiting.abort();
+  }
+}
+
 function isCovered({ eventLog }: JobHistorySources, since: number): boolean {
   return eventLog.coverage.incomplete(since) === undefined;
 }
@@ -139,11 +176,9 @@ async function scanIndex(
   visit: PageVisitor,
 ): Promise<boolean | null> {
   if (index === undefined) return null;
-  const waiting = new AbortController();
   let hasVisited = false;
   try {
-    const timeout = sleep(updateWaitMs, false, { signal: waiting.signal, ref: false });
-    if (!(await Promise.race([index.update().then(() => true), timeout]))) return null;
+    if (!(await isUpdated(index))) return null;
     for await (const page of index.scan(filter, order)) {
       hasVisited = true;
       if (!visit(page)) return false;
@@ -152,8 +187,6 @@ async function scanIndex(
   } catch {
     // The store reports its own problem.
     return hasVisited ? false : null;
-  } finally {
-    waiting.abort();
   }
 }
 

@@ -1,8 +1,8 @@
 import type { EventDataByName, ListedEvent, PastJob } from "@ringrift/protocol";
-import type { JobOutcome } from "@ringrift/protocol/internal";
+import type { JobHang, JobOutcome } from "@ringrift/protocol/internal";
 import { jobOutcome } from "@ringrift/protocol/test-kit";
 import fc from "fast-check";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { jobProjection } from "./job-records.ts";
 
 const composePastJobs = (events: readonly ListedEvent[]): readonly PastJob[] =>
@@ -189,4 +189,119 @@ it("reports no outcome for a job whose only node went down", () => {
   ]);
   expect(job).toMatchObject({ failed: null, why: "gpu-1 stopped responding." });
   expect(job?.diagnosis).toBeUndefined();
+});
+
+const logged = (rule: string, rank: number | null, exception?: string): Partial<JobOutcome> => ({
+  logs: [[{ rule, rank, line: 1, severity: "fatal", ...(exception && { exception }) }]],
+});
+
+describe("a hang", () => {
+  const stalled = { rank: 9, pid: 7, state: "running", why: "has an idle GPU" } as const;
+  const hang = (fields: Partial<JobHang> = {}, name = "JOB_HUNG"): ListedEvent => ({
+    ...ended("gpu-2", 160),
+    name,
+    data: {
+      job: jobOutcome("", 0).job,
+      nodeId: "gpu-2",
+      since: start + 100,
+      detectedAt: start + 160,
+      step: 400,
+      stalled,
+      ...fields,
+    },
+  });
+  const after = (fields: Partial<JobOutcome>, hangs = [hang()]) =>
+    composePastJobs([...hangs, recorded("gpu-2", 0, 900, { step: 400, ...fields })])[0];
+  const gpuLost = (second: number): Partial<JobOutcome> => ({
+    faults: [
+      {
+        kind: "gpu_needs_reset",
+        subject: "gpu:0",
+        severity: "critical",
+        summary: "Xid",
+        at: start + second,
+        link: "gpu",
+        rank: 9,
+      },
+    ],
+  });
+
+  it.each<[string, Partial<JobOutcome>]>([
+    ["a collective timeout", logged("collective_timeout", 8)],
+    ["a victim's exception", logged("exception", 8, "KeyError")],
+    ["a kill", { failed: null }],
+    ["a cancellation", { failed: null, scheduler: { state: "cancelled" } }],
+    ["the time limit", { scheduler: { state: "timeout" } }],
+    ["a requeue", logged("requeued", null)],
+    ["a later reboot", { nodeLoss: "restarted" }],
+    ["a later GPU fault", gpuLost(899)],
+  ])("decides the verdict after %s", (_, fields) => {
+    expect(after(fields)).toMatchObject({
+      failed: true,
+      why: "The job hung: rank 9 on gpu-2 has an idle GPU",
+      diagnosis: { verdict: "job", rank: 9, node: "gpu-2" },
+    });
+  });
+
+  it("is explained by a fault that began with it", () => {
+    expect(after(gpuLost(99))?.diagnosis).toMatchObject({ verdict: "node", summary: "Xid" });
+  });
+
+  it("blames nobody without a stalled rank", () => {
+    expect(after({}, [hang({ stalled: null })])?.diagnosis).toMatchObject({ verdict: "unknown", node: null });
+  });
+
+  it("explains nothing after the job has resumed, completed or been restarted", () => {
+    const jobs = [
+      after({ step: 450 }),
+      after({ step: null }, [hang(), hang({}, "JOB_RESUMED")]),
+      after({ failed: false }),
+      after({ startedAt: start + 170 }),
+    ];
+    expect(jobs.map((job) => job?.hungSince ?? 0)).toEqual([0, 0, 0, 0]);
+  });
+});
+
+it("fails a job that ends with a lasting invalid loss, even if it exits cleanly", () => {
+  const summary = (invalidLossSeconds: number) =>
+    composePastJobs([recorded("gpu-1", 0, 900, { failed: false, loss: "NaN", invalidLossSeconds })])[0]
+      ?.diagnosis?.summary;
+  expect([summary(300), summary(1)]).toEqual(["The loss became NaN", undefined]);
+});
+
+describe("restarts", () => {
+  const loop = (fieldsOf: (index: number) => Partial<JobOutcome>, seconds = 100, node = "gpu-1") =>
+    [0, 1, 2, 3].map((index) =>
+      recorded(node, index * seconds, (index + 1) * seconds - 1, { pid: index, ...fieldsOf(index) }),
+    );
+
+  it.each<[string, (index: number) => Partial<JobOutcome>, number, number, number]>([
+    ["crashes at one step", () => ({ step: 50 }), 100, 3, 3],
+    ["crashes within seconds", () => ({}), 3, 3, 3],
+    ["long attempts without steps", () => ({}), 3600, 3, 0],
+    ["later steps", (index) => ({ step: 50 * index }), 100, 3, 0],
+    ["new checkpoints", (index) => ({ step: 50, checkpoint: { step: index, at: start } }), 100, 3, 0],
+    ["preemptions", () => ({ scheduler: { state: "preempted" } }), 100, 3, 0],
+    ["successful runs", () => ({ failed: false }), 100, 0, 0],
+    ["different scripts", (index) => ({ command: `${index}.py` }), 100, 0, 0],
+  ])("are counted for %s", (_, fieldsOf, seconds, ...expected) => {
+    const jobs = composePastJobs(loop(fieldsOf, seconds));
+    expect([jobs.length, jobs[0]?.restarts ?? 0, jobs[0]?.restartsWithoutProgress ?? 0]).toEqual([
+      4,
+      ...expected,
+    ]);
+  });
+
+  it("stay separate on several nodes, even if one node missed a launch", () => {
+    const events = [...loop(() => ({}), 20).slice(1), ...loop(() => ({}), 20, "gpu-2")];
+    expect(composePastJobs(events).map(({ nodes, endedAt }) => `${nodes.length} ${endedAt - start}`)).toEqual(
+      ["2 79", "2 59", "2 39", "1 19"],
+    );
+  });
+
+  it("inherit the checkpoint, and lose only their own time", () => {
+    const checkpoint = { step: 40, at: start + 60 };
+    const [last] = composePastJobs(loop((index) => (index === 0 ? { checkpoint } : {}), 3601));
+    expect(last).toMatchObject({ checkpoint, lostGpuHours: 8 });
+  });
 });

@@ -1,22 +1,38 @@
 // core: pure
-import { diagnoseJob } from "@ringrift/diagnosis/internal";
-import type { JobFilter, JobProjection, JobRecord, JobSpan } from "@ringrift/history/internal";
+import { diagnoseJob, hasInvalidLoss } from "@ringrift/diagnosis/internal";
+import {
+  type JobFilter,
+  type JobProjection,
+  type JobRecord,
+  type JobSpan,
+  maxPreceding,
+} from "@ringrift/history/internal";
 import { jobKey } from "@ringrift/jobs";
 import {
+  type Attempt,
   type AttemptPart,
   attemptEvents,
   attemptGapSeconds,
   composePastJob,
+  finalHang,
   finalParts,
   groupAttempts,
+  hangEvents,
+  hasFailed,
   isDistributed,
+  isHangOf,
+  type RecordedHang,
+  readHang,
   readPart,
   startOf,
+  withRestarts,
 } from "@ringrift/jobs/internal";
 import type { ListedEvent, PastJob } from "@ringrift/protocol";
 import {
   arrayIdOf,
   type JobErrorDetail,
+  type JobHang,
+  type JobOutcome,
   jobAliases,
   jobUser,
   maskEvent,
@@ -27,14 +43,11 @@ const stoppedStates = ["preempted", "cancelled"] as const;
 /** Raise it when the records change between releases. */
 const recordRevision = 3;
 
-export interface StoredJob {
-  readonly job: PastJob;
+export interface StoredJob extends Attempt {
   /** When any of its ranks was last seen running. */
   readonly lastSeenAt: number;
   /** Where its ranks meet, if it spans nodes. */
   readonly meeting?: string | undefined;
-  /** True if all its nodes went down, so that nobody saw it end. */
-  readonly isLost: boolean;
   /** Set if the scheduler stopped it. */
   readonly stoppedAs?: (typeof stoppedStates)[number] | undefined;
   /** Slurm reports a requeue only in the job's output. */
@@ -53,16 +66,27 @@ export function jobProjection(
   return {
     // Another release has other rules and wording.
     version: `${programVersion} ${jobErrors} ${recordRevision}`,
-    eventNames: attemptEvents,
-    spansOf: (events) =>
-      [...Map.groupBy(partsOf(events), ({ job, nodeId }) => jobKey(job, nodeId))].map(
-        ([key, parts]): JobSpan => [
+    eventNames: [...attemptEvents, ...hangEvents],
+    spansOf: (events) => {
+      const periods = [
+        ...partsOf(events).map((part) => ({ key: keyOf(part), from: startOf(part), to: part.endedAt })),
+        ...hangsOf(events).map((hang) => ({ key: keyOf(hang), from: hang.since, to: hang.detectedAt })),
+      ];
+      return [...Map.groupBy(periods, ({ key }) => key)].map(
+        ([key, own]): JobSpan => [
           key,
-          Math.min(...parts.map(startOf)) - attemptGapSeconds,
-          Math.max(...parts.map(({ endedAt }) => endedAt)) + attemptGapSeconds,
+          Math.min(...own.map(({ from }) => from)) - attemptGapSeconds,
+          Math.max(...own.map(({ to }) => to)) + attemptGapSeconds,
         ],
-      ),
-    compose: (events) => groupAttempts(partsOf(events)).map(toRecord),
+      );
+    },
+    compose: (events, preceding = []) => {
+      const hangs = Map.groupBy(hangsOf(events), keyOf);
+      const records = groupAttempts(partsOf(events)).map((attempt) =>
+        toRecord(attempt, hangs.get(keyOf(attempt[0] as AttemptPart)) ?? []),
+      );
+      return chained(records, preceding);
+    },
   };
 }
 
@@ -71,9 +95,51 @@ export function userIndexName(user: string | null): string {
   return user === null ? "" : `\nuser ${user}`;
 }
 
-function toRecord(attempt: readonly AttemptPart[]): JobRecord<StoredJob> {
+type ListedHang = RecordedHang & Pick<ListedEvent, "seq">;
+
+function hangsOf(events: readonly ListedEvent[]): readonly ListedHang[] {
+  return events.flatMap((event) => {
+    const hang = readHang(event);
+    return hang === null ? [] : { ...hang, seq: event.seq };
+  });
+}
+
+function keyOf({ job, nodeId }: Pick<JobOutcome, "job" | "nodeId">): string {
+  return jobKey(job, nodeId);
+}
+
+/** Passes the restart counts and the checkpoint from each attempt to the next. */
+function chained(
+  records: readonly JobRecord<StoredJob>[],
+  preceding: readonly StoredJob[],
+): readonly JobRecord<StoredJob>[] {
+  const earlier = Map.groupBy(preceding, ({ job }) => jobKey(job, job.nodes[0] ?? ""));
+  return records
+    .toSorted((a, b) => a.endedAt - b.endedAt)
+    .map((record) => {
+      const before = earlier.get(record.key) ?? [];
+      const body = withRestarts(record.body, before);
+      earlier.set(record.key, [...before, body].slice(-maxPreceding));
+      return { ...record, body };
+    });
+}
+
+/** The one account of an attempt, which every list, page and notification shows. */
+function describeAttempt(parts: readonly JobOutcome[], lastHang: JobHang | undefined): PastJob {
+  const hang = hasFailed(parts) === false ? undefined : lastHang;
+  // The job of a node that is only unreachable may still be running.
+  const isOver = parts.some(({ nodeLoss, confirmedLoss }) => nodeLoss !== "down" || confirmedLoss);
+  return composePastJob(parts, (ends) => diagnoseJob(ends, hang), {
+    hungSince: isOver ? hang?.since : undefined,
+    hasInvalidLoss: parts.some(hasInvalidLoss),
+  });
+}
+
+function toRecord(attempt: readonly AttemptPart[], hangsOfJob: readonly ListedHang[]): JobRecord<StoredJob> {
   const parts = finalParts(attempt);
-  const job = composePastJob(parts, diagnoseJob);
+  const hangs = hangsOfJob.filter((hang) => isHangOf(parts, hang));
+  const job = describeAttempt(parts, finalHang(parts, hangs));
+  const isRequeued = parts.some(({ logs }) => logs.flat().some(({ rule }) => rule === "requeued"));
   const namespace = job.id.split("/")[0];
   const pods = parts.flatMap((part) => part.pods ?? []).flatMap((pod) => [pod, `${namespace}/${pod}`]);
   return {
@@ -85,17 +151,17 @@ function toRecord(attempt: readonly AttemptPart[]): JobRecord<StoredJob> {
       ...new Set([...jobAliases(job), arrayIdOf(job) ?? "", userIndexName(jobUser(job)), ...pods]),
     ].filter((name) => name !== ""),
     nodes: job.nodes,
-    events: attempt.flatMap(({ seqs }) => seqs),
+    events: [...attempt.flatMap(({ seqs }) => seqs), ...hangs.map(({ seq }) => seq)],
     body: {
       job,
       lastSeenAt: Math.max(...parts.map(({ lastSeenAt }) => lastSeenAt)),
       meeting: parts.find(isDistributed)?.meeting,
       stoppedAs: stoppedStates.find((state) => parts.some(({ scheduler }) => scheduler?.state === state)),
-      ...(parts.some(({ logs }) => logs.flat().some(({ rule }) => rule === "requeued")) && {
-        isRequeued: true,
-      }),
+      ...(isRequeued && { isRequeued }),
       ...((job.kind === "slurm" || job.kind === "kubernetes") &&
         parts.every(({ scheduler }) => scheduler === null) && { awaitsScheduler: true }),
+      command: parts.find(({ command }) => command)?.command,
+      leftAllocation: isRequeued || parts.some(({ scheduler }) => scheduler !== null),
       isLost: parts.every(({ nodeLoss }) => nodeLoss === "down"),
     },
   };

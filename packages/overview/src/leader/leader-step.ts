@@ -12,6 +12,8 @@ import { type DatedView, offlineNodes, statesOf } from "../memory/shared-view.ts
 import type { OverviewOptions } from "../options.ts";
 import type { ClusterEvents } from "./cluster-events.ts";
 import { clusterFaults, decideAll } from "./decide.ts";
+import { HangRecorder } from "./hang-recorder.ts";
+import type { LostJobs } from "./lost-jobs.ts";
 import { MeshEvents } from "./mesh-events.ts";
 import { handledAlerts } from "./notification-source.ts";
 import { paced } from "./paced.ts";
@@ -53,10 +55,12 @@ export function createLeaderStep(
   options: OverviewOptions,
   known: KnownCluster,
   events: ClusterEvents,
+  lostJobs: LostJobs,
 ): LeaderStep {
   const { identity, nowSeconds } = options;
   const { isServer, leadership, orchestrator, decision, memory, operators, settling, wallSeconds } = known;
   const meshEvents = new MeshEvents(identity.elector === "etcd");
+  const hangs = new HangRecorder(known, options.eventLog, (event) => events.add(event));
   const listeners: (() => void)[] = [];
   const reboots: NonNullable<AlertFacts["reboots"]> = {
     currentBoot: (node) => orchestrator.boots.current(node),
@@ -161,6 +165,7 @@ export function createLeaderStep(
 
   function hearReport(nodeId: string, report: NodeReport): void {
     const isRepeated = isHealthyServerAgain(nodeId, report);
+    lostJobs.beforeReport(nodeId, report);
     orchestrator.applyReport(nodeId, maskReport(report, options.jobErrors), nowSeconds());
     if (isRepeated) return;
     // A delta holds only what changed, and most of that matters to no decision.
@@ -299,6 +304,11 @@ export function createLeaderStep(
       known.agents.tick();
       if (known.jobCurves.isDue(nowSeconds())) known.jobCurves.record(known.runningJobs(), nowSeconds());
       step(mesh);
+      if (!isServer) return;
+      const isLeader = mesh.isLeader && !events.isWaking();
+      hangs.tick(isLeader);
+      if (isLeader) lostJobs.tick();
+      void known.latestAttempts.refresh(() => known.ownNodes(), nowSeconds(), wallSeconds());
     },
     changeNotification: (id, next) => {
       memory.changeNotification(id, next);

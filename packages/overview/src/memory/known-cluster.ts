@@ -1,5 +1,5 @@
 import type { JobFilter } from "@ringrift/history/internal";
-import { jobFaults, jobKey, type RunningJob, runningJobs } from "@ringrift/jobs";
+import { composeJobs, jobFaults, jobKey, type RunningJob, runningJobs } from "@ringrift/jobs";
 import { isHung, JobCurves, jobsAtRisk } from "@ringrift/jobs/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { alertRows, HealthCheckOrchestrator, type StoppedNodes } from "@ringrift/orchestrator";
@@ -7,6 +7,7 @@ import type {
   Alert,
   AlertRow,
   EventOccurrence,
+  JobList,
   JobOwner,
   NodeHealth,
   Notification,
@@ -17,6 +18,7 @@ import type {
 import { type JobHistorySources, maxPastJobs, recentAttempts } from "../job-history/job-history.ts";
 import { jobProjection, type StoredJob } from "../job-history/job-records.ts";
 import { JobResolutions } from "../job-history/job-resolutions.ts";
+import { LatestAttempts } from "../job-history/latest-attempts.ts";
 import { openAttempts } from "../job-history/open-attempt.ts";
 import type { OverviewOptions } from "../options.ts";
 import { AgreedDecisions } from "./agreed-decisions.ts";
@@ -73,6 +75,7 @@ export class KnownCluster {
   readonly jobCurves: JobCurves = new JobCurves();
   readonly jobHistory: JobHistorySources;
   readonly jobResolutions: JobResolutions;
+  readonly latestAttempts: LatestAttempts;
   readonly nowSeconds: () => number;
   readonly wallSeconds: () => number;
   readonly leadership: Leadership;
@@ -106,6 +109,7 @@ export class KnownCluster {
       projection: jobProjection(identity.version, options.jobErrors),
       index: options.jobIndex,
     };
+    this.latestAttempts = new LatestAttempts(this.jobHistory);
     this.jobResolutions = new JobResolutions({
       running: (job) => runningJobs(this.#nodesOf(job), nowSeconds()).get(jobKey(job, "")),
       attempts: (job, since) =>
@@ -178,6 +182,12 @@ export class KnownCluster {
     return runningJobs(this.ownNodes(), this.nowSeconds());
   }
 
+  /** The jobs on these nodes, with what their earlier attempts add. */
+  jobList(nodes: readonly NodeHealth[], running?: ReadonlyMap<string, RunningJob>): JobList {
+    const list = composeJobs(nodes, this.nowSeconds(), this.wallSeconds(), running);
+    return { ...list, jobs: list.jobs.map((row) => this.latestAttempts.addTo(row)) };
+  }
+
   gate(): CurrentGate {
     if (this.isServer) return this.decision.gate(this.nowSeconds());
     const { gate } = this.#options.mesh();
@@ -205,7 +215,11 @@ export class KnownCluster {
       expectedNodes,
       alerts,
       notifications,
-      moreFaults: [...(moreFaults?.() ?? []), ...this.#jobFaults(nodes)],
+      moreFaults: [
+        ...(moreFaults?.() ?? []),
+        ...this.#jobFaults(nodes),
+        ...this.latestAttempts.faults(this.wallSeconds()),
+      ],
       stopped,
       returned,
       recovery,

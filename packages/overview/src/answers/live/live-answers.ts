@@ -1,4 +1,3 @@
-import { composeJobs } from "@ringrift/jobs";
 import type { JobRow, LiveAlerts, LiveHome, LiveNodePage, NodeHealth, Scheduler } from "@ringrift/protocol";
 import type { KnownCluster } from "../../memory/known-cluster.ts";
 import type { OverviewOptions } from "../../options.ts";
@@ -53,7 +52,7 @@ export function createLiveAnswers(options: OverviewOptions, known: KnownCluster)
     shownFleet: () => shown(fleet()),
     home: () => {
       const nodes = fleet();
-      const { jobs } = composeJobs(nodes, nowSeconds(), wallSeconds());
+      const { jobs } = known.jobList(nodes);
       const home = composeLiveHome({
         ...jobFacts(),
         nodes: shown(nodes),

@@ -1,0 +1,108 @@
+import type { EventLog } from "@ringrift/history";
+import { jobKey } from "@ringrift/jobs";
+import { lostParts, requeuedRuns, silentNodeSeconds } from "@ringrift/jobs/internal";
+import { type EventOccurrence, type NodeHealth, type NodeReport, readOccurrence } from "@ringrift/protocol";
+import { bootTag, type JobOutcome } from "@ringrift/protocol/internal";
+import type { KnownCluster } from "../memory/known-cluster.ts";
+
+const intervalSeconds = 10;
+/** A node connects shortly before it reports its boot ID. */
+const firstReportSeconds = 30;
+/** Enough for the records of one outage. */
+const maxEvents = 100;
+const maxQueued = 10_000;
+
+type Loss = NonNullable<JobOutcome["confirmedLoss"]>;
+
+/** Records the jobs of a node that goes down, and revises those records once the jobs are known to be dead. */
+export class LostJobs {
+  readonly #known: KnownCluster;
+  readonly #log: EventLog;
+  readonly #emit: (event: EventOccurrence) => void;
+  /** The node whose report is being applied, as it was in its previous boot. */
+  #beforeBoot: NodeHealth | null = null;
+  #confirmed: ReadonlySet<string> = new Set();
+  #queue: Promise<void> = Promise.resolve();
+  #queued = 0;
+  #dueAt = 0;
+
+  constructor(known: KnownCluster, log: EventLog, emit: (event: EventOccurrence) => void) {
+    this.#known = known;
+    this.#log = log;
+    this.#emit = emit;
+  }
+
+  beforeReport(nodeId: string, { bootId }: NodeReport): void {
+    const { orchestrator } = this.#known;
+    const boot = bootId === undefined ? undefined : orchestrator.boots.current(nodeId);
+    this.#beforeBoot =
+      boot === undefined || boot === bootTag(bootId) ? null : orchestrator.getNodeHealth(nodeId);
+  }
+
+  onEvent({ name, data }: EventOccurrence): void {
+    if (!this.#known.isServer) return;
+    if (name === "NODE_DOWN")
+      for (const part of this.#partsOf(this.#known.orchestrator.getNodeHealth(data.nodeId)))
+        this.#emit({ name: "JOB_OUTCOME", data: part });
+    // A fast reboot can finish before the node is declared down.
+    if (name === "UNEXPECTED_REBOOT") this.#confirm(data.nodeId, "rebooted", this.#partsOf(this.#beforeBoot));
+    if (name === "NODE_FORGOTTEN") this.#confirm(data.nodeId, "gone");
+  }
+
+  /** Gives up the jobs of nodes that stay down, or whose jobs Slurm has restarted elsewhere. */
+  tick(): void {
+    const now = this.#known.nowSeconds();
+    if (now < this.#dueAt) return;
+    this.#dueAt = now + intervalSeconds;
+    const gone = goneNodes(this.#known.orchestrator.getNodes());
+    for (const node of gone) if (!this.#confirmed.has(node)) this.#confirm(node, "gone");
+    this.#confirmed = new Set(gone);
+  }
+
+  #partsOf(node: NodeHealth | null): readonly JobOutcome[] {
+    return node === null ? [] : lostParts(node, this.#known.nowSeconds(), this.#known.wallSeconds());
+  }
+
+  #confirm(node: string, confirmedLoss: Loss, lastKnown: readonly JobOutcome[] = []): void {
+    if (this.#queued >= maxQueued) return;
+    this.#queued += 1;
+    const at = this.#known.wallSeconds();
+    this.#queue = this.#queue.then(async () => {
+      const recorded = await this.#partsOfOutage(node, at).catch(() => []);
+      this.#queued -= 1;
+      // The latest record of each job.
+      const parts = new Map([...lastKnown, ...recorded].map((part) => [jobKey(part.job, node), part]));
+      for (const part of parts.values())
+        if (part.confirmedLoss !== confirmedLoss && part.confirmedLoss !== "rebooted")
+          this.#emit({ name: "JOB_OUTCOME", data: { ...part, confirmedLoss } });
+    });
+  }
+
+  /** From the log, because this server may have started during the outage. */
+  async #partsOfOutage(node: string, at: number): Promise<readonly JobOutcome[]> {
+    await this.#log.opened;
+    const events = await this.#log.query({ node, names: ["NODE_UP", "JOB_OUTCOME"], limit: maxEvents });
+    const lastUp = events.findLastIndex(
+      ({ name, time }) => name === "NODE_UP" && time < at - firstReportSeconds,
+    );
+    return events.slice(lastUp + 1).flatMap(({ name, data }) => {
+      const event = readOccurrence(name, data);
+      return event?.name === "JOB_OUTCOME" && event.data.nodeLoss === "down" ? event.data : [];
+    });
+  }
+}
+
+function goneNodes(nodes: readonly NodeHealth[]): readonly string[] {
+  // The host of a stopped agent still responds, and runs its jobs.
+  const down = nodes.filter(
+    ({ link, faults }) =>
+      link === "down" && !faults.some(({ kind }) => kind === "agent_stopped" || kind === "agent_refused"),
+  );
+  if (down.length === 0) return [];
+  const requeued = requeuedRuns(nodes);
+  const downSeconds = ({ reportAgeSeconds, faults }: NodeHealth): number =>
+    reportAgeSeconds ?? faults.find(({ kind }) => kind === "node_down")?.ageSeconds ?? 0;
+  return down
+    .filter((node) => downSeconds(node) > silentNodeSeconds || node.runs.some((run) => requeued.has(run)))
+    .map(({ id }) => id);
+}
