@@ -12,7 +12,7 @@ export function eventLine(event: CloudEvent, width: number = screenWidth()): str
   const time = event.time.replace(/\.\d+Z$/, "Z");
   const indent = time.length + 2;
   const start = `${eventTitle(name).padEnd(nameWidth)}  ${node.padEnd(nodeWidth)}`;
-  const text = eventText(name, event.data);
+  const text = eventText(name, event);
   const line = `${start}  ${text}`.trimEnd();
   if (indent + line.length <= width) return `${tint(time, "dim")}  ${line}`;
   const below = `${wrap(start, indent, width)}\n${wrap(text, indent, width)}`.replace(/ +$/gm, "");
@@ -25,9 +25,9 @@ function eventName({ type }: CloudEvent): string {
 }
 
 /** What happened, for people. A name that this version does not know is shown with its bare data. */
-function eventText(name: string, data: Readonly<Record<string, unknown>>): string {
+function eventText(name: string, { data, cause }: CloudEvent): string {
   const known = readOccurrence(name, data);
-  if (known !== null) return occurrenceText(known, dateTime);
+  if (known !== null) return occurrenceText(known, dateTime, cause);
   return Object.entries(data)
     .filter(([key]) => key !== "nodeId")
     .map(([key, value]) => `${key}=${typeof value === "string" ? value : JSON.stringify(value)}`)

@@ -8,7 +8,7 @@ import {
   jobState,
   jobText,
 } from "@ringrift/protocol";
-import { jobUser, partialExitText } from "@ringrift/protocol/internal";
+import { jobUser, partialExitText, restartText } from "@ringrift/protocol/internal";
 import {
   age,
   columnTable,
@@ -105,7 +105,9 @@ function whyText(job: JobRow): string {
   const { nodes, progress } = job;
   const held = progress?.heldUpBy ?? null;
   const rank = held === null ? (progress?.work ?? "") : heldUpText(held);
-  return [partialExitText(job), rank, faultsText(nodes)].filter((text) => text !== "").join("; ");
+  return [restartText(job), partialExitText(job), rank, job.why ?? faultsText(nodes)]
+    .filter((text) => text !== "")
+    .join("; ");
 }
 
 function faultsText(nodes: readonly JobNode[]): string {

@@ -1,6 +1,5 @@
 import { durationText, figureText, jobText, type PastJob, type PastJobList } from "@ringrift/protocol";
-import type { JobDiagnosis } from "@ringrift/protocol/internal";
-import { jobUser } from "@ringrift/protocol/internal";
+import { type JobDiagnosis, jobUser, restartText } from "@ringrift/protocol/internal";
 import { adviceText, counted, nameText } from "./job-screen.ts";
 import { age, columnTable, dateTime, signed, wrap } from "./table.ts";
 
@@ -19,6 +18,7 @@ export function pastJobScreen(job: PastJob, now: number): string {
     why === "" ? "Exit status unknown." : why,
     `user ${jobUser(job) ?? "unknown"}, ${counted(gpus, "GPU")} on ${nodes.join(", ")}`,
     [
+      ...(job.restarts ? [restartText(job)] : []),
       ...(step === null ? [] : [`last step ${step}`]),
       ...(loss === null ? [] : [`loss ${figureText(loss)}`]),
       ...(checkpoint === null
@@ -91,6 +91,9 @@ export function pastJobsScreen(
       },
       { heading: "VERDICT", cell: ({ diagnosis }) => diagnosis?.verdict ?? "" },
       { heading: "ENDED", cell: ({ endedAt }) => age(Math.max(0, now - endedAt)) },
+      ...(jobs.some(({ restarts }) => restarts)
+        ? [{ heading: "RESTARTS", cell: ({ restarts }: PastJob) => String(restarts ?? 0) }]
+        : []),
       { heading: "GPUS", cell: ({ gpus }) => String(gpus) },
       { heading: "STEP", cell: ({ step }) => figureText(step) },
       {

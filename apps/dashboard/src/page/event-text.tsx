@@ -38,10 +38,10 @@ export function eventNode({ data }: ListedEvent): string | null {
 }
 
 /** The server checks each event that it records, so its data fits its name; a newer version may know more names. */
-export function eventText({ name, data }: ListedEvent): string {
+export function eventText({ name, data, cause }: ListedEvent): string {
   try {
     const text =
-      occurrenceText({ name, data } as unknown as EventOccurrence, timeText) ?? JSON.stringify(data);
+      occurrenceText({ name, data } as unknown as EventOccurrence, timeText, cause) ?? JSON.stringify(data);
     // The sign and the links say the rest.
     return text.replace(/^(critical|warning): | \(alert \S+\)/g, "");
   } catch {

@@ -11,7 +11,14 @@ import {
   rankRow,
   signs,
 } from "@ringrift/protocol";
-import { arrayHeadline, arrayIdOf, type JobArray, type Usage, usageHints } from "@ringrift/protocol/internal";
+import {
+  arrayHeadline,
+  arrayIdOf,
+  type JobArray,
+  restartText,
+  type Usage,
+  usageHints,
+} from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { link, nodeLink } from "../address.ts";
@@ -177,7 +184,7 @@ function EndedJob({ job, detail }: { job: PastJob; detail: JobDetail | null }): 
         headline={{
           tone: job.failed ? "critical" : (faults?.headline.tone ?? "unknown"),
           title: `${job.name || jobText(job)} ${job.failed ? "failed" : "ended"} ${span(job.endedAt, dataTime.value)} ago`,
-          text: [job.why, ...(faults?.headline.more ?? [])].filter(Boolean).join(" · "),
+          text: [job.why, restartText(job), ...(faults?.headline.more ?? [])].filter(Boolean).join(" · "),
         }}
       />
       {job.diagnosis && <Diagnosis diagnosis={job.diagnosis} />}

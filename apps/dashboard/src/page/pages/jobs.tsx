@@ -11,7 +11,7 @@ import {
   type PastJobList,
   signs,
 } from "@ringrift/protocol";
-import { jobUser, partialExitText } from "@ringrift/protocol/internal";
+import { jobUser, partialExitText, restartText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { jobLink, nodeLink } from "../address.ts";
@@ -109,14 +109,16 @@ const columns: readonly Column<JobRow>[] = [
 function whyStill(job: JobRow): string | undefined {
   const { heldUpBy, work } = job.progress ?? {};
   return (
-    [partialExitText(job), heldUpBy ? heldUpText(heldUpBy) : work].filter(Boolean).join("; ") || undefined
+    [restartText(job), job.why, partialExitText(job), heldUpBy ? heldUpText(heldUpBy) : work]
+      .filter(Boolean)
+      .join("; ") || undefined
   );
 }
 
 /** The rank that holds the job up, then each of its nodes with a fault, the worst first. */
 export function Faults({ job }: { job: JobRow }): JSX.Element {
   const why = whyStill(job);
-  const faulty = job.nodes.filter(({ fault }) => fault !== null);
+  const faulty = job.why ? [] : job.nodes.filter(({ fault }) => fault !== null);
   return (
     <>
       {why !== undefined && <div>{why}</div>}
@@ -152,6 +154,7 @@ const pastColumns: readonly Column<PastJob>[] = [
   },
   { name: "Ended", value: ({ endedAt }) => endedAt, show: ({ endedAt }) => timeText(endedAt) },
   { name: "Outcome", isText: true, value: ({ why }) => why || null },
+  { name: "Restarts", value: ({ restarts }) => restarts ?? null, show: ({ restarts }) => restarts },
   { name: "Last step", value: ({ step }) => step },
   {
     name: "Last checkpoint",
