@@ -1,6 +1,9 @@
 // For RingRift packages only. These names can change in any version.
 
+export { describeLead } from "./core/description.ts";
 export { diagnoseLogs } from "./core/judge/diagnosis.ts";
+export { withReportedRule } from "./core/reported-finding.ts";
+export { isOccupied } from "./core/rules/gpu-memory.ts";
 export { restartPhrases } from "./core/scan/progress.ts";
 export { hasInvalidLoss, showsFailure } from "./job/failure.ts";
 export { canFailLaterJobs } from "./job/fault-fit.ts";

@@ -1,4 +1,5 @@
 import type { LogFinding, Verdict } from "@ringrift/protocol/internal";
+import type { Diagnosis } from "./judge/diagnosis.ts";
 import { ruleOf } from "./rules/catalog.ts";
 import { isReportableClass } from "./rules/exceptions.ts";
 import type { Role, Rule } from "./rules/rule.ts";
@@ -24,9 +25,14 @@ function formatBytes(bytes: number): string {
 }
 
 function detailOf(finding: LogFinding, rule: Rule): string | null {
-  const { bytes, timeoutMs, xid, exitCode } = finding.numbers ?? {};
+  const { bytes, timeoutMs, xid, exitCode, otherBytes, gpu } = finding.numbers ?? {};
   const signal = signalOf(finding);
+  if (rule.id === "gpu_occupied" && otherBytes !== undefined) {
+    const held = `${formatBytes(otherBytes)}${gpu === undefined ? "" : ` of GPU ${gpu}`}`;
+    return `another process holds ${held}${finding.holder === undefined ? "" : `: ${finding.holder}`}`;
+  }
   if (bytes !== undefined) return `tried to allocate ${formatBytes(bytes)}`;
+  if (gpu !== undefined) return `GPU ${gpu}`;
   if (timeoutMs !== undefined) return `after ${timeoutMs / 1000} s`;
   if (xid !== undefined) return `Xid ${xid}`;
   if (signal !== null) return finding.rule === "killed" ? null : signalName(signal);
@@ -35,15 +41,53 @@ function detailOf(finding: LogFinding, rule: Rule): string | null {
   return isGeneric && finding.exception && isReportableClass(finding.exception) ? finding.exception : null;
 }
 
+function isInterrupt(finding: LogFinding): boolean {
+  return (
+    signalOf(finding) === 2 || finding.numbers?.exitCode === 130 || finding.exception === "KeyboardInterrupt"
+  );
+}
+
+function actionOf(finding: LogFinding, rule: Rule): string {
+  const { exitCode, scriptLine } = finding.numbers ?? {};
+  if (signalOf(finding) === 9) return afterSigkill;
+  if (exitCode === 126 || exitCode === 127)
+    return "Check that the job's command exists on every node and is executable.";
+  if (finding.holder !== undefined)
+    return "Resubmit on other nodes, or ask the owner of the other process or an administrator to stop it.";
+  if (scriptLine === undefined || rule.verdict !== "job") return rule.action;
+  return `${rule.action} The error is at line ${scriptLine} of the main script.`;
+}
+
+function textOf(finding: LogFinding, rule: Rule): Pick<FindingDescription, "summary" | "action"> {
+  if (isInterrupt(finding) && rule.role !== "cause")
+    return {
+      summary: "The job was interrupted (Ctrl-C or SIGINT)",
+      action: "Resume from the last checkpoint. If nobody interrupted the job, check what sends it SIGINT.",
+    };
+  if (finding.numbers?.lastErrorLine !== undefined)
+    return {
+      summary: "NCCL failed and printed its last error",
+      action:
+        'Start from the line after "Last error:". It can be an earlier warning, so also check the logs of the other ranks.',
+    };
+  const detail = detailOf(finding, rule);
+  return {
+    summary: detail === null ? rule.summary : `${rule.summary} (${detail})`,
+    action: actionOf(finding, rule),
+  };
+}
+
 /** Describes a finding from its rule ID, exception class and numbers. Returns null for an unknown rule. */
 export function describeFinding(finding: LogFinding): FindingDescription | null {
   const rule = ruleOf(finding);
   if (rule === undefined) return null;
-  const detail = detailOf(finding, rule);
-  return {
-    summary: detail === null ? rule.summary : `${rule.summary} (${detail})`,
-    action: signalOf(finding) === 9 ? afterSigkill : rule.action,
-    verdict: rule.verdict ?? "unknown",
-    role: rule.role,
-  };
+  return { ...textOf(finding, rule), verdict: rule.verdict ?? "unknown", role: rule.role };
+}
+
+/** Describes the most decisive finding, with what only all logs together show. */
+export function describeLead({ deciding: [lead], silentRank }: Diagnosis): FindingDescription | null {
+  const description = lead === undefined ? null : describeFinding(lead);
+  if (description === null || silentRank === undefined) return description;
+  const action = `Rank ${silentRank} did not report the timeout, so it may have been stuck, slow or dead. Check its log and its node.`;
+  return { ...description, action };
 }

@@ -3,7 +3,7 @@ import type { LogFinding } from "@ringrift/protocol/internal";
 /** Linux signal numbers, names, and the first word of the description that shells and srun print. */
 const signals = [
   [1, "SIGHUP", "Hangup"],
-  [2, "SIGINT", "Interrupt"],
+  [2, "SIGINT", "Interrupt", "Ctrl-C"],
   [4, "SIGILL", "Illegal"],
   [6, "SIGABRT", "Aborted"],
   [7, "SIGBUS", "Bus"],

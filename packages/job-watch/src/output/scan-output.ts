@@ -1,4 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type { ScannedFinding } from "@ringrift/diagnosis";
+import { withReportedRule } from "@ringrift/diagnosis/internal";
 import { endOrder } from "@ringrift/protocol";
 import { type LogFinding, logFindingSchema } from "@ringrift/protocol/internal";
 import type { KnownRank } from "../ranks/known-rank.ts";
@@ -12,13 +14,23 @@ const reportedLength = 100;
 export async function scanOutput(text: string): Promise<readonly LogFinding[]> {
   // An idle agent never loads the scanner.
   const { createLogScanner } = await import("@ringrift/diagnosis");
-  const scanner = createLogScanner();
+  const scanner = createLogScanner({ isSingleRun: true });
   const bytes = Buffer.from(text);
   for (let at = 0; at < bytes.length; at += sliceBytes) {
     scanner.push(bytes.subarray(at, at + sliceBytes));
     await nextTurn();
   }
-  return scanner.end().findings.flatMap((finding) => logFindingSchema.safeParse(finding).data ?? []);
+  return scanner
+    .end()
+    .findings.flatMap((finding) => logFindingSchema.safeParse(toReported(finding)).data ?? []);
+}
+
+/** A file name is the job's own text, so only a line of the main script can be reported. */
+function toReported(finding: ScannedFinding): LogFinding {
+  const { location, script, numbers } = finding;
+  const reported = withReportedRule(finding, finding.rule);
+  if (location === undefined || location.file !== script) return reported;
+  return { ...reported, numbers: { ...numbers, scriptLine: location.line } };
 }
 
 /** Applies the rules to the errors that `ringrift.py` reported, for a job whose output is unavailable. */

@@ -9,10 +9,15 @@ export type Verdict = (typeof verdicts)[number];
 export const maxFindingsPerLog = 12;
 
 const count = z.int().min(0);
+const ruleId = z.string().regex(/^[a-z0-9_]{1,40}$/);
 
 export const logFindingSchema = z.object({
   /** A server ignores rules that it does not know. */
-  rule: z.string().regex(/^[a-z0-9_]{1,40}$/),
+  rule: ruleId,
+  /** A newer rule, which replaces `rule` on servers that know it. */
+  refinedRule: ruleId.optional(),
+  /** Who occupies the GPU, from the agent's process list: `PID 5, job 7, user ada`. */
+  holder: z.string().max(160).optional(),
   /** 1-based, counted from the first byte that was scanned. */
   line: count,
   /** The global rank that the finding is about. Null if the log does not identify it. */

@@ -2,7 +2,8 @@ import type { LogFinding, Verdict } from "@ringrift/protocol/internal";
 import { type Evidence, isCrash, toEvidence } from "./evidence.ts";
 import { firstRank, silentExitRank } from "./first-rank.ts";
 import { leadingCause } from "./leading-cause.ts";
-import { ownFailures } from "./own-failures.ts";
+import { ownFailures, withoutExplained } from "./own-failures.ts";
+import { silentRank } from "./silent-rank.ts";
 
 export interface Diagnosis<F extends LogFinding = LogFinding> {
   /** `none` if the logs show no failure. */
@@ -11,6 +12,8 @@ export interface Diagnosis<F extends LogFinding = LogFinding> {
   readonly rank: number | null;
   /** The findings behind the verdict, most decisive first. They are the objects that were passed in. */
   readonly deciding: F[];
+  /** The only rank that did not report a collective timeout. It is a hint, not proof. */
+  readonly silentRank?: number;
 }
 
 const maxDeciding = 5;
@@ -66,7 +69,7 @@ export function diagnoseLogs<F extends LogFinding>(
   if (!hasFailed && hasSucceeded(errors, successes))
     return { verdict: "none", rank: null, deciding: distinct(successes) };
 
-  const ownByLog = errorsByLog.map(ownFailures);
+  const ownByLog = withoutExplained(errorsByLog.map(ownFailures));
   const own = ownByLog.flat();
   const found = leadingCause(ownByLog);
   if (found === "conflict") return { verdict: "unknown", rank: null, deciding: distinct(own) };
@@ -78,11 +81,15 @@ export function diagnoseLogs<F extends LogFinding>(
   if (lead === undefined) {
     const rank = silentExitRank(errors);
     const root = exits.filter(({ rule, finding }) => rule.id === "root_cause" && finding.rank === rank);
-    const deciding = distinct([...root, ...consequences, ...exits]);
+    const isWrapped = consequences[0]?.rule.id === "nccl_error";
+    const specific = consequences.filter(({ rule }) => isWrapped && rule.id === "libfabric_error");
+    const deciding = distinct([...root, ...specific, ...consequences, ...exits]);
+    const silent = deciding[0]?.rule === "collective_timeout" ? silentRank(logs) : undefined;
     return {
       verdict: "unknown",
       rank,
       deciding: deciding.length > 0 ? deciding : distinct(errors),
+      ...(silent !== undefined && { silentRank: silent }),
     };
   }
   const rank = firstRank(lead, hint === undefined ? own : [hint, ...own], errors);

@@ -32,6 +32,11 @@ export function isGeneric({ rule }: Evidence): boolean {
   return rule.id === "exception" || rule.id === "exception_message";
 }
 
+/** An exception from the job's environment, which code often catches. */
+export function isEnvironmental({ rule }: Evidence): boolean {
+  return rule.id === "unclassified_error" || rule.id === "service_error";
+}
+
 export function isOtherRank(a: Evidence, b: Evidence): boolean {
   return a.finding.rank !== null && b.finding.rank !== null && a.finding.rank !== b.finding.rank;
 }

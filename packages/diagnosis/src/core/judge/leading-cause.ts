@@ -1,4 +1,4 @@
-import { type Evidence, isCrash, isGeneric, isOtherRank } from "./evidence.ts";
+import { type Evidence, isCrash, isEnvironmental, isGeneric, isOtherRank } from "./evidence.ts";
 
 function isStrongCause({ rule }: Evidence): boolean {
   return rule.role === "cause" && !rule.isWeak;
@@ -50,7 +50,7 @@ export function leadingCause<E extends Evidence>(
   if (hardware !== undefined) return hardware;
   const cause = agreedCause(logs.flatMap((log) => firstCause(log.filter(isStrongCause)) ?? []));
   const symptoms = all.filter(({ rule }) => rule.role === "symptom");
-  const symptom = symptoms.find(({ rule }) => rule.id !== "unclassified_error") ?? symptoms[0];
+  const symptom = symptoms.find((item) => !isEnvironmental(item)) ?? symptoms[0];
   if (cause !== undefined) {
     const hungAfterSymptom =
       cause !== "conflict" &&
@@ -65,6 +65,6 @@ export function leadingCause<E extends Evidence>(
   const isAftermath =
     weak.log === own.log &&
     weak.finding.line < own.finding.line &&
-    (own.rule.role === "exit" || own.rule.id === "unclassified_error");
+    (own.rule.role === "exit" || isEnvironmental(own));
   return isAftermath || weak.rule.verdict === "node" ? weak : own;
 }

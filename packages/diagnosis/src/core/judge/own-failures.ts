@@ -1,4 +1,4 @@
-import { type Evidence, isCrash, isGeneric, isOtherRank } from "./evidence.ts";
+import { type Evidence, isCrash, isEnvironmental, isGeneric, isOtherRank } from "./evidence.ts";
 
 const gpuSymptoms = new Set(["nvlink_error", "gpu_kernel_fault", "cuda_error"]);
 
@@ -9,7 +9,7 @@ function isWorkerExit({ rule }: Evidence): boolean {
 /** Whether `earlier` can have provoked an exception that would otherwise be blamed on the job. */
 function provokesException(earlier: Evidence, later: Evidence): boolean {
   const { rule, finding } = earlier;
-  if (rule.role === "symptom") return finding.severity === "fatal" || rule.id !== "unclassified_error";
+  if (rule.role === "symptom") return finding.severity === "fatal" || !isEnvironmental(earlier);
   if (rule.id === "collective_timeout" || isCrash(earlier)) return true;
   if (isWorkerExit(earlier)) {
     // A wrapper script raises its own exception after the launcher has failed.
@@ -29,6 +29,9 @@ function provokes(earlier: Evidence, later: Evidence): boolean {
     return later.rule.verdict !== "node" && later.rule.id !== "memory_limit";
   if (earlier.rule.id === "terminated" && later.rule.verdict !== "scheduler")
     return isGeneric(later) || later.rule.role === "symptom" || later.rule.isWeak === true;
+  // A rank that lost its peer quotes an old warning as its last error.
+  if (later.rule.id === "nvls_fabric")
+    return ["collective_timeout", "peer_lost"].includes(earlier.rule.id) && !isOtherRank(earlier, later);
   // Ranks that have given up no longer respond to their peers.
   if (later.rule.isWeak && later.rule.verdict === "network")
     return earlier.rule.id === "collective_timeout" || isWorkerExit(earlier);
@@ -38,7 +41,7 @@ function provokes(earlier: Evidence, later: Evidence): boolean {
 /** Whether `later` shows that an earlier exception is not what ended the job. */
 function supersedes(later: Evidence, item: Evidence): boolean {
   if (later.finding.line <= item.finding.line) return false;
-  if (!isGeneric(item) && item.rule.id !== "unclassified_error") return false;
+  if (!isGeneric(item) && !isEnvironmental(item)) return false;
   // CUDA reports errors late, so the exception can come from the failed kernel's garbage.
   if (gpuSymptoms.has(later.rule.id) && !isOtherRank(item, later)) return true;
   if (item.finding.severity === "fatal") return false;
@@ -46,6 +49,16 @@ function supersedes(later: Evidence, item: Evidence): boolean {
   if (item.rule.id === "exception_message" && role === "consequence") return true;
   const isOwnFailure = later.finding.severity === "fatal" && (role === "cause" || role === "symptom");
   return isOwnFailure || verdict === "scheduler" || isCrash(later);
+}
+
+/** Removes the messages that would blame the job for an error that another message explains in more detail. */
+export function withoutExplained<E extends Evidence>(logs: readonly (readonly E[])[]): E[][] {
+  const ids = new Set(logs.flat().map(({ rule }) => rule.id));
+  const isGpuTaken = ids.has("gpu_occupied") || ids.has("gpu_oom_at_start");
+  const isExplained = ({ rule, finding }: E): boolean =>
+    (rule.id === "nan_loss" && ids.has("irreproducible_result")) ||
+    (rule.id === "gpu_oom" && isGpuTaken && finding.numbers?.totalBytes === undefined);
+  return logs.map((log) => log.filter((item) => !isExplained(item)));
 }
 
 /** The causes, symptoms and crashes of one log that do not follow from something else in it. */

@@ -1,3 +1,4 @@
+import type { LogFinding } from "@ringrift/protocol/internal";
 import { consequenceRules } from "./consequences.ts";
 import { exitRules } from "./exits.ts";
 import { jobRules } from "./job.ts";
@@ -24,6 +25,6 @@ export const logRules: readonly Rule[] = [
 
 const byId = new Map(logRules.map((rule) => [rule.id, rule]));
 
-export function ruleOf(finding: { readonly rule: string }): Rule | undefined {
-  return byId.get(finding.rule);
+export function ruleOf(finding: Pick<LogFinding, "rule" | "refinedRule">): Rule | undefined {
+  return byId.get(finding.refinedRule ?? finding.rule) ?? byId.get(finding.rule);
 }

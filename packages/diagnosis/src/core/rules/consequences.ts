@@ -88,6 +88,16 @@ export const consequenceRules: readonly Rule[] = [
   },
   {
     ...consequence,
+    id: "libfabric_error",
+    fallback: "nccl_error",
+    phrases: ["NET/OFI"],
+    when: /Couldn't (?:open|enable|allocate|bind|insert)|Unable to (?:register|insert|post)|endpoint.{0,60}failed/,
+    summary: "libfabric could not set up a connection",
+    action:
+      "Run fi_info inside the job. Check ulimit -l, the FI_ variables and the versions of libfabric and aws-ofi-nccl.",
+  },
+  {
+    ...consequence,
     id: "nccl_error",
     phrases: [
       "NCCL error",
@@ -128,8 +138,14 @@ export const consequenceRules: readonly Rule[] = [
       "Received SIGTERM",
       "SIGTERMException",
       "KeyboardInterrupt",
+      "srun: sending Ctrl-C",
     ],
-    captures: [/got signal: (?<signal>\d{1,2})/, /Received (?<signal>\d{1,2}) death/],
+    captures: [
+      /got signal: (?<signal>\d{1,2})/,
+      /Received (?<signal>\d{1,2}) death/,
+      /Received (?:Signals\.)?(?<signalName>SIG[A-Z]{3,4}) death/,
+      /(?<signalName>Interrupt|Ctrl-C)/,
+    ],
     ignoresLevel: true,
     summary: "The job was stopped by a signal from outside",
     action: "Check the scheduler's record of the job, and whether its terminal was closed.",

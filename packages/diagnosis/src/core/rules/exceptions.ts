@@ -59,6 +59,10 @@ const reportableClasses = new Set([
   "XlaRuntimeError",
 ]);
 
+export function isProgrammingError(name: string): boolean {
+  return programmingErrors.has(name);
+}
+
 export function isReportableClass(name: string): boolean {
   return reportableClasses.has(name);
 }

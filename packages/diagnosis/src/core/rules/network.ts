@@ -48,6 +48,17 @@ export const networkRules: readonly Rule[] = [
   },
   {
     ...network,
+    id: "libfabric_unreachable",
+    fallback: "ib_retry_exceeded",
+    phrases: ["NET/OFI", "libfabric:"],
+    when: /UNDELIVERABLE|unreachable|No route to host|link (?:is )?down|Network is down|retr(?:y|ies).{0,12}exceeded/i,
+    isWeak: true,
+    summary: "libfabric could not deliver packets to a peer",
+    action:
+      "Confirm that the peer was still running. Then ask an administrator to check the EFA or Slingshot adapters of both nodes.",
+  },
+  {
+    ...network,
     id: "no_route",
     phrases: ["No route to host", "Network is unreachable", "Network is down"],
     // A failed download says nothing about the cluster's network.

@@ -63,6 +63,19 @@ export const nodeRules: readonly Rule[] = [
   },
   {
     ...node,
+    id: "nvls_fabric",
+    fallback: "fabric_manager",
+    phrases: ["Failed to bind NVLink SHARP", "nvls.cc:"],
+    when: /Failed to bind|Cuda failure (?:401|'the operation cannot)/,
+    unless: /out of memory/,
+    // Some NCCL versions continue without NVLS.
+    isWeak: true,
+    summary: "NVLink SHARP (NVLS) could not be set up, usually because of Fabric Manager or an NVSwitch",
+    action:
+      "Resubmit on other nodes, or with NCCL_NVLS_ENABLE=0. Ask an administrator to check nvidia-fabricmanager.",
+  },
+  {
+    ...node,
     id: "node_failure",
     phrases: ["DUE TO NODE FAILURE", "srun: error: Node failure on"],
     // "JOB 1 ON x CANCELLED" names the batch host, which need not be the failed node.

@@ -19,7 +19,16 @@ export const schedulerRules: readonly Rule[] = [
   {
     ...scheduler,
     id: "preempted",
-    phrases: ["DUE TO PREEMPTION", "TERM_PREEMPT", "Preempted by ", "Preempted in order to admit"],
+    phrases: [
+      "DUE TO PREEMPTION",
+      "TERM_PREEMPT",
+      "Preempted by ",
+      "Preempted in order to admit",
+      "'s node was preempted",
+      "node was preempted:",
+      "DRAIN_PREEMPTED",
+      "DRAIN_NODE_REASON_PREEMPTION",
+    ],
     summary: "The job was preempted",
     action: "Resume from the last checkpoint, or use a queue without preemption.",
   },

@@ -20,6 +20,22 @@ export const symptomRules: readonly Rule[] = [
   },
   {
     ...symptom,
+    id: "irreproducible_result",
+    fallback: "gpu_kernel_fault",
+    phrases: [
+      "unexpected result is not reproducible",
+      "Possible transient error!",
+      "Possible persistent error!",
+    ],
+    // The second rerun uses another GPU, so its messages do not name the suspect.
+    captures: [
+      /Rank (?<rank>\d{1,7}), node (?<host>[\w.-]{1,64}), device (?<gpu>\d{1,3})\b.{0,60}(?:First rerun|transient)/,
+    ],
+    summary: "Megatron reran an invalid step and got another result, which suggests a faulty GPU",
+    action: "Resume from the last checkpoint on other nodes. Ask an administrator to test the GPU.",
+  },
+  {
+    ...symptom,
     id: "gpu_kernel_fault",
     phrases: [
       "unspecified launch failure",
@@ -61,6 +77,16 @@ export const symptomRules: readonly Rule[] = [
     unless: /call to cuInit|Could not load dynamic library/,
     summary: "CUDA could not use a GPU",
     action: "Check the job's GPU request, CUDA version and CUDA_VISIBLE_DEVICES. Run nvidia-smi on the node.",
+  },
+  {
+    ...symptom,
+    id: "nvls_error",
+    fallback: "cuda_error",
+    phrases: ["nvls.cc:", "Failed to bind NVLink SHARP"],
+    when: /Cuda failure|Failed to bind/,
+    summary: "NCCL could not use NVLink SHARP (NVLS)",
+    action:
+      "Rerun with NCCL_NVLS_ENABLE=0. If that helps, ask an administrator to check nvidia-fabricmanager.",
   },
   {
     ...symptom,
@@ -136,6 +162,15 @@ export const symptomRules: readonly Rule[] = [
     phrases: ["Read-only file system", "iostream error"],
     summary: "A file could not be read or written",
     action: "Check the path, the mount and its free space.",
+  },
+  {
+    ...symptom,
+    id: "service_error",
+    fallback: "unclassified_error",
+    phrases: [],
+    summary: "A request to an HTTP or storage service failed",
+    action:
+      "Check that the service is reachable, then resume from the last checkpoint. If it recurs, add retries or use a local copy of the data.",
   },
   {
     ...symptom,

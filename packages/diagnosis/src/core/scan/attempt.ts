@@ -1,7 +1,9 @@
 import { ruleOf } from "../rules/catalog.ts";
 import { signalOf } from "../signals.ts";
 import { endsInGracePeriod, stopInGracePeriod } from "./grace-period.ts";
+import { isSurvivedShellError, mayBeHandled } from "./handled-errors.ts";
 import type { Position } from "./progress.ts";
+import { diesAgain, endsJob, isFinal, isNewRun, isOwnError, type RunBoundary } from "./run-boundary.ts";
 import type { ScannedFinding } from "./scanned-finding.ts";
 
 /** Every rank can print the step during which one of them died, and some are a step ahead. */
@@ -12,6 +14,8 @@ const maxCounters = 256;
 const maxFindings = 4096;
 /** Enough for the first ranks of every rule, even after thousands of victims have filled the list. */
 const reservedPerRule = 4;
+/** Every new error is compared with the findings so far, as long as they are this few. */
+const maxCompared = 64;
 
 /** The findings of a log's latest attempt that training did not survive. */
 export interface Attempt {
@@ -21,9 +25,26 @@ export interface Attempt {
   /** The job loaded a checkpoint, so any progress that follows belongs to a new attempt. */
   noteResume(): void;
   noteRestart(): void;
+  /** A line that a run prints when it starts. */
+  noteStart(boundary: RunBoundary): void;
+  noteResult(): void;
+  hasTrained(): boolean;
+  hasFinished(): boolean;
   /** The line of the latest finding that progress could still cancel, or null. */
   pendingSince(): number | null;
-  findings(lineCount: number): ScannedFinding[];
+  end(lineCount: number): AttemptEnd;
+}
+
+interface AttemptEnd {
+  readonly findings: ScannedFinding[];
+  readonly earlierError: ScannedFinding | undefined;
+  readonly lastError: ScannedFinding | undefined;
+}
+
+interface AttemptOptions {
+  /** The findings so far may be history. */
+  onBoundary(): void;
+  readonly isSingleRun: boolean;
 }
 
 function isLauncherReport(finding: ScannedFinding): boolean {
@@ -36,8 +57,7 @@ function keyOf(finding: ScannedFinding): string {
   return `${finding.rule} ${finding.rank} ${finding.severity} ${signalOf(finding)}`;
 }
 
-/** `onClear` is called when the findings so far turn out to be history. */
-export function createAttempt(onClear: () => void): Attempt {
+export function createAttempt({ onBoundary, isSingleRun }: AttemptOptions): Attempt {
   const live = new Map<string, ScannedFinding>();
   const countsByRule = new Map<string, number>();
   const positions = new Map<string, Set<string>>();
@@ -46,17 +66,66 @@ export function createAttempt(onClear: () => void): Attempt {
   let stop: ScannedFinding | undefined;
   let hasResumed = false;
   let lastLine = 0;
+  /** The findings before a possible start of another run. What follows decides whether they still count. */
+  let previous: { readonly findings: ScannedFinding[]; readonly boundary: RunBoundary } | undefined;
+  let earlierError: ScannedFinding | undefined;
+  let lastError: ScannedFinding | undefined;
+  let canHaveEnded = false;
+  let hasTrained = false;
+  let results = 0;
+
+  const all = (): ScannedFinding[] => [...(previous?.findings ?? []), ...live.values()];
 
   function clear(): void {
-    onClear();
+    previous = undefined;
+    canHaveEnded = false;
     live.clear();
     countsByRule.clear();
     positions.clear();
   }
 
+  function endRun(findings: readonly ScannedFinding[]): void {
+    const final = findings.filter(isFinal);
+    earlierError = final.find(isOwnError) ?? final[0] ?? earlierError;
+    stop = undefined;
+    overtaken = [];
+  }
+
+  function settleBoundary(line: number): void {
+    if (previous === undefined) return;
+    const { findings, boundary } = previous;
+    const later = [...live.values()];
+    const isOver = isNewRun(findings, later, boundary, isSingleRun ? 0 : line - boundary.line);
+    if (isOver) endRun(findings);
+    clear();
+    (isOver ? later : [...findings, ...later]).forEach(keep);
+  }
+
+  function noteStart(boundary: RunBoundary): void {
+    // Thousands of ranks can alternate between startup lines and errors.
+    if (!canHaveEnded || live.size < (previous?.findings.length ?? 0) / maxCompared) return;
+    settleBoundary(boundary.line);
+    const findings = all();
+    clear();
+    previous = { findings, boundary };
+    hasTrained = false;
+    onBoundary();
+  }
+
+  /** Slurm reports the end of a job once, so everything up to the previous report is another run. */
+  function noteJobEnd(finding: ScannedFinding): void {
+    const isReport = ({ text }: ScannedFinding): boolean => text.includes("*** JOB ");
+    const first = isReport(finding) ? [...live.values()].find(isReport) : undefined;
+    if (first === undefined || first.text === finding.text) return;
+    endRun(all().filter(({ line }) => line <= first.line));
+    clear();
+  }
+
   function keep(finding: ScannedFinding): void {
     const key = keyOf(finding);
     const count = countsByRule.get(finding.rule) ?? 0;
+    // Only the last shell error can have ended the script.
+    if (finding.rule === "shell_error" && finding.line > (live.get(key)?.line ?? 0)) live.delete(key);
     if (live.has(key) || (live.size >= maxFindings && count >= reservedPerRule)) return;
     live.set(key, finding);
     countsByRule.set(finding.rule, count + 1);
@@ -74,7 +143,16 @@ export function createAttempt(onClear: () => void): Attempt {
   }
 
   return {
+    noteStart,
+    hasTrained: () => hasTrained,
+    hasFinished: () => countsByRule.has("finished"),
     add(finding) {
+      if (endsJob(finding)) noteJobEnd(finding);
+      if (finding.script !== undefined && live.size < maxCompared && diesAgain([...live.values()], finding))
+        noteStart({ line: finding.line, sign: "error" });
+      if (finding.severity === "fatal" && isOwnError(finding)) lastError = finding;
+      canHaveEnded ||= isFinal(finding);
+      results = 0;
       if (finding.rule === "worker_exit" || finding.rule === "root_cause") revive(finding);
       keep(finding);
       positions.clear();
@@ -89,29 +167,46 @@ export function createAttempt(onClear: () => void): Attempt {
     noteResume() {
       hasResumed = true;
     },
+    noteResult() {
+      results += 1;
+      if (results !== stepsToRecover || live.size === 0 || !all().every(mayBeHandled)) return;
+      overtaken = all();
+      clear();
+      onBoundary();
+    },
     noteProgress({ counter, value }, line) {
       if (positions.size >= maxCounters) positions.clear();
       const values = (positions.get(counter) ?? new Set<string>()).add(value);
       positions.set(counter, values);
       if (values.size < stepsToRecover) return;
-      const findings = [...live.values()];
+      hasTrained = true;
+      const findings = all();
+      if (findings.length === 0) return;
+      if (previous?.findings.some((finding) => finding.severity === "fatal" || isLauncherReport(finding)))
+        endRun(previous.findings);
       const fatal = findings.filter((finding) => finding.severity === "fatal");
       if (findings.some(isLauncherReport)) overtaken = [];
       else if (fatal.length > 0) overtaken = fatal;
-      stop = hasResumed ? undefined : (stopInGracePeriod(findings, line) ?? stop);
+      stop = hasResumed ? undefined : (stopInGracePeriod([...live.values()], line) ?? stop);
       clear();
+      onBoundary();
     },
     noteRestart() {
-      stop = undefined;
-      overtaken = [];
+      endRun(all());
+      hasTrained = false;
       clear();
+      onBoundary();
     },
-    pendingSince: () => (live.size > 0 ? lastLine : null),
-    findings(lineCount) {
-      const findings = [...live.values()].sort((a, b) => a.line - b.line);
-      return stop !== undefined && endsInGracePeriod(stop, findings, lineCount)
-        ? [stop, ...findings]
-        : findings;
+    pendingSince: () => (live.size > 0 || previous !== undefined ? lastLine : null),
+    end(lineCount) {
+      settleBoundary(lineCount);
+      const found = all()
+        .sort((a, b) => a.line - b.line)
+        .filter((finding, _, sorted) => !isSurvivedShellError(finding, sorted, lineCount));
+      const findings =
+        stop !== undefined && endsInGracePeriod(stop, found, lineCount) ? [stop, ...found] : found;
+      const isCurrent = lastError !== undefined && lastError.line > (findings[0]?.line ?? lineCount);
+      return { findings, earlierError, lastError: isCurrent ? lastError : undefined };
     },
   };
 }

@@ -1,3 +1,4 @@
+import { ruleOfCallSite } from "../rules/call-sites.ts";
 import { ruleOf } from "../rules/catalog.ts";
 import { isReportableClass, ruleOfException } from "../rules/exceptions.ts";
 import type { LogLine } from "./log-line.ts";
@@ -9,7 +10,7 @@ import type { RaisedException } from "./tracebacks.ts";
 const lowLevel =
   /Warning\b|\bWARNING\b|(?<!NCCL )\bWARN\b|\bINFO\b|\bDEBUG\b|\[(?:warn(?:ing)?|info|debug)\]|\bwarning:|(?:^|[\s[:])[WI]\d{3,4} \d\d:|\[[WI] |: [WI] [a-z]+\/|^[WI] [a-z]+\//;
 const handled =
-  /\b(?:retrying|will retry|retry \d|retry in|skipping|falling back|fall back to|ignoring|ignored|attempting to recover|trying again|non-fatal)\b/i;
+  /\b(?:retrying|will retry|retry \d|retry in|skipping|falling back|fall back to|ignoring|ignored|attempting to recover|trying again|non-fatal)\b|\[skip(?:ped)?\]/i;
 const advice =
   /\b(?:if you|in case of|to (?:avoid|prevent)|(?:may|might|can|could) (?:cause|lead|result|encounter))\b/i;
 
@@ -28,26 +29,13 @@ export function classifyMessage(line: LogLine, flags: number): ScannedFinding | 
   return /what\(\):|terminated with exception/.test(line.body) ? { ...finding, severity: "fatal" } : finding;
 }
 
-/** The rule for an exception whose frames show more than its message does. */
-function ruleFromFrames({ message, frames }: RaisedException): string | null {
-  if (
-    message.includes("No space left") &&
-    /multiprocessing\/(?:synchronize|heap|shared_memory)\.py/.test(frames)
-  )
-    return "shm_full";
-  // Writing to a closed terminal fails with EIO.
-  if (message.includes("Input/output error") && /tqdm|logging|in (?:print|flush)/.test(frames))
-    return "unclassified_error";
-  return null;
-}
-
 /** Classifies the last line of a traceback. */
 export function classifyException(
   exception: RaisedException,
   line: LogLine,
   flags: number,
 ): ScannedFinding | null {
-  const { name, message, reach } = exception;
+  const { name, message, reach, location, script } = exception;
   if (!exception.hasTraceback && handled.test(message)) return null;
   const match = matchRule(line, flags);
   // PyTorch adds the rank prefix in its hook for uncaught exceptions.
@@ -66,7 +54,9 @@ export function classifyException(
       };
   const finding = {
     ...base,
-    rule: ruleFromFrames(exception) ?? base.rule,
+    rule: ruleOfCallSite(exception, base.rule),
+    ...(location && { location }),
+    ...(script && { script }),
     ...(isReportableClass(name) && { exception: name }),
   };
   if (reach === "aside") {

@@ -1,13 +1,15 @@
 import { logRules } from "../rules/catalog.ts";
 import { controlBytes } from "./line-filter.ts";
+import { lastErrorPhrase } from "./nccl-errors.ts";
 import { buildAutomaton, type PhraseAutomaton } from "./phrase-automaton.ts";
 import { progressPhrases, restartPhrases } from "./progress.ts";
 import { ruleFlag } from "./rule-match.ts";
+import { startPhrases } from "./run-starts.ts";
 import { summaryPhrases } from "./torchrun-summary.ts";
 import { framePhrases, tracebackPhrases } from "./traceback-syntax.ts";
 
 /** What a line can be, judging by its phrases. The upper bits select the rules to try. */
-export const lineFlags = { frame: 1, structure: 2, progress: 4, rules: ~15 } as const;
+export const lineFlags = { frame: 1, structure: 2, progress: 4, start: 8, rules: ~15 } as const;
 
 let automaton: PhraseAutomaton | undefined;
 
@@ -19,8 +21,12 @@ export function lineAutomaton(): PhraseAutomaton {
     [
       ...logRules.flatMap((rule, index) => entries(rule.phrases, ruleFlag(index))),
       ...entries(framePhrases, lineFlags.frame | lineFlags.structure),
-      ...entries([...tracebackPhrases, ...summaryPhrases, ...restartPhrases], lineFlags.structure),
+      ...entries(
+        [...tracebackPhrases, ...summaryPhrases, ...restartPhrases, lastErrorPhrase],
+        lineFlags.structure,
+      ),
       ...entries(progressPhrases, lineFlags.progress),
+      ...entries(startPhrases, lineFlags.start),
     ],
     controlBytes,
   );

@@ -87,7 +87,7 @@ export function parseLine(raw: string, number: number): LogLine {
   const text = unwrapJson(raw)
     .replace(escapeCodes, "")
     .replace(bareColors, "")
-    .replace(/[\t\u00a0]/g, " ")
+    .replace(/[\t\u00a0\u2002-\u200a\u202f]/g, " ")
     .replace(invisible, "");
   const rank = /\[rank|<std/.test(text) ? prefixedRank(text) : null;
   const { body, writer } = splitPrefixes(text);

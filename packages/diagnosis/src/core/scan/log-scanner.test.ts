@@ -62,6 +62,7 @@ describe(`random logs (seed ${seed})`, () => {
 
   it.each<[string, (log: string) => string]>([
     ["CRLF", (log) => log.replaceAll("\n", "\r\n")],
+    ["no-break spaces", (log) => log.replace(/ /g, () => " \u00a0\u202f\u2007".charAt(below(4)))],
     ["color", (log) => log.replace(/\w+/g, (word) => `\x1b[3${below(8)}m${word}\x1b[0m`)],
     ["a progress bar before each line", (log) => prefixed("\r 5%|█ | 1/20\r", log)],
     ["timestamps", (log) => prefixed("[2026-01-01 00:00:00,123] ", log)],

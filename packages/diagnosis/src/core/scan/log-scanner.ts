@@ -1,13 +1,17 @@
+import { missingRank } from "../judge/silent-rank.ts";
+import { ruleOf } from "../rules/catalog.ts";
 import { createAttempt } from "./attempt.ts";
-import { classifyException, classifyMessage } from "./classification.ts";
-import { mergeChain } from "./exception-chains.ts";
+import { classifyMessage } from "./classification.ts";
+import { createExceptionRecorder } from "./exception-recorder.ts";
 import { createFloodGuard } from "./flood-guard.ts";
 import { createLineFilter } from "./line-filter.ts";
 import { lineAutomaton, lineFlags } from "./line-flags.ts";
 import { type LogLine, parseLine } from "./log-line.ts";
-import { isRestart, isResume, progressOf } from "./progress.ts";
+import { createNcclErrors } from "./nccl-errors.ts";
+import { isRestart, isResult, isResume, progressOf } from "./progress.ts";
 import { excerpt } from "./rule-match.ts";
-import type { ScannedFinding } from "./scanned-finding.ts";
+import { createRunStarts, openingLines } from "./run-starts.ts";
+import type { QuotedLine, ScannedFinding } from "./scanned-finding.ts";
 import { selectFindings } from "./selection.ts";
 import { createSummaryReader } from "./torchrun-summary.ts";
 import { createTracebackReader, type RaisedException } from "./tracebacks.ts";
@@ -16,6 +20,12 @@ export interface LogScan {
   /** At most `maxFindingsPerLog`, in log order. Errors that training survived are left out. */
   readonly findings: readonly ScannedFinding[];
   readonly lineCount: number;
+  /** What NCCL printed after `Last error:`. It can be an unrelated earlier warning. */
+  readonly ncclErrors?: readonly QuotedLine[];
+  /** How the previous run in the log failed. It does not affect the verdict. */
+  readonly earlierError?: ScannedFinding | undefined;
+  /** The last uncaught exception, if other findings precede it. */
+  readonly lastError?: ScannedFinding | undefined;
 }
 
 export interface LogScanner {
@@ -26,53 +36,57 @@ export interface LogScanner {
 
 /** Further from the last finding, a sample of the progress lines is enough. */
 const denseProgressLines = 2000;
-const maxHeldExceptions = 256;
+/** Every line this close after a finding is read, because it may start another run or show a result. */
+const followingLines = 30;
+/** So many lines are read to find the world size, and as many to see whether training began. */
+const maxEarlyLines = 300;
 
 /**
  * Finds the lines of one log that bear on why its job failed, in linear time and bounded memory.
  *
+ * @param options.isSingleRun The text is the output of one run, so other output after an error does not cancel it.
  * @example
  * const scanner = createLogScanner();
  * for await (const chunk of createReadStream("slurm-1.out")) scanner.push(chunk);
  * const { verdict, rank } = diagnoseLogs([scanner.end().findings]);
  */
-export function createLogScanner(): LogScanner {
+export function createLogScanner({
+  isSingleRun = false,
+}: {
+  readonly isSingleRun?: boolean;
+} = {}): LogScanner {
   const decoder = new TextDecoder();
   const floodGuard = createFloodGuard();
-  const attempt = createAttempt(() => {
-    floodGuard.reset();
-    latestExceptions.clear();
+  const ncclErrors = createNcclErrors();
+  const attempt = createAttempt({
+    isSingleRun,
+    onBoundary() {
+      floodGuard.reset();
+      exceptions.clear();
+      ncclErrors.noteBoundary();
+    },
   });
+  const exceptions = createExceptionRecorder(attempt);
   const tracebacks = createTracebackReader();
   const summary = createSummaryReader();
-  /** Each writer's latest exception, which the next one replaces if they are chained. */
-  const latestExceptions = new Map<string, ScannedFinding>();
+  const starts = createRunStarts();
+  const early = { opening: 0, start: 0, progress: 0 };
+  /** Counts pieces, because a progress bar can redraw one line millions of times. */
+  let following = 0;
 
-  function addException(exception: RaisedException, line: LogLine, flags: number): void {
-    let finding = classifyException(
-      exception,
-      {
-        ...line,
-        rank: exception.rank ?? line.rank ?? summary.rankAt(line),
-      },
-      flags,
-    );
-    const earlier = latestExceptions.get(line.writer);
-    latestExceptions.delete(line.writer);
-    if (finding === null) return;
-    if (exception.chain !== null && earlier !== undefined) {
-      attempt.remove(earlier);
-      finding = mergeChain(earlier, finding, exception.chain);
-    }
-    if (latestExceptions.size >= maxHeldExceptions) latestExceptions.clear();
-    latestExceptions.set(line.writer, finding);
-    attempt.add(finding);
+  function decode(bytes: Uint8Array): string {
+    const text = decoder.decode(bytes);
+    // A no-break space in Latin-1 is invalid UTF-8.
+    return text.includes("\ufffd")
+      ? decoder.decode(bytes.map((byte) => (byte === 0xa0 ? 0x20 : byte)))
+      : text;
   }
 
   function take(bytes: Uint8Array, flags: number, number: number): void {
     const isMessage = flags & (lineFlags.rules | lineFlags.structure) && !(flags & lineFlags.frame);
     if (isMessage && !tracebacks.isOpenAt(number) && floodGuard.isFlood(bytes)) return;
-    const line = parseLine(decoder.decode(bytes), number);
+    const line = parseLine(decode(bytes), number);
+    const isNcclError = ncclErrors.read(line);
     if (flags & lineFlags.structure) {
       if (isRestart(line.text)) attempt.noteRestart();
       const entry = summary.read(line);
@@ -80,23 +94,54 @@ export function createLogScanner(): LogScanner {
       if (entry !== null) return;
     }
     const part = tracebacks.read(line);
-    if (part === null) addMessage(line, flags);
-    else if (part !== "quoted") addException(part, line, flags);
+    if (part === null) addMessage(line, flags, isNcclError);
+    else addTracebackPart(part, line, flags);
   }
 
-  function addMessage(line: LogLine, flags: number): void {
+  function addTracebackPart(part: RaisedException | "quoted", line: LogLine, flags: number): void {
+    exceptions.continueWith(line, flags, false);
+    if (part === "quoted") return;
+    exceptions.add(part, { ...line, rank: part.rank ?? line.rank ?? summary.rankAt(line) }, flags);
+    following = followingLines;
+  }
+
+  function addMessage(line: LogLine, flags: number, isNcclError: boolean): void {
     const finding = flags & lineFlags.rules ? classifyMessage(line, flags) : null;
-    if (finding !== null) attempt.add(finding);
-    if (finding !== null || !(flags & lineFlags.progress)) return;
-    if (isResume(line.text)) attempt.noteResume();
-    const position = progressOf(line.text);
+    if (exceptions.continueWith(line, flags, finding === null || !ruleOf(finding)?.ignoresLevel)) return;
+    // Whatever NCCL last warned about did not prevent the training.
+    if (isNcclError && attempt.hasFinished()) return;
+    if (finding === null) noteActivity(line, flags);
+    else {
+      attempt.add(isNcclError ? exceptions.inContext(finding, line) : finding);
+      following = followingLines;
+    }
+  }
+
+  function noteActivity(line: LogLine, flags: number): void {
+    const position = flags & lineFlags.progress ? progressOf(line.text) : null;
+    const sign = starts.read(line, position !== null);
+    if (sign !== null) attempt.noteStart({ line: line.number, sign });
+    if (flags & lineFlags.progress && isResume(line.text)) attempt.noteResume();
     if (position !== null) attempt.noteProgress(position, line.number);
+    if (isResult(line.text)) attempt.noteResult();
+  }
+
+  function isEarly(flags: number, line: number): boolean {
+    if (line <= openingLines && early.opening++ < followingLines) return true;
+    if (flags & lineFlags.start && early.start++ < maxEarlyLines) return true;
+    return (flags & lineFlags.progress) !== 0 && !attempt.hasTrained() && early.progress++ < maxEarlyLines;
   }
 
   function wants(flags: number, line: number): boolean {
-    if (flags & (lineFlags.rules | lineFlags.structure) || tracebacks.isOpenAt(line)) return true;
-    const since = flags & lineFlags.progress ? attempt.pendingSince() : null;
-    return since !== null && (line - since < denseProgressLines || line % 31 === 0);
+    if (flags & (lineFlags.rules | lineFlags.structure) || tracebacks.isOpenAt(line) || isEarly(flags, line))
+      return true;
+    const since = attempt.pendingSince();
+    if (since === null) return false;
+    if (following-- > 0) return true;
+    return (
+      (flags & (lineFlags.progress | lineFlags.start)) !== 0 &&
+      (line - since < denseProgressLines || line % 31 === 0)
+    );
   }
 
   const filter = createLineFilter(lineAutomaton(), { wants, take });
@@ -112,14 +157,25 @@ export function createLogScanner(): LogScanner {
           rank: null,
           text: excerpt(unfinished.text),
         });
-      const findings = attempt
-        .findings(lineCount)
-        .map((finding) =>
-          finding.rank === null && finding.pid !== undefined
-            ? { ...finding, rank: summary.rankOfPid(finding.pid) }
-            : finding,
-        );
-      return { findings: selectFindings(findings), lineCount };
+      const { findings: found, ...others } = attempt.end(lineCount);
+      const ranked = found.map((finding) =>
+        finding.rank === null && finding.pid !== undefined
+          ? { ...finding, rank: summary.rankOfPid(finding.pid) }
+          : finding,
+      );
+      const quoted = ncclErrors.since(ranked[0]?.line ?? Number.POSITIVE_INFINITY);
+      const findings = selectFindings(ranked);
+      annotate(findings, "collective_timeout", "silentRank", missingRank(ranked, starts.worldSize()));
+      annotate(findings, "nccl_error", "lastErrorLine", quoted[0]?.line);
+      return { findings, lineCount, ncclErrors: quoted, ...others };
     },
   };
+}
+
+/** Adds a number to the first finding of a rule. */
+function annotate(findings: ScannedFinding[], rule: string, name: string, value: number | undefined): void {
+  const index = findings.findIndex((finding) => finding.rule === rule);
+  const first = findings[index];
+  if (first !== undefined && value !== undefined)
+    findings[index] = { ...first, numbers: { ...first.numbers, [name]: value } };
 }

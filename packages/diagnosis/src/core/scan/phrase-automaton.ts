@@ -12,6 +12,10 @@ const columnCount = 64;
 const hasFlags = 1;
 const stops = 2;
 const stopColumn = 1;
+const skipColumn = 2;
+/** In UTF-8, no-break and typographic spaces are some of the first bytes, followed by one of the second. */
+const spaceLeadBytes = [0xc2, 0xe2, 0x80];
+const spaceEndBytes = [0xa0, 0xaf, 0x82, 0x83, 0x87, 0x89];
 /** The automaton only preselects lines, so the start of a phrase is enough and keeps the table small. */
 const maxPhraseLength = 24;
 
@@ -19,10 +23,12 @@ function assignColumns(phrases: readonly string[]): Uint8Array {
   const columns = new Uint8Array(256);
   [...new Set(phrases.join(""))].forEach((character, index) => {
     // Sharing the last column only causes false candidates.
-    const column = Math.min(index + 2, columnCount - 1);
+    const column = Math.min(index + 3, columnCount - 1);
     columns[character.charCodeAt(0)] = column;
     columns[character.toUpperCase().charCodeAt(0)] = column;
   });
+  for (const byte of spaceLeadBytes) columns[byte] = skipColumn;
+  for (const byte of spaceEndBytes) columns[byte] = columns[0x20] ?? 0;
   return columns;
 }
 
@@ -68,7 +74,7 @@ export function buildAutomaton(
   if (stateCount > 2 ** 14) throw new RangeError("Too many phrases: a transition holds 14 bits of state");
   for (const byte of stopBytes) columns[byte] = stopColumn;
   for (let cell = 0; cell < stateCount * columnCount; cell++) {
-    const state = next[cell] ?? 0;
+    const state = cell % columnCount === skipColumn ? Math.floor(cell / columnCount) : (next[cell] ?? 0);
     next[cell] = cell % columnCount === stopColumn ? stops : state * 4 + (flags[state] === 0 ? 0 : hasFlags);
   }
   return automaton;

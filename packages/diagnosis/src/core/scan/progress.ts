@@ -49,6 +49,14 @@ export function progressOf(text: string): Position | null {
   return null;
 }
 
+const result =
+  /100%\||\b(?:acc(?:uracy)?|reward|score|loss|f1|bleu|perplexity|ppl|auc|precision|recall)\b\W{1,4}\d|\b(?:wrote|saved|written|processed|evaluated|scored)\b/i;
+
+/** Whether the line shows finished work. Evaluation scripts often have no step counter. */
+export function isResult(text: string): boolean {
+  return result.test(text) && !preparation.test(text) && !tracker.test(text);
+}
+
 export function isRestart(text: string): boolean {
   return restartPhrases.some((phrase) => text.includes(phrase));
 }

@@ -1,4 +1,5 @@
 import { logRules } from "../rules/catalog.ts";
+import { readGpuMemory, toBytes } from "../rules/gpu-memory.ts";
 import type { Rule } from "../rules/rule.ts";
 import { parseSignal } from "../signals.ts";
 import type { LogLine } from "./log-line.ts";
@@ -45,10 +46,6 @@ export function excerpt(text: string, offset = 0): string {
   return `${start > 0 ? "…" : ""}${part}${start + maxTextLength < text.length ? "…" : ""}`;
 }
 
-function toBytes(size: string, unit: string): number {
-  return Math.round(Number(size) * 1024 ** ("KMGT".indexOf(unit.charAt(0).toUpperCase()) + 1));
-}
-
 export function createFinding({ rule, offset }: RuleMatch, line: LogLine): ScannedFinding {
   const groups: Record<string, string | undefined> = {};
   for (const pattern of rule.captures ?? []) Object.assign(groups, pattern.exec(line.text)?.groups);
@@ -57,8 +54,9 @@ export function createFinding({ rule, offset }: RuleMatch, line: LogLine): Scann
   if (size !== undefined && unit !== undefined) numbers.bytes = toBytes(size, unit);
   const signal = signalName === undefined ? null : parseSignal(signalName);
   if (signal !== null) numbers.signal = signal;
+  if (rule.id === "gpu_oom") Object.assign(numbers, readGpuMemory(line.body, numbers.bytes ?? 0));
   return {
-    rule: rule.id,
+    rule: numbers.otherBytes === undefined ? rule.id : "gpu_occupied",
     line: line.number,
     rank: rank === null ? null : Number(rank),
     text: excerpt(line.text, offset),

@@ -1,4 +1,5 @@
 import { isReportableClass } from "../rules/exceptions.ts";
+import type { SourceLocation } from "./scanned-finding.ts";
 
 /** `top`: the exception reached the top of the main thread. `aside`: Python reported it and went on. */
 export type Reach = "top" | "aside" | "unknown";
@@ -62,7 +63,9 @@ export function parseException(
     match = (isAnyClass ? anyClassAtStart.exec(body) : null) ?? exceptionInside.exec(body);
   }
   if (match === null) return null;
-  const [, name = "", message = ""] = match;
+  const [, written = "", message = ""] = match;
+  // Ranks that write at once produce "TypeErrorTypeError: : ...".
+  const name = written.replace(/^(\w+?Error)\1+$/, "$1");
   // "Error: ..." is any program's message, and "MeanSquaredError: 0.1" is a metric.
   const isOtherText = name === "Error" || (!isReportableClass(name) && !/[a-z]{3}/i.test(message));
   return isOtherText && position !== "after_frame" && !/^\w+\./.test(body) ? null : { name, message };
@@ -79,10 +82,24 @@ function reachOf(file: string, name: string): Reach {
   return isMain ? "top" : "unknown";
 }
 
-/** A frame, with the reach that it implies if it is the outermost one. */
-export function parseFrame(body: string): { text: string; reach: Reach } | null {
-  const match = /File "([^"]{1,400})", line \d+(?:, in (\S{1,100}))?/.exec(body);
+/** Installed packages and their launchers, the standard library, and generated code. */
+const libraryFile =
+  /-packages[\\/]|[\\/]lib(?:64)?[\\/]python[\d.]+t?[\\/]|\\lib\\|\/bin\/[\w-]+$|^<(?!stdin|ipython)|\.p(?:yx|xi)$|torchinductor_/i;
+
+export interface Frame {
+  readonly text: string;
+  /** What it implies if it is the outermost frame. */
+  readonly reach: Reach;
+  /** Only for the user's code. */
+  readonly location: SourceLocation | undefined;
+}
+
+export function parseFrame(body: string): Frame | null {
+  const match = /File "([^"]{1,400})", line (\d{1,9})(?:, in (\S{1,100}))?/.exec(body);
   // A message can quote a frame, and another process's message can land on a frame's line.
   if (match === null || /Error: /.test(body)) return null;
-  return { text: match[0], reach: reachOf(match[1] ?? "", match[2] ?? "") };
+  const [text, file = "", line, name = null] = match;
+  const location = libraryFile.test(file) ? undefined : { file, line: Number(line), function: name };
+  // Python prints a syntax error in the main script as a single frame without a function.
+  return { text, reach: reachOf(file, name ?? (body.trimEnd().endsWith(text) ? "<module>" : "")), location };
 }

@@ -1,4 +1,6 @@
+import type { CallSite } from "../rules/call-sites.ts";
 import type { LogLine } from "./log-line.ts";
+import type { SourceLocation } from "./scanned-finding.ts";
 import {
   type Chain,
   isSourceCode,
@@ -10,15 +12,13 @@ import {
 } from "./traceback-syntax.ts";
 
 /** The last line of a Python traceback. */
-export interface RaisedException {
-  readonly name: string;
-  readonly message: string;
+export interface RaisedException extends CallSite {
   readonly reach: Reach;
   readonly chain: Chain;
   /** False for a line that only looks like the end of a traceback. */
   readonly hasTraceback: boolean;
-  /** The innermost frames, which can tell what a generic message is about. */
-  readonly frames: string;
+  readonly location: SourceLocation | undefined;
+  readonly script: string | undefined;
   /** The rank that the traceback comes from, if it says so itself. */
   readonly rank: number | null;
 }
@@ -37,6 +37,9 @@ interface Traceback {
   chain: Chain;
   phase: "announced" | "open" | "closed";
   frames: string[];
+  source?: string;
+  location?: SourceLocation | undefined;
+  script?: string | undefined;
   lastLine: number;
   rank: number | null;
 }
@@ -76,7 +79,8 @@ export function createTracebackReader(): TracebackReader {
     // Several threads without prefixes can print their headers before any of them ends.
     const isSibling = known?.phase === "open" && known.reach === "aside" && line.number - known.lastLine < 3;
     const reach = isSibling || header.isWarning ? "aside" : (announced?.reach ?? "unknown");
-    begin(line, { reach, chain: announced?.chain ?? null, phase: "open" }).rank = header.rank;
+    const traceback = begin(line, { reach, chain: announced?.chain ?? null, phase: "open" });
+    Object.assign(traceback, { rank: header.rank, location: announced?.location, script: announced?.script });
     unfinished = reach === "aside" ? null : line;
     return true;
   }
@@ -84,12 +88,19 @@ export function createTracebackReader(): TracebackReader {
   function readFrame(line: LogLine, known: Traceback | undefined): boolean {
     const frame = parseFrame(line.body);
     if (frame === null) return false;
-    const traceback = known ?? begin(line, { reach: "unknown", chain: null, phase: "open" });
+    // A syntax error in the main script has no header.
+    const isNew =
+      known === undefined ||
+      (known.phase === "closed" && frame.reach === "top" && frame.location?.function === null);
+    const traceback = !isNew ? known : begin(line, { reach: "unknown", chain: null, phase: "open" });
     if (traceback.frames.length === 0 && traceback.reach === "unknown") traceback.reach = frame.reach;
     if (traceback.reach === "aside") unfinished = null;
     traceback.phase = "open";
     traceback.frames = [...traceback.frames.slice(-2), frame.text];
     traceback.lastLine = line.number;
+    traceback.source = "";
+    traceback.location = frame.location ?? traceback.location;
+    if (traceback.reach === "top" && frame.reach === "top") traceback.script ??= frame.location?.file;
     return true;
   }
 
@@ -101,12 +112,23 @@ export function createTracebackReader(): TracebackReader {
     if (traceback !== undefined) Object.assign(traceback, { phase: "closed", lastLine: line.number });
     lastPartLine = Number.NEGATIVE_INFINITY;
     unfinished = null;
-    const { reach = "unknown", chain = null, frames = [], rank = null } = traceback ?? {};
+    const {
+      reach = "unknown",
+      chain = null,
+      frames = [],
+      rank = null,
+      source = "",
+      location,
+      script,
+    } = traceback ?? {};
     return {
       ...raised,
       reach,
       chain,
       rank,
+      source,
+      location,
+      script,
       hasTraceback: traceback !== undefined,
       frames: frames.join("\n"),
     };
@@ -118,10 +140,11 @@ export function createTracebackReader(): TracebackReader {
     const raised = parseException(line.body, positionOf(open, distance));
     if (raised === null) {
       const followsFrame = open !== undefined && distance === 1 && line.body.startsWith("  ");
+      if (followsFrame) open.source = line.body.slice(0, 200);
       return followsFrame || isSourceCode(line.body) ? "quoted" : null;
     }
     if (open !== undefined && wrapper.test(raised.message)) {
-      begin(line, { ...open, phase: "announced" });
+      Object.assign(open, { phase: "announced", frames: [], lastLine: line.number });
       return "quoted";
     }
     // Writers without prefixes interleave, so a second message can follow the end of "the" traceback.
