@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, expect, it } from "vitest";
 import { main } from "../cli.test.kit.ts";
@@ -63,8 +63,57 @@ it("fails without a readable file", () => {
   });
 });
 
-it("explains a directory and an unsupported archive", async () => {
-  await expect(diagnoseFiles([directory])).rejects.toThrow("it is a directory");
+function treeWith(files: Readonly<Record<string, string>>): string {
+  const root = mkdtempSync(join(directory, "tree-"));
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, name)), { recursive: true });
+    writeFileSync(join(root, name), content);
+  }
+  return root;
+}
+
+const bug = 'Traceback (most recent call last):\n  File "train.py", line 9, in <module>\nKeyError: 1\n';
+
+it("reads the last attempt of every node in torchrun's directory", async () => {
+  const root = treeWith({
+    "none_old/attempt_0/0/stderr.log": log,
+    "none_a/attempt_9/0/stderr.log": log,
+    "none_a/attempt_10/0/stdout.log": "step 1\n",
+    "none_b/attempt_10/0/error.json": JSON.stringify({ message: { extraInfo: { py_callstack: bug } } }),
+  });
+  for (const path of ["", "0/stderr.log"]) utimesSync(join(root, "none_old/attempt_0", path), 1, 1);
+  for (const run of ["none_a", "none_b"]) utimesSync(join(root, run, "attempt_10"), 9, 9);
+  const report = await diagnoseFiles([root]);
+  expect(report.files).toHaveLength(2);
+  expect(diagnoseScreen(report)).toMatch(
+    /KeyError\)\nLocation +train.py:9 in <module>\n.*Skipped.*attempt_9 and 1 more/s,
+  );
+});
+
+it("reads only the logs of the latest job in a plain directory, and follows no directory link", async () => {
+  const root = treeWith({
+    "slurm-9.out": log,
+    "slurm-10.out": bug,
+    "a/rank3.txt": "",
+    "vocab.txt": log,
+    "log.py": log,
+  });
+  symlinkSync(root, join(root, "loop.log"));
+  const { files } = await diagnoseFiles([root]);
+  expect(files.map(({ file }) => relative(root, file))).toEqual(["a/rank3.txt", "slurm-10.out"]);
+});
+
+it("quotes NCCL's last error, and the error of an earlier run", async () => {
+  const nccl = bug.replace("KeyError: 1", "RuntimeError: NCCL error\nLast error:\nProxy call failed");
+  const file = fileWith(`${bug}Setting OMP_NUM_THREADS environment variable\n${nccl}`);
+  expect(diagnoseScreen(await diagnoseFiles([file]))).toMatch(
+    /last error: Proxy call failed.*earlier run.*KeyError/s,
+  );
+});
+
+it("explains an unusable directory and an unsupported archive", async () => {
+  await expect(diagnoseFiles([treeWith({ "model.pt": "" })])).rejects.toThrow("no log files");
+  await expect(diagnoseFiles([treeWith({ [`${"a/".repeat(9)}b.log`]: "" })])).rejects.toThrow("levels deep");
   await expect(diagnoseFiles([fileWith(Buffer.from("28b52ffd0000", "hex"))])).rejects.toThrow("zstdcat");
 });
 

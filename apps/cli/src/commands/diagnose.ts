@@ -9,12 +9,16 @@ export function addDiagnose(program: Command, line: CommandLine): void {
     .description(
       "Find out from its logs why a job failed, without a server. The verdict is node, network, storage, job, scheduler or unknown, or none if the logs show no failure. The exit code is 0 for every verdict, and --json prints it for scripts",
     )
-    .argument("<file...>", "Logs of one job, plain or gzip-compressed; - reads standard input")
+    .argument(
+      "<file...>",
+      "Logs of one job, plain or gzip-compressed, or their directory; - reads standard input",
+    )
     .addHelpText(
       "after",
       examples(
         "ringrift diagnose slurm-4242.out",
         "ringrift diagnose logs/rank-*.log --json",
+        "ringrift diagnose torchrun-logs/",
         "kubectl logs trainer-0 | ringrift diagnose -",
       ),
     )

@@ -94,18 +94,30 @@ function causeOf(error: unknown): string {
   const causes: Readonly<Record<string, string>> = {
     ENOENT: "no such file",
     EACCES: "permission denied",
-    EISDIR: "it is a directory; pass the log files in it",
     Z_DATA_ERROR: "the gzip data is corrupt",
   };
   return causes[(error as NodeJS.ErrnoException).code ?? ""] ?? errorText(error);
 }
 
+export function unreadableLog(name: string, cause: unknown): RingRiftError {
+  return new RingRiftError(`Failed to read ${name}: ${causeOf(cause)}`, { code: "LOG_UNREADABLE", cause });
+}
+
+/** The traceback in torchrun's `error.json`, which fits in one chunk. Any other content is left as it is. */
+function unwrapErrorFile(chunk: Uint8Array): Uint8Array {
+  try {
+    return Buffer.from(JSON.parse(Buffer.from(chunk).toString()).message.extraInfo.py_callstack.trim());
+  } catch {
+    return chunk;
+  }
+}
+
 /** A log as UTF-8, from a file or from `-`. A chunk is valid until the next one. @throws RingRiftError */
 export async function* readLog(path: string): Chunks {
   try {
-    yield* await decode(path === "-" ? readStdinChunks() : readFileChunks(path));
+    const chunks = await decode(path === "-" ? readStdinChunks() : readFileChunks(path));
+    for await (const chunk of chunks) yield path.endsWith("error.json") ? unwrapErrorFile(chunk) : chunk;
   } catch (cause) {
-    const name = path === "-" ? "standard input" : path;
-    throw new RingRiftError(`Failed to read ${name}: ${causeOf(cause)}`, { code: "LOG_UNREADABLE", cause });
+    throw unreadableLog(path === "-" ? "standard input" : path, cause);
   }
 }

@@ -6,6 +6,8 @@ import {
   type ScannedFinding,
   type Verdict,
 } from "@ringrift/diagnosis";
+import { describeLead } from "@ringrift/diagnosis/internal";
+import { findLogs } from "./log-directory.ts";
 import { readLog } from "./log-input.ts";
 
 export interface LogFile {
@@ -18,6 +20,15 @@ export interface LogEvidence extends ScannedFinding, Pick<FindingDescription, "r
   readonly file: string;
 }
 
+export type LogQuote = Pick<LogEvidence, "file" | "line" | "rank" | "text">;
+type FileFinding = ScannedFinding & { readonly file: string };
+
+interface FileScan extends Pick<LogReport, "ncclErrors" | "earlierError"> {
+  readonly log: LogFile;
+  readonly findings: readonly FileFinding[];
+  readonly lastError: LogQuote | null;
+}
+
 /** The result of `ringrift diagnose`, as `--json` prints it. */
 export interface LogReport {
   readonly schema: "ringrift.diagnosis/1";
@@ -28,9 +39,19 @@ export interface LogReport {
   readonly summary: string | null;
   readonly action: string | null;
   readonly evidence: readonly LogEvidence[];
+  /** The last frame in the user's code. */
+  readonly location: NonNullable<ScannedFinding["location"]> | null;
+  readonly ncclErrors: readonly LogQuote[];
+  /** The error of an earlier run in the same log, which was ignored. */
+  readonly earlierError: LogQuote | null;
+  /** A different error after the deciding one, which may be from a later run. */
+  readonly laterError: LogQuote | null;
   readonly files: readonly LogFile[];
+  /** The earlier attempts, runs and jobs in a directory. */
+  readonly skipped: readonly string[];
 }
 
+const maxNcclErrors = 3;
 const sampleBytes = 1024 * 1024;
 /** Text has almost no control characters other than whitespace and escape codes; random data has 10%. */
 const maxControlRatio = 0.05;
@@ -42,9 +63,7 @@ function countControlBytes(bytes: Uint8Array): number {
   );
 }
 
-async function scanFile(
-  file: string,
-): Promise<{ log: LogFile; findings: (ScannedFinding & { file: string })[] }> {
+async function scanFile(file: string): Promise<FileScan> {
   const scanner = createLogScanner();
   let sampled = 0;
   let controls = 0;
@@ -56,11 +75,15 @@ async function scanFile(
     sampled += chunk.length;
     controls += countControlBytes(chunk);
   }
-  const { findings, lineCount } = scanner.end();
+  const { findings, lineCount, ncclErrors = [], earlierError, lastError } = scanner.end();
+  const quote = ({ line, rank, text }: Omit<LogQuote, "file">): LogQuote => ({ file, line, rank, text });
   const content = controls > sampled * maxControlRatio ? "binary" : "text";
   return {
     log: { file, lines: lineCount, content: isBlank ? "empty" : content },
     findings: findings.map((finding) => ({ file, ...finding })),
+    ncclErrors: ncclErrors.map(quote),
+    earlierError: earlierError ? quote(earlierError) : null,
+    lastError: lastError ? quote(lastError) : null,
   };
 }
 
@@ -72,12 +95,40 @@ function faultyHost(deciding: readonly ScannedFinding[], rank: number | null): s
   return host !== undefined && /^(?!localhost)\w[\w.-]*$/.test(host) ? host : null;
 }
 
+/** Ranks print the same message with their own numbers. */
+function shapeOf({ text }: LogQuote): string {
+  return text.replace(/[\d\s.]+|[KMG]iB/g, "").slice(0, 80);
+}
+
+function laterError(scans: readonly FileScan[], lead: FileFinding | undefined): LogQuote | null {
+  const last = scans.find(({ log }) => log.file === lead?.file)?.lastError;
+  if (!lead || !last || last.line <= lead.line) return null;
+  return last.rank === lead.rank && shapeOf(last) !== shapeOf(lead) ? last : null;
+}
+
+/** Adds the text that only the log's owner may see. */
+function withLogText(
+  summary: string,
+  lead: FileFinding | undefined,
+  ncclErrors: readonly LogQuote[],
+): string {
+  const quoted = ncclErrors.find(
+    ({ file, line }) => file === lead?.file && line === lead.numbers?.lastErrorLine,
+  );
+  if (quoted !== undefined) return `${summary}: ${quoted.text}`;
+  return lead?.rule === "irreproducible_result" && lead.host ? `${summary} on ${lead.host}` : summary;
+}
+
 /** Diagnoses the logs of one job. @throws RingRiftError if a file cannot be read */
 export async function diagnoseFiles(paths: readonly string[]): Promise<LogReport> {
+  const selections = [];
+  for (const path of paths) selections.push(await findLogs(path));
   const scans = [];
-  for (const path of new Set(paths)) scans.push(await scanFile(path));
-  const { verdict, rank, deciding } = diagnoseLogs(scans.map(({ findings }) => findings));
-  const lead = deciding[0] === undefined ? null : describeFinding(deciding[0]);
+  for (const path of new Set(selections.flatMap(({ files }) => files))) scans.push(await scanFile(path));
+  const diagnosis = diagnoseLogs(scans.map(({ findings }) => findings));
+  const { verdict, rank, deciding } = diagnosis;
+  const lead = describeLead(diagnosis);
+  const ncclErrors = verdict === "none" ? [] : scans.flatMap((scan) => scan.ncclErrors);
   // Logs that name different causes have no single next step.
   const isConflict = verdict === "unknown" && lead?.role === "cause";
   return {
@@ -85,7 +136,9 @@ export async function diagnoseFiles(paths: readonly string[]): Promise<LogReport
     verdict,
     rank,
     host: verdict === "node" ? faultyHost(deciding, rank) : null,
-    summary: isConflict ? "The logs show different causes" : (lead?.summary ?? null),
+    summary: isConflict
+      ? "The logs show different causes"
+      : lead && withLogText(lead.summary, deciding[0], ncclErrors),
     action: isConflict
       ? "Compare the times of the lines below, and confirm that the logs belong to one job."
       : (lead?.action ?? null),
@@ -95,6 +148,13 @@ export async function diagnoseFiles(paths: readonly string[]): Promise<LogReport
         ? []
         : [{ ...finding, role: description.role, summary: description.summary }];
     }),
+    location: isConflict ? null : (deciding[0]?.location ?? null),
+    ncclErrors: [...Map.groupBy(ncclErrors, shapeOf).values()]
+      .flatMap(([first]) => first ?? [])
+      .slice(0, maxNcclErrors),
+    earlierError: scans.find((scan) => scan.earlierError)?.earlierError ?? null,
+    laterError: laterError(scans, deciding[0]),
     files: scans.map(({ log }) => log),
+    skipped: selections.flatMap(({ skipped }) => skipped),
   };
 }

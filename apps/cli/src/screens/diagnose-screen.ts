@@ -1,4 +1,4 @@
-import type { LogEvidence, LogFile, LogReport } from "../diagnose/log-report.ts";
+import type { LogEvidence, LogFile, LogQuote, LogReport } from "../diagnose/log-report.ts";
 import { cleanText } from "./clean-text.ts";
 import { tint, wrap } from "./table.ts";
 
@@ -25,6 +25,22 @@ function nameOf(file: string): string {
 function evidenceLines({ file, line, role, rank, text }: LogEvidence): string {
   const note = rank === null ? role : `${role}, rank ${rank}`;
   return `  ${nameOf(file)}:${line}  ${tint(`(${note})`, "dim")}\n${wrap(cleanText(text), 4)}`;
+}
+
+function quoteBlock(heading: string, quotes: readonly (LogQuote | null)[]): string[] {
+  const lines = quotes.flatMap((quote) =>
+    quote === null ? [] : `  ${nameOf(quote.file)}:${quote.line}\n${wrap(cleanText(quote.text), 4)}`,
+  );
+  return lines.length === 0 ? [] : [heading, ...lines];
+}
+
+function skippedNotes([first, ...others]: readonly string[]): string[] {
+  const more = others.length === 0 ? "" : ` and ${others.length} more`;
+  return first === undefined ? [] : [`Skipped earlier attempts or jobs: ${nameOf(first)}${more}.`];
+}
+
+function locationText({ file, line, function: name }: NonNullable<LogReport["location"]>): string {
+  return cleanText(`${file}:${line}${name === null ? "" : ` in ${name}`}`);
 }
 
 function unreadableNotes(files: readonly LogFile[]): string[] {
@@ -55,11 +71,12 @@ function noFailureFields({ files, evidence }: LogReport): string[] {
   return [verdict, field("Next step", advice)];
 }
 
-function failureFields({ verdict, rank, host, summary, action }: LogReport): string[] {
+function failureFields({ verdict, rank, host, summary, action, location }: LogReport): string[] {
   const exclusion = host === null ? "" : ` With Slurm, add --exclude=${host}`;
   return [
     field("Verdict", `${tint(verdict, verdict === "unknown" ? "warn" : "bad")} (${meanings[verdict]})`),
     field(verdict === "unknown" ? "Symptom" : "Cause", summary ?? ""),
+    ...(location === null ? [] : [field("Location", locationText(location))]),
     field("First failing rank", rank === null ? "not identified" : String(rank)),
     field("Next step", `${action ?? ""}${exclusion}`),
   ];
@@ -69,7 +86,10 @@ export function diagnoseScreen(report: LogReport): string {
   const blocks = [
     report.verdict === "none" ? noFailureFields(report) : failureFields(report),
     report.evidence.length === 0 ? [] : ["Deciding lines", ...report.evidence.map(evidenceLines)],
-    unreadableNotes(report.files),
+    quoteBlock("NCCL's last error (can be an earlier warning)", report.ncclErrors),
+    quoteBlock("Last error (the log may hold several runs)", [report.laterError]),
+    quoteBlock("Ignored error of an earlier run (the log holds several runs)", [report.earlierError]),
+    [...skippedNotes(report.skipped), ...unreadableNotes(report.files)],
   ];
   return blocks.flatMap((lines) => (lines.length === 0 ? [] : [lines.join("\n")])).join("\n\n");
 }
