@@ -66,6 +66,7 @@ export function fitsFailure(fault: LinkedFault, part: JobOutcome, failure: Sympt
   // A broken port also fails the ranks at the other end.
   if (role === "storage" && (origin ?? part.nodeId) !== part.nodeId) return false;
   const [lead] = log.deciding;
+  if (lead?.refinedRule === "gpu_occupied") return false;
   const isNew = isFresh(fault, part);
   const rules = symptoms.get(fault.kind);
   // A disk that has long been almost full is not the one that ran out of space.

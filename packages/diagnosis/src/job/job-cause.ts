@@ -7,7 +7,7 @@ import {
   rankEnds,
   type Verdict,
 } from "@ringrift/protocol/internal";
-import { describeFinding, type FindingDescription } from "../core/description.ts";
+import { describeFinding, describeLead, type FindingDescription } from "../core/description.ts";
 import { type Diagnosis, diagnoseLogs } from "../core/judge/diagnosis.ts";
 import { evictionCauses } from "./evictions.ts";
 import { hasInvalidLoss } from "./failure.ts";
@@ -61,12 +61,11 @@ export function collectEvidence(outcomes: readonly JobOutcome[], hang?: JobHang)
       .filter((fault) => fault.link !== "node" || fitsFailure(fault, part, symptoms))
       .map((fault) => ({ fault, part })),
   );
-  const [lead] = log.deciding;
   return {
     parts,
     log,
     hang,
-    lead: lead === undefined ? null : describeFinding(lead),
+    lead: describeLead(log),
     faults: faults.sort((a, b) => a.fault.at - b.fault.at),
   };
 }

@@ -7,6 +7,7 @@ import { isRank, isSameProcess, type KnownRank } from "../ranks/known-rank.ts";
 import { type RunEnd, takeEndedRuns } from "../ranks/run-end.ts";
 import { RunEnds, withFaults } from "../ranks/run-ends.ts";
 import { nextEndedJobs } from "./ended-jobs.ts";
+import { GpuHolders, type GpuUsers } from "./gpu-holders.ts";
 import { composeOutcome, type Outcome, type RunOutput } from "./job-outcome.ts";
 import { createLaunches, type Launches } from "./launches.ts";
 import type { NodeEvidence } from "./linked-faults.ts";
@@ -50,7 +51,7 @@ interface Ranks {
 
 export interface ExitWatch extends Pick<Launches, "takeSuperseded"> {
   findLaunches(known: readonly KnownRank[], signal: AbortSignal): Promise<void>;
-  look(ranks: Ranks, node: NodeEvidence, now: number, signal: AbortSignal): Promise<Exits>;
+  look(ranks: Ranks, node: NodeEvidence & GpuUsers, now: number, signal: AbortSignal): Promise<Exits>;
   /** The ranks whose record is not published yet. */
   held(): readonly KnownRank[];
 }
@@ -61,6 +62,7 @@ export function createExitWatch(options: ExitWatchOptions): ExitWatch {
   const launches = createLaunches(hostRoot, options.jobOfPod);
   const outputs = options.readJobOutput === true ? createJobOutputs(hostRoot, nowSeconds) : null;
   const ends = new RunEnds(createSchedulerEnd(options.readPodEnd));
+  const holders = new GpuHolders();
   let endedJobs = options.endedJobsBefore ?? [];
   let seen: readonly KnownRank[] = [];
 
@@ -68,11 +70,13 @@ export function createExitWatch(options: ExitWatchOptions): ExitWatch {
     group: readonly KnownRank[],
     signal: AbortSignal,
     isSuperseded = false,
-  ): Promise<RunOutput> =>
-    (await outputs?.read(group, signal, isSuperseded)) ?? {
+  ): Promise<RunOutput> => {
+    const { status, logs }: RunOutput = (await outputs?.read(group, signal, isSuperseded)) ?? {
       status: "disabled",
       logs: [await scanReportedErrors(group)],
     };
+    return { status, logs: logs.map((log) => log.map((finding) => holders.explain(finding, group))) };
+  };
 
   /** A script that runs after the training must not take the job's final state away from it. */
   function addLaunch(exit: NewExit, isSuperseded: boolean, now: number): void {
@@ -98,6 +102,7 @@ export function createExitWatch(options: ExitWatchOptions): ExitWatch {
         if (now - (rank.startedAt ?? 0) < startupSeconds || !seen.some((one) => isSameProcess(one, rank)))
           await outputs?.hold(rank, signal);
       seen = running;
+      holders.update(node, [known, ...ended, ...superseded].flat());
       const hasRestarted = (group: readonly KnownRank[]): boolean =>
         group.every(({ startedAt }) => startedAt !== null && startedAt < bootedAt - 5);
       const exitOf = async (group: readonly KnownRank[], isSuperseded = false): Promise<NewExit> => ({

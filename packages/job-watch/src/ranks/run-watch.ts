@@ -125,7 +125,7 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
       parts = endedParts(parts, ended.filter(isTraining).flat(), now);
       const records = await exits.look(
         { known, ended, superseded, bootedAt },
-        { faults, gpuErrors, oomKills, checks },
+        { faults, gpuErrors, oomKills, checks, gpus, jobs },
         now,
         signal,
       );
