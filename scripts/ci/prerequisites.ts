@@ -63,6 +63,14 @@ const table = {
   "Slurm 24.11": fromDebian("slurm24.11", "srun", "trixie", "slurmctld", "slurmd", "slurm-client"),
   PyTorch: { isPresent: hasFile("/usr/lib/python3/dist-packages/torch"), debian: "python3-torch" },
   "PyTorch 2": fromConda("pytorch2", "torchrun", "pytorch-cpu>=2", "py-spy", "numpy"),
+  "training frameworks": fromConda(
+    "frameworks",
+    "accelerate",
+    "pytorch-cpu>=2",
+    "transformers",
+    "accelerate",
+    "lightning",
+  ),
   "CNI plugins": { isPresent: hasFile("/usr/lib/cni/bridge"), debian: "containernetworking-plugins" },
   libfaketime: { isPresent: hasFile("/usr/lib/*/faketime/libfaketime.so.1"), debian: "libfaketime" },
   "libstdc++ for arm64": {

@@ -249,6 +249,7 @@ export const suites: readonly Suite[] = [
     include: platform("training stuck-or-at-work watched-loaders python-versions stacks hangs-together"),
     needs: ["root", "PyTorch", "PyTorch 2", "Python 3.8", "Python 3.14"],
   },
+  { name: "frameworks", tier: "full", include: platform("frameworks"), needs: ["training frameworks"] },
   // Agents of other suites would find its OOM kill in the kernel log.
   {
     name: "job-ends",

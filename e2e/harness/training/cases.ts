@@ -94,6 +94,7 @@ export const libraryCases: readonly RunCase[] = [
   { command: "real-notebook.py", says: "Idle" },
   { command: "torchrun.py", says: "Stuck: rank 2 is blocked in the data loader" },
   lightning("data-hangs", "Stuck: rank 1 is blocked in the data loader"),
+  lightning("step-hangs", "Stuck: rank 1 is sleeping"),
   lightning("evaluation-works", "Evaluating"),
   lightning("evaluation-hangs", "Stuck: rank 1 is sleeping"),
   lightning("checkpoint-works", "Saving a checkpoint"),

@@ -41,7 +41,9 @@ if library == "lightning":
             super().__init__()
             self.model = Model(1, 1)
 
-        def training_step(self, batch):
+        def training_step(self, batch, index):
+            if index == 49:  # within an accumulation, so the other rank finishes this batch
+                at("step")
             return self.model(**batch)["loss"]
 
         def validation_step(self, batch):
@@ -56,7 +58,7 @@ if library == "lightning":
     # It starts its second rank by itself.
     callbacks = [pl.callbacks.ModelCheckpoint(save_weights_only=True), ringrift.Lightning()]
     quiet = dict(logger=False, enable_progress_bar=False, num_sanity_val_steps=0)
-    trainer = pl.Trainer(accelerator="cpu", devices=2, strategy="ddp", max_epochs=2, callbacks=callbacks, **quiet)
+    trainer = pl.Trainer(accelerator="cpu", devices=2, strategy="ddp", max_epochs=2, accumulate_grad_batches=4, callbacks=callbacks, **quiet)
     trainer.fit(Module(), DataLoader(train), DataLoader(check))
 elif library == "trainer":
     from transformers import Trainer, TrainingArguments

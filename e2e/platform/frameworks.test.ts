@@ -1,0 +1,88 @@
+import { execFile, execFileSync, spawn } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { homedir, tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { parseStatusFile } from "@ringrift/job-watch/test-kit";
+import type { AlertList, JobDetail, PastJobList } from "@ringrift/protocol";
+import { expect, it, onTestFinished } from "vitest";
+import { todaysPrograms } from "../harness/cluster/program.ts";
+import { libraryCases } from "../harness/training/cases.ts";
+import { trainerModule } from "../harness/training/training.ts";
+import { type Watch, watchCases, withWatch } from "../harness/training/watch-cases.ts";
+
+const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache");
+const python = join(cache, "ringrift-programs/frameworks/bin/python3");
+const script = join(import.meta.dirname, "../harness/training/diverge.py");
+const polling = { timeout: 300_000, interval: 1000 };
+
+async function checkDivergence(
+  { folder, runs, server }: Watch,
+  framework: string,
+  id: string,
+): Promise<void> {
+  const get = async <T>(path: string): Promise<T> =>
+    (await (await fetch(`${server}/v1/${path}`)).json()) as T;
+  const cwd = join(folder, framework);
+  const firstRuns = join(cwd, "runs");
+  mkdirSync(firstRuns, { recursive: true });
+  const env = {
+    PATH: process.env.PATH,
+    HOME: cwd,
+    PYTHONPATH: trainerModule,
+    PYTHONDONTWRITEBYTECODE: "1",
+    OMP_NUM_THREADS: "1",
+    HF_HUB_OFFLINE: "1",
+  };
+  await promisify(execFile)(python, [script, framework, "first"], {
+    cwd,
+    env: { ...env, RINGRIFT_RUNS: firstRuns },
+  });
+  const first = parseStatusFile(readFileSync(join(firstRuns, readdirSync(firstRuns)[0] ?? "")), 0);
+  expect(first?.progress, framework).toMatchObject({ step: 6, loss: 2, checkpoint: { step: 6 } });
+
+  const child = spawn(python, [script, framework, "resume"], {
+    cwd,
+    env: { ...env, RINGRIFT_RUNS: runs, SLURM_JOB_ID: id },
+    stdio: "ignore",
+  });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const advice = "checkpoint at step 12,";
+  const alertAction = async () =>
+    (await get<AlertList>("alerts")).alerts.find(
+      ({ subject, kind }) => subject === `job:slurm:${id}` && kind === "loss_invalid",
+    )?.action;
+  await expect.poll(alertAction, { ...polling, message: framework }).toContain(advice);
+  const progress = async () => (await get<JobDetail>(`jobs/${id}`)).job.progress;
+  await expect.poll(async () => (await progress())?.checkpoint?.step, polling).toBeGreaterThan(20);
+  // At most 180 steps and 600 batches fit into a minute.
+  expect((await progress())?.stepsPerMinute, framework).toBeLessThan(200);
+
+  child.kill("SIGKILL");
+  await expect
+    .poll(async () => JSON.stringify(await get<PastJobList>(`past-jobs?job=${id}`)), polling)
+    .toContain(advice);
+}
+
+it("resumed runs with gradient accumulation report optimizer steps and the last checkpoint before a NaN", async () => {
+  await withWatch((watch) =>
+    Promise.all(
+      ["trainer", "lightning", "accelerate"].map((name, index) =>
+        checkDivergence(watch, name, `710${index}`),
+      ),
+    ),
+  );
+}, 900_000);
+
+it("a hang names the stalled rank, also with the released ringrift.py", async () => {
+  const released = mkdtempSync(join(tmpdir(), "ringrift-client-"));
+  onTestFinished(() => rmSync(released, { recursive: true }));
+  const archive = join(import.meta.dirname, "../released/ringrift-d2f7883d.tgz");
+  execFileSync("tar", ["-xzf", archive, "-C", released, "--strip-components=2", "package/dist/ringrift.py"]);
+  const cases = libraryCases.filter(({ command }) => /-(?:data|step)-hangs$/.test(command));
+  const older = cases
+    .filter(({ command }) => command.endsWith("lightning-step-hangs"))
+    .map((one) => ({ ...one, env: { PYTHONPATH: released } }));
+  const outcomes = await watchCases([...cases, ...older], python, todaysPrograms, 60);
+  expect(outcomes.filter(({ isRight }) => !isRight)).toEqual([]);
+}, 900_000);
