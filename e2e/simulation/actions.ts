@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { type FaultName, faultTypes, outage } from "./world/faults.ts";
 import type { Host } from "./world/host.ts";
 import { receiverNames } from "./world/receivers.ts";
+import { TrainingJob } from "./world/training.ts";
 import type { World } from "./world/world.ts";
 
 /** One kind of step. An action that does not apply to the world's state does nothing, so any sequence is valid. */
@@ -89,6 +90,29 @@ export const actions: Readonly<Record<string, Action>> = {
       after(step.seconds, () => host[counter]--);
     }
   }),
+  train: action(
+    {
+      node,
+      problem: fc.constantFrom("hung", "hung", "diverged", "training"),
+      seconds: fc.constantFrom(40, 90, 200),
+      end: fc.constantFrom("failed", "failed", "canceled", "restart", "training", "resumeAndFail"),
+    },
+    (world, { node, problem, seconds, end }) => {
+      const host = world.host(node);
+      // More failures of one user would be held for an hourly summary.
+      if (host.absence || world.jobs.length >= 6) return;
+      const job = new TrainingJob(world.jobs.length, host.id, (outcome) => host.agent.recordJobEnd(outcome));
+      host.training.push(job);
+      after(20, () => job.become(problem));
+      after(20 + seconds, () =>
+        end === "restart" ? job.restart() : job.become(end === "resumeAndFail" ? "training" : end),
+      );
+      if (end === "resumeAndFail") after(80 + seconds, () => job.become("failed"));
+    },
+  ),
+  ownerOutage: action({ mode, seconds }, ({ ownerReceiver }, { mode, seconds }) =>
+    ownerReceiver.outage.begin(mode, Math.min(seconds, 200)),
+  ),
   acknowledge: action({ index: fc.nat(3) }, ({ operator }, { index }) => operator.acknowledge(index)),
   silence: action(
     { node, by: fc.constantFrom("node", "rack", "gpu_lost", "node_down"), seconds },

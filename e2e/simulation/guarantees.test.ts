@@ -5,7 +5,7 @@ import { runCommand } from "./run-command.ts";
 test("the scenarios of seeds 1 to 70 keep and exercise every guarantee", async () => {
   const output = await runCommand("--seed 1 --runs 70");
   expect(output).toContain("70 scenarios passed");
-  for (const guarantee of [1, 2, 3, 4, 5, 6, 7])
+  for (const guarantee of [1, 2, 3, 4, 5, 6, 7, 8])
     expect(output).toMatch(new RegExp(`^ *\\d+  ${guarantee} `, "m"));
 });
 

@@ -65,6 +65,10 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     guarantee: 5,
     edits: [["protocol/src/faults/host-faults.ts", "needsInspection: true,", ""]],
   },
+  "failed-job-recovered": {
+    guarantee: 8,
+    edits: [["orchestrator/src/alerts/resolution.ts", "facts.jobResolution?.(alert)", "undefined"]],
+  },
   "repeated-notification": {
     guarantee: 6,
     edits: [["../apps/health-server/src/compose-server.ts", "notifier.isSending ||", ""]],

@@ -126,3 +126,21 @@ test.each([
   expect(violation, timeline.join("\n")).toBeNull();
   expect(exercised.get("7 Storage handover: handovers") ?? 0).toBe(handovers);
 });
+
+test.each([
+  ["training", "recovered", ["STUCK", "RESUMED"]],
+  ["failed", "failed", ["STUCK", "FAILED"]],
+  ["restart", "restarted", ["STUCK", "RESTARTED"]],
+  ["canceled", "ended", ["STUCK", "ENDED"]],
+  ["resumeAndFail", "failed", ["STUCK", "RESUMED", "FAILED"]],
+])("a hang followed by %s closes as %s, despite a server restart", async (end, resolution, toOwner) => {
+  const steps = [
+    step(0, "train", { problem: "hung", seconds: 200, end }),
+    step("ownerNotification", "stopLeader", { seconds: 3 }),
+  ];
+  const { violation, timeline } = await runScenario({ ...scenario(steps), tailSeconds: 300 });
+  const text = timeline.join("\n");
+  expect(violation, text).toBeNull();
+  expect(text.match(/(?<=webhook \(\w+\): )\w+/g), text).toEqual(["critical", resolution]);
+  expect(text.match(/(?<=to user0: )\w+/g), text).toEqual(toOwner);
+});

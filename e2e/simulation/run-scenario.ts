@@ -7,6 +7,7 @@ import { delivery } from "./guarantees/delivery.ts";
 import { confirmFaults } from "./guarantees/expectations.ts";
 import type { Guarantee, Sample } from "./guarantees/guarantee.ts";
 import { handover } from "./guarantees/handover.ts";
+import { jobOutcomes } from "./guarantees/job-outcomes.ts";
 import { quiet } from "./guarantees/quiet.ts";
 import { resolution } from "./guarantees/resolution.ts";
 import { safeReturn } from "./guarantees/safe-return.ts";
@@ -23,6 +24,7 @@ export const guarantees: Readonly<Record<string, Guarantee>> = {
   "5 Safe return": safeReturn,
   "6 Quiet": quiet,
   "7 Storage handover": handover,
+  "8 True job outcomes": jobOutcomes,
 };
 
 const sampleSeconds = 9;
@@ -67,7 +69,9 @@ export async function runScenario(
   });
   const restoreHttp = interceptHttp(
     async ({ hostname }, body) =>
-      (await world.receivers.find(({ name }) => name === hostname)?.receive(body)) ?? 404,
+      (await [...world.receivers, world.ownerReceiver]
+        .find(({ name }) => name === hostname)
+        ?.receive(body)) ?? 404,
   );
   let samples = 0;
   async function check(): Promise<void> {

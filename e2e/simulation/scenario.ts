@@ -66,7 +66,11 @@ function steps(
   return fc.array(fc.oneof(...names.split(" ").map(step)), { minLength, maxLength, size: "max" });
 }
 
-const all = Object.keys(actions).join(" ");
+/** The simulated scheduler does not know training jobs, so they are not combined with repairs. */
+const training = ["train", "ownerOutage"];
+const all = Object.keys(actions)
+  .filter((name) => !training.includes(name))
+  .join(" ");
 const faults = "loseGpu loseGpu fault fault fault recover recover recover";
 /** A lost GPU, and further steps that nearly all hit the same node. */
 const repair = (disturbances: string): fc.Arbitrary<Step[]> =>
@@ -121,6 +125,16 @@ export const scenarios: fc.Arbitrary<Scenario> = fc.oneof(
     steps("fillDisks fillDisks fillDisks loseGpu fault recover crashLeader", anyTime, 8),
     [3],
     [200, 700],
+  ),
+  profile(
+    steps(
+      `${"train ".repeat(8)}ownerOutage receiverOutage acknowledge cutPower disconnect ${failovers}`,
+      soon,
+      8,
+      2,
+    ),
+    [1, 3],
+    [550],
   ),
   profile(repair(all), [1, 1, 3], [450]),
   profile(repair(whileRepairing), [1], [450]),

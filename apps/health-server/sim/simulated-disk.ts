@@ -44,7 +44,11 @@ export class SimulatedDisk {
       problem: () => (this.isFull ? "The disk is full." : null),
       jobIndex: () => jobs,
     });
-    const jobs = { update: async () => undefined, scan: async function* () {} };
+    // Without an index, job queries read the events.
+    const jobs = {
+      update: () => Promise.reject(new Error("The job index is not simulated.")),
+      scan: async function* () {},
+    };
     const usage: Partial<UsageStore> = {
       exclusive: never,
       headers: never,

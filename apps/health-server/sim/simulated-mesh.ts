@@ -5,6 +5,7 @@ import { meshStatus } from "@ringrift/overview/test-kit";
 import {
   type AgentAnswer,
   type AgentQuestion,
+  type HistoryMessage,
   leaderViewSchema,
   type NodeReport,
   RingRiftError,
@@ -21,6 +22,8 @@ const reconnectSeconds = 2;
 export interface MeshAgent {
   readonly id: string;
   report(): NodeReport;
+  /** All events that it has recorded, if any. */
+  events?(): HistoryMessage | undefined;
   respond(request: AgentQuestion): Promise<AgentAnswer>;
 }
 
@@ -91,8 +94,10 @@ export class SimulatedMesh {
   }
 
   report(agent: MeshAgent): void {
-    if (this.#agents.has(agent.id) && [...this.#peers].some(({ hasAgents }) => hasAgents))
-      this.#fromAgents({ type: "report", nodeId: agent.id, report: agent.report() });
+    if (!this.#agents.has(agent.id) || ![...this.#peers].some(({ hasAgents }) => hasAgents)) return;
+    this.#fromAgents({ type: "report", nodeId: agent.id, report: agent.report() });
+    const message = agent.events?.();
+    if (message) this.#fromAgents({ type: "history", nodeId: agent.id, role: "agent", message });
   }
 
   /** The mesh of a server that is starting. */

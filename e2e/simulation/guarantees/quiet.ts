@@ -89,6 +89,7 @@ function lastTrouble(world: World): number {
   return Math.max(
     ...ofHosts.map((until) => until ?? now()),
     ...ofServices,
+    ...world.jobs.map(({ current }) => (/hung|diverged/.test(current.state) ? now() : current.at)),
     world.servers.leaderlessUntil,
     world.servers.fullUntil,
   );
@@ -105,7 +106,7 @@ function isRoutine({ scheduler, servers }: World, { how, isPlanned, since, until
   return isPlanned && !isOrderLost && Math.max(scheduler.outage.until, servers.leaderlessUntil) < since;
 }
 
-function hasCause(world: World, { node, kind }: NotifiedAlert): boolean {
+function hasCause(world: World, { node, kind, subject }: NotifiedAlert): boolean {
   const hosts = world.hosts.filter(({ id }) => node === null || node === id);
   const wasAway = (host: Host, how: Absence["how"], seconds: number): boolean =>
     host.absences.some((absence) => {
@@ -126,6 +127,13 @@ function hasCause(world: World, { node, kind }: NotifiedAlert): boolean {
       return hosts.some((host) => wasAway(host, "left", 180));
     case "agent_stopped":
       return hosts.some((host) => wasAway(host, "killed", 0));
+    case "job_stuck":
+    case "loss_invalid":
+      return world.jobs.some(
+        ({ id, history }) =>
+          subject.endsWith(id) &&
+          history.some(({ state }) => state === (kind === "job_stuck" ? "hung" : "diverged")),
+      );
     case "server_cannot_save":
       return world.servers.fullUntil > 0;
     case "no_leader":

@@ -1,19 +1,24 @@
 import { after, type Disconnection, now, sleep } from "@ringrift/health-server/test-kit";
+import { pageOf } from "@ringrift/history/internal";
 import { type HostActions, type MaintenanceRecord, NodeMaintenance } from "@ringrift/maintenance/internal";
 import {
   type AgentAnswer,
   type AgentQuestion,
   createFault,
+  type HistoryMessage,
   type NodeReport,
   type OpenFault,
+  type RecordedEvent,
   RingRiftError,
 } from "@ringrift/protocol";
-import type { Maintenance } from "@ringrift/protocol/internal";
+import type { JobOutcome, Maintenance } from "@ringrift/protocol/internal";
 import type { Environment } from "./environment.ts";
 import { type Fault, outage } from "./faults.ts";
+import type { TrainingJob } from "./training.ts";
 
 const initialChecksSeconds = 4;
 const reportIntervalSeconds = 10;
+const jobEndSeconds = 12;
 const evidenceSeconds = 15;
 const validationSeconds = 60;
 
@@ -25,6 +30,7 @@ interface AgentHost {
   readonly rack: string;
   readonly bootId: string;
   readonly activeFaults: readonly Fault[];
+  readonly training: readonly TrainingJob[];
   readonly strayProcesses: number;
   readonly failsUnderLoad: boolean;
   isForgotten: boolean;
@@ -47,6 +53,7 @@ export class SimulatedAgent {
   #maintenance: NodeMaintenance | null = null;
   #record: MaintenanceRecord = { version: 1 };
   #savedFaults: readonly SavedFault[] = [];
+  readonly #events: RecordedEvent[] = [];
   #runs = 0;
   #startedAt = 0;
   #reportedAt = 0;
@@ -117,12 +124,26 @@ export class SimulatedAgent {
       labels: { rack: this.#host.rack },
       expectedGpus: 8,
       jobs: [],
+      runs: this.#host.training.flatMap((job) => (job.isRunning ? job.run() : [])),
       checks: [],
       pendingChecks: isStarting ? ["gpu", "kernel-log"] : [],
       state: isStarting && faults.length === 0 ? "unknown" : state,
       faults,
       maintenance: this.#reported(),
     };
+  }
+
+  /** The record follows the exit, after the other ranks have exited and the output was read. */
+  recordJobEnd(outcome: JobOutcome): void {
+    after(jobEndSeconds, () => {
+      const origin = { emitter: this.id, start: 1, number: this.#events.length + 1 };
+      this.#events.push({ ...origin, time: now(), epoch: null, name: "JOB_OUTCOME", data: { ...outcome } });
+      this.sendReport();
+    });
+  }
+
+  events(): HistoryMessage | undefined {
+    return pageOf({ emitter: this.id, start: 1, upTo: 0 }, this.#events, now()) ?? undefined;
   }
 
   async respond(request: AgentQuestion): Promise<AgentAnswer> {

@@ -24,12 +24,22 @@ export interface WebhookPayload {
   };
 }
 
+export interface OwnerPayload {
+  readonly id: string;
+  readonly data: {
+    readonly user: string;
+    readonly title: string;
+    readonly events: readonly { readonly type: string; readonly jobs: readonly string[] }[];
+  };
+}
+
 type NodeEffect = "drain" | "approval" | "reboot" | "boot" | "validation" | "undrain";
 
 /** Something that is about to happen in the world. Drains, undrains and reboots are those of the automation. */
 export type Effect =
   | { readonly type: NodeEffect; readonly node: string }
   | { readonly type: "handover"; readonly from: string; readonly to: string }
+  | { readonly type: "ownerNotification"; readonly payload: OwnerPayload }
   | { readonly type: "notification"; readonly payload: WebhookPayload };
 
 export interface Environment {

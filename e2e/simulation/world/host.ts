@@ -2,6 +2,7 @@ import { after, type Disconnection, now } from "@ringrift/health-server/test-kit
 import { SimulatedAgent } from "./agent.ts";
 import type { Environment } from "./environment.ts";
 import { type Fault, type FaultType, outage } from "./faults.ts";
+import type { TrainingJob } from "./training.ts";
 
 export const shutdownSeconds = 15;
 const bootSeconds = 150;
@@ -26,6 +27,8 @@ export class Host {
   readonly absences: Absence[] = [];
   /** Those after the first. */
   readonly boots: { readonly id: string; readonly at: number; readonly isUnexpected: boolean }[] = [];
+  /** Including ended ones. */
+  readonly training: TrainingJob[] = [];
   isPowered = true;
   jobs = 0;
   /** GPU processes that the scheduler does not know. */
@@ -104,6 +107,7 @@ export class Host {
     if (this.absence === undefined) this.#leave(how, isPlanned);
     this.agent.stop();
     this.isPowered = false;
+    for (const job of this.training) job.become("failed");
     after(seconds, () => this.#boot(how === "silent"));
   }
 

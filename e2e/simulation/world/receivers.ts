@@ -1,14 +1,15 @@
 import { now, sleep } from "@ringrift/health-server/test-kit";
-import type { Environment, NotifiedAlert, WebhookPayload } from "./environment.ts";
+import type { Environment, NotifiedAlert, OwnerPayload, WebhookPayload } from "./environment.ts";
 import { ServiceOutage } from "./outage.ts";
 
 export const receiverNames = ["webhook", "pagerduty", "alertmanager"] as const;
-export type ReceiverName = (typeof receiverNames)[number];
+export type ReceiverName = (typeof receiverNames)[number] | "owners";
 
 export const receiverRules = `receivers:
   webhook: { target: "http://webhook/", besideAlertmanager: true }
   pagerduty: { target: "http://key@pagerduty/", severity: critical, besideAlertmanager: true }
   alertmanager: http://alertmanager/
+  owner-webhook: http://owners/
 `;
 
 const responseSeconds = 0.1;
@@ -59,6 +60,8 @@ export class SimulatedReceiver {
     if (mode === "refuses") return 503;
     if (this.name === "webhook") this.#receiveWebhook(body as WebhookPayload);
     else if (this.name === "pagerduty") this.#receiveEvent(body as PagerDutyEvent);
+    else if (this.name === "owners")
+      this.#environment.record({ type: "ownerNotification", payload: body as OwnerPayload });
     else this.#receiveAlerts(body as AlertmanagerAlert[]);
     await sleep(mode === null ? responseSeconds : timeoutSeconds);
     if (mode !== null) throw new DOMException("The operation timed out.", "TimeoutError");

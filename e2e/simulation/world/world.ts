@@ -5,6 +5,7 @@ import { Operator } from "./operator.ts";
 import { alertText, receiverNames, receiverRules, SimulatedReceiver } from "./receivers.ts";
 import { SimulatedScheduler } from "./scheduler.ts";
 import { Servers } from "./servers.ts";
+import type { TrainingJob } from "./training.ts";
 
 export interface Setup {
   readonly nodes: number;
@@ -23,6 +24,7 @@ export class World {
   readonly hosts: readonly Host[];
   readonly scheduler: SimulatedScheduler;
   readonly receivers: readonly SimulatedReceiver[];
+  readonly ownerReceiver: SimulatedReceiver;
   readonly servers: Servers;
   readonly operator: Operator;
   readonly timeline: string[] = [];
@@ -50,6 +52,7 @@ export class World {
     this.hosts = Array.from({ length: setup.nodes }, (_, index) => createHost(index, setup, environment));
     this.scheduler = new SimulatedScheduler(this.hosts, environment);
     this.receivers = receiverNames.map((name) => new SimulatedReceiver(name, environment));
+    this.ownerReceiver = new SimulatedReceiver("owners", environment);
     this.servers = new Servers({ ...environment, ids, rules, scheduler: this.scheduler, onError });
     this.operator = new Operator(this.servers);
     this.onEffect(
@@ -66,6 +69,10 @@ export class World {
         if (!host.isMember) host.removedAt = now();
       }
     }, 1000);
+  }
+
+  get jobs(): readonly TrainingJob[] {
+    return this.hosts.flatMap(({ training }) => training);
   }
 
   /** By ID, or by any index. */
@@ -95,6 +102,8 @@ function createHost(index: number, { names }: Setup, environment: Environment): 
 
 function effectText(effect: Effect): string {
   if (effect.type === "handover") return `${effect.from} hands over to ${effect.to}`;
+  if (effect.type === "ownerNotification")
+    return `to ${effect.payload.data.user}: ${effect.payload.data.title}`;
   if (effect.type !== "notification") return `${effect.type} of ${effect.node}`;
   const { reason, alerts } = effect.payload.data;
   return `webhook (${reason}): ${alerts.map((alert) => `${alert.resolution ?? alert.severity} ${alertText(alert)}`).join(" | ")}`;

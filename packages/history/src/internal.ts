@@ -1,5 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
+export { pageOf } from "./core/event-pages.ts";
 export { HistoryRepair } from "./repair/history-repair.ts";
 export type { Replica } from "./repair/replica.ts";
 export { type DatabaseSize, type DatabaseSpace, databaseSpace } from "./store/database-space.ts";

@@ -1,0 +1,106 @@
+import { now } from "@ringrift/health-server/test-kit";
+import type { NodeRank, NodeRun } from "@ringrift/protocol";
+import type { JobOutcome } from "@ringrift/protocol/internal";
+
+export type JobState = "training" | "hung" | "diverged" | "failed" | "canceled";
+
+/** An instrumented Slurm job with two ranks on one host. */
+export class TrainingJob {
+  readonly id: string;
+  readonly user: string;
+  readonly node: string;
+  readonly history: { readonly state: JobState; readonly at: number }[] = [{ state: "training", at: now() }];
+  #startedAt = now();
+  readonly #onEnd: (outcome: JobOutcome) => void;
+
+  constructor(number: number, node: string, onEnd: (outcome: JobOutcome) => void) {
+    this.id = String(100 + number);
+    this.user = `user${number % 2}`;
+    this.node = node;
+    this.#onEnd = onEnd;
+  }
+
+  get current(): TrainingJob["history"][number] {
+    return this.history.at(-1) as TrainingJob["history"][number];
+  }
+
+  get isRunning(): boolean {
+    return this.current.state !== "failed" && this.current.state !== "canceled";
+  }
+
+  become(state: JobState): void {
+    if (!this.isRunning) return;
+    this.history.push({ state, at: now() });
+    if (!this.isRunning) this.#onEnd(this.#outcome(state === "failed" ? "failed" : "cancelled"));
+  }
+
+  /** The attempt fails, and its launcher starts the next one. */
+  restart(): void {
+    if (!this.isRunning) return;
+    this.#onEnd(this.#outcome(null));
+    this.history.push({ state: "failed", at: now() }, { state: "training", at: now() });
+    this.#startedAt = now();
+  }
+
+  run(): NodeRun {
+    const ranks = [0, 1].map((rank) => this.#rank(rank));
+    return {
+      ...this.#owner(),
+      command: "train.py",
+      seenAt: now(),
+      startedAt: this.#startedAt,
+      world: 2,
+      ranks,
+    };
+  }
+
+  #owner(): JobOutcome["job"] {
+    return { kind: "slurm", id: this.id, name: `run-${this.id}`, user: this.user };
+  }
+
+  #rank(rank: number): NodeRank {
+    const { state, at } = this.current;
+    const stepAt = state === "hung" ? at : now();
+    const steps = Math.floor(stepAt - this.#startedAt);
+    const progress: NodeRank["progress"] = {
+      ...{
+        step: steps,
+        steps,
+        stepAt,
+        phaseAt: stepAt,
+        stepSeconds: 1,
+        longestStepSeconds: 1,
+        ownSeconds: 0.1,
+      },
+      ...{
+        longestCheckpointSeconds: null,
+        longestEvaluationSeconds: null,
+        pausedUntil: null,
+        checkpoint: null,
+      },
+      phase: state === "hung" && rank === 1 ? "data" : "step",
+      loss: state === "diverged" ? "NaN" : 2,
+      invalidLossSince: state === "diverged" ? at : null,
+    };
+    return {
+      pid: 10 + rank,
+      rank,
+      gpu: null,
+      process: "running",
+      processAt: this.#startedAt,
+      load: null,
+      progress,
+    };
+  }
+
+  #outcome(state: "failed" | "cancelled" | null): JobOutcome {
+    return {
+      ...{ nodeId: this.node, job: this.#owner(), gpus: 2, ranks: 2, world: 2, rankIds: [0, 1] },
+      ...{ startedAt: this.#startedAt, firstExitAt: now(), endedAt: now(), lastSeenAt: now() - 1 },
+      ...{ first: null, step: null, loss: null, checkpoint: null, faults: [], logs: [] },
+      failed: state === "cancelled" ? null : true,
+      scheduler: state && { state },
+      output: "read",
+    };
+  }
+}
