@@ -274,6 +274,13 @@ export const suites: readonly Suite[] = [
     needs: ["root", "cgroup v1", "PyTorch 2", "munged", "slurmctld", "slurmd", "srun"],
     isExclusive: true,
   },
+  {
+    name: "job-owners",
+    tier: "full",
+    include: platform("job-owners"),
+    needs: ["root", "cgroup v1", "munged", "slurmctld", "slurmd"],
+    isExclusive: true,
+  },
   { name: "libraries", tier: "full", include: platform("libraries"), needs: ["etcd"] },
   // Packing replaces the `dist` directories that other suites read.
   { name: "packed-links", tier: "full", include: platform("packed-links"), needs: [], isExclusive: true },

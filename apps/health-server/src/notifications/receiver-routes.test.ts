@@ -1,6 +1,6 @@
 import { AlertMessages, completeReceiver } from "@ringrift/notify";
 import { applyProposal, proposalText, receivers } from "@ringrift/orchestrator";
-import type { ReceiverList } from "@ringrift/protocol";
+import { type ReceiverList, RingRiftError } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addReceiverRoutes } from "./receiver-routes.ts";
@@ -114,4 +114,29 @@ it.each([
   const [status, { detail }] = await setUp().call("POST", "/v1/receivers", body);
   expect(status).toBe(400);
   expect(detail).toContain(reason);
+});
+
+const ownerWebhook = { type: "owner-webhook", target: "https://example.org/owners" };
+
+it("allows one owner receiver, which can be replaced", async () => {
+  const { call } = setUp();
+  const add = async (fields: object): Promise<number> =>
+    (await call("POST", "/v1/receivers", { ...ownerWebhook, ...fields }))[0];
+  expect([
+    await add({}),
+    await add({}),
+    await add({ name: "second" }),
+    await add({ quiet: "22:00-07:00" }),
+  ]).toEqual([200, 200, 409, 400]);
+});
+
+it("refuses an owner receiver while a server is too old for it", async () => {
+  const { call, targetOf } = setUp(() => {
+    throw new RingRiftError("Upgrade server-2 first.", { code: "SERVER_TOO_OLD" });
+  });
+  expect(await call("POST", "/v1/receivers", ownerWebhook)).toMatchObject([
+    409,
+    { detail: "Upgrade server-2 first." },
+  ]);
+  expect(targetOf("owner-webhook")).toBeUndefined();
 });

@@ -111,19 +111,26 @@ function withFailures(queue: OwnerQueue, { failures }: OwnerFacts, room: number,
 }
 
 /** Outcomes are not queued but read when a notification is due, so a job that has failed since is not reported as resumed. */
-function withOutcomes(queue: OwnerQueue, { failures, resolutionOf }: OwnerFacts, now: number): OwnerQueue {
+function withOutcomes(
+  queue: OwnerQueue,
+  { problems, failures, resolutionOf }: OwnerFacts,
+  now: number,
+): OwnerQueue {
   const failed = Map.groupBy(failures, ({ subject }) => subject);
-  const isCoveredByFailure = ({ subject, since }: OpenProblem): boolean =>
+  // A problem that began after the failure belongs to the next attempt.
+  const current = new Map(problems.map(({ subject, event }) => [subject, event.at]));
+  const isCoveredByFailure = ({ subject, since, goneAt }: OpenProblem): boolean =>
     failed
       .get(subject)
       ?.some(
         ({ startedAt, event, isSettled }) =>
-          isSettled && startedAt <= since + sameStartSeconds && event.at >= since,
+          isSettled &&
+          startedAt <= since + sameStartSeconds &&
+          event.at >= since &&
+          (goneAt !== undefined || event.at <= (current.get(subject) ?? 0)),
       ) ?? false;
   const open = queue.open.filter(
-    (problem) =>
-      problem.goneAt === undefined ||
-      (now - problem.goneAt < ownerWindowSeconds && !isCoveredByFailure(problem)),
+    (problem) => now - (problem.goneAt ?? now) < ownerWindowSeconds && !isCoveredByFailure(problem),
   );
   let groups = queue.pending;
   const undecided = open.filter((problem) => {

@@ -1,0 +1,100 @@
+import type { StoredJob } from "@ringrift/overview/internal";
+import type { PastJob } from "@ringrift/protocol";
+import type { OwnerState } from "@ringrift/protocol/internal";
+import { expect, it } from "vitest";
+import { OwnerNotifications } from "./owner-notifications.ts";
+
+const diagnosis = {
+  verdict: "job",
+  summary: "KeyError",
+  rank: 0,
+  node: "gpu-1",
+  evidence: [],
+  advice: [],
+} as const;
+
+function attempt(fields: Partial<PastJob> = {}, stored: Partial<StoredJob> = {}): StoredJob {
+  const job: PastJob = {
+    ...{ id: "5", name: "train", user: "alice", startedAt: 10, endedAt: 100, nodes: ["gpu-1"], gpus: 1 },
+    ...{ failed: true, why: "KeyError", step: null, loss: null, checkpoint: null, lostGpuHours: null },
+    kind: "slurm",
+    diagnosis,
+    ...fields,
+  };
+  return { job, lastSeenAt: 100, isLost: false, ...stored };
+}
+
+/** The events that a leader queues for these attempts, newest first. */
+async function queued(attempts: readonly StoredJob[], { protocol = 7, tokenToRead = false } = {}) {
+  let state: OwnerState = { since: 0, queues: [] };
+  const tasks: ((task: object) => unknown)[] = [];
+  const overview = {
+    orchestrator: { getNodes: () => [] },
+    endedAttempts: async () => attempts,
+    ownerState: () => state,
+    setOwnerState: (next: OwnerState) => {
+      state = next;
+    },
+  };
+  const mesh = {
+    statusOfServers: () => ({ isLeader: true }),
+    isWaking: () => false,
+    protocolOf: () => protocol,
+  };
+  const clock = { nowSeconds: () => 130, wallSeconds: () => 130 };
+  const parts = { overview, mesh, clock, tokenToRead, hasReceiver: () => true, warn: () => undefined };
+  new OwnerNotifications(parts as never).addTasks({
+    every: (...given: never[]) => tasks.push(given[2] as never),
+  } as never);
+  for (const task of tasks) await task({});
+  return state.queues.flatMap(({ user, pending }) =>
+    pending.map(({ latest, count }) => ({ ...latest, user, count })),
+  );
+}
+
+const pod = { kind: "kubernetes", id: "vision/train", name: "vision/train" } as const;
+
+it.each([
+  ["a Slurm job", attempt(), 7, ["alice"]],
+  ["a pod, whatever UID it runs as", attempt(pod), 6, ["vision"]],
+  ["a pod without a known namespace", attempt({ ...pod, id: "0f3c", name: "" }), 7, []],
+  ["a container, which chooses its UID", attempt({ kind: "container" }), 7, []],
+  ["a job whose agent trusts SLURM_JOB_USER", attempt(), 6, []],
+  ["a job whose Slurm state is still missing", attempt({}, { awaitsScheduler: true }), 7, []],
+  [
+    "a canceled job",
+    attempt({ diagnosis: { ...diagnosis, verdict: "scheduler" } }, { stoppedAs: "cancelled" }),
+    7,
+    [],
+  ],
+])("chooses the recipient of %s", async (_, ended, protocol, users) => {
+  expect((await queued([ended], { protocol })).map(({ user }) => user)).toEqual(users);
+});
+
+it.each([
+  [false, [null, "ringrift diagnose FILE", "ringrift job vision/train"]],
+  [true, [null, "ringrift diagnose FILE"]],
+])("advises only commands that the owner may run, with tokenToRead %s", async (tokenToRead, commands) => {
+  const advice = [
+    "ringrift drain gpu-1",
+    "ringrift job 5 --stacks",
+    "py-spy dump",
+    "ringrift diagnose FILE",
+  ].map((command) => ({ text: "", command }));
+  const [event] = await queued([attempt({ ...pod, diagnosis: { ...diagnosis, verdict: "node", advice } })], {
+    tokenToRead,
+  });
+  expect(event?.advice.map(({ command }) => command)).toEqual(commands);
+  expect(event?.advice[0]?.text).toBe("Restart the job on a node other than gpu-1.");
+});
+
+it("distinguishes restarts, a crash loop and its final failure", async () => {
+  const attempts = [5, 4, 3, 2, 1, 0].map((restarts) =>
+    attempt({ startedAt: restarts * 10, endedAt: restarts * 10 + 9, restartsWithoutProgress: restarts }),
+  );
+  expect(await queued(attempts)).toMatchObject([
+    { type: "failed", count: 1, summary: "job 5 failed after 5 restarts without progress: KeyError" },
+    { type: "crash_loop", count: 2 },
+    { type: "restarted", count: 3 },
+  ]);
+});
