@@ -36,6 +36,7 @@ export function jobResolution(problem: JobProblem, facts: JobFacts): JobResoluti
     ({ startedAt = running.run.startedAt }) => startedAt !== null && startedAt + wallSeconds - now > began,
   );
   if (isNewAttempt && !isLoop) return restarted(affected);
+  if (isLoop && running.judged.motion === "starting") return restarted(attempts[0]);
   // One user's other runs have the same job ID.
   return affected === undefined ? ofRunningJob(problem, running, now) : ofEnd(affected);
 }

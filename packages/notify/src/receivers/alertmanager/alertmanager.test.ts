@@ -74,3 +74,11 @@ it("a resolved alert says why it resolved", async () => {
   await keep(receiver, began, [alert("gpu-03", { state: "resolved", resolution: "removed" })]);
   expect(requests[0]?.at(-1)?.annotations).toMatchObject({ resolution: "removed" });
 });
+
+it("names a job's user without changing the alert's identity", async () => {
+  const { receiver, requests } = await start();
+  for (const fields of [{}, { user: "alice" }])
+    await keep(receiver, began, [alert(null, { kind: "job_stuck", ...fields })]);
+  expect(requests[1]?.map(({ labels }) => labels)).toEqual(requests[0]?.map(({ labels }) => labels));
+  expect(requests[1]?.[1]?.annotations).toMatchObject({ user: "alice" });
+});

@@ -1,0 +1,51 @@
+import type { RunningJob } from "@ringrift/jobs";
+import { expect, it } from "vitest";
+import type { StoredJob } from "./job-records.ts";
+import { jobResolution } from "./job-resolution.ts";
+
+/** Two ranks that started at 0 and have just made a step. The problem began at 100, and it is now 300. */
+function running(judged: object = {}, second: object = {}, startedAt = 0): RunningJob {
+  const rank = { process: "running", isHeard: true };
+  const run = { startedAt, ranks: [rank, { ...rank, ...second }] };
+  return {
+    owner: { kind: "slurm" },
+    run,
+    judged: { motion: "moving", stepAt: 299, loss: 1, ...judged },
+  } as never;
+}
+
+const attempt = (failed: boolean | null, fields: Partial<StoredJob> = {}, startedAt = 0): StoredJob =>
+  ({ job: { failed, startedAt, why: "rank 1 hung", diagnosis: { verdict: "job" } }, ...fields }) as never;
+
+it.each([
+  ["further steps", "job_stuck", running(), [], "recovered"],
+  ["activity without steps", "job_stuck", running({ stepAt: 100 }), [], "recovered?"],
+  ["a crashed rank", "job_stuck", running({}, { end: "KeyError" }), [], "removed?"],
+  ["a silent node", "job_stuck", running({}, { isHeard: false }), [], "removed?"],
+  ["a hang that a node fault now explains", "job_stuck", running({ motion: "stuck" }), [], "removed"],
+  ["a loss that is still NaN", "loss_invalid", running({ loss: "NaN" }), [], "removed"],
+  ["no job and no record", "job_stuck", undefined, [], "ended?"],
+  ["a failure", "loss_invalid", undefined, [attempt(true)], "failed"],
+  ["a failure beside another run", "job_stuck", running(), [attempt(true)], "failed"],
+  ["a requeue that is pending", "job_stuck", undefined, [attempt(true, { isRequeued: true })], "restarted"],
+  ["new ranks", "job_stuck", running({}, {}, 250), [attempt(true)], "restarted"],
+  ["a restart that completed", "job_stuck", undefined, [attempt(false, {}, 250), attempt(true)], "restarted"],
+  ["progress after a crash loop", "job_crash_loop", running({}, {}, 250), [attempt(true)], "recovered"],
+  [
+    "another start of a crash loop",
+    "job_crash_loop",
+    running({ motion: "starting" }, {}, 250),
+    [attempt(true)],
+    "restarted",
+  ],
+])("judges %s", (_, kind, job, attempts, expected) => {
+  const facts = { running: job, attempts, now: 300, wallSeconds: 300 };
+  const { resolution, resolutionReason, isProvisional } = jobResolution(
+    { kind, subject: "job:slurm:5", since: 100 },
+    facts,
+  );
+  expect(resolution + (isProvisional ? "?" : "")).toBe(expected);
+  expect(resolutionReason.endsWith("Verdict: job. Cause: rank 1 hung.")).toBe(
+    /failed|restarted/.test(expected),
+  );
+});
