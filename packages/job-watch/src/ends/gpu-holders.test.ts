@@ -66,6 +66,19 @@ it.each([
   );
 });
 
+it("names the holder in a shared log only on the failing rank's node, and prefers that report", async () => {
+  const findings = await scanOutput(oom("Process 55 has 70.00 GiB memory in use."));
+  const onNode = (rank: number, world: number): LogFinding[] => {
+    const group = [{ ...readingOf(rank, { world }), processAt: now }];
+    const holders = new GpuHolders();
+    holders.update({ gpus, jobs: [onGpu(55, 70, bob)] }, group);
+    return findings.map((finding) => holders.explain(finding, group));
+  };
+  expect(causeOf(onNode(0, 2))).not.toMatch(named);
+  expect(causeOf([...onNode(0, 2), ...onNode(1, 2)])).toMatch(named);
+  expect(causeOf(onNode(0, 1))).toMatch(named);
+});
+
 it("reports a new rule under an ID that version 0.2.0 knows, and a location without its path", async () => {
   const frame = '[rank1]:   File "/secret/train.py", line 88, in <module>';
   const findings = await scanOutput(`${frame}\n${oom()}`);

@@ -4,7 +4,7 @@ import { type GpuStatus, type JobProcess, jobText, type NodeJob } from "@ringrif
 import { jobUser, type LogFinding } from "@ringrift/protocol/internal";
 import { isSameRun, type KnownRank } from "../ranks/known-rank.ts";
 
-type Rank = Pick<KnownRank, "pid" | "rank" | "owner" | "gpus" | "processAt">;
+type Rank = Pick<KnownRank, "pid" | "rank" | "world" | "owner" | "gpus" | "processAt">;
 type Process = JobProcess & { readonly owner: NodeJob };
 
 /** The node's GPUs and the processes on them. */
@@ -38,10 +38,7 @@ export class GpuHolders {
     const { totalBytes, otherBytes, holderPid } = finding.numbers ?? {};
     const isOwnMemory = totalBytes !== undefined && otherBytes === undefined;
     if (isOwnMemory || !memoryRules.includes(finding.refinedRule ?? finding.rule)) return finding;
-    // A shared log also has the errors of other nodes' ranks.
-    const failed = group.filter(
-      ({ rank }) => finding.rank === null || (rank ?? finding.rank) === finding.rank,
-    );
+    const failed = failedRanks(finding, group);
     if (failed.length === 0) return finding;
     const processes = this.#processesAtExit(failed);
     const gpu = this.#gpuOf(finding, failed, processes);
@@ -99,6 +96,12 @@ export class GpuHolders {
     ];
     return candidates.find(({ length }) => length === 1)?.[0];
   }
+}
+
+/** A shared log also has other nodes' errors. Spawned workers inherit a rank that is not the one they print. */
+function failedRanks(finding: LogFinding, group: readonly Rank[]): readonly Rank[] {
+  const named = group.filter(({ rank }) => finding.rank === null || rank === finding.rank);
+  return named.length === 0 && group.every(({ world }) => (world ?? 1) <= group.length) ? group : named;
 }
 
 function bytesOf(processes: readonly Process[]): number {

@@ -1,5 +1,6 @@
 import { type Evidence, isCrash, isEnvironmental, isGeneric, isOtherRank } from "./evidence.ts";
 
+const takenGpu = ["gpu_occupied", "gpu_oom_at_start"];
 const gpuSymptoms = new Set(["nvlink_error", "gpu_kernel_fault", "cuda_error"]);
 
 function isWorkerExit({ rule }: Evidence): boolean {
@@ -51,11 +52,13 @@ function supersedes(later: Evidence, item: Evidence): boolean {
   return isOwnFailure || verdict === "scheduler" || isCrash(later);
 }
 
-/** Removes the messages that would blame the job for an error that another message explains in more detail. */
+/** Removes the messages about an error that another message explains in more detail. */
 export function withoutExplained<E extends Evidence>(logs: readonly (readonly E[])[]): E[][] {
   const ids = new Set(logs.flat().map(({ rule }) => rule.id));
-  const isGpuTaken = ids.has("gpu_occupied") || ids.has("gpu_oom_at_start");
+  const isGpuTaken = takenGpu.some((id) => ids.has(id));
+  const hasHolder = logs.flat().some(({ finding }) => finding.holder !== undefined);
   const isExplained = ({ rule, finding }: E): boolean =>
+    (hasHolder && takenGpu.includes(rule.id) && finding.holder === undefined) ||
     (rule.id === "nan_loss" && ids.has("irreproducible_result")) ||
     (rule.id === "gpu_oom" && isGpuTaken && finding.numbers?.totalBytes === undefined);
   return logs.map((log) => log.filter((item) => !isExplained(item)));
