@@ -111,6 +111,13 @@ const cases: Readonly<
       "Resuming from step-1",
       traceback(second),
     ],
+    [
+      "when another script dies",
+      /TypeError/,
+      traceback(first),
+      traceback(second).replace("train.py", "b.py"),
+    ],
+    ["after a usage error", /TypeError/, "train.py: error: unrecognized arguments: -x", traceback(second)],
     ["and finishes", /^none/, traceback(first, 0), banner, "Training completed"],
     ["and prints no error", /^none/, traceback(first), banner, output],
     ["and is interrupted", /Ctrl-C/, traceback(first), banner, traceback("KeyboardInterrupt")],
@@ -149,6 +156,12 @@ const cases: Readonly<
       banner,
       output,
       timeLimit,
+    ],
+    [
+      "when a wrapper reports the failure",
+      /^storage/,
+      traceback(noSpace),
+      traceback("RuntimeError: failed").replace("train.py", "run.py"),
     ],
     ["when a starting job is stopped", /time limit/, timeLimit, banner],
     [

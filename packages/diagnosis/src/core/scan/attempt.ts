@@ -148,7 +148,8 @@ export function createAttempt({ onBoundary, isSingleRun }: AttemptOptions): Atte
     hasFinished: () => countsByRule.has("finished"),
     add(finding) {
       if (endsJob(finding)) noteJobEnd(finding);
-      if (finding.script !== undefined && live.size < maxCompared && diesAgain([...live.values()], finding))
+      const isCompared = !isSingleRun && finding.script !== undefined && live.size < maxCompared;
+      if (isCompared && diesAgain([...live.values()], finding))
         noteStart({ line: finding.line, sign: "error" });
       if (finding.severity === "fatal" && isOwnError(finding)) lastError = finding;
       canHaveEnded ||= isFinal(finding);

@@ -34,13 +34,23 @@ export function isFinal(finding: ScannedFinding): boolean {
   return isLaunchError || finding.location !== undefined || isExit(finding) || endsJob(finding);
 }
 
-/** Whether a script that has already died raises another uncaught exception. */
+/** Whether an uncaught exception comes after the process has already died. */
 export function diesAgain(before: readonly ScannedFinding[], next: ScannedFinding): boolean {
-  if (next.script === undefined || !isOwnError(next)) return false;
+  if (!isOwnError(next) && next.exception !== "KeyboardInterrupt") return false;
+  if (before.some(({ rule }) => rule === "command_line")) return !mayWrap(next);
   const deaths = before.filter(({ severity, rank }) => severity === "fatal" && rank === next.rank);
   const stop = before.find(endsJob);
   if (stop !== undefined) return deaths.some(({ line }) => line < stop.line);
-  return deaths.some(({ script, text }) => script === next.script && text !== next.text);
+  return deaths.some(
+    ({ script, text }) =>
+      script !== undefined && text !== next.text && (script === next.script || !mayWrap(next)),
+  );
+}
+
+/** A wrapper script raises such an exception when the program that it started has failed. */
+function mayWrap({ rule, exception = "" }: ScannedFinding): boolean {
+  const isVague = rule === "exception" || rule === "unclassified_error";
+  return isVague && ["RuntimeError", "Exception", "AssertionError", ""].includes(exception);
 }
 
 /** Whether the same process ends on both sides of the boundary. */
@@ -55,10 +65,15 @@ function endsTwice(before: readonly ScannedFinding[], after: readonly ScannedFin
 }
 
 /** Whether the next command of a batch script misses the file that the failed one should have written. */
-function missesOutput(before: readonly ScannedFinding[], { exception, script }: ScannedFinding): boolean {
+function missesOutput(
+  before: readonly ScannedFinding[],
+  { rule, exception, script }: ScannedFinding,
+): boolean {
   const earlier = before.find(isOwnError)?.script;
   const isOtherScript = script !== undefined && earlier !== undefined && script !== earlier;
-  return isOtherScript && (exception === "FileNotFoundError" || exception === "OSError");
+  return (
+    isOtherScript && (rule === "corrupt_file" || exception === "FileNotFoundError" || exception === "OSError")
+  );
 }
 
 /**

@@ -3,7 +3,8 @@ import type { LogLine } from "./log-line.ts";
 /** What frameworks and scripts print while they start. Unlike a launcher's banner, every rank can print these. */
 const startupPhrases = [
   "Setting ds_accelerator to",
-  "nohup: ignoring input",
+  "nohup: ",
+  "queued and waiting for resources",
   "wandb: Currently logged in",
   "wandb: Tracking run with",
   "GPU available: ",
