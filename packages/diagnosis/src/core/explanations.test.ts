@@ -163,6 +163,12 @@ const cases: Readonly<
       traceback(noSpace),
       traceback("RuntimeError: failed").replace("train.py", "run.py"),
     ],
+    [
+      "when a usage error left a file missing",
+      /command line/,
+      "prepare.py: error: unrecognized arguments: -x",
+      traceback("FileNotFoundError: data"),
+    ],
     ["when a starting job is stopped", /time limit/, timeLimit, banner],
     [
       "when the next command lacks a file",

@@ -69,8 +69,9 @@ function missesOutput(
   before: readonly ScannedFinding[],
   { rule, exception, script }: ScannedFinding,
 ): boolean {
-  const earlier = before.find(isOwnError)?.script;
-  const isOtherScript = script !== undefined && earlier !== undefined && script !== earlier;
+  const error = before.find(isOwnError);
+  const earlier = error?.script ?? /([\w.-]+\.py): error: /.exec(error?.text ?? "")?.[1];
+  const isOtherScript = script !== undefined && earlier !== undefined && !script.endsWith(earlier);
   return (
     isOtherScript && (rule === "corrupt_file" || exception === "FileNotFoundError" || exception === "OSError")
   );
