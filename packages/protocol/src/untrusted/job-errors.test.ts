@@ -53,3 +53,7 @@ it("reduces the error in an alert event that this version stored", () => {
   });
   expect(maskEvent(event("KeyError: patient 17"), "class")).toEqual(event("KeyError"));
 });
+
+it("treats a TypeError as the rank's own error", () => {
+  expect(["TypeError: bad", "RuntimeError: lost peer"].map(endOrder)).toEqual([0, 2]);
+});

@@ -9,8 +9,8 @@ export const rankEnds = {
   outOfMemory: "killed by the kernel: out of memory",
 } as const;
 
-/** What a rank says when another one has left it. */
-const consequence = /connection|peer|broken pipe|socket|timed? ?out|nccl|gloo|SIGTERM/i;
+/** What a rank says when another one has left it. `TypeError` contains "peer" by accident. */
+const consequence = /connection|(?<!ty)peer|broken pipe|socket|timed? ?out|nccl|gloo|SIGTERM/i;
 
 /**
  * How little the end of a rank explains those of the others: 0 for an error of its own, 1 for an end without a word, and 2 for
