@@ -292,6 +292,15 @@ function corroboratedFault(evidence: JobEvidence): Cause | null {
   return null;
 }
 
+/** The only rank that reported the exception which the output shows without a rank. */
+function reportingRank({ parts, log }: JobEvidence): number | null {
+  const exception = log.deciding[0]?.exception;
+  const [only, ...others] = parts.filter(
+    ({ first }) => exception !== undefined && first?.how.split(":")[0] === exception,
+  );
+  return others.length === 0 ? (only?.first?.rank ?? null) : null;
+}
+
 function logCause(evidence: JobEvidence): Cause {
   const { log, lead, faults } = evidence;
   const verdict = log.verdict === "none" ? "unknown" : log.verdict;
@@ -301,11 +310,12 @@ function logCause(evidence: JobEvidence): Cause {
     faults.filter(({ fault }) => fault.link !== "node").map(({ part }) => part.nodeId),
   );
   const ofGpu = verdict === "node" && suspects.size === 1 ? ([...suspects][0] ?? null) : null;
-  const node = verdict === "scheduler" ? null : (nodeOfRank(evidence, log.rank) ?? ofGpu);
+  const rank = log.rank ?? (verdict === "job" ? reportingRank(evidence) : null);
+  const node = verdict === "scheduler" ? null : (nodeOfRank(evidence, rank) ?? ofGpu);
   return {
     verdict,
     summary: lead?.summary ?? "No cause found",
-    rank: log.rank,
+    rank,
     node,
     action: lead?.action ?? null,
   };

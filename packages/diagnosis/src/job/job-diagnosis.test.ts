@@ -225,3 +225,10 @@ it("does not blame a machine check that the kernel logged after the exit", () =>
     "unknown",
   ]);
 });
+
+it("attributes a traceback without a rank to the only rank that reported that exception", () => {
+  const output = logged(finding("exception", null, { exception: "KeyError" }));
+  const reported = (rank: number): Fields => ({ first: { rank, pid: 7, at: end, how: "KeyError: 1" } });
+  expect(diagnose(output, reported(9))).toMatchObject({ rank: 9, node: "gpu-17" });
+  expect(diagnose({ ...output, ...reported(0) }, reported(9)).rank).toBeNull();
+});

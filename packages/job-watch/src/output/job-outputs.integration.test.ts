@@ -159,10 +159,13 @@ it("gives each launch only its own part of a shared file", async () => {
   let clock = 0;
   outputs = createJobOutputs("/", () => now() + clock);
   const first = await start(0, ">>log");
-  await finish([first], `${traceback("KeyError: 1")}will restart worker group\n`);
+  const exit = `failed (exitcode: 1) local_rank: 0 (pid: ${first.pid}) of binary: python\n`;
+  await finish([first], `${traceback("KeyError: 1")}${exit}will restart worker group\n`);
   clock = 2;
   const second = await start(1, ">>log");
   const exceptions = ({ logs }: RunOutput) => logs.flat().map(({ exception }) => exception);
   expect(exceptions(await finish([second], traceback("TypeError: 2")))).toEqual(["TypeError"]);
-  expect(exceptions(await outputs.read([first], never, true))).toEqual(["KeyError"]);
+  expect((await outputs.read([first], never, true)).logs).toMatchObject([
+    [{ exception: "KeyError" }, { rule: "root_cause", rank: 0 }],
+  ]);
 });

@@ -1,4 +1,4 @@
-import { restartPhrases } from "@ringrift/diagnosis/internal";
+import { diagnoseLogs, restartPhrases } from "@ringrift/diagnosis/internal";
 import type { LogFinding, OutputStatus } from "@ringrift/protocol/internal";
 import type { RunOutput } from "../ends/job-outcome.ts";
 import type { KnownRank } from "../ranks/known-rank.ts";
@@ -126,7 +126,11 @@ export function createJobOutputs(hostRoot: string, nowSeconds: () => number): Jo
     const isPerRank =
       ranks.size === 1 && (isOwnFile || writers.every(({ isContainerLog }) => isContainerLog));
     const writer = isPerRank ? (own[0]?.rank ?? null) : null;
-    return (await scanOutput(text)).map((finding) => ({ ...finding, rank: finding.rank ?? writer }));
+    const findings = (await scanOutput(text)).map((finding) => ({
+      ...finding,
+      rank: finding.rank ?? writer,
+    }));
+    return isSuperseded ? withRootCause(findings, group) : findings;
   }
 
   return {
@@ -144,7 +148,10 @@ export function createJobOutputs(hostRoot: string, nowSeconds: () => number): Jo
       ).filter((log) => log !== null);
       const wasSeen = group.some((rank) => inspected.has(processKey(rank)));
       const status = statusOf(logs.length, usable.length, own.length, wasSeen);
-      return { status, logs: logs.flat().length > 0 ? logs : [await scanReportedErrors(group)] };
+      if (logs.flat().length === 0) return { status, logs: [await scanReportedErrors(group)] };
+      // srun --kill-on-bad-exit can drop the rest of a traceback.
+      const isCut = diagnoseLogs(logs).deciding[0]?.rule === "cut_traceback";
+      return { status, logs: isCut ? [...logs, await scanReportedErrors(group)] : logs };
     },
     keepOnly(ranks) {
       if (outputs.size + inspected.size === 0) return;
@@ -161,6 +168,14 @@ export function createJobOutputs(hostRoot: string, nowSeconds: () => number): Jo
       }
     },
   };
+}
+
+/** Before a restart, torchrun prints no summary, and names the first failure only by its PID and local rank. */
+function withRootCause(findings: readonly LogFinding[], group: readonly KnownRank[]): readonly LogFinding[] {
+  const [exit, ...others] = findings.filter(({ rule }) => rule === "worker_exit" || rule === "root_cause");
+  const rank = group.find(({ pid }) => pid === exit?.pid)?.rank ?? null;
+  if (rank === null || others.length > 0) return findings;
+  return findings.map((finding) => (finding === exit ? { ...finding, rule: "root_cause", rank } : finding));
 }
 
 /** Where the output of the launch after this one begins. */

@@ -22,7 +22,7 @@ export function supersededLaunches(processes: readonly KnownRank[]): readonly (r
       const launch = launchBefore(next, left);
       if (launch.length === 0) continue;
       left = left.filter((one) => !launch.includes(one));
-      found.push(launch.map((one) => endedBefore(next, one)));
+      found.push(endedBefore(next, launch));
     }
   }
   return found;
@@ -54,14 +54,17 @@ function launchBefore(next: KnownRank, group: readonly KnownRank[]): readonly Kn
 }
 
 /** An exit is noticed up to one poll late. */
-function endedBefore({ startedAt }: KnownRank, rank: KnownRank): KnownRank {
-  const latest = Math.max(rank.startedAt ?? 0, (startedAt ?? 0) - startRounding);
-  const isReported = rank.status?.end != null;
-  return {
-    ...rank,
-    aliveAt: Math.min(rank.aliveAt, latest),
-    processAt: isReported ? rank.processAt : Math.min(rank.processAt, latest + startRounding),
-  };
+function endedBefore({ startedAt }: KnownRank, launch: readonly KnownRank[]): readonly KnownRank[] {
+  const lastReported = Math.max(...launch.flatMap(({ status }) => status?.end?.at ?? []));
+  return launch.map((rank) => {
+    const lastAlive = Math.max(rank.startedAt ?? 0, (startedAt ?? 0) - startRounding);
+    const lastExit = Math.max(lastAlive + startRounding, lastReported);
+    return {
+      ...rank,
+      aliveAt: Math.min(rank.aliveAt, lastAlive),
+      processAt: Math.min(rank.processAt, lastExit),
+    };
+  });
 }
 
 /** Ticks restart with each boot. */
