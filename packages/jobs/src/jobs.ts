@@ -151,7 +151,18 @@ function jobsOn(node: NodeHealth): readonly NodeJob[] {
   const onGpus = isKnown(node) ? (node.jobs ?? []) : [];
   // Training on the CPU holds no GPU, and its ranks report themselves.
   const others = isRecent(node) ? node.runs.filter((run) => !onGpus.some(isSame(run))).map(asNodeJob) : [];
-  return [...onGpus, ...others];
+  return [...onGpus.map((job) => withCurrentStart(job, node.runs)), ...others];
+}
+
+/** After a restart, the GPU check still lists the previous processes for a while. */
+function withCurrentStart(job: NodeJob, runs: readonly NodeRun[]): NodeJob {
+  const run = runs.find(({ kind, id }) => kind === job.kind && id === job.id);
+  const isRestarted = run?.ranks.every(
+    ({ pid }) => pid > 0 && !job.processes.some((process) => process.pid === pid),
+  );
+  return isRestarted && (run?.startedAt ?? 0) > (job.startedAt ?? Infinity)
+    ? { ...job, startedAt: run?.startedAt ?? null }
+    : job;
 }
 
 function partsOn(

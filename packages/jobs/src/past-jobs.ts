@@ -62,6 +62,11 @@ export function composePastJob(
   const checkpoint =
     ends.flatMap((end) => end.checkpoint ?? []).toSorted((a, b) => b.step - a.step)[0] ?? null;
   const steps = ends.flatMap(({ step }) => step ?? []);
+  // Checkpoints after an invalid loss save nothing.
+  const invalidSince = Math.min(
+    ...ends.map(({ firstExitAt, invalidLossSeconds = -Infinity }) => firstExitAt - invalidLossSeconds),
+  );
+  const usable = checkpoint && { ...checkpoint, at: Math.min(checkpoint.at, invalidSince) };
   const losses = ends.flatMap(({ loss }) => loss ?? []);
   return {
     ...job,
@@ -74,7 +79,7 @@ export function composePastJob(
     step: steps.length === 0 ? null : Math.max(...steps),
     loss: losses.find((loss) => typeof loss === "string") ?? losses[0] ?? null,
     checkpoint,
-    lostGpuHours: lostGpuHoursOf({ failed, checkpoint, startedAt, endedAt, gpus }),
+    lostGpuHours: lostGpuHoursOf({ failed, checkpoint: usable, startedAt, endedAt, gpus }),
     ...(hungSince !== undefined && { hungSince }),
     ...(diagnosis && { diagnosis }),
   };

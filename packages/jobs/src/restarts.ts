@@ -96,6 +96,8 @@ export function withRestarts<Item extends Attempt>(attempt: Item, earlier: reado
     hasCrashed(before.job) &&
     hasCrashed(job) &&
     !hasProgressed(before, job, job.hungSince ?? job.endedAt);
+  // A short attempt can fall between two GPU checks.
+  const gpus = job.gpus || before.job.gpus;
   const checkpoint = job.checkpoint ?? before.job.checkpoint;
   return {
     ...attempt,
@@ -103,8 +105,9 @@ export function withRestarts<Item extends Attempt>(attempt: Item, earlier: reado
     gapSeconds,
     job: {
       ...job,
+      gpus,
       checkpoint,
-      lostGpuHours: lostGpuHoursOf({ ...job, checkpoint }),
+      lostGpuHours: job.lostGpuHours || lostGpuHoursOf({ ...job, gpus, checkpoint }),
       restarts: (before.job.restarts ?? 0) + 1,
       ...(isFutile && { restartsWithoutProgress: (before.job.restartsWithoutProgress ?? 0) + 1 }),
     },

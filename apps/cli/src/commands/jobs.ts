@@ -1,6 +1,7 @@
 import {
   isJobCalled,
   type JobOwner,
+  type JobRow,
   jobDetailSchema,
   jobListSchema,
   jobState,
@@ -148,9 +149,24 @@ export function addJob(program: Command, line: CommandLine): void {
         const past = arrayIdOf(job) === id ? await known(fetchPastJobs(line, { job: id, limit: "1" })) : null;
         // Scripts read `jobs` of every response.
         const json = { ...detail.value, jobs: [job], array: past?.array };
-        line.print(await withUsage(line, json, jobDetailScreen(detail.value, all)));
+        const screen = [jobDetailScreen(detail.value, all), ...(await earlierAttempts(line, job))].join(
+          "\n\n",
+        );
+        line.print(await withUsage(line, json, screen));
       },
     );
+}
+
+async function earlierAttempts(
+  line: CommandLine,
+  { kind, id, restarts }: JobRow,
+): Promise<readonly string[]> {
+  if (!restarts) return [];
+  const { jobs, timestamp } = await fetchPastJobs(line, {
+    job: `${kind}:${id}`,
+    limit: String(Math.min(restarts, 100)),
+  });
+  return jobs.length === 0 ? [] : [earlierAttemptsScreen(jobs, timestamp, jobs.length < restarts)];
 }
 
 /** A job without ranks, one that has ended, or one of an older server. @throws RingRiftError `JOB_UNKNOWN` */

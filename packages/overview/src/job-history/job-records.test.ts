@@ -305,3 +305,12 @@ describe("restarts", () => {
     expect(last).toMatchObject({ checkpoint, lostGpuHours: 8 });
   });
 });
+
+it("counts the work since an invalid loss as lost, despite later checkpoints", () => {
+  const fields = {
+    loss: "NaN",
+    invalidLossSeconds: 3600,
+    checkpoint: { step: 9, at: start + 7200 },
+  } as const;
+  expect(composePastJobs([recorded("gpu-1", 0, 7200, fields)])).toMatchObject([{ lostGpuHours: 8 }]);
+});
