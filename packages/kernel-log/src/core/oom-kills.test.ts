@@ -23,3 +23,12 @@ it("keeps the PID and cgroup of each kill, although their fault merges them and 
     { pid: 900, cgroup: null, isAtLimit: false, at: now },
   ]);
 });
+
+it.each([
+  "MCE: Killing python:700 due to hardware memory corruption fault at 7f12",
+  "Memory failure: 0x10a2f3: Sending SIGBUS to python:700 due to hardware memory corruption",
+])("keeps the process of %s", (message) => {
+  const faults = createHostFaults(null, false);
+  faults.take({ message, at: now - 9, bootId: "boot" } as KernelLine, now);
+  expect(faults.oomKills()).toMatchObject([{ pid: 700, isMemoryError: true, at: now - 9 }]);
+});
