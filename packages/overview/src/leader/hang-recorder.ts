@@ -8,7 +8,6 @@ import type { KnownCluster } from "../memory/known-cluster.ts";
 const maxHangs = 5000;
 /** Longer than a restarted agent needs to detect the hang again, and than a job needs to shut down. */
 const clearSeconds = 300;
-const clockSkewSeconds = 5;
 
 interface OpenHang {
   readonly hang: JobHang;
@@ -90,8 +89,7 @@ export class HangRecorder {
       if (job !== undefined) entry.seenAt = now;
       const isVisible = job?.run.ranks.every(({ isHeard, process }) => isHeard && process !== "ended");
       if (job === undefined || !isVisible || isHung(job.judged)) entry.hungAt = now;
-      const isRelaunched =
-        (job?.run.startedAt ?? 0) + known.wallSeconds() - now > entry.hang.since + clockSkewSeconds;
+      const isRelaunched = (job?.run.startedAt ?? 0) + known.wallSeconds() - now > entry.hang.detectedAt;
       if (isRelaunched || now - entry.seenAt > clearSeconds) open.delete(key);
       else if (
         (job !== undefined && !hung.has(key) && hasResumed(entry.hang, job)) ||
