@@ -1,6 +1,6 @@
 // core: pure
 import { createFault, type JobOwner, jobText, type OpenFault, type PastJob } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { jobUser, shellWord } from "@ringrift/protocol/internal";
 import { lostGpuHoursOf } from "./past-jobs.ts";
 
 export const crashLoopRestarts = 3;
@@ -125,12 +125,14 @@ export function nextLaunchDeadline({ job, gapSeconds = 0 }: Attempt): number {
 
 export function crashLoopFault({ job }: Attempt, wallSeconds: number): OpenFault {
   const { kind, id, arrayId, restartsWithoutProgress, diagnosis, endedAt } = job;
+  const user = jobUser(job);
   const summary = `${jobText(job)} is in a crash loop: ${restartsWithoutProgress} restarts without progress`;
   return {
     ...createFault("job_crash_loop", `job:${kind}:${id}`, summary, {
       evidence: `Last failure: ${diagnosis?.summary} (verdict: ${diagnosis?.verdict})`,
       action: `Stop the job, and fix the cause of its failures: \`ringrift job ${shellWord(arrayId ?? id)}\``,
     }),
+    ...(user !== null && { user }),
     ageSeconds: Math.max(0, Math.round(wallSeconds - endedAt)),
   };
 }

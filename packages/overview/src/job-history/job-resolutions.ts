@@ -46,7 +46,9 @@ export class JobResolutions {
     const key = jobKey(job, "");
     const now = this.#sources.nowSeconds();
     const lookup = this.#lookup(problem, now);
-    if (now >= lookup.refreshAt) void this.#refresh(lookup, job, problem.since);
+    // A crash loop begins at the rounded end of an attempt.
+    const since = problem.since - (problem.kind === "job_crash_loop" ? 2 : 0);
+    if (now >= lookup.refreshAt) void this.#refresh(lookup, job, since);
     const { isProvisional, ...result } = jobResolution(problem, {
       running: this.#sources.running(job),
       // Another job can have this job's ID as its name.
