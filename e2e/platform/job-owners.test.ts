@@ -24,7 +24,7 @@ const mailTo = (user: string, index: number): Promise<string> =>
 
 /** Each job claims to belong to another user. */
 async function submit(user: string, failure: string, ...options: string[]): Promise<string> {
-  const script = `env USER=victim LOGNAME=victim SLURM_JOB_USER=victim /usr/bin/python3 owned.py ${failure}`;
+  const script = `env RINGRIFT_RUNS=../runs USER=victim LOGNAME=victim SLURM_JOB_USER=victim /usr/bin/python3 owned.py ${failure}`;
   const sbatch = [
     "sbatch",
     "--parsable",

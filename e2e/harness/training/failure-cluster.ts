@@ -80,6 +80,7 @@ export async function startFailureCluster(): Promise<FailureCluster> {
     ...common,
     ...slurm.env,
     RINGRIFT_NODE_ID: "gpu-1",
+    RINGRIFT_RUNS: at("runs"),
     RINGRIFT_AGENT_PORT: "0",
     RINGRIFT_KMSG: at("kernel.log"),
     RINGRIFT_HEALTH_CHECK_INTERVAL: "5",

@@ -7,7 +7,9 @@ import time
 import ringrift
 
 CASE = sys.argv[1]
-open(f"gpu.{os.getpid()}", "w").close()
+# The simulated GPUs are always busy, which would hide a hang.
+if CASE != "hang":
+    open(f"gpu.{os.getpid()}", "w").close()
 for step in ringrift.watch(range(100)):
     time.sleep(0.25)
     if step == 60 and CASE == "hang":
