@@ -31,6 +31,7 @@ export { requeuedRuns } from "./requeued-runs.ts";
 export {
   type Attempt,
   crashLoopFault,
+  crashLoopRestarts,
   hasProgressed,
   isInCrashLoop,
   type Launch,

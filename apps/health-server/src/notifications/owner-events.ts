@@ -1,6 +1,6 @@
 // core: pure
 import type { RunningJob } from "@ringrift/jobs";
-import { jobAdvice } from "@ringrift/jobs/internal";
+import { crashLoopRestarts, jobAdvice } from "@ringrift/jobs/internal";
 import type { OwnerFailure, OwnerProblem } from "@ringrift/notify/internal";
 import type { StoredJob } from "@ringrift/overview/internal";
 import { type JobAdvice, type JobOwner, jobText, type OpenFault, type PastJob } from "@ringrift/protocol";
@@ -8,7 +8,6 @@ import { arrayIdOf, type OwnerEvent, shellWord } from "@ringrift/protocol/intern
 
 /** The other nodes' records and the scheduler's final state usually arrive within this time. */
 const settleSeconds = { complete: 20, withoutScheduler: 60 } as const;
-const crashLoopRestarts = 3;
 const maxEvidence = 4;
 
 /** An allowlist, so that new advice for operators never reaches an owner. */
@@ -98,8 +97,8 @@ export function ownerFailure(
 }
 
 /** Replaces the advice to cordon the node. */
-function nodeAdvice({ kind, diagnosis }: PastJob): readonly JobAdvice[] {
-  if (kind !== "kubernetes" || diagnosis?.verdict !== "node" || diagnosis.node === null) return [];
+function nodeAdvice({ diagnosis }: PastJob): readonly JobAdvice[] {
+  if (!diagnosis?.advice.some(({ command }) => command?.startsWith("ringrift drain "))) return [];
   return [{ text: `Restart the job on a node other than ${diagnosis.node}.`, command: null }];
 }
 
