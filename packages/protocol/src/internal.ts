@@ -75,7 +75,6 @@ export { matchNodeList, matchNodes, selectNodes } from "./input/node-selection.t
 export { readBoolean, readNumber } from "./input/scalar.ts";
 export { readServerAddress } from "./input/server-address.ts";
 export { tokenFlaw } from "./input/token-strength.ts";
-export type { AlertResolution } from "./messages/alert.ts";
 export type { Allocation, ClusterAllocations, NodeAllocations } from "./messages/allocations.ts";
 export { type AuditMessage, firstVersionWithAudit, maxAuditSources } from "./messages/audit-message.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
@@ -137,6 +136,7 @@ export {
   type ReportUpdate,
   toReportUpdate,
 } from "./messages/report-update.ts";
+export type { AlertResolution } from "./messages/resolution.ts";
 export {
   decodeResolution,
   encodeResolution,

@@ -6,7 +6,7 @@ import { isDue, withEvent, withOutgoing, withoutExpiredLimits } from "./batching
 
 /** A failure that becomes known later than this is not notified. */
 export const ownerWindowSeconds = 86_400;
-export const maxOwners = 5000;
+const maxOwners = 5000;
 /** For one user, and shared by all. The leader replicates these entries every second. */
 const maxEntries = { perUser: 1000, total: 50_000 } as const;
 /** A node's clock may be adjusted between a record and its revision. */

@@ -7,8 +7,6 @@ export const alertStates = ["pending", "firing", "resolved"] as const;
 /** `pending`: the fault has not lasted long enough yet. `resolved`: it is gone. */
 export type AlertState = (typeof alertStates)[number];
 
-export type AlertResolution = (typeof alertResolutions)[number];
-
 export const resolutionFields = {
   resolution: z
     .enum(alertResolutions)

@@ -49,7 +49,7 @@ const eventGroup = z.object({
 /** Events of one type and cause. */
 export interface OwnerEventGroup extends Shape<typeof eventGroup> {}
 
-export const ownerQueueSchema = z.object({
+const ownerQueueSchema = z.object({
   user: z.string(),
   /** The failed attempts that were queued: a hash of the job, the start and the end. */
   seen: z.array(z.tuple([z.string(), time, time])),

@@ -1,7 +1,7 @@
 // core: pure
-import type { AlertResolution } from "./alert.ts";
 
 export const alertResolutions = ["recovered", "repaired", "removed", "failed", "restarted", "ended"] as const;
+export type AlertResolution = (typeof alertResolutions)[number];
 
 export interface Resolution {
   readonly resolution: AlertResolution;
