@@ -42,8 +42,8 @@ export class GpuHolders {
     if (failed.length === 0) return finding;
     const processes = this.#processesAtExit(failed);
     const gpu = this.#gpuOf(finding, failed, processes);
-    const onGpu = processes.filter((process) => process.gpu === gpu?.busId);
-    const strangers = onGpu.filter((process) => !belongsTo(process, group));
+    const onGpu = processes.filter((entry) => entry.gpu === gpu?.busId);
+    const strangers = onGpu.filter((entry) => !belongsTo(entry, group));
     const held = bytesOf(strangers);
     const [holder] = strangers.toSorted((a, b) => (b.memoryBytes ?? 0) - (a.memoryBytes ?? 0));
     const isExplained =
@@ -54,7 +54,7 @@ export class GpuHolders {
       const numbers = { otherBytes: otherBytes ?? held, ...(gpu?.index != null && { gpu: gpu.index }) };
       return { ...withReportedRule(finding, "gpu_occupied"), numbers, holder: holderText(holder) };
     }
-    const own = onGpu.filter((process) => belongsTo(process, group));
+    const own = onGpu.filter((entry) => belongsTo(entry, group));
     const siblings = own.filter(({ pid }) => failed.length > 1 || pid !== failed[0]?.pid);
     const isShared =
       [...group, ...own].some(({ pid }) => pid === holderPid) ||
@@ -71,8 +71,8 @@ export class GpuHolders {
       ),
       ...new Set(failed.flatMap(({ pid }) => this.#lastListed.get(pid) ?? [])),
     ];
-    const all = jobs.flatMap((owner) => owner.processes.map((process) => ({ ...process, owner })));
-    return [...new Map(all.map((process) => [`${process.pid} ${process.gpu}`, process])).values()];
+    const all = jobs.flatMap((owner) => owner.processes.map((entry) => ({ ...entry, owner })));
+    return [...new Map(all.map((entry) => [`${entry.pid} ${entry.gpu}`, entry])).values()];
   }
 
   /** A rank that fails at once was never seen on its GPU, and counts GPUs differently from the node. */
@@ -85,7 +85,7 @@ export class GpuHolders {
     const used = failed.flatMap((rank) => rank.gpus);
     const on = (busId: string): Process[] => processes.filter(({ gpu }) => gpu === busId);
     const hasOtherBytes = (busId: string): boolean => {
-      const others = on(busId).filter((process) => !failed.some(({ pid }) => pid === process.pid));
+      const others = on(busId).filter((entry) => !failed.some(({ pid }) => pid === entry.pid));
       return Math.abs(bytesOf(others) - (numbers.otherBytes ?? Number.NaN)) < toleranceBytes;
     };
     const candidates = [
@@ -109,9 +109,9 @@ function bytesOf(processes: readonly Process[]): number {
 }
 
 /** Without a scheduler, all processes of a user have the same owner. */
-function belongsTo(process: Process, group: readonly Rank[]): boolean {
-  const isJob = process.owner.kind !== "user" && process.owner.kind !== "unknown";
-  return group.some((rank) => rank.pid === process.pid || (isJob && isSameRun(rank, process)));
+function belongsTo(entry: Process, group: readonly Rank[]): boolean {
+  const isJob = entry.owner.kind !== "user" && entry.owner.kind !== "unknown";
+  return group.some((rank) => rank.pid === entry.pid || (isJob && isSameRun(rank, entry)));
 }
 
 function holderText({ pid, owner }: Process): string {
