@@ -38,7 +38,8 @@ export interface Message {
   /** How many alerts are missing from `alerts`. */
   readonly truncatedAlerts?: number;
   /** @internal What an owner notification reports. */
-  readonly events?: readonly (Omit<OwnerEvent, "cause"> & Pick<OwnerEventGroup, "count" | "jobs">)[];
+  readonly events?: readonly (Omit<OwnerEvent, "cause" | "title"> &
+    Pick<OwnerEventGroup, "count" | "jobs">)[];
   /** Further keys under which older versions opened incidents of the same cause. */
   readonly olderKeys: readonly string[];
 }

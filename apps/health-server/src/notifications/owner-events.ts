@@ -80,6 +80,7 @@ export function ownerFailure(
     type: isLoop ? "crash_loop" : isRestarted ? "restarted" : "failed",
     at: endedAt,
     summary: `${jobText(job)} ${outcome}${why === "" ? "" : `: ${why}`}`,
+    title: diagnosis && `${jobText(job)} ${outcome}: ${diagnosis.summary}`,
     verdict: diagnosis?.verdict ?? "unknown",
     cause: `${diagnosis?.verdict} ${diagnosis?.summary.replaceAll(/\d+/g, "")}`,
     details: failureDetails(job),

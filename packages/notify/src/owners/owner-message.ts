@@ -56,7 +56,7 @@ export function ownerMessage(
     title: fitted(
       `${words[first.type][0]} `,
       cluster,
-      isOneJob ? first.summary : overview(groups, array),
+      isOneJob ? inertText(first.title ?? first.summary) : overview(groups, array),
       "",
     ),
     lines: [
@@ -69,7 +69,7 @@ export function ownerMessage(
       ...{ key: `${cluster} owner ${user}`, id, cluster, node: null, nodes: 0, user },
       ...{ kind: first.type, subject: `user:${user}`, since: Math.round(first.at), lastedSeconds: 0 },
     },
-    events: groups.map(({ latest: { cause, ...event }, count, jobs }) => ({ ...event, count, jobs })),
+    events: groups.map(({ latest: { cause, title, ...event }, count, jobs }) => ({ ...event, count, jobs })),
     olderKeys: [],
   };
 }

@@ -26,6 +26,8 @@ const ownerEvent = z.object({
   array: z.string().optional(),
   at: time,
   summary: z.string(),
+  /** Replaces a long summary in a subject line. */
+  title: z.string().optional(),
   verdict: z.string().optional(),
   /** Equal for events that one example can represent. */
   cause: z.string(),

@@ -10,7 +10,7 @@ export function mailOf(message: Message): SendMailOptions {
   const isFirst = id === thread && reason !== "test";
   return {
     subject: title,
-    text: `${title}\n\n${plainBody(message)}\n`,
+    text: `${message.events ? "" : `${title}\n\n`}${plainBody(message)}\n`,
     messageId: isFirst ? first : idOf(source, id),
     ...(id === thread ? {} : { inReplyTo: first, references: first }),
     headers: { "auto-submitted": "auto-generated" },
