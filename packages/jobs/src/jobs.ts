@@ -158,7 +158,7 @@ function jobsOn(node: NodeHealth): readonly NodeJob[] {
 function withCurrentStart(job: NodeJob, runs: readonly NodeRun[]): NodeJob {
   const run = runs.find(({ kind, id }) => kind === job.kind && id === job.id);
   const isRestarted = run?.ranks.every(
-    ({ pid }) => pid > 0 && !job.processes.some((process) => process.pid === pid),
+    ({ pid }) => pid > 0 && !job.processes.some((one) => one.pid === pid),
   );
   return isRestarted && (run?.startedAt ?? 0) > (job.startedAt ?? Infinity)
     ? { ...job, startedAt: run?.startedAt ?? null }
