@@ -171,7 +171,7 @@ function isSameEnd(earlier: AttemptPart, later: AttemptPart): boolean {
 
 /** @param later Started no earlier than `earlier`. */
 function isSameAttempt(earlier: AttemptPart, later: AttemptPart): boolean {
-  if (earlier.nodeId === later.nodeId) return false;
+  if (earlier.nodeId === later.nodeId || areStrangers(earlier.job, later.job)) return false;
   const isEndNear = Math.abs(earlier.endedAt - later.endedAt) <= attemptGapSeconds;
   if (earlier.startedAt === null || later.startedAt === null) return isEndNear;
   if (later.startedAt > Math.max(earlier.lastSeenAt, earlier.startedAt + launchSeconds)) return false;
@@ -179,6 +179,13 @@ function isSameAttempt(earlier: AttemptPart, later: AttemptPart): boolean {
   // One user's runs on two nodes need not be related.
   if (earlier.isLegacy || later.isLegacy) return isEndNear;
   return earlier.meeting === later.meeting && isDistributed(earlier) && isDistributed(later);
+}
+
+/** A node without a Slurm client cannot verify a job ID. A bare UID may be the same user, and a job can use sudo. */
+function areStrangers(a: JobOutcome["job"], b: JobOutcome["job"]): boolean {
+  return (
+    a.kind === "slurm" && a.user !== b.user && [a, b].every(({ user }) => !/^(?:\d*|root)$/.test(user ?? ""))
+  );
 }
 
 export function isDistributed({ world, ranks }: Pick<JobOutcome, "world" | "ranks">): boolean {

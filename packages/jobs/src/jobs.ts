@@ -157,9 +157,7 @@ function jobsOn(node: NodeHealth): readonly NodeJob[] {
 /** After a restart, the GPU check still lists the previous processes for a while. */
 function withCurrentStart(job: NodeJob, runs: readonly NodeRun[]): NodeJob {
   const run = runs.find(({ kind, id }) => kind === job.kind && id === job.id);
-  const isRestarted = run?.ranks.every(
-    ({ pid }) => pid > 0 && !job.processes.some((one) => one.pid === pid),
-  );
+  const isRestarted = run?.ranks.every(({ pid }) => pid > 0 && !job.processes.some((one) => one.pid === pid));
   return isRestarted && (run?.startedAt ?? 0) > (job.startedAt ?? Infinity)
     ? { ...job, startedAt: run?.startedAt ?? null }
     : job;

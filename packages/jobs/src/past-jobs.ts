@@ -106,13 +106,15 @@ function whyText(
   const isOwnError =
     endOrder(first?.how) === 0 && (verdict === "job" || verdict === "unknown") && !isHung && !hasInvalidLoss;
   const isExplained = verdict !== "unknown" || rank !== null || isHung;
-  if (isOwnError || !isExplained)
-    return (
-      jobEndText(
-        { failed: failed === true && first === null && reason === undefined ? null : failed, first, reason },
-        end?.nodeId,
-      ) || summary
+  if (isOwnError || !isExplained) {
+    const ofExit = jobEndText(
+      { failed: failed === true && first === null && reason === undefined ? null : failed, first, reason },
+      end?.nodeId,
     );
+    // The output can name a cause without a verdict, such as an occupied GPU.
+    const hasFinding = verdict === "unknown" && ends.some(({ logs }) => logs.flat().length > 0);
+    return [hasFinding || ofExit === "" ? summary : "", ofExit].filter(Boolean).join("; ");
+  }
   const place = [rank === null ? "" : `rank ${rank}`, node ?? ""].filter(Boolean).join(" on ");
   const ofScheduler = ends.find(({ scheduler }) => scheduler !== null)?.reason;
   return [

@@ -314,3 +314,25 @@ it("counts the work since an invalid loss as lost, despite later checkpoints", (
   } as const;
   expect(composePastJobs([recorded("gpu-1", 0, 7200, fields)])).toMatchObject([{ lostGpuHours: 8 }]);
 });
+
+it.each([
+  ["bob", ["alice false", "bob true"]],
+  ["1001", ["alice true"]],
+])("keeps a job ID that %s uses on another node apart only if that is another user", (user, expected) => {
+  const job = { kind: "slurm", id: "4711", name: "", user } as const;
+  const jobs = composePastJobs([
+    ended("gpu-1", 30, { failed: false }),
+    ended("gpu-2", 0, { job, failed: true }),
+  ]);
+  expect(jobs.map((each) => `${each.user} ${each.failed}`)).toEqual(expected);
+});
+
+it("lists a cause from the output although the verdict is unknown", () => {
+  const logs = [[{ rule: "collective_timeout", line: 1, rank: 0 }]];
+  const data = { ...jobOutcome({ failed: true, reason: "Slurm: failed", first: null, logs }) };
+  const [job] = composePastJobs([{ ...ended("gpu-1", 0), name: "JOB_OUTCOME", data }]);
+  expect(job).toMatchObject({
+    why: expect.stringMatching(/timed out.*; Slurm: failed/),
+    diagnosis: { verdict: "unknown" },
+  });
+});
