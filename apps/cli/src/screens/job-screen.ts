@@ -10,6 +10,7 @@ import {
   type RankGroup,
   rankRow,
 } from "@ringrift/protocol";
+import { jobUser } from "@ringrift/protocol/internal";
 import { jobNodesTable } from "./jobs-screen.ts";
 import { age, columnTable, glyphs, screenWidth, severityTones, signed, tint, wrap } from "./table.ts";
 
@@ -58,9 +59,10 @@ export function counted(count: number, one: string): string {
   return `${count} ${one}${count === 1 ? "" : "s"}`;
 }
 
-function ownerText({ user, gpus, nodes, startedAt }: JobRow, now: number): string {
+function ownerText(job: JobRow, now: number): string {
+  const { gpus, nodes, startedAt } = job;
   const start = startedAt === null ? "" : `, started ${age(Math.max(0, now - startedAt))}`;
-  return `user ${user ?? "unknown"}, ${counted(gpus, "GPU")} on ${counted(nodes.length, "node")}${start}`;
+  return `user ${jobUser(job) ?? "unknown"}, ${counted(gpus, "GPU")} on ${counted(nodes.length, "node")}${start}`;
 }
 
 function ranksTable(rows: readonly RankGroup[], now: number): string {

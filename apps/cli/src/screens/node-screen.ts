@@ -11,6 +11,7 @@ import {
 } from "@ringrift/protocol";
 import {
   gpuNumbers,
+  jobUser,
   repairAdvice,
   schedulingText,
   shellWord,
@@ -145,7 +146,7 @@ function workText(node: NodeHealth, all: boolean): string {
       const memory = processes.map(({ memoryBytes }) => memoryBytes);
       return [
         jobText(job),
-        job.user ?? "?",
+        jobUser(job) ?? "?",
         once(processes.map(({ gpu }) => nameOf(gpu))).join(","),
         pids.length > 1 ? `${pids.length} processes` : pids.join(),
         memory.includes(null) ? "?" : megabytes(memory.reduce<number>((sum, one) => sum + (one ?? 0), 0)),

@@ -1,4 +1,5 @@
 import { jobText, type LiveNeed } from "@ringrift/protocol";
+import { jobUser } from "@ringrift/protocol/internal";
 import { capitalized, count, counted, jobName, span, timeText } from "../words.ts";
 
 type HitJob = NonNullable<LiveNeed["cost"]>["jobs"][number];
@@ -26,9 +27,9 @@ export function costText({ jobs: ended, cost, node, nodes }: LiveNeed, now: numb
 }
 
 function whose(job: HitJob): string {
-  return job.user === null || (job.kind === "user" && jobName(job) === jobText(job))
+  return jobUser(job) === null || (job.kind === "user" && jobName(job) === jobText(job))
     ? jobName(job)
-    : `${jobName(job)} (${job.user})`;
+    : `${jobName(job)} (${jobUser(job)})`;
 }
 
 function stoppedText(job: HitJob, now: number): readonly string[] {

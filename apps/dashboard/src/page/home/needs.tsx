@@ -131,11 +131,10 @@ export function NeedBody(props: {
       )}
       <p>
         {shared !== undefined && `Common label: ${shared}. `}
-        {fault.user !== undefined && `User: ${fault.user}. `}
         {!isBrief && <Cost need={need} />}
       </p>
       <DrainedText nodes={of} drains={drains} schedulable={need.schedulable} />
-      <p class="dim">{fault.evidence}</p>
+      <p class="dim">{[fault.user && `User: ${fault.user}`, fault.evidence].filter(Boolean).join(" · ")}</p>
       {handled === null ? <ToDo need={need} /> : <p>{handledText(handled)}</p>}
       <Also need={need} />
       {(need.told !== undefined || need.untold === "not_sent") && (

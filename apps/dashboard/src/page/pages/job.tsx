@@ -15,6 +15,7 @@ import {
   arrayHeadline,
   arrayIdOf,
   type JobArray,
+  jobUser,
   restartText,
   type Usage,
   usageHints,
@@ -157,7 +158,7 @@ function LedgerJob({ id, usage }: { id: string; usage: Usage }): JSX.Element {
       {job ? (
         <Top
           job={job}
-          facts={[job.kind === "slurm" ? job.name : "", `user ${job.user ?? "unknown"}`]}
+          facts={[job.kind === "slurm" ? job.name : "", `user ${jobUser(job) ?? "unknown"}`]}
           headline={{
             tone: loss ? "warning" : "unknown",
             title: loss?.text ?? capitalized(jobText(job)),
@@ -228,12 +229,12 @@ function Top({
 
 function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.Element {
   const { job, headline, advice, ranks, withoutSteps } = detail;
-  const { kind, id, user, nodes, startedAt } = job;
+  const { kind, id, nodes, startedAt } = job;
   const { title, more } = headline;
   const tone = problem === "" ? headline.tone : "unknown";
   const need = summary.value?.needs.find(({ fault }) => fault.subject === `job:${kind}:${id}`);
   const ago = startedAt === null ? "" : ` ${span(startedAt, dataTime.value)} ago`;
-  const start = `Started by **${user ?? "an unknown user"}**${ago} on **${nodes.length > 1 ? counted(nodes.length, "node") : nodes[0]?.node}**`;
+  const start = `Started by **${jobUser(job) ?? "an unknown user"}**${ago} on **${nodes.length > 1 ? counted(nodes.length, "node") : nodes[0]?.node}**`;
   const { hosts = [], moreHosts = 0 } = withoutSteps ?? {};
   return (
     <>
