@@ -1,10 +1,13 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { isOwnerReceiver } from "@ringrift/protocol/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { composeMessage, type Message, testMessage } from "./message.ts";
 import { alert, began, context, notification } from "./notification.test.kit.ts";
 import { startMailServer } from "./receivers/email/mail-server.test.kit.ts";
 import { receiverType, receiverTypes } from "./receivers/index.ts";
+
+const operatorTypes = receiverTypes.filter((type) => !isOwnerReceiver(type));
 
 const closing: (() => void)[] = [];
 afterEach(() => {
@@ -62,7 +65,7 @@ function targetOf(type: string, port: number): string {
     : `http://127.0.0.1:${port}/secret`;
 }
 
-const overHttp = receiverTypes.map(({ type }) => type).filter((type) => type !== "email");
+const overHttp = operatorTypes.map(({ type }) => type).filter((type) => type !== "email");
 
 describe("a message, as each receiver gets it", () => {
   it.each(overHttp)("%s", async (type) => {

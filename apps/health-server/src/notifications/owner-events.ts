@@ -72,7 +72,9 @@ export function ownerFailure(
   // The failure that ends a known crash loop is news.
   const isLoop = restarts === crashLoopRestarts || (restarts > crashLoopRestarts && isRestarted);
   const failed =
-    restarts >= crashLoopRestarts ? `failed after ${restarts} restarts without progress` : "failed";
+    restarts >= crashLoopRestarts
+      ? `failed in a crash loop (${restarts} restarts without progress)`
+      : "failed";
   const outcome =
     isRequeued && !isLoop ? "was requeued" : `${failed}${isRestarted ? " and was restarted" : ""}`;
   const event: OwnerEvent = {
@@ -92,7 +94,9 @@ export function ownerFailure(
     run: job.kind === "user" ? (meeting ?? job.nodes[0] ?? "") : "",
     startedAt: job.startedAt ?? endedAt,
     isDistributed: job.nodes.length > 1,
-    isSettled: wallSeconds - endedAt >= settleSeconds[awaitsScheduler ? "withoutScheduler" : "complete"],
+    isSettled:
+      wallSeconds - endedAt >=
+      settleSeconds[awaitsScheduler && !isRestarted ? "withoutScheduler" : "complete"],
     event,
   };
 }

@@ -93,7 +93,11 @@ it("distinguishes restarts, a crash loop and its final failure", async () => {
     attempt({ startedAt: restarts * 10, endedAt: restarts * 10 + 9, restartsWithoutProgress: restarts }),
   );
   expect(await queued(attempts)).toMatchObject([
-    { type: "failed", count: 1, summary: "job 5 failed after 5 restarts without progress: KeyError" },
+    {
+      type: "failed",
+      count: 1,
+      summary: "job 5 failed in a crash loop (5 restarts without progress): KeyError",
+    },
     { type: "crash_loop", count: 2 },
     { type: "restarted", count: 3 },
   ]);

@@ -84,7 +84,7 @@ export class OwnerNotifications {
       const fault = found && orchestrator.rules.changed(found);
       if (fault === null || fault.ageSeconds < (alertDelaySeconds(fault) ?? Number.POSITIVE_INFINITY))
         return [];
-      const recipient = this.#recipient(job.owner, job.nodes);
+      const recipient = this.#isTrusted(job.owner, job.nodes) ? this.#recipient(job.owner) : null;
       const cause = causingFault(job, now - fault.ageSeconds, faultsOf, now);
       const nodeFault = cause ? `${cause.node}: ${cause.fault.summary}` : undefined;
       return recipient ? ownerProblem(job, fault, nodeFault, recipient, clock.wallSeconds()) : [];
@@ -112,25 +112,36 @@ export class OwnerNotifications {
       const hasLaterAttempt = job.kind !== "user" && continued.has(jobKey(job, ""));
       continued.add(jobKey(job, ""));
       const isOnlyCanceled =
-        stoppedAs === "cancelled" && (job.diagnosis?.verdict === "scheduler" || job.hungSince !== undefined);
-      const recipient = isOnlyCanceled ? null : this.#recipient(job, job.nodes);
-      return recipient ? ownerFailure(attempt, hasLaterAttempt, recipient, wallSeconds) : [];
+        stoppedAs === "cancelled" &&
+        (job.diagnosis?.verdict === "scheduler" ||
+          job.hungSince !== undefined ||
+          typeof job.loss === "string");
+      const recipient = isOnlyCanceled ? null : this.#recipient(job);
+      const isTrusted = this.#isTrusted(job, job.nodes);
+      if (recipient === null || isTrusted === null) return [];
+      return { ...ownerFailure(attempt, hasLaterAttempt, recipient, wallSeconds), isUntrusted: !isTrusted };
     });
     this.#step();
   }
 
-  /** Null if the job could have chosen its user: a container picks its UID, and older agents trust the job's environment. */
-  #recipient(job: JobOwner, nodes: readonly string[]): Recipient | null {
-    const { mesh, tokenToRead, warn } = this.#parts;
+  /** A container outside Kubernetes has none, because it chooses its UID. */
+  #recipient(job: JobOwner): Recipient | null {
     const user = job.kind === "container" || job.kind === "unknown" ? null : jobUser(job);
-    if (user === null) return null;
+    return user === null ? null : { user, mayRead: !this.#parts.tokenToRead };
+  }
+
+  /** Older agents can take the user from the job's environment. Null while its agents may still be connecting. */
+  #isTrusted({ kind }: JobOwner, nodes: readonly string[]): boolean | null {
+    const { mesh, overview, warn } = this.#parts;
+    if (kind === "kubernetes") return true;
     const old = nodes.find(
       (node) => (mesh.protocolOf(node) ?? firstVersionWithOwners) < firstVersionWithOwners,
     );
-    if (old === undefined || job.kind === "kubernetes") return { user, mayRead: !tokenToRead };
+    if (old === undefined)
+      return nodes.every((node) => mesh.protocolOf(node)) || overview.isSettled() ? true : null;
     if (!this.#hasWarnedOfOldAgent)
       warn(`Owners are not notified of jobs on nodes with an agent of 0.2.0 or earlier, such as ${old}.`);
     this.#hasWarnedOfOldAgent = true;
-    return null;
+    return false;
   }
 }

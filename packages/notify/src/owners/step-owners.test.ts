@@ -133,3 +133,16 @@ it("keeps a job's text inert", () => {
   expect(sent).toHaveLength(1);
   expect(JSON.stringify(sent)).not.toMatch(/\\n|\\r| @here|https:\/\//);
 });
+
+it("reports a crash loop once, without waiting for it to pause", () => {
+  const failures = Array.from({ length: 50 }, (_, attempt) =>
+    failure("5", 20 * attempt, { type: "crash_loop" }),
+  );
+  expect(run(1000, () => ({ failures })).sent).toMatchObject([{ second: 60 }]);
+});
+
+it("does not release an untrusted failure after its agent is upgraded", () => {
+  expect(
+    run(300, (second) => ({ failures: [{ ...failure("5", 1), isUntrusted: second < 100 }] })).sent,
+  ).toEqual([]);
+});
