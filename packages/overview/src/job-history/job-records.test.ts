@@ -329,7 +329,9 @@ it.each([
 
 it("lists a cause from the output although the verdict is unknown", () => {
   const logs = [[{ rule: "collective_timeout", line: 1, rank: 0 }]];
-  const data = { ...jobOutcome({ failed: true, reason: "Slurm: failed", first: null, logs }) };
+  const data = {
+    ...jobOutcome("gpu-1", start, { failed: true, reason: "Slurm: failed", first: null, logs }),
+  };
   const [job] = composePastJobs([{ ...ended("gpu-1", 0), name: "JOB_OUTCOME", data }]);
   expect(job).toMatchObject({
     why: expect.stringMatching(/timed out.*; Slurm: failed/),
