@@ -52,6 +52,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   smtp.close();
+  await cluster.slurm.ask("scancel", "--partition=main");
   await cluster.stop();
 });
 

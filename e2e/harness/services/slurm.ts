@@ -156,7 +156,7 @@ export async function startSlurm(
       });
     },
     endJobs: async () => {
-      await run("scancel", "--partition=main").exited;
+      await run("scancel", "--user=root").exited;
       await waitFor("the end of all jobs", async () => {
         const jobs = run("squeue", "--noheader");
         return (await jobs.exited) === 0 && jobs.output().trim() === "" ? true : null;
