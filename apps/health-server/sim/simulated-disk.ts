@@ -8,6 +8,7 @@ import type { ServerDisk, ServerStorage } from "../src/storage/server-storage.ts
 import { after, now } from "./virtual-clock.ts";
 
 const writeSeconds = 0.05;
+const noIndex = new Error("The job index is not simulated.");
 const never = (): Promise<never> => new Promise(() => undefined);
 
 /** A server's state files and events, which outlive its restarts. Metric history, job records and usage are not stored. */
@@ -46,7 +47,7 @@ export class SimulatedDisk {
     });
     // Without an index, job queries read the events.
     const jobs = {
-      update: () => Promise.reject(new Error("The job index is not simulated.")),
+      update: () => Promise.reject(noIndex),
       scan: async function* () {},
     };
     const usage: Partial<UsageStore> = {
