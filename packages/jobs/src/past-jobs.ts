@@ -111,18 +111,21 @@ function whyText(
       { failed: failed === true && first === null && reason === undefined ? null : failed, first, reason },
       end?.nodeId,
     );
-    // The output can name a cause without a verdict, such as an occupied GPU.
-    const hasFinding = verdict === "unknown" && ends.some(({ logs }) => logs.flat().length > 0);
+    // After a kill, the output has only the peers' errors.
+    const hasFinding = (first === null || isOwnError) && hasCauseWithoutVerdict(ends, verdict);
     return [hasFinding || ofExit === "" ? summary : "", ofExit].filter(Boolean).join("; ");
   }
-  const place = [rank === null ? "" : `rank ${rank}`, node ?? ""].filter(Boolean).join(" on ");
+  const namesItsRank = isHung && (verdict === "job" || verdict === "unknown");
   const ofScheduler = ends.find(({ scheduler }) => scheduler !== null)?.reason;
-  return [
-    place === "" || (isHung && (verdict === "job" || verdict === "unknown"))
-      ? summary
-      : `${place}: ${summary}`,
-    ofScheduler,
-  ]
-    .filter(Boolean)
-    .join("; ");
+  return [namesItsRank ? summary : withPlace(summary, rank, node), ofScheduler].filter(Boolean).join("; ");
+}
+
+function withPlace(summary: string, rank: number | null, node: string | null): string {
+  const place = [rank === null ? "" : `rank ${rank}`, node ?? ""].filter(Boolean).join(" on ");
+  return place === "" ? summary : `${place}: ${summary}`;
+}
+
+/** Such as an occupied GPU or a timeout. */
+function hasCauseWithoutVerdict(ends: readonly JobOutcome[], verdict: string): boolean {
+  return verdict === "unknown" && ends.some(({ logs }) => logs.flat().length > 0);
 }
