@@ -16,7 +16,7 @@ export const ownerEmail: ReceiverType = {
   example: "smtp://mail.example.org?from=ringrift@example.org&to={user}@example.org",
   form: {
     ...emailForm,
-    title: "Email to job owners",
+    title: "Job owners by email",
     hint: "Notifies each user of their own jobs. `{user}` is replaced with the username, or the namespace in Kubernetes. The test is sent to the From address.",
     fields: emailForm.fields.map((field) =>
       field.name === "to" ? { ...field, example: "{user}@example.org" } : field,

@@ -23,7 +23,7 @@ export const ownerWebhook: ReceiverType = {
   form: oneField(
     { label: "URL", example: "https://…" },
     {
-      title: "Webhook for job owners",
+      title: "Job owners by webhook",
       needs: "a URL",
       hint: "Your endpoint receives CloudEvents 1.0 as JSON, and forwards each one to the user in `data.user`.",
       keepsList: true,
