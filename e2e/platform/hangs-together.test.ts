@@ -34,7 +34,7 @@ it("8 jobs that stall on their data together are one notification, and an unrela
   const received = (): readonly string[] =>
     cluster.receiver.calls
       .filter(({ text }) => JSON.parse(text).data.kind.startsWith("job_"))
-      .map(({ text }) => /(?:CRITICAL|RESOLVED) [^"]*?(?=, (?:since|lasted))/.exec(text)?.[0] ?? text)
+      .map(({ text }) => /(?:CRITICAL|RESOLVED) [^"]*?(?=, (?:since|resumed after))/.exec(text)?.[0] ?? text)
       .sort();
 
   await waitFor("an alert for each job", async () => {
