@@ -104,7 +104,7 @@ export {
 } from "./messages/maintenance.ts";
 export type { StorageReport } from "./messages/node-report.ts";
 export { maxChecksPerReport } from "./messages/node-report.ts";
-export type { RankStack } from "./messages/node-run.ts";
+export type { LogProgress, RankResources, RankStack } from "./messages/node-run.ts";
 export {
   type Departures,
   type NodeListRevision,

@@ -40,6 +40,8 @@ const rankProgress = z.object({
   longestStepSeconds: maybeNumber,
   /** The part of a step in which it did not wait for others. */
   ownSeconds: maybeNumber,
+  /** Cumulative time in the data loader, up to `stepAt`. Null during an unmarked evaluation loop; missing if not measured. */
+  loaderSeconds: seconds.nullable().optional(),
   /** Of this process; null before the end of the first one. */
   longestCheckpointSeconds: maybeNumber,
   longestEvaluationSeconds: maybeNumber,
@@ -54,6 +56,43 @@ const rankProgress = z.object({
 });
 /** How far a rank is, by what it says itself. */
 export interface RankProgress extends Shape<typeof rankProgress> {}
+
+const logProgress = z.object({
+  /** As printed. With `epoch`, it restarts in each epoch. */
+  step: seconds.nullable(),
+  epoch: seconds.optional(),
+  /** When this step was first written. */
+  stepAt: time.nullable(),
+  /** Steps that the agent has seen the job advance by, across epochs. It restarts at 0 with the agent or the attempt. */
+  advanced: seconds,
+  /** Measured between advances; null before the first one. */
+  stepSeconds: maybeNumber,
+  /** The usual time between advances. Buffering and logging intervals make it longer than a step. */
+  intervalSeconds: maybeNumber,
+  /** Invalid only if it is persistently so, in a named format. */
+  loss: lossSchema.nullable(),
+  lossAt: time.nullable(),
+  invalidLossSince: time.nullable(),
+  /** When the output last showed an evaluation or a checkpoint. */
+  pausedUntil: time.nullable(),
+  /** The last completed checkpoint, and while the loss is invalid, the last one that a finite loss covers. */
+  checkpoint: savedStep.nullable(),
+  validCheckpoint: savedStep.nullable().optional(),
+});
+/** A job's progress according to its output. It contains no text from the job. */
+export interface LogProgress extends Shape<typeof logProgress> {}
+
+const rankResources = z.object({
+  /** Cumulative run queue wait of the main thread. */
+  cpuWaitSeconds: seconds.optional(),
+  /** Cumulative length of the scheduler periods in which its cgroup reached a CPU quota. */
+  cpuQuotaSeconds: seconds.optional(),
+  smClockMhz: seconds.optional(),
+  /** Missing unless its GPU reports a throttle reason. */
+  throttle: z.enum(["thermal", "hardware", "clock_setting", "power_cap"]).optional().catch(undefined),
+});
+/** What can slow a rank down. Unknown values are missing. */
+export interface RankResources extends Shape<typeof rankResources> {}
 
 const rankWork = z.object({
   /** Its own GPU, processor or files, the processes that it started, or others of its job. */
@@ -132,6 +171,7 @@ const nodeRank = z.object({
   stops: rankStops.optional(),
   /** Missing if the agent cannot capture stacks. */
   stack: rankStack.optional(),
+  resources: rankResources.optional(),
 });
 /** One process of a training run. It stays in the list after its end while others of the run go on. */
 export interface NodeRank extends Shape<typeof nodeRank> {}
@@ -155,6 +195,8 @@ export const nodeRunSchema = jobOwnerSchema.extend({
       appends: z.boolean(),
     })
     .optional(),
+  /** Only from the nodes that read the job's output. */
+  log: logProgress.optional(),
   ranks: z.array(nodeRank).max(maxRanksPerRun),
 });
 /** One owner's training on one node, rank by rank. */
@@ -171,10 +213,24 @@ export const rememberedRankSchema = nodeRank.pick({ pid: true, rank: true }).ext
 /** What a node remembers of a rank over a restart of its agent. */
 export interface RememberedRank extends Shape<typeof rememberedRankSchema> {}
 
+type ProgressTimes = Pick<
+  RankProgress,
+  "stepAt" | "pausedUntil" | "invalidLossSince" | "checkpoint" | "validCheckpoint"
+>;
+
 /** The runs with all their times moved, as from one clock to another. */
 export function shiftRuns(runs: readonly NodeRun[], by: number): readonly NodeRun[] {
   if (by === 0 || runs.length === 0) return runs;
   const moved = (at: number | null): number | null => (at === null ? null : at + by);
+  const progressTimes = (progress: ProgressTimes): ProgressTimes => ({
+    stepAt: moved(progress.stepAt),
+    pausedUntil: moved(progress.pausedUntil),
+    invalidLossSince: moved(progress.invalidLossSince),
+    checkpoint: progress.checkpoint && { ...progress.checkpoint, at: progress.checkpoint.at + by },
+    ...(progress.validCheckpoint && {
+      validCheckpoint: { ...progress.validCheckpoint, at: progress.validCheckpoint.at + by },
+    }),
+  });
   const ranks = (rank: NodeRank): NodeRank => {
     const { load, progress, startedAt, work } = rank;
     return {
@@ -185,14 +241,8 @@ export function shiftRuns(runs: readonly NodeRun[], by: number): readonly NodeRu
       load: load && { ...load, at: load.at + by },
       progress: progress && {
         ...progress,
-        stepAt: moved(progress.stepAt),
+        ...progressTimes(progress),
         phaseAt: progress.phaseAt + by,
-        pausedUntil: moved(progress.pausedUntil),
-        invalidLossSince: moved(progress.invalidLossSince),
-        checkpoint: progress.checkpoint && { ...progress.checkpoint, at: progress.checkpoint.at + by },
-        ...(progress.validCheckpoint && {
-          validCheckpoint: { ...progress.validCheckpoint, at: progress.validCheckpoint.at + by },
-        }),
       },
     };
   };
@@ -200,6 +250,7 @@ export function shiftRuns(runs: readonly NodeRun[], by: number): readonly NodeRu
     ...run,
     seenAt: run.seenAt + by,
     startedAt: moved(run.startedAt),
+    ...(run.log && { log: { ...run.log, ...progressTimes(run.log), lossAt: moved(run.log.lossAt) } }),
     ranks: run.ranks.map(ranks),
   }));
 }
