@@ -14,7 +14,7 @@ import { createExitWatch, type Exits, type ExitWatchOptions } from "../ends/exit
 import { readRecord } from "../owners/process-owners.ts";
 import { nextClockOffset } from "./clock-offset.ts";
 import { endedParts } from "./ended-parts.ts";
-import type { GpuSample } from "./gpu-load.ts";
+import { samplesOf } from "./gpu-samples.ts";
 import { isSameProcess, type KnownRank, recalledRank, rememberedRank } from "./known-rank.ts";
 import { missedRanks } from "./missed-ranks.ts";
 import { observeRanks, toNodeRuns, withoutReplaced } from "./next-ranks.ts";
@@ -165,21 +165,6 @@ function isMadeForMount(folder: string): boolean {
   return (
     uid === 0 && (mode & 0o7777) === 0o755 && readdirSync(folder).every((name) => statusFileName.test(name))
   );
-}
-
-function samplesOf(gpus: readonly GpuStatus[], checks: readonly CheckReport[]): readonly GpuSample[] {
-  const valuesOf = (name: string): ReadonlyMap<string | undefined, number | null> =>
-    new Map(
-      checks
-        .flatMap(({ readings }) => readings.filter((one) => one.name === name))
-        .map(({ labels, value }) => [labels.uuid, value]),
-    );
-  const [limits, uses] = [valuesOf("gpu_power_limit_watts"), valuesOf("gpu_memory_utilization_ratio")];
-  return gpus.map((gpu) => ({
-    ...gpu,
-    limitWatts: limits.get(gpu.uuid) ?? null,
-    memoryUse: uses.get(gpu.uuid) ?? null,
-  }));
 }
 
 function killedProcess({ kind, evidence = "" }: OpenFault): readonly number[] {
