@@ -2,6 +2,8 @@
 
 export { describeLead } from "./core/description.ts";
 export { diagnoseLogs } from "./core/judge/diagnosis.ts";
+export { createProgressReader, type ProgressReader } from "./core/progress/progress-reader.ts";
+export type { PrintedProgress } from "./core/progress/run-progress.ts";
 export { withReportedRule } from "./core/reported-finding.ts";
 export { isOccupied } from "./core/rules/gpu-memory.ts";
 export { restartPhrases } from "./core/scan/progress.ts";

@@ -1,0 +1,63 @@
+import type { Loss } from "@ringrift/protocol/internal";
+import type { Reading } from "./reading.ts";
+
+/** The losses of one run. */
+export interface LossHistory {
+  /** Returns whether the reading has a new loss. `advanced` is the cumulative number of steps. */
+  read(reading: Reading, advanced: number): boolean;
+  last(): Loss | null;
+  isPersistentlyInvalid(): boolean;
+}
+
+/** An invalid loss persists if it is printed for `readings` distinct steps, or for 3 that span `steps`. */
+const persistence = { readings: 5, steps: 10 };
+/** An fp16 loss scale can take 32 steps to fall from its initial value. */
+const startupPersistence = { readings: 40, steps: 40 };
+const minReadings = 3;
+
+export function createLossHistory(): LossHistory {
+  const invalidSteps = new Set<string | number>();
+  let last: Loss | null = null;
+  let lastId: string | number | null = null;
+  let changedAt = 0;
+  /** The steps between the last two values. A bar can show one value for a whole epoch. */
+  let changeInterval = Number.POSITIVE_INFINITY;
+  let hasBeenFinite = false;
+  let isPersistent = false;
+
+  function persists({ lossWindow }: Reading, span: number): boolean {
+    if (invalidSteps.size < minReadings) return false;
+    if (lossWindow !== undefined) return span >= changeInterval * (lossWindow + minReadings);
+    const { readings, steps } = hasBeenFinite ? persistence : startupPersistence;
+    return invalidSteps.size >= readings || span >= steps;
+  }
+
+  function noteValidity(reading: Reading, id: string | number, advanced: number): void {
+    hasBeenFinite ||= typeof last === "number";
+    if (typeof last === "number" || reading.isOverflow || reading.format === "generic") {
+      if (invalidSteps.size > 0) invalidSteps.clear();
+      isPersistent = false;
+      return;
+    }
+    if (invalidSteps.size < startupPersistence.readings) invalidSteps.add(id);
+    isPersistent ||= persists(reading, advanced - changedAt);
+  }
+
+  return {
+    last: () => last,
+    isPersistentlyInvalid: () => isPersistent,
+    read(reading, advanced) {
+      const { loss, lossWindow = 0, id = advanced } = reading;
+      // Lightning 1.x shows NaN until it has a loss, and always with manual optimization.
+      if (loss === null || (loss === "NaN" && lossWindow > 1 && !hasBeenFinite)) return false;
+      const isNew = loss !== last || (id !== lastId && (lossWindow === 0 || typeof loss === "string"));
+      if (loss !== last) {
+        if (last !== null && advanced > changedAt) changeInterval = advanced - changedAt;
+        changedAt = advanced;
+      }
+      [last, lastId] = [loss, id];
+      noteValidity(reading, id, advanced);
+      return isNew;
+    },
+  };
+}

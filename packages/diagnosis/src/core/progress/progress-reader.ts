@@ -1,0 +1,99 @@
+import { type LogLine, parseLine } from "../scan/log-line.ts";
+import { restartPhrases } from "../scan/progress.ts";
+import { readGenericBar, readGenericLine } from "./generic-format.ts";
+import { createLineSplitter, type LineSplitter } from "./line-splitter.ts";
+import { readLightningBar, readNamedLine } from "./named-formats.ts";
+import { type ProgressBar, parseRichBar, parseTqdmBar } from "./progress-bar.ts";
+import type { Reading } from "./reading.ts";
+import { createRunProgress, type PrintedProgress } from "./run-progress.ts";
+import { createTrainerFormat } from "./trainer-format.ts";
+
+export interface ProgressReader {
+  /**
+   * Reads any chunk of one stream. An unterminated line waits, except for a complete progress bar.
+   * @param stream Tells the files of one job apart. Only the first 64 are read.
+   */
+  push(text: string, stream?: number): void;
+  /** Bytes were skipped: discards the partial line before and after the gap. */
+  skip(stream?: number): void;
+  current(): PrintedProgress | null;
+}
+
+export interface ProgressHints {
+  /** Whether the job is known to run Hugging Face Trainer. Called for each unnamed bar that nothing else explains. */
+  readonly isTrainer?: () => boolean;
+}
+
+const maxStreams = 64;
+const runStart = new RegExp(
+  [
+    ...restartPhrases,
+    "\\* Running training \\*",
+    "> initializing torch distributed",
+    "Training starts at step",
+    "tokens per iteration will be",
+  ].join("|"),
+);
+const relevant = new RegExp(
+  `loss|step|iter|epoch|/s|s/|%\\||checkpoint|val|sav|train|tokens|${runStart.source}`,
+  "i",
+);
+const pause =
+  /(?<![a-z])(?:eval(?:uat|[ _:])|validat|val[ _/-]|sanity check|testing|sav(?:ing|ed)|checkpoint(?!ing))/i;
+/** Step lines of verl and modded-nanogpt. Other formats can repeat validation metrics on every line. */
+const pauseInStep = /timing_s\/(?:testing|save_checkpoint):|\d (?:val_loss:|- val[/-])/;
+
+/** Reads the step, loss and checkpoints from the output of one job, in linear time and bounded memory. */
+export function createProgressReader({ isTrainer = () => false }: ProgressHints = {}): ProgressReader {
+  const splitters = new Map<number, LineSplitter>();
+  const run = createRunProgress();
+  const trainer = createTrainerFormat(isTrainer);
+  let isLightning = false;
+
+  function readBar(bar: ProgressBar, stream: number, followsBlank: boolean): Reading | "pause" | null {
+    isLightning ||= bar.metrics.includes("v_num");
+    if (isLightning && /\bEpoch \d{1,9}[: ]{1,3}$/.test(bar.label)) return readLightningBar(bar);
+    const isUnnamed = bar.label === "" && bar.metrics === "" && bar.unit === "it" && bar.total !== null;
+    return isUnnamed ? trainer.readBar(bar, stream, followsBlank) : readGenericBar(bar);
+  }
+
+  function readText({ text, body }: LogLine, stream: number): Reading | null {
+    const named = readNamedLine(text);
+    if (named !== null) return named;
+    const rich = parseRichBar(body);
+    if (rich !== null) return readLightningBar(rich);
+    if (runStart.test(text)) {
+      run.restart(stream);
+      trainer.restart(stream);
+    }
+    isLightning ||= text.includes("TPU available: ");
+    return trainer.readLine(text, stream) ?? readGenericLine(body);
+  }
+
+  function read(line: LogLine, stream: number, followsBlank: boolean): void {
+    const bar = parseTqdmBar(line.body);
+    const reading = bar === null ? readText(line, stream) : readBar(bar, stream, followsBlank);
+    // A bar's prefix precedes its carriage return.
+    if (reading !== null && reading !== "pause")
+      run.add(reading, stream, bar === null ? `${stream} ${line.writer}` : `${stream} `);
+    if (reading === "pause" || (reading === null ? pause : pauseInStep).test(line.text))
+      run.notePause(line.text);
+  }
+
+  function splitterOf(stream: number): LineSplitter | undefined {
+    if (splitters.has(stream) || splitters.size >= maxStreams) return splitters.get(stream);
+    let followsBlank = false;
+    const splitter = createLineSplitter((raw) => {
+      if (relevant.test(raw) || raw.includes("TPU")) read(parseLine(raw, 0), stream, followsBlank);
+      followsBlank = raw.length > 20 && raw.trim() === "";
+    });
+    splitters.set(stream, splitter);
+    return splitter;
+  }
+
+  return {
+    push: (text, stream = 0) => splitterOf(stream)?.push(text),
+    skip: (stream = 0) => splitterOf(stream)?.skip(),
+    current: run.current,
+  };
+}

@@ -1,0 +1,49 @@
+import type { Loss } from "@ringrift/protocol/internal";
+
+export type ProgressFormat =
+  | "megatron"
+  | "trainer"
+  | "lightning"
+  | "torchtitan"
+  | "deepspeed"
+  | "nanogpt"
+  | "verl"
+  | "generic";
+
+/** What one line says about the training. */
+export interface Reading {
+  readonly format: ProgressFormat;
+  readonly step: number | null;
+  readonly loss: Loss | null;
+  /** Tells the lines of a generic format apart. */
+  readonly shape?: string;
+  readonly epoch?: number | null;
+  /** The last step of the run or epoch. */
+  readonly total?: number | null;
+  /** Identifies the step of a line that does not print it. */
+  readonly id?: string;
+  /** The fp16 loss scaler is still adapting, so an invalid loss proves nothing. */
+  readonly isOverflow?: boolean;
+  /** A bar repeats its last loss, which is the mean of this many values. */
+  readonly lossWindow?: number;
+}
+
+const value = String.raw`['"]?(?:tensor\(\[?|np\.float\d\d\()?([-+]?(?:\d{1,20}(?:\.\d{0,30})?(?:e[-+]?\d{1,3})?|nan|inf(?:inity)?))(?![\w%…]|[.,:]\d|\.\.)`;
+
+/** A pattern for `lossIn`: the number after a label. */
+export function labelled(label: RegExp): RegExp {
+  return new RegExp(`(?:${label.source}) {0,12}${value}`, "i");
+}
+
+export function lossIn(text: string, pattern: RegExp): Loss | null {
+  const printed = pattern.exec(text)?.[1];
+  if (printed === undefined) return null;
+  if (Number.isFinite(Number(printed))) return Number(printed) || 0;
+  if (/nan/i.test(printed)) return "NaN";
+  return printed.startsWith("-") ? "-Infinity" : "Infinity";
+}
+
+export function countIn(text: string, pattern: RegExp): number | null {
+  const printed = pattern.exec(text)?.[1];
+  return printed === undefined ? null : Number(printed.replaceAll(",", ""));
+}

@@ -1,0 +1,143 @@
+import type { Loss } from "@ringrift/protocol/internal";
+import { type CheckpointProgress, createCheckpoints } from "./checkpoints.ts";
+import { createLossHistory } from "./loss-history.ts";
+import type { ProgressFormat, Reading } from "./reading.ts";
+import { createStepCounter, type StepCounter } from "./step-counter.ts";
+
+export interface PrintedProgress extends CheckpointProgress {
+  readonly format: ProgressFormat;
+  /** As printed. Null also between a restart and the next run's first step. */
+  readonly step: number | null;
+  /** Only if the step restarts in each epoch. */
+  readonly epoch: number | null;
+  /** Cumulative forward steps, across epochs and restarts. It never decreases. */
+  readonly advanced: number;
+  /** The last one, even a single NaN. */
+  readonly loss: Loss | null;
+  /** The number of loss readings, so that the caller can date them. */
+  readonly losses: number;
+  /** Only in named formats, after several distinct consecutive steps. */
+  readonly isLossPersistentlyInvalid: boolean;
+  /** The number of evaluation and checkpoint lines. */
+  readonly pauses: number;
+}
+
+/** Chooses one of the formats in a log, and follows it. */
+export interface RunProgress {
+  add(reading: Reading, stream: number, writer: string): void;
+  notePause(text: string): void;
+  restart(stream: number): void;
+  current(): PrintedProgress | null;
+}
+
+/** The lines of one format and shape. */
+interface Series {
+  readonly format: ProgressFormat;
+  readonly counter: StepCounter;
+  /** Where its step is printed. */
+  stream: number;
+  hasLoss: boolean;
+  /** How often it has advanced since the followed series last did. */
+  lead: number;
+}
+
+const maxSeries = 16;
+/** Three lines. */
+const minIncreases = 2;
+
+/** Other frameworks run on DeepSpeed, and print more than it does. */
+function priorityOf({ format, hasLoss }: Series): number {
+  if (format === "generic") return Number(hasLoss);
+  return format === "deepspeed" ? 2 : 3;
+}
+
+function replaces(series: Series, followed: Series | null): boolean {
+  if (series.format === "generic" && series.counter.increases() < minIncreases) return false;
+  if (followed === null) return true;
+  const difference = priorityOf(series) - priorityOf(followed);
+  return difference > 0 || (difference === 0 && series.lead > minIncreases);
+}
+
+export function createRunProgress(): RunProgress {
+  const allSeries = new Map<string, Series>();
+  const checkpoints = createCheckpoints();
+  const counts = { advanced: 0, losses: 0, pauses: 0 };
+  let losses = createLossHistory();
+  let followed: Series | null = null;
+  let format: ProgressFormat | null = null;
+
+  function seriesOf(reading: Reading, stream: number): Series {
+    const key = reading.shape ?? reading.format;
+    let series = allSeries.get(key);
+    if (series === undefined) {
+      if (allSeries.size >= maxSeries)
+        for (const [name, other] of allSeries) if (other !== followed) allSeries.delete(name);
+      series = { format: reading.format, counter: createStepCounter(), stream, hasLoss: false, lead: 0 };
+      allSeries.set(key, series);
+    }
+    if (reading.step !== null) series.stream = stream;
+    series.hasLoss ||= reading.loss !== null;
+    return series;
+  }
+
+  function follow(series: Series): void {
+    if (series.format !== "deepspeed") losses = createLossHistory();
+    [followed, format] = [series, series.format];
+    checkpoints.rewind(series.counter.step() ?? 0);
+  }
+
+  function addLoss(reading: Reading): void {
+    if (!losses.read(reading, counts.advanced)) return;
+    counts.losses++;
+    const step = followed?.counter.step() ?? null;
+    if (step !== null && typeof reading.loss === "number") checkpoints.noteFiniteLoss(step);
+  }
+
+  function advance(steps: number, step: number): void {
+    counts.advanced += steps;
+    checkpoints.noteStep(step);
+    for (const series of allSeries.values()) series.lead = 0;
+  }
+
+  function addOther(series: Series, reading: Reading): void {
+    if (replaces(series, followed)) follow(series);
+    // DeepSpeed leaves printing the loss to the script.
+    else if (format !== "deepspeed" || followed?.hasLoss || !replaces(series, null)) return;
+    addLoss(reading);
+  }
+
+  return {
+    add(reading, stream, writer) {
+      const series = seriesOf(reading, stream);
+      const move = series.counter.read(reading, writer);
+      if (move === "late") return;
+      if (series !== followed) {
+        if (move !== 0 || reading.step === null) series.lead++;
+        return addOther(series, reading);
+      }
+      if (move === "rewound") follow(series);
+      else if (move > 0) advance(move, reading.step ?? 0);
+      addLoss(reading);
+    },
+    notePause(text) {
+      if (followed === null) return;
+      counts.pauses++;
+      checkpoints.read(text, followed.format, followed.counter.step());
+    },
+    restart(stream) {
+      // The order of lines in different streams is unknown.
+      for (const [key, series] of allSeries) if (series.stream === stream) allSeries.delete(key);
+      if (followed?.stream === stream) [followed, losses] = [null, createLossHistory()];
+    },
+    current: () =>
+      format && {
+        format,
+        step: followed?.counter.step() ?? null,
+        epoch: followed?.counter.epoch() ?? null,
+        loss: losses.last(),
+        isLossPersistentlyInvalid: losses.isPersistentlyInvalid(),
+        ...counts,
+        ...checkpoints.current(),
+      },
+  };
+}
