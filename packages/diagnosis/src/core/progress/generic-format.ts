@@ -1,4 +1,4 @@
-import type { Loss } from "@ringrift/protocol/internal";
+import type { Loss } from "@ringrift/protocol";
 import type { ProgressBar } from "./progress-bar.ts";
 import { countIn, labelled, lossIn, type Reading } from "./reading.ts";
 

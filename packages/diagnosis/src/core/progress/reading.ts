@@ -1,4 +1,4 @@
-import type { Loss } from "@ringrift/protocol/internal";
+import type { Loss } from "@ringrift/protocol";
 
 export type ProgressFormat =
   | "megatron"
