@@ -37,6 +37,7 @@ _HEAD = struct.Struct("<8sIIiiQ")  # RINGRIFT, version, pid, rank, world, start 
 _STATE = struct.Struct("<19d")  # in the order of _Rank.write; its first and last number are equal
 _PHASE, _PHASE_AT = struct.Struct("<2d"), slice(64, 80)  # the phase and its time, within the state
 _VALID, _VALID_AT = struct.Struct("<2d"), slice(192, 208)  # step and time of the last checkpoint with a finite loss
+_LOADER, _LOADER_AT = struct.Struct("<2d"), slice(208, 224)  # cumulative loader seconds, and the time of their step
 _PLACE_AT, _STATE_AT, _FLAGS_AT, _TEXT_AT, _SIZE = 16, 32, 184, 256, 512
 _NO_LOOP, _INTERACTIVE, _OF_LIBRARY, _IN_GROUP, _OPENS_LOADER = 1, 2, 4, 8, 16  # the flags
 _START = ".start"  # ends the name of the file before the first loop: older agents would take a long start for a hang
@@ -92,6 +93,61 @@ def _updates_for(accumulate):
     return _Updates()
 
 
+class _LoaderTime:
+    """Cumulative time that training has waited for its data loader.
+
+    Between two steps, frameworks also run collectives and blocking copies to the GPU, in which the healthy ranks wait for
+    a slow one. In their loops, only the time inside PyTorch's DataLoader counts.
+    """
+
+    total = pending = 0.0  # of the completed steps, and of the current one
+    is_measured = in_framework = is_fetching = False
+    is_installed = False  # for the class, because a forked rank inherits the wrapper
+    has_gradients = staticmethod(lambda: True)
+
+    def configure(self, loop):
+        self.in_framework = isinstance(loop, _Hooks)
+        try:
+            if "accelerate.state" in sys.modules:
+                self.in_framework |= bool(sys.modules["accelerate.state"].GradientState._shared_state)
+            self.has_gradients = getattr(sys.modules.get("torch"), "is_grad_enabled", self.has_gradients)
+            if self.in_framework and not self.is_installed:
+                iterator = sys.modules["torch.utils.data.dataloader"]._BaseDataLoaderIter
+                iterator.__next__, _LoaderTime.is_installed = _timed_fetch(iterator.__next__), True
+        except Exception as error:
+            _drop_any(error)
+
+    def add(self, seconds):
+        self.pending += seconds
+        self.is_measured = True
+
+    def end_step(self):
+        """The value for the file: -1 during an unmarked evaluation, and NaN if unknown."""
+        pending, self.pending = self.pending, 0.0
+        if not self.has_gradients():
+            return -1
+        self.total += pending
+        return self.total if self.is_measured else _NONE
+
+
+def _timed_fetch(fetch):
+    @wraps(fetch)
+    def __next__(iterator):
+        rank = _rank
+        timer = rank and rank.phase == _DATA and rank.thread == _thread() and rank.loader_time
+        if not timer or not timer.in_framework or timer.is_fetching or not timer.has_gradients():
+            return fetch(iterator)
+        start = _now()
+        try:
+            timer.is_fetching = True  # a dataset can read from another loader
+            return fetch(iterator)
+        finally:
+            timer.is_fetching = False
+            timer.add(_now() - max(start, rank.phase_at))  # a marked pause restarts the phase
+
+    return __next__
+
+
 class _Rank:
     def __init__(self):
         self.pid = os.getpid()
@@ -111,6 +167,7 @@ class _Rank:
         self.pausing = 0
         self.exit_code = None  # until sys.exit is called
         self.worst = self.worst_before = self.loading = self.paused = 0.0
+        self.loader_time = _LoaderTime()
         self.begun = self.phase_at
         self.left = None  # what a loop was doing when it was left
         self.cut = False  # whether something was raised through the last loop
@@ -187,6 +244,8 @@ class _Rank:
         if self.loop is loop:
             now = _now()
             self.loading = now - self.phase_at
+            if not (self.pausing or self.loader_time.in_framework):
+                self.loader_time.add(self.loading)
             self.phase, self.phase_at = _STEP, now
             if self.map is not None:  # nothing else has changed, and this runs in each step
                 self.map[_PHASE_AT] = _PHASE.pack(_STEP, now)
@@ -195,6 +254,8 @@ class _Rank:
         took = now - self.begun - self.paused
         self.begun = self.step_at = now
         self.paused = 0.0
+        if self.map is not None:
+            self.map[_LOADER_AT] = _LOADER.pack(self.loader_time.end_step(), now)
         done = self.updates.due()
         self.updates.batches += 1
         if done:
@@ -262,6 +323,7 @@ class _Rank:
         if self.loop is not None:
             self.outer.append((self.loop, self.phase, self.updates))
         self.loop, self.phase, self.updates = loop, _STARTING, updates
+        self.loader_time.configure(loop)
         if not self.recent_updates:
             self.batches_per_step = updates.size
         self.begun, self.paused, self.exit_code, self.cut = _now(), 0.0, None, False
@@ -283,6 +345,7 @@ class _Rank:
                 self.advance(1)
             self.loop, phase, self.updates = self.outer.pop() if self.outer else (None, _DONE, self.updates)
             self.enter(phase)
+            self.loader_time.configure(self.loop)
         else:
             self.outer = [other for other in self.outer if other[0] is not loop]
 

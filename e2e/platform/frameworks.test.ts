@@ -6,6 +6,7 @@ import { promisify } from "node:util";
 import { parseStatusFile } from "@ringrift/job-watch/test-kit";
 import type { AlertList, JobDetail, PastJobList } from "@ringrift/protocol";
 import { expect, it, onTestFinished } from "vitest";
+import { freePort } from "../harness/cluster/cluster.ts";
 import { todaysPrograms } from "../harness/cluster/program.ts";
 import { libraryCases } from "../harness/training/cases.ts";
 import { trainerModule } from "../harness/training/training.ts";
@@ -14,6 +15,13 @@ import { type Watch, watchCases, withWatch } from "../harness/training/watch-cas
 const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache");
 const python = join(cache, "ringrift-programs/frameworks/bin/python3");
 const script = join(import.meta.dirname, "../harness/training/diverge.py");
+const pythonEnv = {
+  PATH: process.env.PATH,
+  PYTHONPATH: trainerModule,
+  PYTHONDONTWRITEBYTECODE: "1",
+  OMP_NUM_THREADS: "1",
+  HF_HUB_OFFLINE: "1",
+};
 const polling = { timeout: 300_000, interval: 1000 };
 
 async function checkDivergence(
@@ -26,14 +34,7 @@ async function checkDivergence(
   const cwd = join(folder, framework);
   const firstRuns = join(cwd, "runs");
   mkdirSync(firstRuns, { recursive: true });
-  const env = {
-    PATH: process.env.PATH,
-    HOME: cwd,
-    PYTHONPATH: trainerModule,
-    PYTHONDONTWRITEBYTECODE: "1",
-    OMP_NUM_THREADS: "1",
-    HF_HUB_OFFLINE: "1",
-  };
+  const env = { ...pythonEnv, HOME: cwd };
   await promisify(execFile)(python, [script, framework, "first"], {
     cwd,
     env: { ...env, RINGRIFT_RUNS: firstRuns },
@@ -73,6 +74,33 @@ it("resumed runs with gradient accumulation report optimizer steps and the last 
     ),
   );
 }, 900_000);
+
+it.each(["trainer", "lightning", "accelerate", "dispatcher"])(
+  "%s: only the rank with the slow loader accumulates loader time",
+  async (framework) => {
+    const cwd = mkdtempSync(join(tmpdir(), "ringrift-loader-"));
+    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    const runs = join(cwd, "runs");
+    mkdirSync(runs);
+    const launcher = [
+      "-m",
+      "torch.distributed.run",
+      "--nproc-per-node=2",
+      `--master-port=${await freePort()}`,
+    ];
+    await promisify(execFile)(python, [...launcher, join(script, "../slow-loader.py"), framework], {
+      cwd,
+      env: { ...pythonEnv, HOME: cwd, RINGRIFT_RUNS: runs, GLOO_SOCKET_IFNAME: "lo" },
+    });
+    const statuses = readdirSync(runs).map((name) => parseStatusFile(readFileSync(join(runs, name)), 0));
+    const [slow, other] = [0, 1].map((rank) => statuses.find((one) => one?.rank === rank)?.progress);
+    expect([slow?.step, other?.step]).toEqual([10, 10]);
+    expect(slow?.loaderSeconds).toBeGreaterThan(2.5);
+    if (framework === "dispatcher") expect(other?.loaderSeconds).toBeUndefined();
+    else expect(other?.loaderSeconds).toBeLessThan((slow?.loaderSeconds ?? 0) / 4);
+  },
+  300_000,
+);
 
 it("a hang names the stalled rank, also with the released ringrift.py", async () => {
   const released = mkdtempSync(join(tmpdir(), "ringrift-client-"));

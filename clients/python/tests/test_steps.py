@@ -13,9 +13,23 @@ clock = 1
 ringrift._now = lambda: clock
 def save(*step):
   with checkpoint(*step): pass
+def wait(seconds):
+  global clock
+  clock += seconds
+def batches(count): return (wait(2) for _ in range(count))
 def read():
-  offsets = dict(step=40, seconds=80, loss=120, saved=136, valid=192)
+  offsets = dict(step=40, seconds=80, loss=120, saved=136, valid=192, loader=208)
   return {name: round(struct.unpack_from("<d", ringrift._rank.map, at)[0], 6) for name, at in offsets.items()}
+"""
+
+TORCH = """
+class Fetcher:
+  def __init__(self, source): self.source = source
+  def __iter__(self): return self
+  def __next__(self): return next(self.source)
+gradients = True
+sys.modules["torch"] = Fields(is_grad_enabled=lambda: gradients)
+sys.modules["torch.utils.data.dataloader"] = Fields(_BaseDataLoaderIter=Fetcher)
 """
 
 
@@ -86,3 +100,48 @@ for batch in range(1, 17):
   callback.on_train_batch_end(*args, dict(loss=tensor))
   assert (read()["loss"] == 2) == (batch > 10)"""
         self.check(script, step=104, seconds=4, loss=2)
+
+    def test_loader_time_covers_completed_steps(self) -> None:
+        self.check("for _ in range(2):\n  for _ in watch(batches(3)): wait(10)", loader=12)
+        self.check("data = watch(batches(9))\nfor _ in range(3): next(data)", step=2, loader=4)
+
+    def test_loader_time_excludes_marked_pauses(self) -> None:
+        script = """
+def saving():
+  while True:
+    with checkpoint(): wait(100)
+    yield wait(2)
+data = watch(saving())
+next(data), next(data)"""
+        self.check(script, loader=2)
+        script = """
+data = watch(batches(4))
+next(data)
+with ringrift.evaluation(): next(data), list(watch(batches(5)))
+list(data)"""
+        self.check(script, loader=6)
+
+    def test_loader_time_excludes_loops_without_gradients(self) -> None:
+        self.check(TORCH + "for gradients in True, False: list(watch(batches(3)))", loader=-1)
+        self.check(TORCH + "for gradients in True, False, True: list(watch(batches(3)))", loader=12)
+
+    def test_a_callback_counts_only_the_training_thread_in_the_pytorch_loader(self) -> None:
+        script = """
+from threading import Thread
+sys.modules["transformers"] = Fields(TrainerCallback=object)
+callback, state = ringrift.HuggingFace(), Fields(global_step=0)
+args, other = (None, state, Fields(should_evaluate=False, should_save=False)), Fetcher(batches(99))
+callback.on_train_begin(*args)
+for state.global_step, _ in enumerate({}, 1):
+  thread = Thread(target=next, args=[other])
+  thread.start(), thread.join(), wait(10)
+  gradients = False; next(other); gradients = True
+  callback.on_step_begin(*args), next(other), callback.on_step_end(*args)"""
+        self.check(TORCH + script.format("Fetcher(Fetcher(batches(3)))"), loader=6)
+        self.check(TORCH + script.format("batches(3)"), loader=None)
+
+    def test_loader_time_excludes_the_collectives_of_accelerate(self) -> None:
+        script = """
+sys.modules["accelerate.state"] = Fields(GradientState=Fields(_shared_state=dict(plugin_kwargs={})))
+list(watch(wait(10) for _ in Fetcher(batches(3))))"""
+        self.check(TORCH + script, loader=6)

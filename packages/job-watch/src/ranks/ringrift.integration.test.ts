@@ -49,6 +49,20 @@ describe.skipIf(!hasPython)("ringrift.py", () => {
     ]);
   });
 
+  it("reports loader time only if it belongs to the last step", () => {
+    train("list(ringrift.watch(time.sleep(0.01) for _ in range(3)))");
+    const bytes = readFileSync(files()[0] ?? "");
+    const loaderSeconds = () => parseStatusFile(bytes, 0)?.progress?.loaderSeconds;
+    expect(loaderSeconds()).toBeGreaterThanOrEqual(0.03);
+    bytes.writeDoubleLE(-1, 208);
+    expect(loaderSeconds()).toBeNull();
+    bytes.writeDoubleLE(Number.NaN, 208);
+    expect(loaderSeconds()).toBeUndefined();
+    // As an older client leaves them.
+    bytes.fill(0, 208, 224);
+    expect(loaderSeconds()).toBeUndefined();
+  });
+
   it("tells the steps of a loop over an array, and leaves alone one that is kept", () => {
     const printed = train(`
 class Array(list):

@@ -35,6 +35,8 @@ const stateAt = 32;
 const numbers = 19;
 /** Step and time. Older clients leave both 0. */
 const validCheckpointAt = 192;
+/** Cumulative loader seconds, and the time of the step that they belong to. Older clients leave both 0. */
+const loaderAt = 208;
 const textAt = 256;
 /** The bits of this byte are 0 in files of older writers. */
 const flagsAt = 184;
@@ -81,6 +83,7 @@ export function parseStatusFile(bytes: Buffer, bootedAt: number): RankStatus | n
       stepSeconds: duration(mean),
       longestStepSeconds: duration(longest),
       ownSeconds: duration(own),
+      ...loaderTime(bytes, stepAt),
       longestCheckpointSeconds: duration(checkpoint),
       longestEvaluationSeconds: duration(evaluation),
       pausedUntil: time(pausedUntil),
@@ -97,6 +100,13 @@ export function parseStatusFile(bytes: Buffer, bootedAt: number): RankStatus | n
     asksLoader: phases[phase ?? 0] === "data" && !has("isOfLibrary"),
   };
   return has("hasNoLoop") ? { ...status, progress: null } : status;
+}
+
+/** The counter is -1 during an unmarked evaluation. It lies outside the sequence numbers, so it has its own time. */
+function loaderTime(bytes: Buffer, stepAt: number | undefined): Pick<RankProgress, "loaderSeconds"> {
+  const seconds = bytes.readDoubleLE(loaderAt);
+  const isCurrent = stepAt !== 0 && bytes.readDoubleLE(loaderAt + 8) === stepAt;
+  return isCurrent && !Number.isNaN(seconds) ? { loaderSeconds: duration(seconds) } : {};
 }
 
 /** The file holds NaN for what is unknown. */
