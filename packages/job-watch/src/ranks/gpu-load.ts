@@ -1,5 +1,6 @@
 // core: pure
 import type { GpuStatus, NodeRank } from "@ringrift/protocol";
+import type { RankResources } from "@ringrift/protocol/internal";
 
 /** How the GPU of a rank is used, and the power that it needed while it was busy. */
 export interface GpuLoad {
@@ -19,6 +20,7 @@ export interface GpuSample extends Pick<GpuStatus, "busId" | "utilizationRatio" 
   readonly limitWatts?: number | null;
   /** The part of the time in which its memory was read or written. */
   readonly memoryUse?: number | null;
+  readonly clock?: Pick<RankResources, "smClockMhz" | "throttle">;
 }
 
 /** From here on its power counts as that of work. */

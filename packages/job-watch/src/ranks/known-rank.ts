@@ -38,6 +38,7 @@ export interface RankReading extends RankNumber {
   readonly hasJoined?: boolean | null;
   /** Only measured while a rank of its run makes no step. */
   readonly usage?: Usage | undefined;
+  readonly resources?: NodeRank["resources"];
 }
 
 /** A rank with what the next look compares. */
@@ -94,6 +95,7 @@ export function seenRank(
     status,
     aliveAt: now,
     load,
+    resources: { ...reading.resources, ...gpu?.clock },
     seenWork,
     stops: before?.stops ?? noStops,
     end: end?.text ?? null,
@@ -176,6 +178,7 @@ export function recalledRank(rank: RememberedRank, now: number): KnownRank {
 export function toNodeRank(known: KnownRank): NodeRank {
   const { pid, rank, gpus, process, processAt, startedAt, end, load, thread, status, hasJoined } = known;
   const { work } = known.seenWork;
+  const { resources = {} } = known;
   // Ranks that a notebook has started wait for one another, and not for a person.
   const isInteractive =
     (known.isInteractive === true || status?.isInteractive === true) && status?.isInGroup !== true;
@@ -197,6 +200,7 @@ export function toNodeRank(known: KnownRank): NodeRank {
     ...(isInteractive && { isInteractive }),
     ...(work === null ? {} : { work }),
     ...(status === null ? {} : { stops: known.stops.longest }),
+    ...(process !== "ended" && Object.keys(resources).length > 0 && { resources }),
   };
 }
 

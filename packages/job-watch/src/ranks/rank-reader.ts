@@ -3,6 +3,7 @@ import { hostTrees, type JobOfPod } from "@ringrift/probe-kit/internal";
 import type { NodeJob } from "@ringrift/protocol";
 import type { OwnedProcess } from "../owners/process-owner.ts";
 import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
+import { createCpuDelayReader } from "./cpu-delays.ts";
 import { createUsageReader } from "./job-usage.ts";
 import { isSameProcess, isSameRun, type KnownRank, type RankReading, stepsSeconds } from "./known-rank.ts";
 import { hasJoined } from "./meeting-socket.ts";
@@ -39,10 +40,11 @@ export function createRankReader(
   hostRoot: string,
   jobOfPod: JobOfPod | undefined,
 ): (known: Known, signal: AbortSignal) => Promise<Read> {
-  const { procRoot, smiProcRoot, etcRoot, podLogsRoot } = hostTrees(hostRoot);
+  const { procRoot, smiProcRoot, sysRoot, etcRoot, podLogsRoot } = hostTrees(hostRoot);
   const places = { procRoot, etcRoot, podLogsRoot, hostRoot };
   const owners = createProcessOwners({ ...places, jobOfPod });
   const readUsage = createUsageReader(places);
+  const readCpuDelays = createCpuDelayReader(procRoot, sysRoot);
   let launchers: readonly RankReading[] = [];
 
   function readingOf(
@@ -108,10 +110,16 @@ export function createRankReader(
     });
     const sorted = sortOutImporters(all, launchers);
     launchers = sorted.launchers;
+    const delays = readCpuDelays(sorted.ranks, now);
     const usage = await measure(sorted.ranks, facts, signal);
     const readings: RankReading[] = [];
     for (const one of sorted.ranks)
-      readings.push({ ...one, usage: usage.get(one.pid), hasJoined: await joined(one, now, signal) });
+      readings.push({
+        ...one,
+        usage: usage.get(one.pid),
+        resources: delays.get(one.pid),
+        hasJoined: await joined(one, now, signal),
+      });
     return { readings, onGpus, strangers: all.filter((one) => !readings.some(({ pid }) => pid === one.pid)) };
   };
 }

@@ -90,10 +90,12 @@ describe.skipIf(!hasPython)("the watch over real ranks", () => {
       ],
     });
     expect(Math.abs((run?.ranks[0]?.progress?.stepAt ?? 0) - Date.now() / 1000)).toBeLessThan(5);
+    expect(run?.ranks[1]?.resources?.cpuWaitSeconds).toBeGreaterThanOrEqual(0);
     second.kill("SIGSTOP");
     await until(runs, (now) => now?.ranks[1]?.process === "stopped");
     second.kill("SIGKILL");
     const after = await until(runs, (now) => now?.ranks[1]?.process === "ended");
+    expect(after?.ranks[1]).not.toHaveProperty("resources");
     expect(after?.ranks.map(({ process, end }) => [process, end])).toEqual([
       ["running", undefined],
       ["ended", "killed, or crashed outside Python"],
