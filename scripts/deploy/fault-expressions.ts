@@ -138,6 +138,7 @@ export const faultExpressions: readonly FaultExpression[] = [
     expr: `min without (job, instance) (ringrift_node_report_age_seconds{job="ringrift-servers"}) > ${HealthThresholds.REPORT_STALE_SECONDS} and on (node) ${value('node_up{job="ringrift-servers", role="agent"}')} == 1`,
   },
 
+  { kind: "job_slow", part: "id", expr: `${value("job_slow")} == 1` },
   { kind: "job_stuck", part: "id", expr: `${value("job_stuck")} == 1` },
   {
     kind: "loss_invalid",

@@ -1,7 +1,9 @@
 // core: pure
+
 import { type RecordedEvent, readOccurrence } from "@ringrift/protocol";
 import type { JobHang, JobOutcome } from "@ringrift/protocol/internal";
 import type { RunningJob } from "./running-jobs.ts";
+import { reportedStep } from "./runs/logged-progress.ts";
 import { isLost, type PlacedRank } from "./runs/placed-rank.ts";
 
 export const hangEvents: readonly string[] = ["JOB_HUNG", "JOB_RESUMED"];
@@ -26,7 +28,7 @@ export function describeHang(
   now: number,
   aheadSeconds: number,
 ): JobHang | null {
-  const { heldUpBy, since, motion, step } = judged;
+  const { heldUpBy, since, motion } = judged;
   if (owner.kind === "unknown" || (motion !== "stuck" && heldUpBy === null)) return null;
   const rank = run.ranks.find(
     ({ node, pid, rank }) => node === heldUpBy?.node && pid === heldUpBy.pid && rank === heldUpBy.rank,
@@ -38,7 +40,7 @@ export function describeHang(
     ...(run.meeting !== undefined && { meeting: run.meeting }),
     since: (since ?? now) + aheadSeconds,
     detectedAt: now + aheadSeconds,
-    step: rank?.progress?.step ?? step,
+    step: rank?.progress?.step ?? reportedStep(judged),
     stalled: heldUpBy && {
       rank: heldUpBy.rank,
       pid: heldUpBy.pid,
@@ -64,7 +66,8 @@ function isPast({ step: stalledAt }: JobHang, step: number | null): boolean {
 
 /** Whether the job's steps, or without steps its GPUs, prove that the hang is over. */
 export function hasResumed(hang: JobHang, { run, judged }: RunningJob): boolean {
-  if (hang.step !== null || judged.step !== null) return isPast(hang, judged.step);
+  const step = reportedStep(judged);
+  if (hang.step !== null || step !== null) return isPast(hang, step);
   return run.ranks.every(({ load, isHeard }) => isHeard && (load?.kind === "full" || load?.kind === "mixed"));
 }
 

@@ -46,6 +46,9 @@ export { gpusShowHang } from "./runs/motion-by-gpus.ts";
 export { ReportedRuns } from "./runs/reported-runs.ts";
 export { waitingBetweenBatches } from "./runs/waiting-ranks.ts";
 export { sharedCauses } from "./shared-causes.ts";
+export { JobSpeeds } from "./speed/job-speeds.ts";
+export { isListed } from "./speed/rank-cause.ts";
+export { sharedSlowdowns } from "./speed/shared-slowdowns.ts";
 export { isHung, needsStacks } from "./suspected-hangs.ts";
 export {
   failureIn,

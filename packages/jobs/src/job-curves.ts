@@ -12,7 +12,7 @@ const maxCheckpoints = 20;
 
 interface Curve {
   /** Time, step and loss; an invalid loss is a gap. */
-  readonly points: (readonly [at: number, step: number, loss: number | null])[];
+  readonly points: (readonly [at: number, step: number | null, loss: number | null])[];
   readonly checkpoints: { readonly step: number; readonly at: number }[];
 }
 
@@ -33,17 +33,13 @@ export class JobCurves {
     this.#at = now;
     for (const key of this.#curves.keys()) if (!jobs.has(key)) this.#curves.delete(key);
     for (const [key, { judged }] of jobs) {
-      const { step, checkpoint } = judged;
-      if (step === null) continue;
-      this.hasSeenSteps = true;
+      const { step, log } = judged;
+      if (step === null && log === undefined) continue;
+      this.hasSeenSteps ||= log === undefined;
       const curve = this.#curves.get(key) ?? { points: [], checkpoints: [] };
       if (!this.#curves.has(key) && this.#curves.size >= maxJobs) continue;
       this.#curves.set(key, curve);
-      addPoint(curve.points, judged, now);
-      while ((curve.points[0]?.[0] ?? now) < now - keptSeconds) curve.points.shift();
-      if (checkpoint !== null && curve.checkpoints.at(-1)?.step !== checkpoint.step)
-        curve.checkpoints.push(checkpoint);
-      if (curve.checkpoints.length > maxCheckpoints) curve.checkpoints.shift();
+      extend(curve, judged, now);
     }
   }
 
@@ -56,10 +52,19 @@ export class JobCurves {
     const points = this.#curves.get(key)?.points ?? [];
     return points.map(([at, step, loss], index): JobPoint => {
       const [beforeAt = at, before = step] = points[index - 1] ?? [];
-      const isKnown = at > beforeAt && step >= before;
+      const isKnown = at > beforeAt && step !== null && before !== null && step >= before;
       return [at, step, isKnown ? ((step - before) / (at - beforeAt)) * 60 : null, loss];
     });
   }
+}
+
+function extend(curve: Curve, judged: RunningJob["judged"], now: number): void {
+  const { checkpoint } = judged;
+  (judged.log === undefined ? addPoint : addLoggedPoint)(curve.points, judged, now);
+  while ((curve.points[0]?.[0] ?? now) < now - keptSeconds) curve.points.shift();
+  if (checkpoint !== null && curve.checkpoints.at(-1)?.step !== checkpoint.step)
+    curve.checkpoints.push(checkpoint);
+  if (curve.checkpoints.length > maxCheckpoints) curve.checkpoints.shift();
 }
 
 /** A new step stands at the time when it was made, not at that of its report. */
@@ -72,4 +77,16 @@ function addPoint(points: Curve["points"], { step, stepAt, loss }: RunningJob["j
   for (let last = points.at(-1); isNew && last !== undefined && isOutdated(last); last = points.at(-1))
     points.pop();
   points.push([at, step ?? 0, typeof loss === "number" ? loss : null]);
+}
+
+/** A silent log adds no point: its job may be training, so the rate is unknown rather than 0. */
+function addLoggedPoint(
+  points: Curve["points"],
+  { step, stepAt, loss, log }: RunningJob["judged"],
+  now: number,
+): void {
+  const at = Math.min(now, stepAt ?? log?.lossAt ?? now);
+  const value = typeof loss === "number" ? loss : null;
+  const [lastAt = 0, lastStep, lastLoss] = points.at(-1) ?? [];
+  if (at > lastAt && (step === null ? value !== lastLoss : step !== lastStep)) points.push([at, step, value]);
 }

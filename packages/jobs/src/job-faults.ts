@@ -7,9 +7,10 @@ import {
   heldUpText,
   jobText,
   type OpenFault,
+  rateText,
   stopsWork,
 } from "@ringrift/protocol";
-import { jobUser } from "@ringrift/protocol/internal";
+import { jobUser, slowdownText } from "@ringrift/protocol/internal";
 import type { RunningJob } from "./running-jobs.ts";
 import { jobAdvice } from "./runs/job-advice.ts";
 import { isAlertDeferred } from "./suspected-hangs.ts";
@@ -29,22 +30,25 @@ export function jobFaults(
   now: number,
 ): readonly OpenFault[] {
   const found: OpenFault[] = [];
+  const slow: OpenFault[] = [];
   for (const job of jobs) {
     if (found.length >= mostFaults) break;
     const fault = jobProblem(job, now);
+    // Slow jobs must not displace a hang.
+    if (fault?.kind === "job_slow") slow.push(fault);
     // The alert of that node names the job, and one cause is one alert.
-    if (fault !== null && causingFault(job, now - fault.ageSeconds, faultsOf, now) === null)
+    else if (fault !== null && causingFault(job, now - fault.ageSeconds, faultsOf, now) === null)
       found.push(fault);
   }
-  return found;
+  return [...found, ...slow.sort((a, b) => b.ageSeconds - a.ageSeconds).slice(0, mostFaults)];
 }
 
-/** A job's hang or invalid loss, whatever its cause. */
+/** A job's hang, invalid loss or explained slowdown, whatever its cause. */
 export function jobProblem(job: RunningJob, now: number): OpenFault | null {
   const fault = faultOf(job);
   if (fault === null || isAlertDeferred(job, now)) return null;
-  const { since, invalidLossSince } = job.judged;
-  const began = (fault.kind === "loss_invalid" ? invalidLossSince : since) ?? now;
+  const { since, invalidLossSince, speed } = job.judged;
+  const began = (fault.kind === "loss_invalid" ? invalidLossSince : (speed?.slowSince ?? since)) ?? now;
   const user = jobUser(job.owner);
   return { ...fault, ...(user !== null && { user }), ageSeconds: Math.max(0, Math.round(now - began)) };
 }
@@ -79,9 +83,9 @@ function faultOf({ owner, judged, run, nodes, requeue }: RunningJob): Fault | nu
   const [advice] = jobAdvice(owner, judged, run.ranks, requeue);
   const command = advice?.command == null ? "" : ` \`${advice.command}\``;
   const who = heldUpBy === null ? "no stalled rank identified" : heldUpText(heldUpBy);
-  const isPlaced = nodes.length === 1 && heldUpBy?.node === nodes[0];
+  const isPlaced = nodes.length === 1 && (heldUpBy ?? judged.speed?.cause)?.node === nodes[0];
   const place = isPlaced ? [] : [`the job runs on ${nodesText(nodes)}`];
-  const further = [...evidence.filter((text) => text !== who), ...place].join("; ");
+  const further = [...evidence.filter((text) => text !== who), ...speedEvidence(judged), ...place].join("; ");
   const more = {
     ...(further === "" ? {} : { evidence: further }),
     ...(advice === undefined
@@ -102,5 +106,13 @@ function faultOf({ owner, judged, run, nodes, requeue }: RunningJob): Fault | nu
     return fault("job_may_be_stuck", `${name} may be stuck: ${why}`, severity);
   }
   if (typeof loss === "string") return fault("loss_invalid", `${name} reports a loss of ${loss}`);
-  return null;
+  return judged.speed?.cause ? fault("job_slow", `${name} is ${slowdownText(judged)}`) : null;
+}
+
+function speedEvidence({ speed }: RunningJob["judged"]): readonly string[] {
+  if (!speed?.cause) return [];
+  return [
+    `${rateText(speed.stepsPerMinute)}, usually ${rateText(speed.usualStepsPerMinute)}`,
+    speed.cause.evidence,
+  ];
 }

@@ -262,12 +262,24 @@ function endedPart({ id }: NodeHealth, job: EndedJob, nowSeconds: number, wallSe
 /** With the times that people are shown. */
 export function progressOf(job: RunningJob | undefined, aheadSeconds: number): JobProgress | null {
   if (job === undefined) return null;
-  const { evidence: _, invalidLossSince: __, since, stepAt, checkpoint, ...rest } = job.judged;
+  const {
+    evidence: _,
+    invalidLossSince: __,
+    validCheckpoint: ___,
+    since,
+    stepAt,
+    checkpoint,
+    log,
+    speed,
+    ...rest
+  } = job.judged;
   const shown = (at: number | null): number | null => (at === null ? null : Math.round(at + aheadSeconds));
   return {
     ...rest,
     since: shown(since),
     stepAt: shown(stepAt),
+    ...(log && { log: { ...log, lossAt: shown(log.lossAt) } }),
+    ...(speed && { speed: { ...speed, slowSince: shown(speed.slowSince) } }),
     checkpoint: checkpoint && { ...checkpoint, at: Math.round(checkpoint.at + aheadSeconds) },
   };
 }

@@ -1,7 +1,7 @@
 // core: pure
 
 import type { JobOwner, NodeHealth, NodeRun } from "@ringrift/protocol";
-import { gpuNumbers, jobOwnerOf } from "@ringrift/protocol/internal";
+import { gpuNumbers, type JobSlowdown, jobOwnerOf } from "@ringrift/protocol/internal";
 import { jobKey } from "./job-key.ts";
 import { presentRanks } from "./present-ranks.ts";
 import { requeuedRuns } from "./requeued-runs.ts";
@@ -22,6 +22,10 @@ export interface RunningJob {
   readonly judged: JudgedRun;
   /** Slurm jobs only. */
   readonly requeue?: JobRequeue;
+  /** @internal */
+  readonly slowdown?: JobSlowdown;
+  /** @internal When its last slowdown ended with a return to the usual speed. */
+  readonly recoveredAt?: number | null;
 }
 
 /** What the judgement needs to know of a node. */
@@ -39,15 +43,23 @@ export function runningJobs(nodes: Iterable<RunNode>, now: number): ReadonlyMap<
 }
 
 /** The running jobs that can have a fault. The leader asks every second, and most jobs are making progress. */
-export function jobsAtRisk(nodes: Iterable<RunNode>, now: number): ReadonlyMap<string, RunningJob> {
-  return judgedJobs(nodes, now, ({ run }) => run.ranks.every((rank) => isProgressing(rank, now)));
+export function jobsAtRisk(
+  nodes: Iterable<RunNode>,
+  now: number,
+  isSlow: (key: string) => boolean = () => false,
+): ReadonlyMap<string, RunningJob> {
+  return judgedJobs(
+    nodes,
+    now,
+    ({ run }, key) => !isSlow(key) && run.ranks.every((rank) => isProgressing(rank, now)),
+  );
 }
 
 /** Omits a job if `isOmitted` holds for all of its parts. */
 function judgedJobs(
   nodes: Iterable<RunNode>,
   now: number,
-  isOmitted: (part: Part) => boolean,
+  isOmitted: (part: Part, key: string) => boolean,
 ): ReadonlyMap<string, RunningJob> {
   const counting = [...nodes].filter(({ retired }) => retired === null);
   const byJob = (runsOf: (node: RunNode) => readonly NodeRun[]): ReadonlyMap<string, readonly Part[]> =>
@@ -59,7 +71,7 @@ function judgedJobs(
   const ended = byJob(({ endedRuns = [] }) => endedRuns);
   return new Map(
     [...byJob(({ runs }) => (requeued.size === 0 ? runs : runs.filter((run) => !requeued.has(run))))]
-      .filter(([key, parts]) => ended.has(key) || !parts.every(isOmitted))
+      .filter(([key, parts]) => ended.has(key) || !parts.every((part) => isOmitted(part, key)))
       .map(([key, parts]) => [key, joined(parts, ended.get(key) ?? [], now)]),
   );
 }
@@ -92,6 +104,10 @@ function joined(parts: readonly Part[], ended: readonly Part[], now: number): Ru
     isOneRun: world === null ? kind === "slurm" : world > 1 && !(isOfPods && hasTwins(ranks)),
     kind,
     meeting,
+    logs: present.flatMap(({ run: { log }, ranks }) => {
+      const writer = log && ranks.find(({ process, isHeard }) => process !== "ended" && isHeard);
+      return writer ? { ...log, node: writer.node } : [];
+    }),
   };
   return {
     owner: jobOwnerOf(runs.find(({ name }) => name !== "") ?? first),
@@ -134,7 +150,13 @@ const placed =
     const isHeard = now - run.seenAt <= heardSeconds;
     const numbers = gpuNumbers(node.gpus ?? []);
     const indexOf = (busId: string | null): number | null => numbers.get(busId ?? "") ?? null;
-    return run.ranks.map((rank) => ({ ...rank, node: node.id, gpuIndex: indexOf(rank.gpu), isHeard }));
+    return run.ranks.map((rank) => ({
+      ...rank,
+      node: node.id,
+      gpuIndex: indexOf(rank.gpu),
+      isHeard,
+      seenAt: run.seenAt,
+    }));
   };
 
 function byRank(a: PlacedRank, b: PlacedRank): number {

@@ -58,7 +58,7 @@ export function sharedCauses(
     if (hang === undefined) return false;
     if (other.node !== null) return hang.faults.has(faultKey(other.node, other));
     const second =
-      other.kind === "loss_invalid" || other.kind === "job_crash_loop" ? undefined : hangOf(other);
+      other.kind === "job_stuck" || other.kind === "job_may_be_stuck" ? hangOf(other) : undefined;
     return second !== undefined && areRelated(hang, second);
   };
 }

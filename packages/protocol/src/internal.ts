@@ -89,6 +89,7 @@ export {
   type OutputStatus,
   type SchedulerEnd,
 } from "./messages/job-outcome.ts";
+export type { JobSlowdown, SlowdownCause } from "./messages/job-slowdown.ts";
 export {
   type LogFinding,
   logFindingSchema,
@@ -119,6 +120,7 @@ export {
   type OwnerQueue,
   type OwnerState,
   ownerEventTypes,
+  ownerProblemKinds,
 } from "./messages/owner-queue.ts";
 export { encodeTimes, type ReadingTimes, timeDecoder } from "./messages/reading-times.ts";
 export { type SchedulableNode, schedulers } from "./messages/recovery.ts";
@@ -190,7 +192,7 @@ export { runOnText } from "./words/drain-text.ts";
 export { describeElection } from "./words/election-text.ts";
 export { rankEnds } from "./words/end-text.ts";
 export { gpuNumbers } from "./words/gpu-numbers.ts";
-export { jobAliases, jobOwnerOf, jobUser, partialExitText } from "./words/job-text.ts";
+export { jobAliases, jobOwnerOf, jobUser, partialExitText, trainingTone } from "./words/job-text.ts";
 export {
   bandwidthText,
   gpuSpeedText,
@@ -202,6 +204,7 @@ export {
 export { namedAction } from "./words/named-action.ts";
 export { byNodeSeverity } from "./words/node-order.ts";
 export { podJobId, podJobName, rendezvousName } from "./words/pod-job.ts";
+export { logSourceText, slowdownText, stepText } from "./words/progress-text.ts";
 export { isOwnerReceiver } from "./words/receiver-text.ts";
 export { repairAdvice } from "./words/repair-advice.ts";
 export { repairTimeline, repairTitle } from "./words/repair-timeline.ts";

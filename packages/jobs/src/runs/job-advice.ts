@@ -1,6 +1,8 @@
 // core: pure
+
 import type { JobAdvice, JobOwner } from "@ringrift/protocol";
 import { checkpointBeforeInvalidLoss, resumeAfterInvalidLoss, shellWord } from "@ringrift/protocol/internal";
+import { slowAdvice } from "../speed/slow-advice.ts";
 import type { JobRequeue } from "./job-requeue.ts";
 import type { JudgedRun } from "./judge-run.ts";
 import { isLost, type PlacedRank, phaseOf } from "./placed-rank.ts";
@@ -8,20 +10,21 @@ import { isLost, type PlacedRank, phaseOf } from "./placed-rank.ts";
 /** What a person can do for a job that does not move, the first thing first. None of it ends the job. */
 export function jobAdvice(
   { kind, id, arrayId }: Pick<JobOwner, "kind" | "id" | "arrayId">,
-  { motion, heldUpBy, checkpoint, loss, work, world }: JudgedRun,
+  judged: JudgedRun,
   ranks: readonly PlacedRank[],
   { target, appends }: JobRequeue = { target: arrayId ?? id, appends: false },
 ): readonly JobAdvice[] {
+  const { motion, heldUpBy, loss, work, world } = judged;
   const warning =
     kind === "slurm" && !appends ? " Copy its output first, because a restart can overwrite it." : "";
   const restart: JobAdvice = {
-    text: `${restartText(checkpoint, ranks)}${warning}`,
+    text: `${restartText(judged, ranks)}${warning}`,
     command: kind === "slurm" && target !== null ? `scontrol requeue ${shellWord(target)}` : null,
   };
   // It runs on, and whether it is worth that is for its owner to say.
   if (typeof loss === "string" && motion !== "stuck")
-    return [{ text: invalidLossText(ranks), command: null }];
-  if (motion !== "stuck" && motion !== "may_be_stuck") return [];
+    return [{ text: invalidLossText(judged, ranks), command: null }];
+  if (motion !== "stuck" && motion !== "may_be_stuck") return slowAdvice(judged);
   if (heldUpBy?.node === "")
     return [{ text: "Check the launcher's output on each node.", command: null }, restart];
   const held = ranks.find(({ node, pid }) => node === heldUpBy?.node && pid === heldUpBy.pid);
@@ -43,14 +46,16 @@ export function jobAdvice(
   ];
 }
 
-function restartText(checkpoint: JudgedRun["checkpoint"], ranks: readonly PlacedRank[]): string {
+function restartText(judged: JudgedRun, ranks: readonly PlacedRank[]): string {
+  const { checkpoint } = judged;
   if (ranks.some(({ progress }) => typeof progress?.loss === "string"))
-    return `Restart the job. ${invalidLossText(ranks)}`;
+    return `Restart the job. ${invalidLossText(judged, ranks)}`;
   return checkpoint === null ? "Restart the job." : `Restart the job from step ${checkpoint.step}.`;
 }
 
-function invalidLossText(ranks: readonly PlacedRank[]): string {
-  const saved = checkpointBeforeInvalidLoss(ranks.flatMap(({ progress }) => progress ?? []));
+function invalidLossText({ validCheckpoint }: JudgedRun, ranks: readonly PlacedRank[]): string {
+  const saved =
+    validCheckpoint ?? checkpointBeforeInvalidLoss(ranks.flatMap(({ progress }) => progress ?? []));
   return resumeAfterInvalidLoss(saved?.step);
 }
 

@@ -1,7 +1,9 @@
 // core: pure
+
 import type { JobProgress } from "@ringrift/protocol";
 import { stackEvidence } from "./compare-stacks.ts";
 import { type StandingOut, whoHasOddStack, whoHoldsUp, whoWorks } from "./held-up-by.ts";
+import { leadingLog, loggedProgress, motionWithLog } from "./logged-progress.ts";
 import { motionByGpus } from "./motion-by-gpus.ts";
 import { motionBySteps } from "./motion-by-steps.ts";
 import { isJob, type JobRun, type PlacedRank, phaseOf, stepsToStart, stillSince } from "./placed-rank.ts";
@@ -12,13 +14,16 @@ import { hasPeers } from "./unseen-ranks.ts";
 export interface JudgedRun extends JobProgress {
   /** Since when the loss of a rank is no number; null for none. */
   readonly invalidLossSince: number | null;
+  /** After an invalid loss in the log: the last checkpoint that a finite loss covers. */
+  readonly validCheckpoint?: JobProgress["checkpoint"] | undefined;
   readonly evidence: readonly string[];
 }
 
 /** Whether a job moves, and which rank holds it up. */
 export function judgeRun(run: JobRun, now: number): JudgedRun {
   const alive = run.ranks.filter(({ process, isHeard }) => process !== "ended" && isHeard);
-  const found = motionOf(run, alive, now);
+  const log = leadingLog(run, now);
+  const found = motionWithLog(motionOf(run, alive, now), log, now);
   const { motion, since = null, work } = found;
   const { heldUpBy, evidence } = causeOf(run, alive, found, now);
   const all = alive.flatMap(({ progress }) => progress ?? []);
@@ -42,6 +47,7 @@ export function judgeRun(run: JobRun, now: number): JudgedRun {
     loss: losses.find((loss) => typeof loss === "string") ?? losses[0] ?? null,
     invalidLossSince: invalid.length === 0 ? null : Math.min(...invalid),
     checkpoint: saved.toSorted((a, b) => b.at - a.at)[0] ?? null,
+    ...(log && loggedProgress(log, found, now)),
     ranks: alive.length,
     world: run.world,
     heldUpBy: motion === "moving" ? null : heldUpBy,

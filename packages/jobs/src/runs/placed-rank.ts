@@ -1,5 +1,7 @@
 // core: pure
+
 import type { JobKind, NodeRank, RankPhase } from "@ringrift/protocol";
+import type { LogProgress } from "@ringrift/protocol/internal";
 
 /** The first steps compile and fill caches. */
 export const stepsToStart = 3;
@@ -11,6 +13,12 @@ export interface PlacedRank extends NodeRank {
   readonly gpuIndex: number | null;
   /** False where the node does not answer, so that all else is old. */
   readonly isHeard: boolean;
+  /** When the agent read it. */
+  readonly seenAt?: number;
+}
+
+export interface PlacedLog extends LogProgress {
+  readonly node: string;
 }
 
 /** What is known of one job on all its nodes. */
@@ -26,6 +34,8 @@ export interface JobRun {
   readonly kind?: JobKind;
   /** Where its ranks meet, as `ADDRESS:PORT`. */
   readonly meeting?: string | undefined;
+  /** From the reporting nodes on which it is still running. */
+  readonly logs?: readonly PlacedLog[];
 }
 
 /** Whether the rank has ended although its work was not done. */

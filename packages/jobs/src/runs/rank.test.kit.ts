@@ -1,4 +1,5 @@
 import type { RankProgress } from "@ringrift/protocol";
+import type { LogProgress } from "@ringrift/protocol/internal";
 import type { JobRun, PlacedRank } from "./placed-rank.ts";
 
 export const now = 1_800_000_000;
@@ -49,4 +50,13 @@ export const stillFor = (seconds: number, fields: Partial<RankProgress> = {}): P
 
 export function runOf(ranks: readonly PlacedRank[], fields: Partial<JobRun> = {}): JobRun {
   return { world: ranks.length, startedAt: now - 3600, ranks, isOneRun: true, ...fields };
+}
+
+/** A log that shows a step each second. */
+export function logAt(fields: Partial<LogProgress> = {}): LogProgress {
+  return {
+    ...{ step: 900, stepAt: now - 5, advanced: 100, stepSeconds: 1, intervalSeconds: 10 },
+    ...{ loss: 1.5, lossAt: now - 40, invalidLossSince: null, pausedUntil: null, checkpoint: null },
+    ...fields,
+  };
 }

@@ -59,6 +59,7 @@ const needNodes: ReadonlySet<string> = new Set([
   "job_stuck",
   "job_may_be_stuck",
   "job_crash_loop",
+  "job_slow",
   "loss_invalid",
 ]);
 

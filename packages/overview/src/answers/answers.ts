@@ -1,5 +1,5 @@
 import { byRoleAndId, composeGpus, composeResources, summarize } from "@ringrift/cluster-monitor";
-import { composeJobs, jobKey, runningJobs } from "@ringrift/jobs";
+import { composeJobs, jobKey } from "@ringrift/jobs";
 import { findJob } from "@ringrift/jobs/internal";
 import { judgeCredentials, type MeshStatus } from "@ringrift/mesh";
 import type { MetricFamily } from "@ringrift/metrics";
@@ -276,7 +276,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     jobs: () => known.jobList(sortedNodes()),
     job: (name) => {
       const nodes = sortedNodes();
-      const running = runningJobs(nodes, nowSeconds());
+      const running = known.runningJobs(nodes);
       const { jobs } = known.jobList(nodes, running);
       const row = findJob(jobs, running, name);
       if (row === undefined) return null;
@@ -286,6 +286,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
         job: running.get(key),
         nodes,
         alerts: alertRows(),
+        loaderShares: known.jobSpeeds.loaderShares(key, running.get(key)?.run.ranks ?? []),
         points: known.jobCurves.points(key),
         checkpoints: known.jobCurves.checkpoints(key),
         nowSeconds: nowSeconds(),
@@ -340,6 +341,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
           rule_fault_past_bound: orchestrator.rules.dropped,
         },
         isServer ? known.runningJobs().values() : [],
+        nowSeconds(),
       );
     },
   };

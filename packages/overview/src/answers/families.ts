@@ -23,6 +23,7 @@ export function* statusFamilies(
   nodes: readonly NodeHealth[],
   dropped: Readonly<Record<string, number>>,
   jobs: Iterable<RunningJob>,
+  nowSeconds: number,
 ): Generator<MetricFamily, void> {
   const { cluster } = status;
   const inUse = nodes.filter((node) => node.retired === null);
@@ -124,7 +125,7 @@ export function* statusFamilies(
     one(status.pipeline.state === "paused" ? 1 : 0),
   );
   // Work of unknown owners has no name of its own.
-  yield* jobFamilies([...jobs].filter(({ owner }) => owner.kind !== "unknown").slice(0, maxJobs));
+  yield* jobFamilies([...jobs].filter(({ owner }) => owner.kind !== "unknown").slice(0, maxJobs), nowSeconds);
   yield gauge(
     "ringrift_node_report_age_seconds",
     "Seconds since the node's last report. Absent for retired nodes.",
@@ -143,20 +144,42 @@ export function* statusFamilies(
 
 const maxJobs = 500;
 
-function* jobFamilies(jobs: readonly RunningJob[]): Generator<MetricFamily, void> {
+function* jobFamilies(jobs: readonly RunningJob[], now: number): Generator<MetricFamily, void> {
   const each = (value: (job: RunningJob["judged"]) => number | null): MetricSample[] =>
     jobs.flatMap(({ owner: { kind, id }, judged }) =>
       one(value(judged)).map((sample) => ({ ...sample, labels: { kind, id } })),
     );
   yield gauge(
     "ringrift_job_step",
-    "Latest step of the job's slowest rank.",
+    "Latest step of the job's slowest rank, or the last one in its log.",
     each(({ step }) => step),
   );
   yield gauge(
     "ringrift_job_steps_per_second",
     "Job throughput in steps per second.",
     each(({ stepsPerMinute }) => (stepsPerMinute === null ? null : stepsPerMinute / 60)),
+  );
+  yield gauge(
+    "ringrift_job_usual_steps_per_second",
+    "The job's usual throughput. Absent until it is known.",
+    each(({ speed }) => (speed === undefined ? null : speed.usualStepsPerMinute / 60)),
+  );
+  yield gauge(
+    "ringrift_job_slow",
+    "1 if the job has a lasting slowdown with an identified cause. Absent if its speed is unknown.",
+    each(({ speed }) => (speed === undefined ? null : Number(speed.cause !== null))),
+  );
+  const ageOf = (at: number | null | undefined): number | null =>
+    at == null ? null : Math.max(0, Math.round(now - at));
+  yield gauge(
+    "ringrift_job_log_step_age_seconds",
+    "Age of the job's step. Present only if it comes from the log.",
+    each(({ log, stepAt }) => ageOf(log && stepAt)),
+  );
+  yield gauge(
+    "ringrift_job_log_loss_age_seconds",
+    "Age of the job's loss. Present only if it comes from the log.",
+    each(({ log }) => ageOf(log?.lossAt)),
   );
   yield gauge(
     "ringrift_job_loss",

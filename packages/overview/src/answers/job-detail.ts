@@ -1,41 +1,31 @@
 // core: pure
 
 import type { PlacedRank, RunningJob } from "@ringrift/jobs";
-import { concernsJob, jobAdvice, waitingBetweenBatches } from "@ringrift/jobs/internal";
+import { concernsJob, isListed, jobAdvice, waitingBetweenBatches } from "@ringrift/jobs/internal";
 import {
   type AlertRow,
-  durationText,
   type GpuStatus,
   type JobDetail,
   type JobProgress,
   type JobRank,
-  type JobRow,
   jobDetailSchemaName,
-  motionText,
   motionTones,
-  type NodeHealth,
   type RankPhase,
   type RankWork,
   type StateTone,
 } from "@ringrift/protocol";
 import { partialExitText, restartText } from "@ringrift/protocol/internal";
-import { jobParts } from "./without-steps/job-parts.ts";
-import { loadHeadline, lossHeadline } from "./without-steps/known-headline.ts";
-import { composeWithoutSteps } from "./without-steps/without-steps.ts";
+import { type HeadlineFacts, jobHeadline } from "./job-headline.ts";
 
 const shownSeconds = 1800;
 
-export interface JobDetailParts {
-  readonly row: JobRow;
-  /** Undefined where no rank of the job is known. */
-  readonly job: RunningJob | undefined;
-  readonly nodes: readonly NodeHealth[];
+export interface JobDetailParts extends HeadlineFacts {
   readonly alerts: readonly AlertRow[];
   /** By this program's clock, as the times of `job`. */
   readonly points: JobDetail["points"];
   readonly checkpoints: JobDetail["checkpoints"];
-  readonly nowSeconds: number;
-  readonly wallSeconds: number;
+  /** In the order of the ranks of `job`. */
+  readonly loaderShares?: readonly (number | null)[];
 }
 
 /** All that is known of one job. */
@@ -47,16 +37,20 @@ export function composeJobDetail(parts: JobDetailParts): JobDetail {
     nodes.flatMap((node) => (node.gpus ?? []).map((gpu) => [`${node.id} ${gpu.busId}`, gpu])),
   );
   const waiting = waitingBetweenBatches(job?.judged.motion === "stuck" ? job.run.ranks : [], nowSeconds);
-  const ranks = (job?.run.ranks ?? []).map((rank) => ({
-    ...jobRank(rank, job as RunningJob, gpus.get(`${rank.node} ${rank.gpu}`), nowSeconds, shown),
-    ...(waiting.has(rank) && { doing: "waiting for other ranks" }),
-  }));
+  const ranks = (job?.run.ranks ?? []).map(
+    (rank, index): JobRank => ({
+      ...jobRank(rank, job as RunningJob, gpus.get(`${rank.node} ${rank.gpu}`), nowSeconds, shown),
+      loaderShare: parts.loaderShares?.[index] ?? null,
+      ...(isListed(job?.slowdown?.cause, rank) && { tone: "warning" }),
+      ...(waiting.has(rank) && { doing: "waiting for other ranks" }),
+    }),
+  );
   const own = new Set(row.nodes.map(({ node }) => node));
   const isOwn = (alert: AlertRow): boolean =>
     own.has(alert.node ?? "") &&
     nodes.every((node) => node.id !== alert.node || concernsJob(alert, row, node));
   const from = wallSeconds - shownSeconds;
-  const state = stateOf(parts);
+  const state = jobHeadline(parts);
   return {
     schema: jobDetailSchemaName,
     job: row,
@@ -87,113 +81,6 @@ export function composeJobDetail(parts: JobDetailParts): JobDetail {
 }
 
 const order: readonly StateTone[] = ["critical", "warning", "unknown", "ok"];
-
-/** The headline, and for a job without steps what is known in their place. */
-function stateOf(facts: JobDetailParts): Pick<JobDetail, "headline" | "withoutSteps"> {
-  const { row, job, nodes, nowSeconds, wallSeconds } = facts;
-  const ranks = job?.run.ranks ?? [];
-  if (row.endedAt !== null || (ranks.length > 0 && ranks.every(({ process }) => process === "ended")))
-    return { headline: endHeadline(row) };
-  const aheadSeconds = wallSeconds - nowSeconds;
-  const progress = row.progress;
-  const isKnown = job !== undefined && progress !== null && progress.motion !== "unknown";
-  const ofMotion = isKnown ? motionHeadline(progress, job, aheadSeconds, wallSeconds) : null;
-  const hasSteps = ranks.some((rank) => rank.progress !== null);
-  // It has imported ringrift.py.
-  const isStarting = ranks.some((rank) => rank.isStarting);
-  if (ofMotion !== null && (hasSteps || isStarting)) return { headline: ofMotion };
-  const parts = jobParts(row, nodes, wallSeconds);
-  // A loss explains why its GPUs look as in a hang, and that says more than their load.
-  const { tone, title } =
-    lossHeadline(parts) ??
-    (progress?.motion === "may_be_stuck" ? ofMotion : null) ??
-    loadHeadline(row, parts, wallSeconds);
-  if (hasSteps || isStarting) {
-    const why = hasSteps ? "progress is currently unknown" : "the training loop has not started";
-    return { headline: { tone: tone === "ok" ? "unknown" : tone, title, more: [why] } };
-  }
-  return {
-    headline: { tone, title, more: [...(ofMotion?.more ?? []), "progress tracking is not enabled"] },
-    withoutSteps: composeWithoutSteps(row, job, parts, wallSeconds),
-  };
-}
-
-/** With the worst fault that began when it ended on a node. */
-function endHeadline({ nodes, failed, why }: JobRow): JobDetail["headline"] {
-  const hit = nodes.find(({ endedAt, fault }) => endedAt !== null && fault !== null);
-  return {
-    tone: failed || hit?.fault?.severity === "critical" ? "critical" : "unknown",
-    title: failed ? "Failed" : "Ended",
-    more: why ? [why] : hit === undefined ? [] : [`${hit.node}: ${hit.fault?.summary}`],
-  };
-}
-
-function motionHeadline(
-  progress: JobProgress,
-  job: RunningJob,
-  aheadSeconds: number,
-  wallSeconds: number,
-): JobDetail["headline"] {
-  const { motion, loss } = progress;
-  const text = motionText(progress, wallSeconds);
-  return {
-    tone: typeof loss === "string" && motionTones[motion] === "ok" ? "warning" : motionTones[motion],
-    title: text.charAt(0).toUpperCase() + text.slice(1),
-    more: [
-      ...waitingText(progress, job),
-      ...lossText(progress, wallSeconds - aheadSeconds - (job.judged.invalidLossSince ?? 0)),
-      ...savedText(progress, wallSeconds),
-      ...reportingText(job),
-      ...comingText(progress),
-    ],
-  };
-}
-
-/** A pod may wait for a node or for its image. */
-function comingText({ motion, ranks, world }: JobProgress): readonly string[] {
-  return motion === "starting" && ranks < (world ?? 0) ? [`${ranks} of ${world} ranks detected`] : [];
-}
-
-/** Only where some ranks report their steps and others do not. */
-function reportingText({ run }: RunningJob): readonly string[] {
-  const alive = run.ranks.filter(({ process }) => process !== "ended");
-  const count = alive.filter(({ progress }) => progress !== null).length;
-  if (count === 0 || count === alive.length) return [];
-  return [`${count} of ${alive.length} ranks ${count === 1 ? "reports" : "report"} steps`];
-}
-
-/** How many ranks wait for the one that holds them up, or else what was seen. */
-function waitingText(
-  { heldUpBy, ranks, work }: JobProgress,
-  { judged: { evidence }, run }: RunningJob,
-): readonly string[] {
-  if (heldUpBy === null || work !== undefined) return evidence;
-  // The other pods of a sweep wait for nobody.
-  if (heldUpBy.pod !== undefined && !run.isOneRun) return [];
-  const isHeld = run.ranks.some(
-    ({ node, pid, process, isHeard }) =>
-      node === heldUpBy.node && pid === heldUpBy.pid && process !== "ended" && isHeard,
-  );
-  const waiting = isHeld ? ranks - heldUpBy.more - 1 : ranks;
-  return waiting <= 0 ? [] : [`${waiting} ${waiting === 1 ? "rank waiting" : "ranks waiting"}`];
-}
-
-/** @param invalidSeconds For how long it is no number, where it is none. */
-function lossText({ loss }: JobProgress, invalidSeconds: number): readonly string[] {
-  if (loss === null) return [];
-  const isValid = typeof loss === "number";
-  return [`loss ${isValid ? Number(loss.toPrecision(4)) : `${loss} for ${durationText(invalidSeconds)}`}`];
-}
-
-function savedText({ checkpoint, step, loss }: JobProgress, wallSeconds: number): readonly string[] {
-  if (checkpoint === null) return [];
-  // After an invalid loss, a restart may need an earlier checkpoint.
-  const lost = typeof loss === "string" ? 0 : (step ?? 0) - checkpoint.step;
-  return [
-    `last checkpoint ${durationText(Math.max(0, wallSeconds - checkpoint.at))} ago`,
-    ...(lost > 0 ? [`a restart now would lose ${lost} ${lost === 1 ? "step" : "steps"}`] : []),
-  ];
-}
 
 const doing: Readonly<Record<RankPhase, string>> = {
   starting: "starting",
@@ -294,6 +181,7 @@ function sourcesOf(job: RunningJob | undefined): readonly string[] {
   const ranks = job?.run.ranks ?? [];
   return [
     ...(ranks.some(({ progress }) => progress !== null) ? ["rank progress reports"] : []),
+    ...(job?.judged.log ? ["the job's log"] : []),
     ...(ranks.length > 0 ? ["process states"] : []),
     ...(ranks.some(({ work }) => work !== undefined) ? ["CPU time and file I/O"] : []),
     ...(ranks.some(({ load }) => load !== null) ? ["GPU utilization and power"] : []),

@@ -4,7 +4,7 @@ import type { Alert, PastJob } from "@ringrift/protocol";
 import type { Resolution } from "@ringrift/protocol/internal";
 import type { StoredJob } from "./job-records.ts";
 
-/** A hang, invalid loss or crash loop. `since` is a Unix timestamp. */
+/** A hang, invalid loss, slowdown or crash loop. `since` is a Unix timestamp. */
 export type JobProblem = Pick<Alert, "kind" | "subject" | "since">;
 
 export interface JobResolution extends Resolution {
@@ -38,7 +38,9 @@ export function jobResolution(problem: JobProblem, facts: JobFacts): JobResoluti
   if (isNewAttempt && !isLoop) return restarted(affected);
   if (isLoop && running.judged.motion === "starting") return restarted(attempts[0]);
   // One user's other runs have the same job ID.
-  return affected === undefined ? ofRunningJob(problem, running, now) : ofEnd(affected);
+  return affected === undefined
+    ? ofRunningJob({ ...problem, since: problem.since - wallSeconds + now }, running, now)
+    : ofEnd(affected);
 }
 
 function ofStoppedJob({ running, attempts: [last] }: JobFacts, affected?: StoredJob): JobResolution {
@@ -67,12 +69,16 @@ function restarted(previous: StoredJob | undefined): JobResolution {
   return previous ? final("restarted", reason + causeText(previous.job)) : provisional("restarted", reason);
 }
 
-function ofRunningJob({ kind }: JobProblem, { owner, run, judged }: RunningJob, now: number): JobResolution {
+/** @param since By the clock of `now`. */
+function ofRunningJob({ kind, since }: JobProblem, job: RunningJob, now: number): JobResolution {
+  const { owner, run, judged } = job;
   const { motion, stepAt, loss } = judged;
   if (motion === "stuck" || motion === "may_be_stuck")
     return final("removed", "The job is stalled, and another alert covers it.");
   if (kind === "loss_invalid" && typeof loss === "string")
     return final("removed", "The loss is still invalid, and another alert covers the job.");
+  if (kind === "loss_invalid" && loss === null)
+    return provisional("removed", "The job's loss is no longer known.");
   const isIntact = run.ranks.every(({ end, isHeard }) => end === undefined && isHeard);
   const hasStepped = stepAt !== null && now - stepAt <= recentStepSeconds;
   const hasExits = run.ranks.some(({ process }) => process === "ended");
@@ -81,9 +87,18 @@ function ofRunningJob({ kind }: JobProblem, { owner, run, judged }: RunningJob, 
       "removed",
       "The job has not resumed: some ranks are idle, have exited or are not reporting.",
     );
+  if (kind === "job_slow") return ofSlowJob(job, since);
   const reason = kind === "loss_invalid" ? "The loss is finite again." : "The job resumed.";
   // Activity alone can be a job that is shutting down.
   return (hasStepped && !hasExits && owner.kind !== "user" ? final : provisional)("recovered", reason);
+}
+
+function ofSlowJob({ slowdown, recoveredAt }: RunningJob, since: number): JobResolution {
+  if (slowdown?.cause) return final("removed", "The job is still slow, and another alert covers it.");
+  if (slowdown) return final("removed", "The job is still slow, but the cause is no longer detected.");
+  return (recoveredAt ?? 0) > since
+    ? final("recovered", "The job is back at its usual speed.")
+    : provisional("removed", "The job's speed can no longer be compared with its earlier speed.");
 }
 
 function causeText({ why, diagnosis }: PastJob): string {

@@ -1,4 +1,4 @@
-import { sharedCauses } from "@ringrift/jobs/internal";
+import { sharedCauses, sharedSlowdowns } from "@ringrift/jobs/internal";
 import type { AgreedView, MeshEvent, MeshStatus } from "@ringrift/mesh";
 import { type AlertFacts, decisionEvents } from "@ringrift/orchestrator";
 import type { Alert, EventOccurrence, LeaderView, NodeReport, RecoveryMemory } from "@ringrift/protocol";
@@ -121,6 +121,7 @@ export function createLeaderStep(
     const view = { ...heard, view: maskView(heard.view, options.jobErrors) };
     decision.adopt(view);
     memory.adopt(view);
+    known.jobSpeeds.adopt(view.view.slowdowns ?? [], wallSeconds() - nowSeconds());
     // An outdated view may list nodes that have been forgotten since.
     const { nodeListRevision = Number.POSITIVE_INFINITY } = view.view;
     if (nodeListRevision >= known.agents.revision().number)
@@ -241,6 +242,7 @@ export function createLeaderStep(
         alert.state !== "resolved" || memory.notifications.some(({ id }) => id === alert.notification)
           ? known.jobResolutions.of(alert)
           : null,
+      sharesSlowdown: sharedSlowdowns(known.slowJobs),
       sharesCause: sharedCauses(
         known.hungJobs,
         (id) => orchestrator.getNodeHealth(id)?.faults ?? [],
@@ -257,8 +259,10 @@ export function createLeaderStep(
     const { alerts, notifications, stopped, returned } = memory;
     const facts = { ...before, alerts, notifications, stopped, returned };
     const view = decideAll(facts, (score) => decision.judgeGate(score, nowSeconds()));
+    const slowdowns = known.jobSpeeds.toReplicate(wallSeconds() - nowSeconds());
     return {
       ...view,
+      ...(slowdowns.length > 0 && { slowdowns }),
       ...(memory.owners && { owners: memory.owners }),
       nodeListRevision: known.agents.revision().number,
     };
@@ -302,7 +306,7 @@ export function createLeaderStep(
       settling.note(mesh.refused.too_many ?? 0, nowSeconds());
       hearMembers(mesh);
       known.agents.tick();
-      if (known.jobCurves.isDue(nowSeconds())) known.jobCurves.record(known.runningJobs(), nowSeconds());
+      known.recordJobs();
       step(mesh);
       if (!isServer) return;
       const isLeader = mesh.isLeader && !events.isWaking();

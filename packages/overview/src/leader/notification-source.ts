@@ -1,5 +1,7 @@
 // core: pure
+
 import type { JobFilter } from "@ringrift/history/internal";
+import type { RunningJob } from "@ringrift/jobs";
 import type { Alert, AlertRow, Notification } from "@ringrift/protocol";
 import type { OwnerState, Resolution } from "@ringrift/protocol/internal";
 import type { StoredJob } from "../job-history/job-records.ts";
@@ -18,6 +20,8 @@ export interface NotificationSource {
   adviseOn(notification: Notification): MessageAdvice;
   /** @internal */
   ownerState(): OwnerState | undefined;
+  /** @internal */
+  jobsAtRisk(): readonly RunningJob[];
   /** @internal Newest first. */
   endedAttempts(filter: JobFilter, limit: number): Promise<readonly StoredJob[]>;
   /** @internal What became of a job whose problem is no longer detected. Null while that is being determined. */
@@ -32,6 +36,7 @@ export function createNotificationSource(known: KnownCluster): NotificationSourc
   return {
     notifications: () => memory.notifications,
     ownerState: () => memory.owners,
+    jobsAtRisk: () => known.jobsAtRisk(orchestrator.getNodes()),
     endedAttempts: (filter, limit) => known.endedAttempts(filter, limit),
     jobResolution: (problem) => (known.isSettled() ? known.jobResolutions.of(problem) : null),
     toldAlerts: () => memory.alerts.filter((alert) => alert.notification !== null),

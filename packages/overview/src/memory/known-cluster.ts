@@ -1,6 +1,6 @@
 import type { JobFilter } from "@ringrift/history/internal";
 import { composeJobs, jobFaults, jobKey, type RunningJob, runningJobs } from "@ringrift/jobs";
-import { isHung, JobCurves, jobsAtRisk } from "@ringrift/jobs/internal";
+import { isHung, JobCurves, JobSpeeds, jobsAtRisk } from "@ringrift/jobs/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { alertRows, HealthCheckOrchestrator, type StoppedNodes } from "@ringrift/orchestrator";
 import type {
@@ -68,11 +68,13 @@ export class KnownCluster {
   readonly agents: KnownAgents;
   /** As of the last call of `facts`, which has to judge them anyway. */
   hungJobs: readonly RunningJob[] = [];
+  slowJobs: readonly RunningJob[] = [];
   readonly decision: LastDecision;
   readonly memory: ClusterMemory = new ClusterMemory();
   readonly operators: AgreedDecisions = new AgreedDecisions();
   readonly settling: Settling;
   readonly jobCurves: JobCurves = new JobCurves();
+  readonly jobSpeeds: JobSpeeds;
   readonly jobHistory: JobHistorySources;
   readonly jobResolutions: JobResolutions;
   readonly latestAttempts: LatestAttempts;
@@ -104,6 +106,7 @@ export class KnownCluster {
     this.decision = new LastDecision(thresholds);
     this.settling = new Settling(identity.startedAtSeconds);
     this.leadership = leadership;
+    this.jobSpeeds = new JobSpeeds(thresholds.JOB_SPEED_WINDOW_SECONDS);
     this.jobHistory = {
       eventLog: options.eventLog,
       projection: jobProjection(identity.version, options.jobErrors),
@@ -111,7 +114,7 @@ export class KnownCluster {
     };
     this.latestAttempts = new LatestAttempts(this.jobHistory);
     this.jobResolutions = new JobResolutions({
-      running: (job) => runningJobs(this.#nodesOf(job), nowSeconds()).get(jobKey(job, "")),
+      running: (job) => this.runningJobs(this.#nodesOf(job)).get(jobKey(job, "")),
       attempts: (job, since) =>
         this.endedAttempts({ name: `${job.kind}:${job.id}`, since }, maxPastJobs, job),
       nowSeconds,
@@ -178,12 +181,40 @@ export class KnownCluster {
   }
 
   /** The jobs whose ranks are known. */
-  runningJobs(): ReadonlyMap<string, RunningJob> {
-    return runningJobs(this.ownNodes(), this.nowSeconds());
+  runningJobs(nodes: readonly NodeHealth[] = this.ownNodes()): ReadonlyMap<string, RunningJob> {
+    const now = this.nowSeconds();
+    return this.jobSpeeds.addTo(runningJobs(nodes, now), now);
+  }
+
+  /** The running jobs that can have a fault. */
+  jobsAtRisk(nodes: readonly NodeHealth[]): readonly RunningJob[] {
+    const now = this.nowSeconds();
+    return [
+      ...this.jobSpeeds
+        .addTo(
+          jobsAtRisk(nodes, now, (job) => this.jobSpeeds.hasCause(job)),
+          now,
+        )
+        .values(),
+    ];
+  }
+
+  /** Extends the charts and speed histories when they are due. */
+  recordJobs(): void {
+    const now = this.nowSeconds();
+    if (!this.jobCurves.isDue(now)) return;
+    const jobs = runningJobs(this.ownNodes(), now);
+    this.jobCurves.record(jobs, now);
+    // An agent cannot compare its ranks with those of other nodes.
+    if (this.isServer)
+      this.jobSpeeds.record(jobs, (node) => this.orchestrator.getNodeHealth(node)?.faults ?? [], now);
   }
 
   /** The jobs on these nodes, with what their earlier attempts add. */
-  jobList(nodes: readonly NodeHealth[], running?: ReadonlyMap<string, RunningJob>): JobList {
+  jobList(
+    nodes: readonly NodeHealth[],
+    running: ReadonlyMap<string, RunningJob> = this.runningJobs(nodes),
+  ): JobList {
     const list = composeJobs(nodes, this.nowSeconds(), this.wallSeconds(), running);
     return { ...list, jobs: list.jobs.map((row) => this.latestAttempts.addTo(row)) };
   }
@@ -235,10 +266,11 @@ export class KnownCluster {
   #jobFaults(nodes: readonly NodeHealth[]): readonly OpenFault[] {
     if (!this.isServer) return [];
     const now = this.nowSeconds();
-    const jobs = jobsAtRisk(nodes, now);
-    this.hungJobs = [...jobs.values()].filter(({ judged }) => isHung(judged));
-    if (jobs.size === 0) return [];
+    const jobs = this.jobsAtRisk(nodes);
+    this.hungJobs = jobs.filter(({ judged }) => isHung(judged));
+    this.slowJobs = jobs.filter(({ slowdown }) => slowdown?.cause);
+    if (jobs.length === 0) return [];
     const faults = new Map(nodes.map((node) => [node.id, node.faults]));
-    return jobFaults(jobs.values(), (node) => faults.get(node) ?? [], now);
+    return jobFaults(jobs, (node) => faults.get(node) ?? [], now);
   }
 }

@@ -22,6 +22,9 @@ const rank = z.object({
   process: text.describe("Process state, such as `stopped`."),
   step: maybeNumber,
   ownSeconds: maybeNumber.describe("Time per step, excluding time spent waiting for other ranks."),
+  loaderShare: maybeNumber
+    .optional()
+    .describe("Recent share of time in the data loader, 0 to 1. Null if unknown."),
   gpuUse: maybeNumber.describe("GPU utilization, 0 to 1."),
   watts: maybeNumber,
   usualWatts: maybeNumber,

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { faultSchema } from "../faults/fault.ts";
+import { slowdownCauseSchema } from "../messages/job-slowdown.ts";
 import { jobOwnerSchema } from "../messages/node-job.ts";
 import { lossSchema } from "../messages/node-run.ts";
 import type { Shape } from "../shape.ts";
@@ -60,11 +61,27 @@ const progress = z
       .describe(
         "Present while the job is busy without completing steps, such as `rank 0 is computing on its GPU`.",
       ),
-    step: maybeNumber.describe("Step of the slowest rank. Null if no rank reports steps."),
+    step: maybeNumber.describe("Step of the slowest rank, or the last one in the log. Null if unknown."),
     stepAt: maybeNumber,
     stepsPerMinute: maybeNumber,
     loss: lossSchema.nullable(),
     checkpoint: savedStepSchema.nullable(),
+    log: z
+      .object({
+        epoch: maybeNumber.describe("Null unless `step` restarts in each epoch."),
+        lossAt: maybeNumber.describe("When the loss was written. For the step, see `stepAt`."),
+      })
+      .optional()
+      .describe("Present if the step, rate, loss and checkpoint come from the job's log."),
+    speed: z
+      .object({
+        stepsPerMinute: z.number().describe("Recent rate, without checkpoints and evaluations."),
+        usualStepsPerMinute: z.number(),
+        slowSince: maybeNumber.describe("Null unless the job has a lasting slowdown."),
+        cause: slowdownCauseSchema.nullable().describe("Null if no cause of a slowdown was found."),
+      })
+      .optional()
+      .describe("Absent until the usual speed is known, and while the job is stalled."),
     ranks: z.number().describe("Number of detected ranks."),
     world: maybeNumber.describe("World size. Null if unknown."),
     heldUpBy: rankPlace

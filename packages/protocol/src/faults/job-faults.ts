@@ -29,6 +29,15 @@ export const jobFaults = faultsOfPart({
     action: "Stop the job, and fix the cause of its failures: `ringrift job ID`",
     alertAfterSeconds: 2,
   },
+  job_slow: {
+    severity: "warning",
+    meaning:
+      "A job's steps have taken at least 20% longer than usual for 3 minutes and 60 steps, and a cause was found: the data loader, CPU contention, a CPU quota, a throttled GPU, or a node fault that began with the slowdown. The job is never stopped, and no node is drained for it.",
+    howToTell:
+      "`ringrift job ID` shows the current and the usual speed, the cause, and each rank's time in the data loader; see `ringrift manual slow-jobs`.",
+    action: "Inspect the job's ranks: `ringrift job ID`",
+    alertAfterSeconds: 2,
+  },
   loss_invalid: {
     severity: "warning",
     meaning: "The training loss is NaN or infinite. Further steps will not improve the model.",

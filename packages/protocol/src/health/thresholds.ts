@@ -42,6 +42,12 @@ export const thresholds = {
     [10, 1, 100_000],
     "number of nodes with a new critical alert within RINGRIFT_ERROR_WINDOW that pauses training, if they are at least 10% of the cluster; custom checks and rules are excluded",
   ),
+  JOB_SPEED_WINDOW_SECONDS: row(
+    "JOB_SPEED_WINDOW",
+    "seconds",
+    [60, 10, 3600],
+    "minimum length of the windows in which a job's speed is measured; 3 slow windows are a slowdown",
+  ),
   NODE_UNHEALTHY_FAILURES: row(
     "NODE_UNHEALTHY_FAILURES",
     "count",

@@ -3,6 +3,7 @@ import type { OpenFault } from "../faults/fault.ts";
 import { healthLevels, type NodeRole, type NodeState } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
 import type { Alert } from "./alert.ts";
+import type { JobSlowdown } from "./job-slowdown.ts";
 import type { Notification } from "./notification.ts";
 import type { OwnerState } from "./owner-queue.ts";
 import type { RecoveryMemory } from "./recovery.ts";
@@ -89,6 +90,8 @@ export interface LeaderView {
   readonly returned?: readonly (readonly [id: string, seconds: number])[] | undefined;
   /** @internal Undefined from an older leader, and until an owner receiver is added. */
   readonly owners?: OwnerState | undefined;
+  /** @internal Only in a whole view, and only if there are any. */
+  readonly slowdowns?: readonly JobSlowdown[] | undefined;
   /** Nodes that are left out of `nodes` because the view came in the cut form of older servers. */
   readonly omitted: number;
   /** False while agents may still be connecting for the first time since the leader started. */

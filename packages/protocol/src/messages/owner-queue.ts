@@ -9,12 +9,20 @@ export const firstVersionWithOwners = 7;
 export const ownerEventTypes = [
   "hang",
   "invalid_loss",
+  "slow",
   "crash_loop",
   "failed",
   "restarted",
   "ended",
   "resumed",
 ] as const;
+
+/** The events that last while a job runs, with their fault kinds. */
+export const ownerProblemKinds: Readonly<Partial<Record<OwnerEvent["type"], string>>> = {
+  hang: "job_stuck",
+  invalid_loss: "loss_invalid",
+  slow: "job_slow",
+};
 
 const time = z.number();
 
@@ -57,7 +65,7 @@ const ownerQueueSchema = z.object({
   seen: z.array(z.tuple([z.string(), time, time])),
   /** Attempts that ended up to this time were dropped from `seen`. */
   seenUntil: time,
-  /** The hangs and invalid losses that were queued, and whose outcome was not. */
+  /** The hangs, invalid losses and slowdowns that were queued, and whose outcome was not. */
   open: z.array(
     ownerEvent
       .pick({ type: true, job: true, name: true, array: true })

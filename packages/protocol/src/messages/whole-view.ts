@@ -2,6 +2,7 @@ import { z } from "zod";
 import { openFaultSchema } from "../faults/fault.ts";
 import { nodeRoles, nodeStates } from "../health/health.ts";
 import { alertSchema } from "./alert.ts";
+import { jobSlowdownSchema } from "./job-slowdown.ts";
 import { clusterScoreSchema, gateDecisionSchema, nodeCountsSchema } from "./leader-view.ts";
 import { notificationSchema } from "./notification.ts";
 import { ownerStateSchema } from "./owner-queue.ts";
@@ -30,6 +31,7 @@ export const leaderViewSchema = z.object({
   recovery: recoveryMemorySchema.extend({ drains: z.array(drainSchema) }).optional(),
   returned: z.array(z.tuple([id, seconds])).optional(),
   owners: ownerStateSchema.optional().catch(undefined),
+  slowdowns: z.array(jobSlowdownSchema).optional().catch(undefined),
   omitted: z.int().min(0),
   isSettled: z.boolean(),
   nodeListRevision: z.int().min(0).optional(),

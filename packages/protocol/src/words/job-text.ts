@@ -1,5 +1,5 @@
 // core: pure
-import type { JobNode, JobRow } from "../api/jobs.ts";
+import type { JobNode, JobProgress, JobRow } from "../api/jobs.ts";
 import type { JobKind, JobOwner } from "../messages/node-job.ts";
 import { durationText } from "./duration.ts";
 import { motionTones } from "./progress-text.ts";
@@ -79,15 +79,28 @@ export function jobState({ endedAt, isCrashLooping, failed, progress, nodes }: J
 } {
   if (failed === true) return { tone: "critical", text: "failed" };
   const motion = endedAt === null ? (progress?.motion ?? "unknown") : "unknown";
-  const known = motion !== "moving" ? stateText(motion) : progress?.work === undefined ? "training" : "busy";
-  const text = motion === "unknown" ? (endedAt === null ? "running" : "ended") : known;
+  const text = endedAt === null ? activityText(progress) : "ended";
   const severity = nodes[0]?.fault?.severity;
   const ofFault = severity === undefined ? "ok" : severity === "info" ? "unknown" : severity;
-  const ofRestarts = isCrashLooping ? "warning" : "ok";
+  const ofTraining = isCrashLooping ? "warning" : trainingTone(progress);
   const ofMotion = motion === "unknown" ? "ok" : motionTones[motion];
   const order: readonly StateTone[] = ["critical", "warning", "unknown"];
   return {
-    tone: order.find((tone) => tone === ofFault || tone === ofMotion || tone === ofRestarts) ?? "ok",
+    tone: order.find((tone) => tone === ofFault || tone === ofMotion || tone === ofTraining) ?? "ok",
     text,
   };
+}
+
+function activityText(progress: JobProgress | null): string {
+  const { motion = "unknown", work, speed } = progress ?? {};
+  if (motion === "unknown") return "running";
+  if (motion !== "moving") return stateText(motion);
+  if (work !== undefined) return "busy";
+  return speed?.slowSince == null ? "training" : "slow";
+}
+
+/** The tone of a job's loss and speed. A slowdown without a cause may be intended. */
+export function trainingTone(progress: JobProgress | null): StateTone {
+  if (typeof progress?.loss === "string" || progress?.speed?.cause) return "warning";
+  return progress?.speed?.slowSince == null ? "ok" : "unknown";
 }

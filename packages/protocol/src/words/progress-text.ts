@@ -48,7 +48,7 @@ export function rateText(stepsPerMinute: number | null): string {
 
 /** Whether the job moves, in a few words: "stuck for 3 min: rank 37 is stopped". */
 export function motionText(progress: JobProgress, timestamp: number): string {
-  const { motion, since, heldUpBy, step, stepsPerMinute, work } = progress;
+  const { motion, since, heldUpBy, work } = progress;
   const lasting = since === null ? "" : ` for ${durationText(Math.max(0, timestamp - since))}`;
   if (work !== undefined)
     return `${motion === "moving" ? "" : "may be stuck: "}busy, no step completed${lasting}`;
@@ -70,14 +70,41 @@ export function motionText(progress: JobProgress, timestamp: number): string {
     case "unknown":
       return "progress not reported";
     case "moving":
-      return [`step ${step}`, rateText(stepsPerMinute)].filter((text) => text !== "").join(", ");
+      return stepText(progress);
   }
 }
 
-/** "step 400, 1.5 steps a second, loss 1.93": how far a job is on one node; empty where its ranks do not say it. */
+/** "step 400, 1.5 steps/s (usually 2 steps/s)". Empty if the step is unknown. */
+export function stepText({ step, stepsPerMinute, log, speed }: JobProgress): string {
+  if (step === null) return "";
+  const usual = speed === undefined ? "" : ` (usually ${rateText(speed.usualStepsPerMinute)})`;
+  const rate = stepsPerMinute === null ? "" : `, ${rateText(stepsPerMinute)}${usual}`;
+  return `${log?.epoch == null ? "" : `epoch ${log.epoch}, `}step ${step}${rate}`;
+}
+
+/** "from log, 12 s ago". Empty unless the value is known and comes from the job's log. */
+export function logSourceText(progress: JobProgress | null, value: "step" | "loss", now: number): string {
+  if (progress?.log === undefined || progress[value] === null) return "";
+  const at = value === "step" ? progress.stepAt : progress.log.lossAt;
+  return at === null ? "from log" : `from log, ${durationText(Math.max(0, now - at))} ago`;
+}
+
+/** "38% slower for 12 min: rank 12 on gpu-07 is waiting for data", with the duration only if `now` is given. Empty if not slow. */
+export function slowdownText(progress: JobProgress | null, now?: number): string {
+  const speed = progress?.speed;
+  if (speed?.slowSince == null) return "";
+  const percent = Math.min(99, Math.round(100 * (1 - speed.stepsPerMinute / speed.usualStepsPerMinute)));
+  const lasting = now === undefined ? "" : ` for ${durationText(Math.max(0, now - speed.slowSince))}`;
+  return `${percent}% slower${lasting}: ${speed.cause?.text ?? "no cause identified"}`;
+}
+
+/** "step 400, 1.5 steps a second, loss 1.93": how far a job is on one node; empty if unknown. */
 export function runText(runs: readonly NodeRun[], { kind, id }: Pick<JobOwner, "kind" | "id">): string {
-  const ranks = runs.find((run) => run.kind === kind && run.id === id)?.ranks ?? [];
-  const progress = ranks.flatMap((rank) => rank.progress ?? []);
+  const { ranks = [], log, seenAt = 0 } = runs.find((run) => run.kind === kind && run.id === id) ?? {};
+  const reported = ranks.flatMap((rank) => rank.progress ?? []);
+  const logged =
+    reported.length === 0 && log?.step != null ? { ...log, step: log.step, stepSeconds: null } : null;
+  const progress = logged === null ? reported : [logged];
   if (progress.length === 0) return "";
   const slowest = Math.max(...progress.map(({ stepSeconds }) => stepSeconds ?? 0));
   const loss = progress.flatMap((rank) => rank.loss ?? [])[0] ?? null;
@@ -85,6 +112,8 @@ export function runText(runs: readonly NodeRun[], { kind, id }: Pick<JobOwner, "
     `step ${Math.min(...progress.map(({ step }) => step))}`,
     rateText(slowest > 0 ? 60 / slowest : null),
     loss === null ? "" : `loss ${figureText(loss)}`,
+    logged === null ? "" : "from log",
+    logged?.stepAt == null ? "" : `${durationText(Math.max(0, seenAt - logged.stepAt))} ago`,
   ]
     .filter((text) => text !== "")
     .join(", ");

@@ -16,6 +16,7 @@ export interface RankGroup {
   readonly process: string;
   /** With their units, "98 to 100 %" where they differ. Empty where unknown. */
   readonly step: string;
+  readonly loaderShare?: string;
   readonly gpuUse: string;
   readonly power: string;
 }
@@ -69,6 +70,10 @@ function groupOf(ranks: readonly JobRank[], name: string): RankGroup {
     doingSince: since.length === 0 || (tone === "ok" && ranks.length > 1) ? null : Math.min(...since),
     process: mostFrequent(ranks.map((rank) => rank.process)),
     step: range(ranks.map(({ step }) => step)),
+    loaderShare: range(
+      ranks.map(({ loaderShare = null }) => loaderShare && loaderShare * 100),
+      "%",
+    ),
     gpuUse: range(
       ranks.map(({ gpuUse }) => gpuUse && gpuUse * 100),
       "%",

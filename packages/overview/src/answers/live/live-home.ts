@@ -14,7 +14,7 @@ import {
   naturalOrder,
   needsPerson,
 } from "@ringrift/protocol";
-import { setupNote, unmonitoredSources } from "@ringrift/protocol/internal";
+import { setupNote, trainingTone, unmonitoredSources } from "@ringrift/protocol/internal";
 import { homeSteps, type OwnHost } from "../first-run/next-steps.ts";
 import { liveHost } from "./live-host.ts";
 import { isSilent } from "./live-node.ts";
@@ -48,7 +48,11 @@ export function composeLiveHome(facts: HomeFacts): LiveHome {
   const isSmall = nodes.length <= mostHosts;
   const running = facts.jobs
     .filter(({ endedAt }) => endedAt === null)
-    .sort((a, b) => Number(standsStill(b)) - Number(standsStill(a)));
+    .sort(
+      (a, b) =>
+        Number(standsStill(b)) - Number(standsStill(a)) ||
+        Number(trainingTone(b.progress) === "warning") - Number(trainingTone(a.progress) === "warning"),
+    );
   return {
     hosts: isSmall
       ? nodes.toSorted((a, b) => naturalOrder(a.id, b.id)).map((node) => liveHost(node, wallSeconds))

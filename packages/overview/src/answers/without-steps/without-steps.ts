@@ -111,8 +111,8 @@ function ofAlert(job: RunningJob | undefined): Known[number] {
   const alive = job?.run.ranks.filter(({ process, isHeard }) => process !== "ended" && isHeard) ?? [];
   const text =
     job !== undefined && gpusShowHang(job.run, alive)
-      ? "An alert fires if one GPU and its process are idle for 3 minutes while the others are fully utilized, or if all GPUs busy-wait at low power. Detecting other hangs requires progress tracking."
-      : "Hang detection for this job requires progress tracking.";
+      ? "An alert fires if one GPU and its process are idle for 3 minutes while the others are fully utilized, or if all GPUs busy-wait at low power. Detecting other hangs requires ringrift.py."
+      : "Hang detection for this job requires ringrift.py.";
   return { tone: "unknown", text };
 }
 

@@ -1,0 +1,64 @@
+// core: pure
+import type { JobProgress } from "@ringrift/protocol";
+import type { JobRun, PlacedLog } from "./placed-rank.ts";
+import type { Motion } from "./run-work.ts";
+
+/** A line takes at most this long from the file to the server. */
+const delaySeconds = 60;
+/** However rarely a job logs, an older step does not show that it is still training. */
+const maxEvidenceSeconds = 600;
+
+/** The log that represents the job. Undefined if a rank reports its own steps, which take precedence. */
+export function leadingLog({ logs = [], ranks, isOneRun }: JobRun, now: number): PlacedLog | undefined {
+  if (logs.length === 0 || ranks.some(({ progress }) => progress !== null)) return undefined;
+  const printed = logs.filter(({ step, loss }) => step !== null || loss !== null);
+  const invalid = printed.find(({ loss }) => typeof loss === "string");
+  // Independent runs have no common step.
+  if (!isOneRun && printed.length > 1) return invalid;
+  const advancing = printed.filter((log) => isAdvancing(log, now)).sort((a, b) => (a.node < b.node ? -1 : 1));
+  const log =
+    invalid ??
+    advancing.find(({ loss }) => loss !== null) ??
+    advancing[0] ??
+    printed.sort((a, b) => (b.stepAt ?? 0) - (a.stepAt ?? 0))[0];
+  // Megatron prints steps on the last rank and checkpoints on the first.
+  const [saved = null] = logs.flatMap(({ checkpoint }) => checkpoint ?? []).sort((a, b) => b.at - a.at);
+  return log && { ...log, checkpoint: saved };
+}
+
+function isAdvancing({ stepAt, advanced, intervalSeconds }: PlacedLog, now: number): boolean {
+  return stepAt !== null && advanced > 0 && now - stepAt <= 2 * (intervalSeconds ?? 0) + delaySeconds;
+}
+
+/** A recent step overrides what the GPUs suggest. Silence proves nothing, because output is buffered. */
+export function motionWithLog(inferred: Motion, log: PlacedLog | undefined, now: number): Motion {
+  if (log?.stepAt == null || !isAdvancing(log, now) || now - log.stepAt > maxEvidenceSeconds) return inferred;
+  const isNewer = now - log.stepAt <= delaySeconds || log.stepAt > (inferred.since ?? 0) + delaySeconds;
+  return isNewer ? { motion: "moving" } : inferred;
+}
+
+type LoggedProgress = Pick<
+  JobProgress,
+  "step" | "stepAt" | "stepsPerMinute" | "loss" | "checkpoint" | "log"
+> &
+  Pick<PlacedLog, "invalidLossSince" | "validCheckpoint">;
+
+export function loggedProgress(log: PlacedLog, { motion }: Motion, now: number): LoggedProgress {
+  const { step, stepAt, stepSeconds, epoch, loss, lossAt, invalidLossSince, checkpoint } = log;
+  const hasRate = isAdvancing(log, now) && (motion === "moving" || motion === "unknown");
+  return {
+    step,
+    stepAt,
+    stepsPerMinute: hasRate && stepSeconds ? 60 / stepSeconds : null,
+    loss,
+    invalidLossSince,
+    checkpoint,
+    validCheckpoint: log.validCheckpoint,
+    log: { epoch: epoch ?? null, lossAt },
+  };
+}
+
+/** Null for a step from a log, which can lag behind the job or restart in each epoch. */
+export function reportedStep({ step, log }: JobProgress): number | null {
+  return log === undefined ? step : null;
+}

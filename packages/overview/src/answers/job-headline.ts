@@ -1,0 +1,165 @@
+// core: pure
+import type { RunningJob } from "@ringrift/jobs";
+import {
+  durationText,
+  type JobDetail,
+  type JobProgress,
+  type JobRow,
+  motionText,
+  motionTones,
+  type NodeHealth,
+} from "@ringrift/protocol";
+import { logSourceText, slowdownText, stepText, trainingTone } from "@ringrift/protocol/internal";
+import { jobParts } from "./without-steps/job-parts.ts";
+import { loadHeadline, lossHeadline } from "./without-steps/known-headline.ts";
+import { composeWithoutSteps } from "./without-steps/without-steps.ts";
+
+export interface HeadlineFacts {
+  readonly row: JobRow;
+  /** Undefined where no rank of the job is known. */
+  readonly job: RunningJob | undefined;
+  readonly nodes: readonly NodeHealth[];
+  readonly nowSeconds: number;
+  readonly wallSeconds: number;
+}
+
+/** The headline, and for an uninstrumented job the state of its GPUs and nodes. */
+export function jobHeadline(facts: HeadlineFacts): Pick<JobDetail, "headline" | "withoutSteps"> {
+  const { row, job, nodes, nowSeconds, wallSeconds } = facts;
+  const ranks = job?.run.ranks ?? [];
+  if (row.endedAt !== null || (ranks.length > 0 && ranks.every(({ process }) => process === "ended")))
+    return { headline: endHeadline(row) };
+  const aheadSeconds = wallSeconds - nowSeconds;
+  const progress = row.progress;
+  const ofMotion = job && isKnown(progress) ? motionHeadline(progress, job, aheadSeconds, wallSeconds) : null;
+  const hasSteps = ranks.some((rank) => rank.progress !== null);
+  // It has imported ringrift.py.
+  const isStarting = ranks.some((rank) => rank.isStarting);
+  if (ofMotion !== null && (hasSteps || isStarting)) return { headline: ofMotion };
+  const parts = jobParts(row, nodes, wallSeconds);
+  // A loss explains why its GPUs look as in a hang, and that says more than their load.
+  const { tone, title } =
+    lossHeadline(parts) ??
+    (progress?.motion === "may_be_stuck" ? ofMotion : null) ??
+    loadHeadline(row, parts, wallSeconds);
+  if (progress?.log && ofMotion)
+    return {
+      headline: loggedHeadline(progress, ofMotion, { tone, title }, wallSeconds),
+      withoutSteps: composeWithoutSteps(row, job, parts, wallSeconds),
+    };
+  if (hasSteps || isStarting) {
+    const why = hasSteps ? "progress is currently unknown" : "the training loop has not started";
+    return { headline: { tone: tone === "ok" ? "unknown" : tone, title, more: [why] } };
+  }
+  return {
+    headline: { tone, title, more: [...(ofMotion?.more ?? []), "progress tracking is not enabled"] },
+    withoutSteps: composeWithoutSteps(row, job, parts, wallSeconds),
+  };
+}
+
+function isKnown(progress: JobProgress | null): progress is JobProgress {
+  return progress !== null && (progress.motion !== "unknown" || progress.log !== undefined);
+}
+
+/** A fault of the GPUs or nodes leads, as does their load while the log is silent. */
+function loggedHeadline(
+  progress: JobProgress,
+  ofLog: JobDetail["headline"],
+  ofGpus: Omit<JobDetail["headline"], "more">,
+  wallSeconds: number,
+): JobDetail["headline"] {
+  const isWorse = ofGpus.tone === "critical" || (ofGpus.tone === "warning" && !progress.speed?.cause);
+  if (progress.motion === "moving" && !isWorse) return ofLog;
+  const tone = ofLog.tone === "warning" && !isWorse ? "warning" : ofGpus.tone;
+  const replaced =
+    progress.motion === "moving" ? [slowdownText(progress, wallSeconds) || stepText(progress)] : [];
+  return { tone, title: ofGpus.title, more: [...replaced, ...ofLog.more] };
+}
+
+/** With the worst fault that began when it ended on a node. */
+function endHeadline({ nodes, failed, why }: JobRow): JobDetail["headline"] {
+  const hit = nodes.find(({ endedAt, fault }) => endedAt !== null && fault !== null);
+  return {
+    tone: failed || hit?.fault?.severity === "critical" ? "critical" : "unknown",
+    title: failed ? "Failed" : "Ended",
+    more: why ? [why] : hit === undefined ? [] : [`${hit.node}: ${hit.fault?.summary}`],
+  };
+}
+
+function motionHeadline(
+  progress: JobProgress,
+  job: RunningJob,
+  aheadSeconds: number,
+  wallSeconds: number,
+): JobDetail["headline"] {
+  const { motion, work, speed, log } = progress;
+  const slowdown = slowdownText(progress, wallSeconds);
+  const isTraining = motion === "moving" && work === undefined;
+  const text = (isTraining && slowdown) || motionText(progress, wallSeconds);
+  const tone = trainingTone(progress);
+  const showsStep = isTraining ? slowdown !== "" : log !== undefined;
+  const step = [showsStep ? stepText(progress) : "", logSourceText(progress, "step", wallSeconds)];
+  return {
+    tone: tone === "ok" || motion === "stuck" ? motionTones[motion] : tone,
+    title: text.charAt(0).toUpperCase() + text.slice(1),
+    more: [
+      ...waitingText(progress, job),
+      ...[isTraining ? "" : slowdown, speed?.cause?.evidence ?? "", step.filter(Boolean).join(", ")].filter(
+        Boolean,
+      ),
+      ...lossText(progress, wallSeconds, wallSeconds - aheadSeconds - (job.judged.invalidLossSince ?? 0)),
+      ...savedText(progress, wallSeconds),
+      ...reportingText(job),
+      ...comingText(progress),
+    ],
+  };
+}
+
+/** A pod may wait for a node or for its image. */
+function comingText({ motion, ranks, world }: JobProgress): readonly string[] {
+  return motion === "starting" && ranks < (world ?? 0) ? [`${ranks} of ${world} ranks detected`] : [];
+}
+
+/** Only where some ranks report their steps and others do not. */
+function reportingText({ run }: RunningJob): readonly string[] {
+  const alive = run.ranks.filter(({ process }) => process !== "ended");
+  const count = alive.filter(({ progress }) => progress !== null).length;
+  if (count === 0 || count === alive.length) return [];
+  return [`${count} of ${alive.length} ranks ${count === 1 ? "reports" : "report"} steps`];
+}
+
+/** How many ranks wait for the one that holds them up, or else what was seen. */
+function waitingText(
+  { heldUpBy, ranks, work }: JobProgress,
+  { judged: { evidence }, run }: RunningJob,
+): readonly string[] {
+  if (heldUpBy === null || work !== undefined) return evidence;
+  // The other pods of a sweep wait for nobody.
+  if (heldUpBy.pod !== undefined && !run.isOneRun) return [];
+  const isHeld = run.ranks.some(
+    ({ node, pid, process, isHeard }) =>
+      node === heldUpBy.node && pid === heldUpBy.pid && process !== "ended" && isHeard,
+  );
+  const waiting = isHeld ? ranks - heldUpBy.more - 1 : ranks;
+  return waiting <= 0 ? [] : [`${waiting} ${waiting === 1 ? "rank waiting" : "ranks waiting"}`];
+}
+
+/** @param invalidSeconds How long an invalid loss has lasted. */
+function lossText(progress: JobProgress, wallSeconds: number, invalidSeconds: number): readonly string[] {
+  const { loss } = progress;
+  if (loss === null) return [];
+  const value =
+    typeof loss === "number" ? Number(loss.toPrecision(4)) : `${loss} for ${durationText(invalidSeconds)}`;
+  const source = logSourceText(progress, "loss", wallSeconds);
+  return [`loss ${value}${source && ` (${source})`}`];
+}
+
+function savedText({ checkpoint, step, loss, log }: JobProgress, wallSeconds: number): readonly string[] {
+  if (checkpoint === null) return [];
+  // After an invalid loss, a restart may need an earlier checkpoint. Steps of different epochs are not comparable.
+  const lost = typeof loss === "string" || log?.epoch != null ? 0 : (step ?? 0) - checkpoint.step;
+  return [
+    `last checkpoint ${durationText(Math.max(0, wallSeconds - checkpoint.at))} ago`,
+    ...(lost > 0 ? [`a restart now would lose ${lost} ${lost === 1 ? "step" : "steps"}`] : []),
+  ];
+}
