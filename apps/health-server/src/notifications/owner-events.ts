@@ -48,10 +48,10 @@ export function ownerProblem(
 ): OwnerProblem {
   const event: OwnerEvent = {
     ...identify(owner),
-    type: fault.kind === "loss_invalid" ? "invalid_loss" : "hang",
+    type: fault.kind === "loss_invalid" ? "invalid_loss" : fault.kind === "job_slow" ? "slow" : "hang",
     at: Math.round(wallSeconds - fault.ageSeconds),
     summary: fault.summary,
-    cause: nodeFault ?? fault.kind,
+    cause: nodeFault ?? judged.speed?.cause?.kind ?? fault.kind,
     details: [
       ...(nodeFault ? [`Node fault: ${nodeFault}`] : []),
       ...(fault.evidence ? [`Evidence: ${fault.evidence}`] : []),

@@ -1,5 +1,5 @@
 import { jobKey } from "@ringrift/jobs";
-import { causingFault, jobProblem, jobsAtRisk, liveParts } from "@ringrift/jobs/internal";
+import { causingFault, jobProblem, liveParts } from "@ringrift/jobs/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import {
   type OwnerFailure,
@@ -10,7 +10,7 @@ import {
 import type { Overview } from "@ringrift/overview";
 import type { Clock } from "@ringrift/program";
 import { alertDelaySeconds, type JobOwner, type OpenFault } from "@ringrift/protocol";
-import { firstVersionWithOwners, jobUser } from "@ringrift/protocol/internal";
+import { firstVersionWithOwners, jobUser, ownerProblemKinds } from "@ringrift/protocol/internal";
 import type { TaskRunner } from "../tasks/task-runner.ts";
 import { ownerFailure, ownerProblem, type Recipient } from "./owner-events.ts";
 
@@ -66,7 +66,7 @@ export class OwnerNotifications {
         problems: this.#problems(),
         failures: this.#failures,
         resolutionOf: ({ type, subject, since }) =>
-          overview.jobResolution({ kind: type === "hang" ? "job_stuck" : "loss_invalid", subject, since }),
+          overview.jobResolution({ kind: ownerProblemKinds[type] ?? "job_stuck", subject, since }),
       },
       clock.wallSeconds(),
     );
@@ -79,13 +79,14 @@ export class OwnerNotifications {
     const { orchestrator } = overview;
     const now = clock.nowSeconds();
     const faultsOf = (node: string): readonly OpenFault[] => orchestrator.getNodeHealth(node)?.faults ?? [];
-    return [...jobsAtRisk(orchestrator.getNodes(), now).values()].flatMap((job) => {
+    return overview.jobsAtRisk().flatMap((job) => {
       const found = jobProblem(job, now);
       const fault = found && orchestrator.rules.changed(found);
       if (fault === null || fault.ageSeconds < (alertDelaySeconds(fault) ?? Number.POSITIVE_INFINITY))
         return [];
       const recipient = this.#isTrusted(job.owner, job.nodes) ? this.#recipient(job.owner) : null;
-      const cause = causingFault(job, now - fault.ageSeconds, faultsOf, now);
+      const cause =
+        fault.kind === "job_slow" ? null : causingFault(job, now - fault.ageSeconds, faultsOf, now);
       const nodeFault = cause ? `${cause.node}: ${cause.fault.summary}` : undefined;
       return recipient ? ownerProblem(job, fault, nodeFault, recipient, clock.wallSeconds()) : [];
     });

@@ -1,5 +1,7 @@
 // core: pure
+
 import type { OwnerEvent, OwnerEventGroup, OwnerQueue } from "@ringrift/protocol/internal";
+import { ownerProblemKinds } from "@ringrift/protocol/internal";
 
 const hour = 3600;
 /** A notification waits until no further event has been queued for this long. */
@@ -55,10 +57,7 @@ export function isDue(
   );
   if (loops.some(({ firstAt }) => now - firstAt >= groupWaitSeconds.several)) return true;
   // A job's failure and its earlier restarts belong together, but a hang does not wait for a failing array.
-  const byUrgency = Map.groupBy(
-    ready,
-    ({ latest }) => latest.type === "hang" || latest.type === "invalid_loss",
-  );
+  const byUrgency = Map.groupBy(ready, ({ latest }) => latest.type in ownerProblemKinds);
   return [...byUrgency].some(([isUrgent, own]) => {
     const isSingle =
       own.length === 1 && own.every(({ count, latest }) => count === 1 && !isRecurring(latest));

@@ -4,6 +4,7 @@ import {
   type OwnerEventGroup,
   type OwnerQueue,
   ownerEventTypes,
+  ownerProblemKinds,
   singleLine,
 } from "@ringrift/protocol/internal";
 import { inertText } from "../inert-text.ts";
@@ -24,6 +25,7 @@ type Context = Pick<MessageContext, "cluster" | "pageUrl" | "timeZone" | "wallSe
 const words: Readonly<Record<OwnerEvent["type"], readonly [status: string, one: string, several: string]>> = {
   hang: ["STUCK", "is stuck", "are stuck"],
   invalid_loss: ["INVALID LOSS", "has an invalid loss", "have an invalid loss"],
+  slow: ["SLOW", "is slow", "are slow"],
   crash_loop: ["CRASH LOOP", "failed in a crash loop", "failed in a crash loop"],
   failed: ["FAILED", "failed", "failed"],
   restarted: ["RESTARTED", "was restarted", "were restarted"],
@@ -130,7 +132,7 @@ function groupLines(
         ]),
     sentence(capitalized(summary)) + times,
     ...(name === "" || name === job ? [] : [`Name: ${name}`]),
-    `${latest.type === "hang" || latest.type === "invalid_loss" ? "Since" : "Time"}: ${time}`,
+    `${latest.type in ownerProblemKinds ? "Since" : "Time"}: ${time}`,
     ...(verdict === undefined ? [] : [`Verdict: ${verdict}`]),
     ...details.map(sentence),
     ...(advice.length === 0 ? [] : ["Next steps:"]),

@@ -12,7 +12,7 @@ const maxEntries = { perUser: 1000, total: 50_000 } as const;
 /** A node's clock may be adjusted between a record and its revision. */
 const sameStartSeconds = 2;
 
-/** A running job's hang or invalid loss. */
+/** A running job's hang, invalid loss or slowdown. */
 export interface OwnerProblem {
   readonly user: string;
   readonly subject: string;
@@ -151,7 +151,8 @@ function outcomeEvent(problem: OpenProblem, outcome: Resolution | null, at: numb
   const type = outcome?.resolution === "recovered" ? "resumed" : outcome?.resolution;
   if (outcome === null || (type !== "resumed" && type !== "restarted" && type !== "ended")) return null;
   const owner = jobOfSubject(subject);
-  const after = problem.type === "hang" ? "a hang" : "an invalid loss";
+  const after =
+    problem.type === "hang" ? "a hang" : problem.type === "slow" ? "a slowdown" : "an invalid loss";
   const summary = `${owner ? jobText({ ...owner, name, arrayId: job }) : job} ${type === "restarted" ? "was restarted" : type} after ${after}`;
   return {
     type,

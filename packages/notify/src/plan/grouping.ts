@@ -34,6 +34,7 @@ export function groupFor(
   alert: Alert,
   groups: readonly Group[],
   isActive: (alert: Alert) => boolean,
+  sharesSlowdown: (a: Alert, b: Alert) => boolean = () => false,
 ): Group | undefined {
   const isFull = groups.length >= maxNotifications;
   if (isDrill(alert) && !isFull) return undefined;
@@ -52,7 +53,9 @@ export function groupFor(
   const related =
     recent.find(({ notification }) => notification.node === alert.node) ??
     recent.find(({ notification }) => isAlike(notification, alert)) ??
-    alike.find(({ alerts }) => alerts.some((other) => isSameSweep(alert, other) && isActive(other)));
+    alike.find(({ alerts }) =>
+      alerts.some((other) => (isSameSweep(alert, other) || sharesSlowdown(alert, other)) && isActive(other)),
+    );
   const mustJoin = isFull || (alert.severity === "warning" && alike.length >= maxWarnings);
   return related ?? (mustJoin ? (alike.at(-1) ?? open.at(-1)) : undefined);
 }

@@ -26,6 +26,8 @@ export interface NotificationFacts {
   readonly receivers: readonly string[];
   /** Without it, each hung job has a notification of its own. */
   readonly sharesCause?: SharesCause;
+  /** @internal Whether one of the alerts is a slow job with the same cause as the other. */
+  readonly sharesSlowdown?: (a: Alert, b: Alert) => boolean;
 }
 
 export interface NotificationStep {
@@ -39,7 +41,7 @@ export interface NotificationStep {
 /** Groups the alerts and updates the notification log. It has no clock, so the next leader can continue from its result. */
 export function stepNotifications(
   before: readonly Notification[],
-  { alerts, handled, receivers, sharesCause = () => false }: NotificationFacts,
+  { alerts, handled, receivers, sharesCause = () => false, sharesSlowdown }: NotificationFacts,
   elapsedSeconds: number,
 ): NotificationStep {
   let mutedIds: ReadonlySet<string> | undefined;
@@ -61,7 +63,8 @@ export function stepNotifications(
   const join = (alert: Alert): Alert => {
     const ofHang = groups.get(hangs.join(alert) ?? "");
     const id = groups.has(alert.id) ? alert.id + splitSuffix : alert.id;
-    const related = ofHang && hasRoom(ofHang) ? ofHang : groupFor(alert, [...groups.values()], isActive);
+    const related =
+      ofHang && hasRoom(ofHang) ? ofHang : groupFor(alert, [...groups.values()], isActive, sharesSlowdown);
     const { notification, alerts: own } = related ?? groups.get(id) ?? openGroup(alert, id);
     const member = { ...alert, notification: notification.id };
     own.push(member);
