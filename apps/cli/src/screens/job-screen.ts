@@ -38,7 +38,9 @@ export function jobDetailScreen(detail: JobDetail, all: boolean): string {
     momentsTable(detail),
     (withoutSteps?.known ?? []).map(({ tone, text }) => wrap(signed(tone, text), 0)).join("\n"),
     adviceText(advice, "$ "),
-    withoutSteps === undefined ? "" : `To enable step tracking:\n${adviceText(withoutSteps.setup, "  ")}`,
+    withoutSteps === undefined
+      ? ""
+      : `To enable ${job.progress?.log ? "per-rank" : "step"} tracking:\n${adviceText(withoutSteps.setup, "  ")}`,
     knownFrom.length === 0 ? "" : tint(wrap(`Sources: ${knownFrom.join(", ")}`, 0), "dim"),
   ];
   return blocks.filter((text) => text !== "").join("\n\n");
@@ -81,6 +83,9 @@ function ranksTable(rows: readonly RankGroup[], now: number): string {
       places("node"),
       { heading: "GPU", cell: ({ ranks }) => (ranks.length === 1 ? String(ranks[0]?.gpu ?? "") : "") },
       { heading: "STEP", cell: ({ step }) => step },
+      ...(rows.some(({ loaderShare }) => loaderShare)
+        ? [{ heading: "LOADER", cell: ({ loaderShare = "" }: RankGroup) => loaderShare }]
+        : []),
       { heading: "GPU UTIL", cell: ({ gpuUse }) => gpuUse },
       { heading: "GPU POWER", cell: ({ power }) => power, spare: 1 },
       { heading: "ACTIVITY", cell: (group) => doingText(group, now) },

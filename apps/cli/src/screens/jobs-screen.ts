@@ -8,7 +8,7 @@ import {
   jobState,
   jobText,
 } from "@ringrift/protocol";
-import { jobUser, partialExitText, restartText } from "@ringrift/protocol/internal";
+import { jobUser, partialExitText, restartText, slowdownText } from "@ringrift/protocol/internal";
 import {
   age,
   columnTable,
@@ -46,6 +46,9 @@ export function jobsScreen({ jobs, unknownNodes, timestamp }: JobList, more = 0)
             { heading: "STEP", cell: ({ progress }) => String(progress?.step ?? "") },
             { heading: "STEPS/MIN", cell: ({ progress }) => figureText(progress?.stepsPerMinute ?? null) },
             { heading: "LOSS", cell: ({ progress }) => figureText(progress?.loss ?? null), spare: 3 },
+            ...(jobs.some(({ progress }) => progress?.log)
+              ? [{ heading: "FROM LOG", cell: (job: JobRow) => logAge(job, timestamp) }]
+              : []),
             { heading: "GPUS", cell: ({ gpus }) => String(gpus) },
             {
               heading: "MEMORY",
@@ -96,6 +99,12 @@ function nodesText(nodes: readonly JobNode[]): string {
   return others.length === 0 ? first : `${first} and ${others.length} more`;
 }
 
+function logAge({ progress }: JobRow, timestamp: number): string {
+  if (progress?.log === undefined) return "";
+  const at = progress.stepAt ?? progress.log.lossAt;
+  return at === null ? "?" : age(Math.max(0, timestamp - at));
+}
+
 function startText({ startedAt }: JobRow, timestamp: number): string {
   return startedAt === null ? "?" : age(Math.max(0, timestamp - startedAt));
 }
@@ -105,7 +114,7 @@ function whyText(job: JobRow): string {
   const { nodes, progress } = job;
   const held = progress?.heldUpBy ?? null;
   const rank = held === null ? (progress?.work ?? "") : heldUpText(held);
-  return [restartText(job), partialExitText(job), rank, job.why ?? faultsText(nodes)]
+  return [restartText(job), partialExitText(job), rank, slowdownText(progress), job.why ?? faultsText(nodes)]
     .filter((text) => text !== "")
     .join("; ");
 }

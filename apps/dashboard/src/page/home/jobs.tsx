@@ -5,6 +5,7 @@ import { jobLink, link } from "../address.ts";
 import { Plot } from "../curve/plot.tsx";
 import { fittingAxis, highest } from "../curve/samples.ts";
 import { JobName } from "../host/work.tsx";
+import { LogSource, UsualRate } from "../job/value-notes.tsx";
 import { Sign } from "../sign.tsx";
 import { count, counted } from "../words.ts";
 
@@ -54,8 +55,14 @@ function Row({ job }: { job: LiveJob }): JSX.Element {
       </td>
       <td>{jobUser(job) ?? unknown}</td>
       <td>{count(job.gpus)}</td>
-      <td>{step === null ? unknown : count(step)}</td>
-      <td>{rate || unknown}</td>
+      <td>
+        {step === null ? unknown : count(step)}
+        <LogSource progress={job.progress} value="step" />
+      </td>
+      <td>
+        {rate || unknown}
+        <UsualRate progress={job.progress} />
+      </td>
       <td>
         {step !== null && (
           <Plot

@@ -1,8 +1,10 @@
 import { figureText, jobText, type LiveJob, signs } from "@ringrift/protocol";
+import { slowdownText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { jobLink } from "../address.ts";
 import { Plot } from "../curve/plot.tsx";
 import { known } from "../curve/samples.ts";
+import { LogSource } from "../job/value-notes.tsx";
 import { dataTime } from "../live.ts";
 import { count, jobName, span } from "../words.ts";
 import type { GpuGroup } from "./gpu-groups.ts";
@@ -71,6 +73,8 @@ function othersText({ nodes }: LiveJob, here: string | undefined): string {
 /** Only for a job that does not simply go on. */
 function Motion({ job: { progress, state } }: { job: LiveJob }): JSX.Element | null {
   const { motion = "unknown", since = null } = progress ?? {};
+  const slowdown = slowdownText(progress);
+  if (slowdown !== "") return <b class={progress?.speed?.cause ? "warning" : "dim"}>{slowdown}</b>;
   if (motion === "moving" || motion === "unknown") return null;
   const tone = motion === "stuck" ? "critical" : motion === "may_be_stuck" ? "warning" : null;
   return (
@@ -112,6 +116,7 @@ function Progress({ job }: { job: LiveJob }): JSX.Element {
           ))}
         </dl>
       )}
+      <LogSource progress={job.progress} value="step" />
       {high > low && (
         <Plot
           class="mini loss"

@@ -6,6 +6,7 @@ import { Plot } from "../curve/plot.tsx";
 import { type Axis, known, partOf } from "../curve/samples.ts";
 import { counted, span, timeText } from "../words.ts";
 import { axisOf, faultsOnAxis } from "./time-axis.ts";
+import { LogSource, UsualRate } from "./value-notes.tsx";
 
 /** Progress, checkpoints and faults of the nodes above one another, so that one sees what came first. */
 export function PastTime({ detail }: { detail: JobDetail }): JSX.Element | null {
@@ -13,10 +14,10 @@ export function PastTime({ detail }: { detail: JobDetail }): JSX.Element | null 
   const { progress } = job;
   const { shown, more } = faultsOnAxis(detail);
   const axis = axisOf(detail);
-  const stoppedAt = progress?.since ?? null;
+  const stoppedAt = progress?.since ?? progress?.speed?.slowSince ?? null;
   const stopPart = stoppedAt === null ? 1 : partOf(stoppedAt, axis);
   const saved = checkpoints.filter(({ at }) => at >= axis.from).slice(-1);
-  const isTelling = progress !== null && progress.step !== null;
+  const isTelling = progress !== null && (progress.step !== null || progress.log !== undefined);
   if (!isTelling && shown.length === 0) return null;
   return (
     <section class="card" aria-labelledby="past">
@@ -26,7 +27,13 @@ export function PastTime({ detail }: { detail: JobDetail }): JSX.Element | null 
       <div class="time" style={{ "--stop": stopPart }}>
         {isTelling && (
           <>
-            <Curve name="Step" value={String(progress.step)} detail={detail} axis={axis} column={1} />
+            <Curve
+              name="Step"
+              value={String(progress.step ?? "unknown")}
+              detail={detail}
+              axis={axis}
+              column={1}
+            />
             <Curve
               name="Steps/min"
               value={figureText(progress.stepsPerMinute) || "unknown"}
@@ -101,6 +108,7 @@ function Curve(props: {
   axis: Axis;
   column: 1 | 2 | 3;
 }): JSX.Element {
+  const { progress } = props.detail.job;
   // A rate is that of the whole time since the point before it.
   const points = props.detail.points.flatMap((point, index, all): JobPoint[] =>
     props.column === 2 ? [[all[index - 1]?.[0] ?? point[0], 0, point[2], null], point] : [point],
@@ -117,6 +125,11 @@ function Curve(props: {
       name={
         <>
           {props.name} <b>{props.value}</b>
+          {props.column === 2 ? (
+            <UsualRate progress={progress} />
+          ) : (
+            <LogSource progress={progress} value={props.column === 1 ? "step" : "loss"} />
+          )}
         </>
       }
     >

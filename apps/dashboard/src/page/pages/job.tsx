@@ -235,6 +235,7 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
   const need = summary.value?.needs.find(({ fault }) => fault.subject === `job:${kind}:${id}`);
   const ago = startedAt === null ? "" : ` ${span(startedAt, dataTime.value)} ago`;
   const start = `Started by **${jobUser(job) ?? "an unknown user"}**${ago} on **${nodes.length > 1 ? counted(nodes.length, "node") : nodes[0]?.node}**`;
+  const isFromLog = job.progress?.log !== undefined;
   const { hosts = [], moreHosts = 0 } = withoutSteps ?? {};
   return (
     <>
@@ -243,7 +244,7 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
           {problem}
         </p>
       )}
-      {withoutSteps ? (
+      {withoutSteps && !isFromLog ? (
         <Top
           job={job}
           headline={{
@@ -259,6 +260,7 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
           headline={{ tone, title, text: more.join(" · ") }}
         />
       )}
+      {isFromLog && <PastTime detail={detail} />}
       <div class="job">
         {advice.length > 0 && (
           <section class="card aside" aria-labelledby="todo">
@@ -274,22 +276,7 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
             )}
           </section>
         )}
-        {withoutSteps && (
-          <section class="card aside known" aria-labelledby="known">
-            <h2 id="known">GPU and node status</h2>
-            {withoutSteps.known.map(({ tone, text }) => (
-              <p key={text}>
-                <Sign tone={tone} /> {text}
-              </p>
-            ))}
-          </section>
-        )}
-        {withoutSteps && (
-          <section class="card aside" aria-labelledby="setup">
-            <h2 id="setup">Enable progress tracking</h2>
-            <StepList steps={withoutSteps.setup} />
-          </section>
-        )}
+        {withoutSteps && <Uninstrumented {...withoutSteps} isFromLog={isFromLog} />}
         <div>
           {ranks.length > 0 && (!withoutSteps || advice.length > 0) && <Ranks detail={detail} />}
           {hosts.map((host) => (
@@ -300,7 +287,30 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
           )}
         </div>
       </div>
-      <PastTime detail={detail} />
+      {!isFromLog && <PastTime detail={detail} />}
+    </>
+  );
+}
+
+function Uninstrumented({
+  known,
+  setup,
+  isFromLog,
+}: NonNullable<JobDetail["withoutSteps"]> & { isFromLog: boolean }): JSX.Element {
+  return (
+    <>
+      <section class="card aside known" aria-labelledby="known">
+        <h2 id="known">GPU and node status</h2>
+        {known.map(({ tone, text }) => (
+          <p key={text}>
+            <Sign tone={tone} /> {text}
+          </p>
+        ))}
+      </section>
+      <section class="card aside" aria-labelledby="setup">
+        <h2 id="setup">Enable {isFromLog ? "per-rank" : "progress"} tracking</h2>
+        <StepList steps={setup} />
+      </section>
     </>
   );
 }
@@ -349,6 +359,7 @@ const columns: readonly Column<RankGroup>[] = [
     value: (group) => doingText(group, dataTime.value) || null,
   },
   { name: "Step", value: ({ step }) => step || null },
+  { name: "Data loader", value: ({ loaderShare }) => loaderShare || null },
   { name: "GPU utilization", value: ({ gpuUse }) => gpuUse || null },
   { name: "GPU power", value: ({ power }) => power || null },
 ];

@@ -11,12 +11,13 @@ import {
   type PastJobList,
   signs,
 } from "@ringrift/protocol";
-import { jobUser, partialExitText, restartText } from "@ringrift/protocol/internal";
+import { jobUser, partialExitText, restartText, slowdownText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { jobLink, nodeLink } from "../address.ts";
 import { useAnswer } from "../ask.ts";
 import { Incomplete } from "../incomplete.tsx";
+import { LogSource, UsualRate } from "../job/value-notes.tsx";
 import { now } from "../live.ts";
 import { Sign } from "../sign.tsx";
 import { type Column, Table } from "../table.tsx";
@@ -64,16 +65,35 @@ const columns: readonly Column<JobRow>[] = [
         .join(" ") || null,
     show: (job) => <Faults job={job} />,
   },
-  { name: "Step", value: ({ progress }) => progress?.step ?? null, show: ({ progress }) => progress?.step },
+  {
+    name: "Step",
+    value: ({ progress }) => progress?.step ?? null,
+    show: ({ progress }) => (
+      <>
+        {progress?.step}
+        <LogSource progress={progress} value="step" />
+      </>
+    ),
+  },
   {
     name: "Steps/min",
     value: ({ progress }) => progress?.stepsPerMinute ?? null,
-    show: ({ progress }) => figureText(progress?.stepsPerMinute ?? null),
+    show: ({ progress }) => (
+      <>
+        {figureText(progress?.stepsPerMinute ?? null)}
+        <UsualRate progress={progress} />
+      </>
+    ),
   },
   {
     name: "Loss",
     value: ({ progress }) => progress?.loss ?? null,
-    show: ({ progress }) => figureText(progress?.loss ?? null),
+    show: ({ progress }) => (
+      <>
+        {figureText(progress?.loss ?? null)}
+        <LogSource progress={progress} value="loss" />
+      </>
+    ),
   },
   { name: "GPUs", value: ({ gpus }) => gpus },
   {
@@ -109,7 +129,13 @@ const columns: readonly Column<JobRow>[] = [
 function whyStill(job: JobRow): string | undefined {
   const { heldUpBy, work } = job.progress ?? {};
   return (
-    [restartText(job), job.why, partialExitText(job), heldUpBy ? heldUpText(heldUpBy) : work]
+    [
+      restartText(job),
+      job.why,
+      partialExitText(job),
+      heldUpBy ? heldUpText(heldUpBy) : work,
+      slowdownText(job.progress),
+    ]
       .filter(Boolean)
       .join("; ") || undefined
   );
