@@ -40,6 +40,7 @@ export { joinPartFaults } from "./parts/part-faults.ts";
 export { badInput } from "./probe-error.ts";
 export { type ProcessState, parseProcessState } from "./process-state.ts";
 export { createProgramRunner, type ProgramRun, type ProgramRunnerOptions } from "./program-run.ts";
+export { guardGroup, releaseGroup } from "./run-guard.ts";
 export {
   isStacked,
   listEntries,

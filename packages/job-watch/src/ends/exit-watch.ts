@@ -1,9 +1,10 @@
 import type { JobOfPod } from "@ringrift/probe-kit/internal";
-import type { EndedJob } from "@ringrift/protocol";
+import type { EndedJob, NodeRun, RememberedRank } from "@ringrift/protocol";
 import type { ReadPodEnd } from "@ringrift/scheduler/internal/job-ends";
+import { createLogWatch } from "../log-progress/log-watch.ts";
 import { createJobOutputs } from "../output/job-outputs.ts";
 import { scanReportedErrors } from "../output/scan-output.ts";
-import { isRank, isSameProcess, type KnownRank } from "../ranks/known-rank.ts";
+import { isRank, isSameProcess, type KnownRank, rememberedRank } from "../ranks/known-rank.ts";
 import { type RunEnd, takeEndedRuns } from "../ranks/run-end.ts";
 import { RunEnds, withFaults } from "../ranks/run-ends.ts";
 import { nextEndedJobs } from "./ended-jobs.ts";
@@ -24,8 +25,10 @@ export interface ExitWatchOptions {
   /** Names the job of a pod. Without it, each pod is a job of its own. */
   readonly jobOfPod?: JobOfPod;
   readonly readPodEnd?: ReadPodEnd;
-  /** Whether to scan the tail of a job's output when it ends. Off by default. */
+  /** Whether to read progress from a job's output, and to scan its tail when the job ends. Off by default. */
   readonly readJobOutput?: boolean;
+  /** The ranks that ran when the agent last ended. */
+  readonly before?: readonly RememberedRank[];
   /** The last `endedJobs` before the agent restarted. */
   readonly endedJobsBefore?: readonly EndedJob[] | undefined;
 }
@@ -54,13 +57,18 @@ export interface ExitWatch extends Pick<Launches, "takeSuperseded"> {
   look(ranks: Ranks, node: NodeEvidence & GpuUsers, now: number, signal: AbortSignal): Promise<Exits>;
   /** The ranks whose record is not published yet. */
   held(): readonly KnownRank[];
+  /** Adds the progress that the last look found in the job's output. */
+  withLog(run: NodeRun): NodeRun;
+  remember(rank: KnownRank): RememberedRank;
 }
 
 /** Collects the evidence for each run's end: its output, the node's faults and the scheduler's state. */
 export function createExitWatch(options: ExitWatchOptions): ExitWatch {
   const { hostRoot, nowSeconds } = options;
   const launches = createLaunches(hostRoot, options.jobOfPod);
-  const outputs = options.readJobOutput === true ? createJobOutputs(hostRoot, nowSeconds) : null;
+  const outputs =
+    options.readJobOutput === true ? createJobOutputs(hostRoot, nowSeconds, options.before) : null;
+  const logWatch = outputs && createLogWatch(outputs, options);
   const ends = new RunEnds(createSchedulerEnd(options.readPodEnd));
   const holders = new GpuHolders();
   let endedJobs = options.endedJobsBefore ?? [];
@@ -75,7 +83,12 @@ export function createExitWatch(options: ExitWatchOptions): ExitWatch {
       status: "disabled",
       logs: [await scanReportedErrors(group)],
     };
-    return { status, logs: logs.map((log) => log.map((finding) => holders.explain(finding, group))) };
+    const progress = (await logWatch?.finish(group)) ?? null;
+    return {
+      status,
+      ...(progress && { progress }),
+      logs: logs.map((log) => log.map((finding) => holders.explain(finding, group))),
+    };
   };
 
   /** A script that runs after the training must not take the job's final state away from it. */
@@ -92,6 +105,11 @@ export function createExitWatch(options: ExitWatchOptions): ExitWatch {
   return {
     takeSuperseded: launches.takeSuperseded,
     held: () => ends.held,
+    withLog: (run) => logWatch?.withLog(run) ?? run,
+    remember(rank) {
+      const log = logWatch?.remembered(rank);
+      return { ...rememberedRank(rank), ...(log && { log }) };
+    },
     async findLaunches(known, signal) {
       for (const launch of await launches.poll(known, nowSeconds(), signal))
         await outputs?.hold(launch, signal);
@@ -116,6 +134,7 @@ export function createExitWatch(options: ExitWatchOptions): ExitWatch {
         if (isIdentified(group)) ends.add(await exitOf([...group, ...launches.takeMissing(group)]), now);
       for (const group of failedStarts) addLaunch(await exitOf(group), false, now);
       outputs?.keepOnly([...launches.all(), ...known]);
+      await logWatch?.poll(known, now);
       const taken = await ends.take([...known, ...launches.all()], node, now, signal);
       // A fault's notification is sent before the record is, and should already name the job.
       const settling = takeEndedRuns(known, Number.POSITIVE_INFINITY)

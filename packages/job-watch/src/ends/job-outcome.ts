@@ -6,6 +6,7 @@ import {
   type JobOutcome,
   type LinkedFault,
   type LogFinding,
+  type LogProgress,
   type OutputStatus,
 } from "@ringrift/protocol/internal";
 import { isRank, type KnownRank, killedForMemory } from "../ranks/known-rank.ts";
@@ -18,6 +19,8 @@ export type Outcome = Omit<JobOutcome, "nodeId">;
 export interface RunOutput {
   readonly status: OutputStatus;
   readonly logs: readonly (readonly LogFinding[])[];
+  /** Only if no rank reported steps. */
+  readonly progress?: LogProgress;
 }
 
 /** Everything that is known about a run whose ranks have exited. */
@@ -50,23 +53,21 @@ export function composeOutcome({
   const worlds = group.flatMap(({ world }) => world ?? []);
   const meeting = group.find((rank) => rank.meeting !== undefined)?.meeting;
   const pods = new Set(group.flatMap(({ pod }) => pod?.name.slice(pod.name.indexOf("/") + 1) ?? []));
-  const valid = checkpointBeforeInvalidLoss(group.flatMap(({ status }) => status?.progress ?? []));
   const firstExitAt = Math.min(...exits);
   const standingFaults = faults.filter((fault) => fault.link === "node" && !isFresh(fault, { firstExitAt }));
-  const invalidSince = Math.min(...group.flatMap(({ status }) => status?.progress?.invalidLossSince ?? []));
   // A launch that failed before it used a GPU is listed after the scripts that started it.
   const main = group.find(({ status }) => status !== null) ?? group.find(isRank) ?? group.at(-1);
   const outcome: Outcome = {
     ...describeRunEnd(group, said ?? (hasRestarted ? nodeRestarted : null)),
+    ...(output.progress && fromLog(output.progress)),
+    ...invalidLossOf(group, output.progress, firstExitAt),
     command: main?.command.slice(0, 200) ?? "",
     pid: Math.min(...group.map(({ pid }) => pid)),
-    ...(Number.isFinite(invalidSince) && { invalidLossSeconds: Math.round(firstExitAt - invalidSince) }),
     firstExitAt,
     endedAt: Math.max(...exits),
     lastSeenAt: Math.max(...group.map(({ aliveAt }) => aliveAt)),
     world: worlds.length === 0 ? null : Math.max(...worlds),
     ...(meeting !== undefined && { meeting }),
-    ...(valid !== null && { validCheckpointStep: valid.step }),
     rankIds: [...new Set(group.flatMap(({ rank }) => rank ?? []))].sort((a, b) => a - b).slice(0, 128),
     ...(pods.size > 0 && { pods: [...pods].slice(0, 8) }),
     scheduler: said?.scheduler ?? null,
@@ -85,6 +86,29 @@ export function composeOutcome({
   const { rank } = diagnoseJob([{ ...outcome, failed, nodeId: "" }]);
   const isVictim = rank !== null && outcome.first?.rank !== rank;
   return { ...outcome, failed, first: isVictim ? null : outcome.first };
+}
+
+function fromLog({
+  step,
+  epoch,
+  loss,
+  checkpoint,
+}: LogProgress): Pick<Outcome, "loss" | "checkpoint" | "log"> {
+  return { loss, checkpoint, log: { step, ...(epoch !== undefined && { epoch }) } };
+}
+
+function invalidLossOf(
+  group: readonly KnownRank[],
+  log: LogProgress | undefined,
+  exitAt: number,
+): Pick<Outcome, "invalidLossSeconds" | "validCheckpointStep"> {
+  const reported = group.flatMap(({ status }) => status?.progress ?? []);
+  const valid = log?.validCheckpoint ?? checkpointBeforeInvalidLoss(reported);
+  const since = log?.invalidLossSince ?? Math.min(...reported.flatMap((one) => one.invalidLossSince ?? []));
+  return {
+    ...(Number.isFinite(since) && { invalidLossSeconds: Math.round(exitAt - since) }),
+    ...(valid !== null && { validCheckpointStep: valid.step }),
+  };
 }
 
 /** The released form of the record. It has no field for the cause, so that goes into `reason`. */

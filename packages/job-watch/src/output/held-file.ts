@@ -1,20 +1,23 @@
-import { readlinkSync } from "node:fs";
+import { readFileSync, readlinkSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { createProgramRunner } from "@ringrift/probe-kit/internal";
 import { readRecord } from "../owners/process-owners.ts";
 
 /** Refers to a file without opening it: no I/O, no effect on a pipe or device, and nothing that a hung server can block. */
-const O_PATH = 0o10000000;
-const timeoutMs = 5000;
-const regularFile = 0o100000;
-const fileTypeMask = 0o170000;
+export const O_PATH = 0o10000000;
+const localType = / - (?:ext\d|xfs|btrfs|zfs|tmpfs|overlay) /;
 
 /** A file that stays reachable after its job has exited, even if it was deleted or lies in a private directory. */
 export interface HeldFile {
-  /** The same for every hold of one file. */
-  readonly identity: string;
+  /** Its mount and, since Linux 5.14, its inode. */
+  readonly place: string;
+  /** Changes when the file is renamed or deleted. */
+  name(): string;
   /** Valid for child processes of the agent. */
   readonly path: string;
+  /** Names its file system. */
+  readonly device: string;
+  /** False if other nodes may see it too. */
+  readonly isLocal: boolean;
   close(): void;
 }
 
@@ -23,63 +26,38 @@ export async function holdFile(path: string): Promise<HeldFile | null> {
   const handle = await open(path, O_PATH).catch(() => null);
   if (handle === null) return null;
   const own = `/proc/${process.pid}/fd/${handle.fd}`;
-  const place = readRecord(`/proc/self/fdinfo/${handle.fd}`).match(/^(?:mnt_id|ino):.*/gm) ?? [];
+  const place = readRecord(`/proc/self/fdinfo/${handle.fd}`).match(/(?<=^(?:mnt_id|ino):\s+)\d+/gm) ?? [];
+  const [mountId = ""] = place;
+  let line: string | undefined;
+  // Most holds are duplicates, and a mount table can be long.
+  function mount(): string {
+    line ??= findMount("/proc/self", mountId) ?? findMount(path.replace(/\/fd\/\d+$/, ""), mountId) ?? "";
+    return line;
+  }
   return {
-    identity: [...place, readlinkSync(own)].join(" "),
+    place: place.join(" "),
+    name: () => readlinkSync(own),
     path: own,
+    get device() {
+      return mount().split(" ", 3)[2] ?? mountId;
+    },
+    get isLocal() {
+      return localType.test(mount());
+    },
     close: () => void handle.close().catch(() => undefined),
   };
 }
 
-export interface FileSize {
-  readonly bytes: number;
-  /** Unix timestamp in seconds; 0 if the file system does not record it. */
-  readonly createdAt: number;
+export function isSameFile(a: HeldFile, b: HeldFile): boolean {
+  return a.place === b.place && a.name() === b.name();
 }
 
-/** Each call returns null for anything but a readable regular file. */
-export interface FileAccess {
-  size(file: HeldFile): Promise<FileSize | null>;
-  tail(file: HeldFile, bytes: number): Promise<string | null>;
-}
-
-/** Accesses held files from child processes with a timeout, so a hung file server cannot block the agent's threads. */
-export function createFileAccess(nowSeconds: () => number): FileAccess {
-  const [stat, tail] = [serially("stat", nowSeconds), serially("tail", nowSeconds)];
-  return {
-    size: async ({ path }) => {
-      const [mode = "", bytes, createdAt] = (await stat(["-L", "-c", "%f %s %W", path]))?.split(" ") ?? [];
-      const isRegular = (Number.parseInt(mode, 16) & fileTypeMask) === regularFile;
-      return isRegular ? { bytes: Number(bytes), createdAt: Number(createdAt) || 0 } : null;
-    },
-    tail: ({ path }, bytes) => tail(["-c", String(bytes), path]),
-  };
-}
-
-function serially(
-  program: string,
-  nowSeconds: () => number,
-): (args: readonly string[]) => Promise<string | null> {
-  const run = createProgramRunner({
-    program,
-    processName: null,
-    timeoutMs,
-    nowSeconds,
-    maxOutputBytes: 8 * 1024 * 1024,
-  });
-  const never = new AbortController().signal;
-  let last: Promise<unknown> = Promise.resolve();
-  let timeouts = 0;
-  return (args) => {
-    const timeoutsBefore = timeouts;
-    const next = last.then(async () => {
-      // Calls that queued up behind a hung file would most likely hang too.
-      if (timeouts > timeoutsBefore) return null;
-      const result = await run(args, never);
-      if (result.kind === "timed_out" || result.kind === "hung") timeouts += 1;
-      return result.kind === "exited" && result.code === 0 ? result.stdout : null;
-    });
-    last = next.catch(() => null);
-    return next;
-  };
+/** A mount is listed only for the processes in its namespace. */
+function findMount(processDirectory: string, id: string): string | undefined {
+  if (!/\/(?:self|\d+)$/.test(processDirectory)) return undefined;
+  try {
+    return new RegExp(`^${id} .*`, "m").exec(readFileSync(`${processDirectory}/mountinfo`, "latin1"))?.[0];
+  } catch {
+    return undefined;
+  }
 }

@@ -1,17 +1,21 @@
 import { diagnoseLogs, restartPhrases } from "@ringrift/diagnosis/internal";
+import type { RememberedRank } from "@ringrift/protocol";
 import type { LogFinding, OutputStatus } from "@ringrift/protocol/internal";
 import type { RunOutput } from "../ends/job-outcome.ts";
-import type { KnownRank } from "../ranks/known-rank.ts";
+import { isSameProcess, type KnownRank } from "../ranks/known-rank.ts";
 import { attemptKey } from "../ranks/run-end.ts";
-import { createFileAccess, type FileSize, type HeldFile, holdFile } from "./held-file.ts";
+import { createFileReader, type ReadFile } from "./file-reader.ts";
+import { type HeldFile, holdFile, isSameFile } from "./held-file.ts";
 import { createOutputPaths, type OutputPath } from "./output-paths.ts";
+import { createFileStart, creationLeadSeconds, type RankFile, sizeOnly } from "./rank-file.ts";
+import type { FilePart } from "./reader-process.ts";
 import { scanOutput, scanReportedErrors } from "./scan-output.ts";
 
 const maxTailBytes = 4 * 1024 * 1024;
 const maxBytesPerRun = 16 * 1024 * 1024;
 const maxHeldFiles = 256;
-/** A shell or Slurm creates the file just before it starts the process. */
-const creationLeadSeconds = 2;
+/** A renamed file need not get a successor, and the search can cost a pass over all processes. */
+const rotationRetrySeconds = 60;
 /** The ranks of one launch share a measurement of the file. */
 const sizeFreshSeconds = 1;
 
@@ -20,6 +24,8 @@ export interface JobOutputs {
   hold(rank: KnownRank, signal: AbortSignal): Promise<void>;
   /** @param isSuperseded Whether another launch has followed, whose output is then left out. */
   read(group: readonly KnownRank[], signal: AbortSignal, isSuperseded?: boolean): Promise<RunOutput>;
+  /** The current files of a process, without those that another job writes to. */
+  filesOf(rank: KnownRank): readonly RankFile[];
   /** Releases the files of all other processes. */
   keepOnly(ranks: readonly KnownRank[]): void;
 }
@@ -28,11 +34,18 @@ interface Output {
   readonly file: HeldFile;
   /** By process. */
   readonly writers: Map<string, Writer>;
-  measured: { readonly at: number; readonly size: Promise<FileSize | null> } | null;
+  measured: { readonly at: number; readonly size: Promise<FilePart | null> } | null;
+  /** Known once it has been measured. */
+  id?: string | undefined;
   isShared: boolean;
 }
 
 interface Writer {
+  readonly file: RankFile;
+  /** `rotated`: the output continues in another file. `mixed`: it may be that of several trainings. */
+  state: "current" | "rotated" | "mixed";
+  readonly rank: number | null;
+  aliveAt: number;
   readonly attempt: string;
   readonly startTicks: number;
   readonly startedAt: number;
@@ -41,35 +54,59 @@ interface Writer {
   readonly isContainerLog: boolean;
   /** A file that was created before this time may begin with the output of earlier attempts. */
   readonly launchedAt: number;
-  readonly sizeAtStart: Promise<FileSize | null>;
+  readonly sizeAtStart: Promise<FilePart | null>;
 }
 
 const processKey = ({ pid, startTicks }: KnownRank): string => `${pid} ${startTicks}`;
 
-export function createJobOutputs(hostRoot: string, nowSeconds: () => number): JobOutputs {
+export function createJobOutputs(
+  hostRoot: string,
+  nowSeconds: () => number,
+  before: readonly RememberedRank[] = [],
+  readFile: ReadFile = createFileReader(),
+): JobOutputs {
   const pathsOf = createOutputPaths(hostRoot);
-  const access = createFileAccess(nowSeconds);
-  const outputs = new Map<string, Output>();
+  const outputs = new Set<Output>();
   /** Processes that were seen alive. */
   const inspected = new Set<string>();
   /** By file, the first launch that it was read for. It outlives the hold, because a retry can come minutes later. */
   const firstReaders = new Map<string, string>();
 
-  async function attach(rank: KnownRank, { path, via, leadSeconds }: OutputPath): Promise<void> {
+  async function outputAt(path: string): Promise<Output | undefined> {
     const file = await holdFile(path);
-    if (file === null) return;
+    if (file === null) return undefined;
+    const known = [...outputs].find((output) => isSameFile(output.file, file));
+    if (known !== undefined || outputs.size >= maxHeldFiles) {
+      file.close();
+      return known;
+    }
+    const output = { file, writers: new Map(), measured: null, isShared: false };
+    outputs.add(output);
+    return output;
+  }
+
+  async function measure(output: Output): Promise<FilePart | null> {
+    const part = await readFile(output.file, sizeOnly);
+    output.id ??= part?.id;
+    return part;
+  }
+
+  function attach(rank: KnownRank, output: Output, { via, leadSeconds }: OutputPath): void {
     const isDirect = via === "rank";
-    const known = outputs.get(file.identity);
-    if (known !== undefined || outputs.size >= maxHeldFiles) file.close();
-    else outputs.set(file.identity, { file, writers: new Map(), measured: null, isShared: false });
-    const output = outputs.get(file.identity);
-    const writer = output?.writers.get(processKey(rank));
-    if (writer !== undefined) writer.isDirect &&= isDirect;
-    if (output === undefined || writer !== undefined) return;
+    const writer = output.writers.get(processKey(rank));
+    if (writer !== undefined) {
+      writer.isDirect &&= isDirect;
+      if (via === "steps") writer.state = "mixed";
+      return;
+    }
     if (output.measured === null || nowSeconds() - output.measured.at > sizeFreshSeconds)
-      output.measured = { at: nowSeconds(), size: access.size(output.file) };
+      output.measured = { at: nowSeconds(), size: measure(output) };
     const launchedAt = (rank.startedAt ?? Number.POSITIVE_INFINITY) - leadSeconds - creationLeadSeconds;
     output.writers.set(processKey(rank), {
+      file: rankFile(rank, output, output.measured.size, via === "srun"),
+      state: via === "steps" ? "mixed" : "current",
+      rank: rank.rank,
+      aliveAt: rank.aliveAt,
       attempt: attemptKey(rank),
       startTicks: rank.startTicks,
       command: rank.command,
@@ -81,11 +118,61 @@ export function createJobOutputs(hostRoot: string, nowSeconds: () => number): Jo
     });
   }
 
-  async function hold(rank: KnownRank, signal: AbortSignal): Promise<void> {
+  function rankFile(
+    rank: KnownRank,
+    output: Output,
+    sizeAtStart: Writer["sizeAtStart"],
+    isFromSrun: boolean,
+  ): RankFile {
+    const { file, writers } = output;
+    // The descriptor of a released file can already refer to another one.
+    const read: RankFile["read"] = (range) =>
+      outputs.has(output) ? readFile(file, range) : Promise.resolve(null);
+    const isRetry = [...writers.values()].some(
+      (one) => one.rank === rank.rank && one.command === rank.command,
+    );
+    const name = file.name();
+    let searchAt = 0;
+    return {
+      path: file.path,
+      isOnlyHere: isFromSrun || file.isLocal,
+      read,
+      ...createFileStart(read, {
+        startedAt: isRetry ? null : rank.startedAt,
+        sizeAtStart,
+        remembered: before.find((one) => isSameProcess(one, rank))?.log?.starts ?? [],
+      }),
+      end: () => laterOutputOffset(output, rank),
+      async checkRotation() {
+        if (!outputs.has(output) || nowSeconds() < searchAt || file.name() === name) return;
+        searchAt = nowSeconds() + rotationRetrySeconds;
+        await rotate(rank, output);
+      },
+    };
+  }
+
+  /** Keeps only the last rotated file, which may hold the start of a traceback. */
+  async function rotate(rank: KnownRank, old: Output): Promise<void> {
+    const key = processKey(rank);
+    const current = await hold(rank, new AbortController().signal);
+    const writer = old.writers.get(key);
+    if (writer === undefined || current.length === 0 || current.includes(old)) return;
+    for (const { writers } of outputs) if (writers.get(key)?.state === "rotated") writers.delete(key);
+    writer.state = "rotated";
+  }
+
+  async function hold(rank: KnownRank, signal: AbortSignal): Promise<readonly Output[]> {
     // A notebook's output is that of its server, and errors in its cells end nothing.
-    if (rank.isInteractive === true || rank.owner.kind === "unknown") return;
+    if (rank.isInteractive === true || rank.owner.kind === "unknown") return [];
     if (rank.process !== "ended") inspected.add(processKey(rank));
-    for (const path of await pathsOf(rank, signal)) await attach(rank, path);
+    const held: Output[] = [];
+    for (const path of await pathsOf(rank, signal)) {
+      const output = await outputAt(path.path);
+      if (output === undefined) continue;
+      attach(rank, output, path);
+      held.push(output);
+    }
+    return held;
   }
 
   function hasEarlierLaunch(file: string, group: readonly KnownRank[]): boolean {
@@ -104,20 +191,16 @@ export function createJobOutputs(hostRoot: string, nowSeconds: () => number): Jo
   ): Promise<readonly LogFinding[] | null> {
     const own = group.filter((rank) => output.writers.has(processKey(rank)));
     const writers = own.flatMap((rank) => output.writers.get(processKey(rank)) ?? []);
-    const size = await access.size(output.file);
+    const size = await measure(output);
     if (size === null) return null;
-    const isReused = hasEarlierLaunch(`${output.file.identity} ${size.createdAt}`, group);
+    const isReused = hasEarlierLaunch(`${size.id} ${size.createdAt}`, group);
     const offsetOf = async ({ launchedAt, sizeAtStart }: Writer): Promise<number | undefined> =>
-      size.createdAt >= launchedAt && !isReused ? 0 : (await sizeAtStart)?.bytes;
+      size.createdAt >= launchedAt && !isReused ? 0 : (await sizeAtStart)?.size;
     const offsets = (await Promise.all(writers.map(offsetOf))).flatMap((offset) => offset ?? []);
     if (offsets.length === 0) return null;
-    const offset = Math.min(...offsets);
-    const bytes = Math.min(limit, size.bytes < offset ? size.bytes : size.bytes - offset);
-    const tail = bytes === 0 ? "" : await access.tail(output.file, bytes);
+    const tail = await readFile(output.file, { from: Math.min(...offsets), maxBytes: limit });
     if (tail === null) return null;
-    const text = isSuperseded
-      ? ownPart(tail, size.bytes - bytes, await nextLaunchOffset(output, group))
-      : tail;
+    const text = isSuperseded ? ownPart(tail, await nextLaunchOffset(output, group)) : tail.data.toString();
     // With one rank on this node, a file may be shared with ranks on other nodes. A container's log is not.
     const ranks = new Set(own.map(({ rank }) => rank));
     const isOwnFile =
@@ -134,13 +217,20 @@ export function createJobOutputs(hostRoot: string, nowSeconds: () => number): Jo
   }
 
   return {
-    hold,
+    hold: async (rank, signal) => void (await hold(rank, signal)),
+    filesOf(rank) {
+      const key = processKey(rank);
+      const files: RankFile[] = [];
+      for (const { writers, isShared } of outputs) {
+        const writer = writers.get(key);
+        if (writer?.state === "current" && !isShared) files.push(writer.file);
+      }
+      return files;
+    },
     async read(group, signal, isSuperseded = false) {
       // The kubelet may have rotated or only just linked a container's log.
       for (const rank of group) if (rank.containerId !== undefined) await hold(rank, signal);
-      const own = [...outputs.values()].filter(({ writers }) =>
-        group.some((rank) => writers.has(processKey(rank))),
-      );
+      const own = [...outputs].filter(({ writers }) => group.some((rank) => writers.has(processKey(rank))));
       const usable = own.filter(({ isShared }) => !isShared);
       const limit = Math.min(maxTailBytes, Math.floor(maxBytesPerRun / usable.length));
       const logs = (
@@ -157,17 +247,35 @@ export function createJobOutputs(hostRoot: string, nowSeconds: () => number): Jo
       if (outputs.size + inspected.size === 0) return;
       const kept = new Map(ranks.map((rank) => [processKey(rank), rank]));
       for (const key of inspected) if (!kept.has(key)) inspected.delete(key);
-      for (const [identity, output] of outputs) {
-        const { writers } = output;
-        for (const key of writers.keys()) if (!kept.has(key)) writers.delete(key);
-        const running = [...writers].filter(([key]) => kept.get(key)?.process !== "ended");
-        output.isShared ||= new Set(running.map(([, { attempt }]) => attempt)).size > 1;
-        if (writers.size > 0) continue;
+      markShared(new Map([...outputs].map((output) => [output, updateWriters(output, kept)])));
+      for (const output of outputs) {
+        if (output.writers.size > 0) continue;
         output.file.close();
-        outputs.delete(identity);
+        outputs.delete(output);
       }
     },
   };
+}
+
+/** Drops the writers that are not kept, and returns the running ones. */
+function updateWriters({ writers }: Output, kept: ReadonlyMap<string, KnownRank>): readonly Writer[] {
+  const running: Writer[] = [];
+  for (const [key, writer] of writers) {
+    const rank = kept.get(key);
+    if (rank === undefined) writers.delete(key);
+    else if (rank.process !== "ended") running.push(writer);
+    writer.aliveAt = rank?.aliveAt ?? writer.aliveAt;
+  }
+  return running;
+}
+
+function markShared(running: ReadonlyMap<Output, readonly Writer[]>): void {
+  // Containers can mount one file separately.
+  for (const holds of Map.groupBy(running.keys(), (output) => output.id ?? output).values()) {
+    const writers = holds.flatMap((output) => running.get(output) ?? []);
+    if (writers.some(({ attempt }) => attempt !== writers[0]?.attempt))
+      for (const output of holds) output.isShared = true;
+  }
 }
 
 /** Before a restart, torchrun prints no summary, and names the first failure only by its PID and local rank. */
@@ -191,14 +299,24 @@ async function nextLaunchOffset(
         ) && group.some(({ command }) => command === writer.command),
     )
     .sort((a, b) => a.startTicks - b.startTicks);
-  return (await next?.sizeAtStart)?.bytes;
+  return (await next?.sizeAtStart)?.size;
 }
 
-/** Cuts the tail, which begins at byte `start` of its file, before the next launch. */
-function ownPart(tail: string, start: number, end = Number.POSITIVE_INFINITY): string {
-  const text = Buffer.from(tail)
-    .subarray(0, Math.max(0, end - start))
-    .toString();
+/** Where the output of any process begins that started after this one was last seen, other than its peers. */
+async function laterOutputOffset({ writers }: Output, rank: KnownRank): Promise<number | undefined> {
+  const aliveAt = writers.get(processKey(rank))?.aliveAt ?? 0;
+  const next = [...writers.values()].find(
+    (one) =>
+      one.startTicks > rank.startTicks &&
+      one.startedAt >= Math.floor(aliveAt) &&
+      (one.rank === rank.rank || one.command !== rank.command),
+  );
+  return next && ((await next.sizeAtStart)?.size ?? 0);
+}
+
+/** Cuts the tail before the next launch. */
+function ownPart({ data, start }: FilePart, end = Number.POSITIVE_INFINITY): string {
+  const text = data.subarray(0, Math.max(0, end - start)).toString();
   // The scanner discards everything before a launcher's announcement of the next launch.
   return restartPhrases.reduce((rest, phrase) => rest.replaceAll(phrase, ""), text);
 }

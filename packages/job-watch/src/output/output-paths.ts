@@ -10,14 +10,19 @@ import { listProcesses } from "../ranks/status-files.ts";
 /** A path that currently leads to a file with a rank's output. */
 export interface OutputPath {
   readonly path: string;
-  /** Whose file it is. `container`: the log of a container without a launcher. `relay`: it may hold other ranks' output. */
-  readonly via: "rank" | "relay" | "container";
+  /**
+   * Whose file it is. `container`: the log of a container without a launcher. `relay`: it may hold other ranks' output.
+   * `srun`: also that of other nodes. `steps`: also that of other trainings in the same Slurm job.
+   */
+  readonly via: "rank" | "relay" | "container" | "srun" | "steps";
   /** How many seconds before the rank its launcher started. */
   readonly leadSeconds: number;
 }
 
 const maxLaunchers = 3;
 const maxDescriptors = 16;
+/** srun forks a helper with the same name. */
+const processesPerSrun = 2;
 const ticksPerSecond = 100;
 /** The ranks of a job start together, and need only one pass over all processes. */
 const relaysFreshMs = 1000;
@@ -90,7 +95,7 @@ export function createOutputPaths(
     rank: KnownRank,
     writers: readonly number[],
     signal: AbortSignal,
-  ): Promise<readonly string[]> {
+  ): Promise<readonly [via: OutputPath["via"], paths: readonly string[]]> {
     const pipesOf = (pids: readonly number[]): readonly string[] =>
       pids
         .flatMap((pid) => [targetOf(pid, 1), targetOf(pid, 2)])
@@ -100,12 +105,16 @@ export function createOutputPaths(
         pipes.includes(targetOf(pid, 0)) ? filesOf(pid, descriptorsOf(pid)) : [],
       );
     const pipes = pipesOf(writers);
-    if (pipes.length === 0) return [];
-    if (rank.owner.kind !== "slurm") return teed(pipes);
+    if (pipes.length === 0) return ["relay", []];
+    if (rank.owner.kind !== "slurm") return ["relay", teed(pipes)];
     // slurmstepd forwards a task's output to srun, which runs on the batch node.
     const owned = await owners.read(new Set(findRelays(rank).srun), signal);
     const sruns = [...owned].flatMap(([pid, process]) => (isSameRun(process, rank) ? pid : []));
-    return [...teed([...pipes, ...pipesOf(sruns)]), ...sruns.flatMap((pid) => filesOf(pid, [1, 2]))];
+    const isAlone = rank.isWhole === true || rank.world === 1;
+    return [
+      sruns.length === 0 ? "relay" : isAlone && sruns.length > processesPerSrun ? "steps" : "srun",
+      [...teed([...pipes, ...pipesOf(sruns)]), ...sruns.flatMap((pid) => filesOf(pid, [1, 2]))],
+    ];
   }
 
   return async (rank, signal) => {
@@ -114,15 +123,14 @@ export function createOutputPaths(
     const launchers = isAlive ? launchersOf(rank) : [];
     const writers = isAlive ? [pid, ...launchers.map((launcher) => launcher.pid)] : [];
     const leadSeconds = launchers.at(-1)?.leadSeconds ?? 0;
-    const relayed = [
-      ...launchers.flatMap((launcher) => filesOf(launcher.pid, [1, 2])),
-      ...(await behindPipes(rank, writers, signal)),
-    ];
+    const relayed = launchers.flatMap((launcher) => filesOf(launcher.pid, [1, 2]));
+    const piped = await behindPipes(rank, writers, signal);
     const paths = (via: OutputPath["via"], list: readonly string[]): readonly OutputPath[] =>
       list.map((path) => ({ path, via, leadSeconds }));
     return [
       ...paths("rank", isAlive ? filesOf(pid, [1, 2]) : []),
       ...paths("relay", relayed),
+      ...paths(...piped),
       ...paths(isAlive && launchers.length === 0 ? "container" : "relay", await containerLog(hostRoot, rank)),
     ];
   };

@@ -62,7 +62,8 @@ export function createMemoryTextReader(): MemoryTextReader {
   };
 }
 
-async function within(ms: number, promise: Promise<void>): Promise<void> {
+/** Waits for the promise, but no longer than `ms`. */
+export async function within(ms: number, promise: Promise<unknown>): Promise<void> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const late = new Promise<void>((resolve) => {
     timer = setTimeout(resolve, ms);

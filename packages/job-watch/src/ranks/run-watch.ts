@@ -15,7 +15,7 @@ import { readRecord } from "../owners/process-owners.ts";
 import { nextClockOffset } from "./clock-offset.ts";
 import { endedParts } from "./ended-parts.ts";
 import { samplesOf } from "./gpu-samples.ts";
-import { isSameProcess, type KnownRank, recalledRank, rememberedRank } from "./known-rank.ts";
+import { isSameProcess, type KnownRank, recalledRank } from "./known-rank.ts";
 import { missedRanks } from "./missed-ranks.ts";
 import { observeRanks, toNodeRuns, withoutReplaced } from "./next-ranks.ts";
 import { createRankReader } from "./rank-reader.ts";
@@ -129,7 +129,11 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
         now,
         signal,
       );
-      return { runs: withRequeue(toNodeRuns(known, now), known, signal), endedRuns: parts, ...records };
+      return {
+        runs: withRequeue(toNodeRuns(known, now).map(exits.withLog), known, signal),
+        endedRuns: parts,
+        ...records,
+      };
     },
     rememberedEnds: () => {
       const ended = known.filter(({ process }) => process === "ended");
@@ -137,7 +141,7 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
       return endedParts(parts, ended, Math.max(0, ...ended.map(({ processAt }) => processAt)));
     },
     remembered: () =>
-      [...known.filter(({ process }) => process !== "ended"), ...exits.held()].map(rememberedRank),
+      [...known.filter(({ process }) => process !== "ended"), ...exits.held()].map(exits.remember),
   };
 }
 

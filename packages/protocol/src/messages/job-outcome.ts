@@ -82,6 +82,11 @@ export const jobOutcomeSchema = z.object({
   pid: count.optional(),
   /** For how long the loss had been invalid at the exit. */
   invalidLossSeconds: z.number().optional(),
+  /**
+   * Present if `loss` and `checkpoint` come from the job's output. Its step is separate because it can lag or restart in
+   * each epoch, and servers compare `step` with those of hangs and earlier attempts.
+   */
+  log: z.object({ step: maybeNumber, epoch: z.number().optional() }).optional(),
   /** The global ranks on this node. */
   rankIds: z.array(count).max(maxRanksPerRun),
   /** Without the namespace. */

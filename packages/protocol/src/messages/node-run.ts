@@ -209,6 +209,13 @@ export const rememberedRankSchema = nodeRank.pick({ pid: true, rank: true }).ext
   uid: z.number().optional(),
   startedAt: maybeNumber,
   gpus: z.array(text).max(64),
+  /** If its output is followed: where it begins in each file, and the checkpoints that were seen in it. */
+  log: z
+    .object({
+      starts: z.array(z.object({ file: text, offset: z.int().min(0) })),
+      checkpoints: z.array(savedStep),
+    })
+    .optional(),
 });
 /** What a node remembers of a rank over a restart of its agent. */
 export interface RememberedRank extends Shape<typeof rememberedRankSchema> {}

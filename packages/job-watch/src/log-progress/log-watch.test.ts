@@ -1,0 +1,276 @@
+import {
+  appendFileSync,
+  mkdirSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { RememberedRank } from "@ringrift/protocol";
+import type { LogProgress } from "@ringrift/protocol/internal";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { createFileReader } from "../output/file-reader.ts";
+import { createJobOutputs, type JobOutputs } from "../output/job-outputs.ts";
+import {
+  endedRank,
+  type KnownRank,
+  type RankReading,
+  rememberedRank,
+  seenRank,
+} from "../ranks/known-rank.ts";
+import { toNodeRuns } from "../ranks/next-ranks.ts";
+import { owner, readingOf, statusAt } from "../ranks/rank.test.kit.ts";
+import { createLogWatch, type LogWatch } from "./log-watch.ts";
+
+const never = new AbortController().signal;
+const readFile = createFileReader();
+const now = (): number => Date.now() / 1000;
+const wait = (seconds: number): void => void vi.setSystemTime(Date.now() + seconds * 1000);
+let root = "";
+let bytesRead = 0;
+let ranks: KnownRank[] = [];
+let outputs: JobOutputs;
+let watch: LogWatch;
+
+beforeEach(() => {
+  vi.setSystemTime(Math.floor(now()) * 1000);
+  root = mkdtempSync(join(tmpdir(), "ringrift-log-"));
+  [ranks, bytesRead] = [[], 0];
+  startAgent();
+});
+afterEach(() => {
+  vi.useRealTimers();
+  outputs.keepOnly([]);
+  rmSync(root, { recursive: true });
+});
+
+function startAgent(before: readonly RememberedRank[] = []): void {
+  outputs = createJobOutputs(root, now, before, async (file, range) => {
+    const part = await readFile(file, range);
+    bytesRead += part?.data.length ?? 0;
+    return part;
+  });
+  watch = createLogWatch(outputs, { hostRoot: root, nowSeconds: now, before, patienceMs: 60_000 });
+}
+
+/** A simulated process whose stdout and stderr are these files. */
+async function start(files: readonly string[], fields: Partial<RankReading> = {}): Promise<KnownRank> {
+  const reading = readingOf(ranks.length, { rank: 0, startedAt: now(), ...fields });
+  const directory = join(root, `proc/${reading.pid}`);
+  for (const name of ["fd", "fdinfo", "task/1"]) mkdirSync(join(directory, name), { recursive: true });
+  writeFileSync(`${directory}/stat`, `${reading.pid} (python) S ${"0 ".repeat(18)}${reading.startTicks} 0 0`);
+  for (const [index, file] of files.entries()) {
+    appendFileSync(join(root, file), "");
+    symlinkSync(join(root, file), `${directory}/fd/${index + 1}`);
+    writeFileSync(`${directory}/fdinfo/${index + 1}`, "flags:\t0102001");
+  }
+  const rank = seenRank(undefined, reading, undefined, now());
+  ranks.push(rank);
+  await outputs.hold(rank, never);
+  // Reads are ordered, so the files have been measured after this one.
+  await readFile({ path: root, device: "" }, { from: 0, maxBytes: 0 });
+  return rank;
+}
+
+function write(text: string, file = "log"): void {
+  appendFileSync(join(root, file), text);
+  utimesSync(join(root, file), now(), now());
+}
+
+function steps(first: number, last = first, loss = "2.5"): string {
+  const line = (step: number): string =>
+    ` iteration ${step}/ 90000 | consumed samples: 64 | elapsed time per iteration (ms): 100.0 | lm loss: ${loss} | loss scale: 1.0 |\n`;
+  return Array.from({ length: last - first + 1 }, (_, index) => line(first + index)).join("");
+}
+
+const saved = (step: number): string => `  successfully saved checkpoint from iteration ${step} to /ckpt\n`;
+
+/** Returns the first run's progress 10 s later. */
+async function poll(): Promise<LogProgress | undefined> {
+  wait(10);
+  ranks = ranks.map((rank) => (rank.process === "ended" ? rank : { ...rank, aliveAt: now() }));
+  outputs.keepOnly(ranks);
+  await watch.poll(ranks, now());
+  return toNodeRuns(ranks, now()).map(watch.withLog)[0]?.log;
+}
+
+function pollAfter(text: string, file?: string): Promise<LogProgress | undefined> {
+  write(text, file);
+  return poll();
+}
+
+function exit(index: number): KnownRank {
+  ranks[index] = endedRank(ranks[index] as KnownRank, null, now());
+  return ranks[index];
+}
+
+it("dates steps by their writes, and measures the pace without checkpoints", async () => {
+  await start(["log"]);
+  const at = now();
+  expect(await pollAfter(steps(1, 5))).toMatchObject({ step: 5, stepAt: at, advanced: 0, stepSeconds: null });
+  await pollAfter(steps(6, 10));
+  await pollAfter(saved(10));
+  await pollAfter(steps(11, 15, "2.25"));
+  expect(await pollAfter("a warning\n")).toEqual({
+    ...{ step: 15, stepAt: at + 30, advanced: 10, stepSeconds: 2, intervalSeconds: 10 },
+    ...{ loss: 2.25, lossAt: at + 30, invalidLossSince: null },
+    ...{ pausedUntil: at + 20, checkpoint: { step: 10, at: at + 20 } },
+  });
+});
+
+it.each([
+  ["", true],
+  ["a warning\n", false],
+])("dates an old step only by a file that ends with it (%j)", async (rest, isDated) => {
+  await start(["log"]);
+  wait(3600);
+  const at = now();
+  write(steps(1, 5) + saved(5) + steps(6, 9) + rest);
+  wait(600);
+  expect(await poll()).toMatchObject({ step: 9, stepAt: isDated ? at : null, advanced: 0, checkpoint: null });
+});
+
+it("reports only a persistent NaN, with the last checkpoint before it", async () => {
+  await start(["log"]);
+  await pollAfter(steps(1, 5) + saved(5) + steps(6));
+  expect(await pollAfter(steps(7, 7, "nan"))).toMatchObject({ loss: 2.5, invalidLossSince: null });
+  const invalidLossSince = now();
+  await pollAfter(steps(8, 40, "nan"));
+  expect(await pollAfter(saved(40) + steps(41, 41, "nan"))).toMatchObject({
+    loss: "NaN",
+    invalidLossSince,
+    checkpoint: { step: 40 },
+    validCheckpoint: { step: 5 },
+  });
+  expect(await pollAfter(steps(42))).toMatchObject({ loss: 2.5, invalidLossSince: null });
+});
+
+it("ignores an earlier attempt in an appended file, and keeps its own progress over an agent restart", async () => {
+  write(steps(1, 90, "nan"));
+  wait(600);
+  const rank = await start(["log"]);
+  async function restartAgent(): Promise<void> {
+    const remembered = { ...rememberedRank(rank), log: watch.remembered(rank) };
+    outputs.keepOnly([]);
+    startAgent([remembered]);
+    await outputs.hold(rank, never);
+  }
+  expect(await poll()).toBeUndefined();
+  await restartAgent();
+  expect(await poll()).toBeUndefined();
+  const checkpoint = { step: 5, at: now() };
+  await pollAfter(steps(1, 5) + saved(5));
+  wait(600);
+  write(steps(6, 9));
+  await restartAgent();
+  expect(await poll()).toMatchObject({ step: 9, advanced: 0, checkpoint });
+});
+
+it("gives an ended attempt its last lines, and none of the next attempt's", async () => {
+  await start(["log"]);
+  await pollAfter(steps(1, 5));
+  write(steps(6, 7) + saved(7));
+  const first = exit(0);
+  wait(2);
+  await start(["log"]);
+  write(steps(8, 9));
+  expect(await watch.finish([first])).toMatchObject({ step: 7, checkpoint: { step: 7 } });
+  expect(await poll()).toMatchObject({ step: 9, advanced: 0, checkpoint: null });
+});
+
+it.each([
+  ["shorter", steps(6), 6],
+  ["longer", steps(6, 30), 30],
+  ["sparse", "\0".repeat(steps(1, 5).length) + steps(6), 6],
+])("follows a truncated file that is now %s", async (_, text, step) => {
+  await start(["log"]);
+  await pollAfter(steps(1, 5));
+  writeFileSync(join(root, "log"), text);
+  expect(await poll()).toMatchObject({ step, advanced: step - 5 });
+});
+
+it("follows a renamed file", async () => {
+  await start(["log"]);
+  renameSync(join(root, "log"), join(root, "old"));
+  await poll();
+  expect(await pollAfter(steps(1, 5), "old")).toMatchObject({ step: 5 });
+});
+
+it.each([
+  [
+    "kubernetes",
+    "var/log/containers",
+    "a_ml_main-c.log",
+    (line: string) => `2027-01-15T08:00:00.1Z stdout F ${line}`,
+  ],
+  [
+    "container",
+    "var/lib/docker/containers/c",
+    "c-json.log",
+    (log: string) => `${JSON.stringify({ log, stream: "stdout", time: "2027-01-15T08:00:00.1Z" })}\n`,
+  ],
+] as const)("follows the rotations of a %s log", async (kind, directory, name, wrap) => {
+  const file = join(directory, name);
+  mkdirSync(join(root, directory), { recursive: true });
+  write("", file);
+  await start([], { owner: { ...owner, kind }, containerId: "c" });
+  for (let step = 1; step < 8; step += 1) {
+    renameSync(join(root, file), join(root, `${file}.${step}`));
+    await pollAfter(wrap(steps(step)), file);
+    expect(await poll()).toMatchObject({ step, advanced: step - 1 });
+  }
+});
+
+it("skips ahead in a flood, within one budget for the node", async () => {
+  for (let id = 0; id < 8; id += 1) {
+    await start([`log${id}`], { owner: { ...owner, id: String(id) } });
+    write(`${"x".repeat(2 ** 18)}\n${steps(1, 5)}`, `log${id}`);
+  }
+  expect(await poll()).toMatchObject({ step: 5 });
+  expect(bytesRead).toBeLessThanOrEqual(512 * 1024);
+});
+
+it("reads the last rank's own file", async () => {
+  for (const rank of [0, 1, 2]) await start([`log${rank}`], { rank, world: 3, meeting: "a:1" });
+  expect(await pollAfter(steps(1, 5), "log2")).toMatchObject({ step: 5 });
+});
+
+it("reads a file once for all its ranks", async () => {
+  for (const rank of [0, 1]) await start(["log", "log"], { rank, meeting: "a:1" });
+  await pollAfter(steps(1, 5));
+  expect(bytesRead).toBe(steps(1, 5).length);
+});
+
+const user = { ...owner, kind: "user" } as const;
+it.each<[string, string, Partial<RankReading>, Partial<RankReading>]>([
+  ["two jobs in one file", "log", {}, { owner: { ...owner, id: "2" } }],
+  ["a user's two launches", "other", { owner: user, meeting: "a:1" }, { owner: user, meeting: "a:2" }],
+  ["two launches in a job", "log", { meeting: "a:1" }, { meeting: "a:2", rank: 1 }],
+  ["two scripts in a job", "log", {}, {}],
+  ["the tasks of a sweep", "log", {}, { rank: 1 }],
+  ["a job that reports its steps", "log", { meeting: "a:1" }, { rank: 1, status: statusAt(3) }],
+])("shows nothing for %s", async (_, file, first, second) => {
+  await start(["log"], first);
+  await start([file], second);
+  expect(await pollAfter(steps(1, 5))).toBeUndefined();
+});
+
+it("recognizes the tasks of one training by their process group", async () => {
+  for (const rank of [0, 1])
+    write("pt_nccl_watchdg\n", `proc/${(await start(["log"], { rank })).pid}/task/1/comm`);
+  expect(await pollAfter(steps(1, 5))).toMatchObject({ step: 5 });
+});
+
+it("does not give the last run of a sweep the NaN of another", async () => {
+  await start(["log"]);
+  await start(["log"]);
+  await pollAfter(steps(1, 90, "nan"));
+  exit(1);
+  wait(60);
+  expect(await poll()).toBeUndefined();
+  expect(await pollAfter(steps(3, 5))).toMatchObject({ step: 5, loss: 2.5 });
+});
