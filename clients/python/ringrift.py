@@ -44,6 +44,7 @@ _START = ".start"  # ends the name of the file before the first loop: older agen
 _STARTING, _DATA, _STEP, _CHECKPOINT, _EVALUATION, _DONE = range(6)
 _NONE = float("nan")
 _RECENT = 100  # steps
+_MAX_SITES = 64
 _DECAY = 1 - 1 / _RECENT
 
 _rank = None  # of this process, once an agent may read it
@@ -53,6 +54,7 @@ class _Updates:
     """A loop that updates the model after every `size` batches, and after its last batch."""
 
     ends_with_loader = True
+    site = None  # where the script called `watch`
 
     def __init__(self, size=1):
         self.size, self.batches = size, 0  # batches since the last update
@@ -105,6 +107,9 @@ class _LoaderTime:
     is_installed = False  # for the class, because a forked rank inherits the wrapper
     has_gradients = staticmethod(lambda: True)
 
+    def __init__(self):
+        self.sites, self.longest = {}, 0.0  # seconds spent in the loops of each `watch` call, and their maximum
+
     def configure(self, loop):
         self.in_framework = isinstance(loop, _Hooks)
         try:
@@ -121,11 +126,18 @@ class _LoaderTime:
         self.pending += seconds
         self.is_measured = True
 
-    def end_step(self):
+    def end_step(self, site, took):
         """The value for the file: -1 during an unmarked evaluation, and NaN if unknown."""
         pending, self.pending = self.pending, 0.0
         if not self.has_gradients():
             return -1
+        # An evaluation can also disable gradients inside its steps. The loop that has run longest is the training.
+        if len(self.sites) > _MAX_SITES:
+            self.sites, self.longest = {}, 0.0
+        self.sites[site] = seconds = self.sites.get(site, 0.0) + (took if took > 0 else 0)
+        if seconds < self.longest:
+            return -1
+        self.longest = seconds
         self.total += pending
         return self.total if self.is_measured else _NONE
 
@@ -255,7 +267,7 @@ class _Rank:
         self.begun = self.step_at = now
         self.paused = 0.0
         if self.map is not None:
-            self.map[_LOADER_AT] = _LOADER.pack(self.loader_time.end_step(), now)
+            self.map[_LOADER_AT] = _LOADER.pack(self.loader_time.end_step(self.updates.site, took), now)
         done = self.updates.due()
         self.updates.batches += 1
         if done:
@@ -514,8 +526,8 @@ class _Loop:
 
     rank, mark = None, False  # the rank is False where nobody reads it
 
-    def __init__(self, loader, step, accumulate):
-        self.loader, self.step, self.accumulate = loader, step, accumulate
+    def __init__(self, loader, step, accumulate, site):
+        self.loader, self.step, self.accumulate, self.site = loader, step, accumulate, site
         self.ask, self.kept = partial(next, loader), []
 
     def begin(self, stand_in):
@@ -524,6 +536,7 @@ class _Loop:
             self.rank = False
         elif not rank.pausing:
             updates = _updates_for(self.accumulate)
+            updates.site = self.site
             # Weak, or the rank would keep the loader alive. Python drops the error of a signal's handler
             # in such a callback, so it exists only while the loop is open.
             self.rank, self.mark = rank, ref(stand_in, partial(_let_go, rank))
@@ -572,7 +585,10 @@ class _StandIn:
             batches = iter(loop.loader)
         finally:
             _opens_loader(False)
-        return self if batches is loop.loader else watch(batches, loop.step, loop.accumulate)
+        watched = self if batches is loop.loader else watch(batches, loop.step, loop.accumulate)
+        if type(type(watched)) is _Type:
+            _loop(watched).site = loop.site
+        return watched
 
     def __getattribute__(self, name):
         if name in ("__iter__", "__next__"):
@@ -740,10 +756,11 @@ def watch(loader, step=None, accumulate=None):
                 return loader
             inner = _loop(loader)
             loader, step, accumulate = inner.loader, inner.step if step is None else step, accumulate or inner.accumulate
-        if _must_stay(loader, sys._getframe(1)):
+        caller = sys._getframe(1)
+        if _must_stay(loader, caller):
             return loader
         watched = object.__new__(_type_for(type(loader)))
-        _StandIn._loop.__set__(watched, _Loop(loader, step, accumulate))
+        _StandIn._loop.__set__(watched, _Loop(loader, step, accumulate, (caller.f_code.co_filename, caller.f_lineno)))
     except Exception as error:
         _drop_any(error)
         return loader

@@ -125,6 +125,17 @@ list(data)"""
         self.check(TORCH + "for gradients in True, False: list(watch(batches(3)))", loader=-1)
         self.check(TORCH + "for gradients in True, False, True: list(watch(batches(3)))", loader=12)
 
+    def test_loader_time_is_that_of_the_longest_loop(self) -> None:
+        script = """
+class Loader:
+  def __iter__(self): return batches(3)
+def train(): [wait(10) for _ in watch(Loader())]
+def validate(): list(watch(Loader()))
+"""
+        self.check(script + "train(), validate()", loader=-1)
+        self.check(script + "train(), validate(), train()", loader=12)
+        self.check(script + "validate(), train()", loader=12)
+
     def test_a_callback_counts_only_the_training_thread_in_the_pytorch_loader(self) -> None:
         script = """
 from threading import Thread
