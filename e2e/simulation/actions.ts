@@ -93,7 +93,7 @@ export const actions: Readonly<Record<string, Action>> = {
   train: action(
     {
       node,
-      problem: fc.constantFrom("hung", "hung", "diverged", "training"),
+      problem: fc.constantFrom("hung", "hung", "diverged", "training", "slow", "slow", "largerBatch"),
       seconds: fc.constantFrom(40, 90, 200),
       end: fc.constantFrom("failed", "failed", "canceled", "restart", "training", "resumeAndFail"),
     },
@@ -103,11 +103,14 @@ export const actions: Readonly<Record<string, Action>> = {
       if (host.absence || world.jobs.length >= 6) return;
       const job = new TrainingJob(world.jobs.length, host.id, (outcome) => host.agent.recordJobEnd(outcome));
       host.training.push(job);
-      after(20, () => job.become(problem));
-      after(20 + seconds, () =>
+      // A slowdown needs a baseline, and takes minutes to confirm.
+      const [from, until] =
+        problem === "slow" || problem === "largerBatch" ? [240, 440 + seconds] : [20, 20 + seconds];
+      after(from, () => job.become(problem));
+      after(until, () =>
         end === "restart" ? job.restart() : job.become(end === "resumeAndFail" ? "training" : end),
       );
-      if (end === "resumeAndFail") after(80 + seconds, () => job.become("failed"));
+      if (end === "resumeAndFail") after(60 + until, () => job.become("failed"));
     },
   ),
   ownerOutage: action({ mode, seconds }, ({ ownerReceiver }, { mode, seconds }) =>

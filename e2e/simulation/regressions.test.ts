@@ -144,3 +144,28 @@ test.each([
   expect(text.match(/(?<=webhook \(\w+\): )\w+/g), text).toEqual(["critical", resolution]);
   expect(text.match(/(?<=to user0: )\w+/g), text).toEqual(toOwner);
 });
+
+test.each([
+  ["slow", "failed", 3, ["warning", "failed"], ["SLOW", "FAILED"]],
+  ["slow", "training", 1, ["warning", "recovered"], ["SLOW", "RESUMED"]],
+])(
+  "a %s job that ends as %s is notified once, despite a restart of 1 of %i servers",
+  async (problem, end, servers, toOperator, toOwner) => {
+    const steps = [step(0, "train", { problem, seconds: 200, end }), step(540, "stopLeader", { seconds: 3 })];
+    const { violation, timeline } = await runScenario({ ...scenario(steps, { servers }), tailSeconds: 650 });
+    const text = timeline.join("\n");
+    expect(violation, text).toBeNull();
+    expect(text.match(/(?<=webhook \(\w+\): )\w+/g), text).toEqual(toOperator);
+    expect(text.match(/(?<=to user0: )\w+/g), text).toEqual(toOwner);
+    expect(text).not.toContain("drain");
+  },
+);
+
+test("jobs that wait for data together share one notification", async () => {
+  const slow = (node: number): Step =>
+    step(20, "train", { node, problem: "slow", seconds: 200, end: "training" });
+  const { timeline } = await runScenario({ ...scenario([0, 1, 2].map(slow)), tailSeconds: 600 });
+  const text = timeline.join("\n");
+  expect(text.match(/webhook \(new\)/g), text).toHaveLength(1);
+  expect(text).toContain("to user1: SLOW");
+});

@@ -134,7 +134,7 @@ export const scenarios: fc.Arbitrary<Scenario> = fc.oneof(
       2,
     ),
     [1, 3],
-    [550],
+    [550, 900],
   ),
   profile(repair(all), [1, 1, 3], [450]),
   profile(repair(whileRepairing), [1], [450]),

@@ -7,10 +7,13 @@ import type { Guarantee } from "./guarantee.ts";
 const recordSeconds = 30;
 /** The wait for the verdict, the group wait and a delivery. */
 const ownerSeconds = 300;
+/** Four speed windows, the group wait and a delivery. */
+const slowSeconds = 390;
 
 /** A failed job is never announced as recovered, and only its owner gets its owner notifications. */
 export const jobOutcomes: Guarantee = (world, { exercised, violated }) => {
   const notifiedFailures = new Map<TrainingJob, number>();
+  const notifiedSlow = new Set<TrainingJob>();
   const deliveries = new Set<string>();
   const jobOf = (id: string): TrainingJob | undefined => world.jobs.find((job) => job.id === id);
   const failuresOf = ({ history }: TrainingJob): TrainingJob["history"] =>
@@ -26,7 +29,8 @@ export const jobOutcomes: Guarantee = (world, { exercised, violated }) => {
   function checkRecovery(job: TrainingJob, title: string): void {
     const { history } = job;
     const hasResumed = history.some(
-      ({ state }, index) => state === "training" && /hung|diverged/.test(history[index - 1]?.state ?? ""),
+      ({ state }, index) =>
+        state === "training" && /hung|diverged|slow/.test(history[index - 1]?.state ?? ""),
     );
     const hasFailed = failuresOf(job).some(
       ({ at }) => now() - Math.max(at, undisturbedSince(job)) > recordSeconds,
@@ -52,11 +56,24 @@ export const jobOutcomes: Guarantee = (world, { exercised, violated }) => {
     deliveries.add(id);
     for (const { type, jobs } of events)
       for (const job of jobs.flatMap((each) => jobOf(each) ?? [])) {
-        exercised(`owner events ${type}`, job);
         if (job.user !== user) violated(`${user} is notified of job ${job.id}.`);
-        if (type === "resumed") checkRecovery(job, title);
-        if (/failed|restarted/.test(type)) notifiedFailures.set(job, (notifiedFailures.get(job) ?? 0) + 1);
+        noteEvent(job, type, title);
       }
+  }
+
+  function noteEvent(job: TrainingJob, type: string, title: string): void {
+    exercised(`owner events ${type}`, job);
+    if (type === "resumed") checkRecovery(job, title);
+    if (type === "slow") notifiedSlow.add(job);
+    if (/failed|restarted/.test(type)) notifiedFailures.set(job, (notifiedFailures.get(job) ?? 0) + 1);
+  }
+
+  function checkSlowdown(job: TrainingJob): void {
+    const [start, problem, end] = job.history;
+    const seconds = problem?.state === "slow" ? (end?.at ?? now()) - problem.at : 0;
+    const isDue = seconds > slowSeconds && undisturbedSince(job) < (start?.at ?? 0);
+    if (notifiedSlow.has(job) ? seconds === 0 : isDue)
+      violated(`Job ${job.id} was slow for ${seconds} s, and its owner was ${isDue ? "not " : ""}notified.`);
   }
 
   return {
@@ -67,6 +84,7 @@ export const jobOutcomes: Guarantee = (world, { exercised, violated }) => {
     },
     onEnd: async () => {
       for (const job of world.jobs) {
+        checkSlowdown(job);
         const [count, failures] = [notifiedFailures.get(job) ?? 0, failuresOf(job)];
         if (count > failures.length && world.servers.crashes.length === 0)
           violated(

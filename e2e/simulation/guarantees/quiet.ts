@@ -128,11 +128,14 @@ function hasCause(world: World, { node, kind, subject }: NotifiedAlert): boolean
     case "agent_stopped":
       return hosts.some((host) => wasAway(host, "killed", 0));
     case "job_stuck":
+    case "job_slow":
     case "loss_invalid":
       return world.jobs.some(
         ({ id, history }) =>
           subject.endsWith(id) &&
-          history.some(({ state }) => state === (kind === "job_stuck" ? "hung" : "diverged")),
+          history.some(
+            ({ state }) => state === { job_stuck: "hung", job_slow: "slow", loss_invalid: "diverged" }[kind],
+          ),
       );
     case "server_cannot_save":
       return world.servers.fullUntil > 0;

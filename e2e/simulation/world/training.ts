@@ -2,7 +2,7 @@ import { now } from "@ringrift/health-server/test-kit";
 import type { NodeRank, NodeRun } from "@ringrift/protocol";
 import type { JobOutcome } from "@ringrift/protocol/internal";
 
-export type JobState = "training" | "hung" | "diverged" | "failed" | "canceled";
+export type JobState = "training" | "hung" | "diverged" | "slow" | "largerBatch" | "failed" | "canceled";
 
 /** An instrumented Slurm job with two ranks on one host. */
 export class TrainingJob {
@@ -58,10 +58,20 @@ export class TrainingJob {
     return { kind: "slurm", id: this.id, name: `run-${this.id}`, user: this.user };
   }
 
+  /** Of the current attempt. */
+  #secondsIn(wanted: JobState): number {
+    return this.history.reduce(
+      (sum, { state, at }, index) =>
+        sum + (state === wanted && at >= this.#startedAt ? (this.history[index + 1]?.at ?? now()) - at : 0),
+      0,
+    );
+  }
+
   #rank(rank: number): NodeRank {
     const { state, at } = this.current;
     const stepAt = state === "hung" ? at : now();
-    const steps = Math.floor(stepAt - this.#startedAt);
+    const slowSeconds = this.#secondsIn("slow");
+    const steps = Math.floor(stepAt - this.#startedAt - (slowSeconds + this.#secondsIn("largerBatch")) / 2);
     const progress: NodeRank["progress"] = {
       ...{
         step: steps,
@@ -78,6 +88,7 @@ export class TrainingJob {
         pausedUntil: null,
         checkpoint: null,
       },
+      loaderSeconds: 0.1 * (stepAt - this.#startedAt) + (rank === 1 ? 0.45 : -0.05) * slowSeconds,
       phase: state === "hung" && rank === 1 ? "data" : "step",
       loss: state === "diverged" ? "NaN" : 2,
       invalidLossSince: state === "diverged" ? at : null,

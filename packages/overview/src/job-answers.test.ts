@@ -262,3 +262,40 @@ it.each<[string, Partial<NodeRun>, Partial<NodeRun>, string | null, boolean]>([
     command: target && `scontrol requeue ${target}`,
   });
 });
+
+it("marks progress from a log with its age, in the list, the headline and the metrics", () => {
+  const host = createHost();
+  host.at(100);
+  const log = {
+    ...{ step: 900, stepAt: start + 88, advanced: 50, stepSeconds: 2, intervalSeconds: 10 },
+    ...{
+      loss: 1.5,
+      lossAt: start + 60,
+      invalidLossSince: null,
+      pausedUntil: null,
+      checkpoint: { step: 800, at: start + 50 },
+    },
+  };
+  const runs = [{ ...run(start + 100, [rank(0, start, { progress: null })]), log }];
+  host.report("a", { sentAt: start + 100, full: true, runs });
+  expect(host.overview.jobs().jobs[0]?.progress).toMatchObject({ step: 900, log: { lossAt: start + 60 } });
+  expect(host.overview.job("4711")?.headline).toEqual({
+    tone: "ok",
+    title: "Step 900, 30 steps/min",
+    more: [
+      "from log, 12 s ago",
+      "loss 1.5 (from log, 40 s ago)",
+      "last checkpoint 50 s ago",
+      "a restart now would lose 100 steps",
+    ],
+  });
+  const values = Object.fromEntries(
+    [...host.overview.families()].map(({ name, samples }) => [name, samples[0]?.value]),
+  );
+  expect(values).toMatchObject({
+    ringrift_job_step: 900,
+    ringrift_job_log_step_age_seconds: 12,
+    ringrift_job_log_loss_age_seconds: 40,
+    ringrift_job_slow: undefined,
+  });
+});
