@@ -6,6 +6,8 @@ import { FileCursor, type NewText } from "./file-cursor.ts";
 
 /** Output that accumulated for longer than this has no usable time, except for its last line. */
 const datedSeconds = 60;
+/** Docker escapes the carriage return. */
+const unnamedBar = /(?:\r|\\r)[ \d]{3}%\|/;
 
 interface Stream {
   readonly index: number;
@@ -27,12 +29,15 @@ export interface LogFollowerOptions {
   readonly checkpoints: readonly Checkpoint[];
   /** Whether to ignore what the files already contain. */
   readonly startsAtEnd: boolean;
+  /** Called once, if the output has an unnamed progress bar. */
+  readonly isTrainer: () => Promise<boolean>;
 }
 
 /** Follows the output files of one process. */
 export class LogFollower {
   readonly #options: LogFollowerOptions;
-  readonly #parser = createProgressReader();
+  readonly #parser = createProgressReader({ isTrainer: () => this.#isTrainer === true });
+  #isTrainer: boolean | undefined;
   readonly #streams = new Map<RankFile, Stream>();
   #progress: DatedProgress;
   #polling: Promise<void> | null = null;
@@ -66,6 +71,12 @@ export class LogFollower {
     const chunks = read.filter((chunk) => chunk !== null).sort((a, b) => a.to - b.to);
     const newest = chunks.at(-1);
     if (newest === undefined) return;
+    if (
+      this.#isTrainer === undefined &&
+      this.log?.step == null &&
+      chunks.some(({ text }) => unnamedBar.test(text))
+    )
+      this.#isTrainer = await this.#options.isTrainer();
     // tee writes the same text to several files.
     const isCopy = ({ text, stream }: Chunk): boolean =>
       chunks.some((other) => (other.text === text ? other.stream < stream : other.text.includes(text)));

@@ -274,3 +274,14 @@ it("does not give the last run of a sweep the NaN of another", async () => {
   expect(await poll()).toBeUndefined();
   expect(await pollAfter(steps(3, 5))).toMatchObject({ step: 5, loss: 2.5 });
 });
+
+it.each([
+  ["Trainer(model).train()", 3],
+  ["model.generate()", undefined],
+])("takes an unnamed bar for steps only if the script runs Trainer: %s", async (code, step) => {
+  const { pid } = await start(["log"]);
+  symlinkSync(root, join(root, `proc/${pid}/cwd`));
+  write("python\0-u\0übung.py\0", `proc/${pid}/cmdline`);
+  write(`from transformers import *\n${code}`, "übung.py");
+  expect((await pollAfter("\r  3%|▎         | 3/100 [00:03<01:37,  1.00it/s]"))?.step).toBe(step);
+});

@@ -9,6 +9,7 @@ import { attemptKey } from "../ranks/run-end.ts";
 import { readKinship } from "./kinship.ts";
 import { LogFollower } from "./log-follower.ts";
 import { isMiddleRank, printingRanks } from "./printing-ranks.ts";
+import { createTrainerCheck } from "./trainer-script.ts";
 
 const maxBytesPerFile = 128 * 1024;
 const maxBytesPerPoll = 512 * 1024;
@@ -54,6 +55,7 @@ export function createLogWatch(
   { hostRoot, nowSeconds, before = [], patienceMs = defaultPatienceMs }: LogWatchOptions,
 ): LogWatch {
   const { procRoot } = hostTrees(hostRoot);
+  const isTrainer = createTrainerCheck(procRoot, outputs.readFile);
   /** By attempt. */
   const trainings = new Map<string, Training>();
   let attempts: readonly (readonly [string, readonly KnownRank[]])[] = [];
@@ -62,7 +64,13 @@ export function createLogWatch(
     const checkpoints = before.find((one) => isSameProcess(one, rank))?.log?.checkpoints ?? [];
     return {
       rank,
-      follower: new LogFollower({ nowSeconds, startedAt: rank.startedAt ?? 0, checkpoints, startsAtEnd }),
+      follower: new LogFollower({
+        nowSeconds,
+        startedAt: rank.startedAt ?? 0,
+        checkpoints,
+        startsAtEnd,
+        isTrainer: () => isTrainer(rank.pid),
+      }),
     };
   }
 

@@ -21,6 +21,7 @@ const sizeFreshSeconds = 1;
 
 /** Holds the output files of running ranks, whose links in procfs vanish at exit, and reads their tails afterwards. */
 export interface JobOutputs {
+  readonly readFile: ReadFile;
   hold(rank: KnownRank, signal: AbortSignal): Promise<void>;
   /** @param isSuperseded Whether another launch has followed, whose output is then left out. */
   read(group: readonly KnownRank[], signal: AbortSignal, isSuperseded?: boolean): Promise<RunOutput>;
@@ -217,6 +218,7 @@ export function createJobOutputs(
   }
 
   return {
+    readFile,
     hold: async (rank, signal) => void (await hold(rank, signal)),
     filesOf(rank) {
       const key = processKey(rank);

@@ -49,7 +49,7 @@ const input = Buffer.alloc(65536);
 for (let rest = "", length; (length = fs.readSync(0, input)) > 0; ) {
   const lines = (rest + input.toString("latin1", 0, length)).split("\\n");
   rest = lines.pop();
-  for (const line of lines) fs.writeFileSync(1, JSON.stringify(answer(JSON.parse(line))) + "\\n");
+  for (const line of lines) fs.writeFileSync(1, JSON.stringify(answer(JSON.parse(Buffer.from(line, "latin1")))) + "\\n");
 }`;
 const flags = [`--title=${readerName}`, "--jitless", "--max-semi-space-size=1", "--v8-pool-size=1"];
 

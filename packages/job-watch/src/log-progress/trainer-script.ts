@@ -1,0 +1,34 @@
+import type { ReadFile } from "../output/file-reader.ts";
+import { createMemoryTextReader } from "../owners/memory-text.ts";
+
+const maxScriptBytes = 128 * 1024;
+const signs: readonly RegExp[] = [/\b(?:from|import) (?:transformers|trl)\b/, /Trainer\(/, /\.train\(/];
+
+/**
+ * Checks whether the main script of a process runs Hugging Face Trainer. By default, Trainer prints only an unnamed
+ * progress bar for its first 500 steps, and so do many inference scripts.
+ */
+export function createTrainerCheck(procRoot: string, readFile: ReadFile): (pid: number) => Promise<boolean> {
+  const memory = createMemoryTextReader();
+  let last: Promise<unknown> = Promise.resolve();
+  return async (pid) => {
+    const cmdline = `${procRoot}/${pid}/cmdline`;
+    // It refuses concurrent reads.
+    const texts = last.then(() => memory.read([cmdline]));
+    last = texts;
+    const script = (await texts)
+      .get(cmdline)
+      ?.split("\0")
+      .slice(1)
+      .find((argument) => !argument.startsWith("-"));
+    if (!script?.endsWith(".py")) return false;
+    const path = `${procRoot}/${pid}/${script.startsWith("/") ? "root" : "cwd"}/${script}`;
+    // Its file system is unknown, because resolving the path could block.
+    const part = await readFile(
+      { path, device: "scripts" },
+      { from: 0, to: maxScriptBytes, maxBytes: maxScriptBytes },
+    );
+    const source = part?.data.toString("latin1") ?? "";
+    return signs.every((sign) => sign.test(source));
+  };
+}
