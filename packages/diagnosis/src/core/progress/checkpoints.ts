@@ -1,4 +1,4 @@
-import type { ProgressFormat } from "./reading.ts";
+import { countIn, type ProgressFormat } from "./reading.ts";
 
 interface CheckpointMessage {
   readonly format: ProgressFormat;
@@ -10,7 +10,11 @@ interface CheckpointMessage {
 
 const messages: readonly CheckpointMessage[] = [
   { format: "megatron", pattern: /successfully saved checkpoint (?:at|from) iteration {1,12}(\d{1,12}) / },
-  { format: "trainer", pattern: /saved (?:in|to) \S{0,500}checkpoint-(\d{1,12})\//, awaitsStep: true },
+  {
+    format: "trainer",
+    pattern: /(?:Saving model checkpoint to|weights saved in) \S{0,500}checkpoint-(\d{1,12})\b/,
+    awaitsStep: true,
+  },
   { format: "torchtitan", pattern: /Finished saving the checkpoint/ },
   { format: "deepspeed", pattern: /Checkpoint global_step(\d{1,12}) is ready now/, awaitsStep: true },
   { format: "nanogpt", pattern: /\bsaving checkpoint to /, awaitsStep: true },
@@ -40,6 +44,8 @@ export function createCheckpoints(): Checkpoints {
   let valid: number | null = null;
   let finiteStep = -1;
   let count = 0;
+  /** nanoGPT saves after an evaluation, and prints the step only there. */
+  let evaluatedStep: number | null = null;
 
   function cover(): void {
     // A step's loss is computed before its update, so only a later one vouches for the saved weights.
@@ -54,14 +60,17 @@ export function createCheckpoints(): Checkpoints {
 
   return {
     read(text, format, lastStep) {
+      if (format === "nanogpt")
+        evaluatedStep = countIn(text, /\bstep (\d{1,12}): train loss/) ?? evaluatedStep;
       const message = messages.find((message) => message.format === format);
       const match = message?.pattern.exec(text);
-      const step = match?.[1] === undefined ? lastStep : Number(match[1]);
+      const step = match?.[1] === undefined ? (evaluatedStep ?? lastStep) : Number(match[1]);
       if (!match || step === null) return;
       if (message?.awaitsStep) pending = step;
       else complete(step);
     },
     noteStep(step) {
+      evaluatedStep = null;
       if (pending !== null && step > pending) complete(pending);
     },
     noteFiniteLoss(step) {

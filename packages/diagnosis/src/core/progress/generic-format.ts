@@ -4,11 +4,12 @@ import { countIn, labelled, lossIn, type Reading } from "./reading.ts";
 
 /** In order of preference. A part of the loss, such as `kl_loss`, is none of them. */
 const lossPatterns = [
-  /(?<![\w/.-])(?:(?:train(?:ing)?[_/])?loss_step|step_loss)['"]? ?[:=]/,
+  /(?<![\w/.-])(?:(?:train(?:ing)?[_/])?loss_step|(?:train_)?step_loss)['"]? ?[:=]/,
   /(?<![\w/.-])(?:(?:train(?:ing)?|total|reduced_train)[ _/-]loss|loss\/train)['"]?(?: ?[:=]| )/,
   /(?<![\w/.-])(?<!\b(?:val|valid|validation|eval|test|dev|best|min|max|aux|kl|reg)\.? )loss['"]?(?: ?[:=]| )/,
+  /(?<![\w/.-])(?:(?:train[_/])?loss_epoch|train[_/](?:total_loss|loss_total))[:=]/,
 ].map(labelled);
-const count = String.raw`['"]?[ :=#[(]{1,12}(\d{1,3}(?:,\d{3}){1,3}|\d{1,12})(?!\w|[.:-]\d)(?: {0,8}/ {0,8}(\d{1,12})(?!,?\d))?`;
+const count = String.raw`['"]?[ :=#[(]{1,12}(\d{1,3}(?:,\d{3}){1,3}|\d{1,12})(?!\w|[.,:-][\d_])(?: {0,8}/ {0,8}(\d{1,12})(?!,?\d))?`;
 const stepPatterns = [
   new RegExp(String.raw`\b(?:global[_ ]steps?|num_updates)${count}`, "i"),
   new RegExp(String.raw`(?<![\w/-]|(?:per|total|max) )(?:steps?|iter(?:ation|s)?|batch)${count}`, "i"),
@@ -31,7 +32,7 @@ export function epochIn(text: string): number | null {
   return countIn(text, /\bepoch(?:\(train\))?['"]?[ :=#[(]{1,8}(\d{1,9})(?!\.?\d)/i);
 }
 
-/** The last words before the counter and the first after it. Dates and host names come earlier. */
+/** The first two words from the counter on. Dates and host names come earlier. */
 function shapeAt(text: string, index: number): string {
   const words = text.slice(index, index + 120).match(/[a-z]{2,}/gi) ?? [];
   return words

@@ -9,8 +9,8 @@ interface LineFormat {
   readonly read: (text: string) => Pick<Reading, "loss" | "isOverflow">;
 }
 
-const megatronLoss = labelled(/\| (?:lm[ _-])?loss:?/);
-const lossScale = labelled(/\| loss[ _]scale:?/);
+const megatronLoss = labelled(/\| (?:lm[ _-])?loss[:=]?/);
+const lossScale = labelled(/\| loss[ _]scale[:=]?/);
 const titanLoss = labelled(/ loss:/);
 const verlLoss = labelled(/ - (?:actor\/pg_loss|train\/loss):/);
 const anyLoss: LineFormat["read"] = (text) => ({ loss: trainingLossIn(text) });
@@ -39,7 +39,7 @@ function readTitan(text: string): ReturnType<LineFormat["read"]> {
 const lineFormats: readonly LineFormat[] = [
   {
     format: "megatron",
-    step: /\biteration[ :=] {0,12}(\d{1,12})\/ {0,12}\d{1,12} \| (?:consumed|elapsed)/,
+    step: /\biteration[ :=] {0,12}(\d{1,12})\/ {0,12}\d{1,12} \|.{1,120}?(?:consumed|elapsed)/,
     read: readMegatron,
   },
   {

@@ -40,8 +40,9 @@ const relevant = new RegExp(
 );
 const pause =
   /(?<![a-z])(?:eval(?:uat|[ _:])|validat|val[ _/-]|sanity check|testing|sav(?:ing|ed)|checkpoint(?!ing))/i;
-/** Step lines of verl and modded-nanogpt. Other formats can repeat validation metrics on every line. */
-const pauseInStep = /timing_s\/(?:testing|save_checkpoint):|\d (?:val_loss:|- val[/-])/;
+/** Step lines of verl and nanoGPT. Other formats can repeat validation metrics on every line. */
+const pauseInStep =
+  /timing(?:_s)?\/(?:testing|save_checkpoint):|\/\d{1,12} val_loss:|\d: train loss \S{1,20} val loss/;
 
 /** Reads the step, loss and checkpoints from the output of one job, in linear time and bounded memory. */
 export function createProgressReader({ isTrainer = () => false }: ProgressHints = {}): ProgressReader {

@@ -22,13 +22,16 @@ export interface Reading {
   readonly total?: number | null;
   /** Identifies the step of a line that does not print it. */
   readonly id?: string;
+  /** The earliest step that a buffered loss can be from. */
+  readonly lossStep?: number;
   /** The fp16 loss scaler is still adapting, so an invalid loss proves nothing. */
   readonly isOverflow?: boolean;
   /** A bar repeats its last loss, which is the mean of this many values. */
   readonly lossWindow?: number;
 }
 
-const value = String.raw`['"]?(?:tensor\(\[?|np\.float\d\d\()?([-+]?(?:\d{1,20}(?:\.\d{0,30})?(?:e[-+]?\d{1,3})?|nan|inf(?:inity)?))(?![\w%…]|[.,:]\d|\.\.)`;
+/** Lightning pads every value, also to `nan.0`. Rich shortens them with an ellipsis. */
+const value = String.raw`['"]?(?:tensor\(\[?|np\.float\d\d\()?([-+]?(?:\d{1,20}(?:\.\d{0,30})?(?:e[-+]?\d{1,3})?|(?:nan|inf|infinity)(?:\.0{1,3})?))(?![\w%…]|[.,:][\d_]|\.[.…])`;
 
 /** A pattern for `lossIn`: the number after a label. */
 export function labelled(label: RegExp): RegExp {

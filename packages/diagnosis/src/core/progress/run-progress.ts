@@ -39,11 +39,15 @@ interface Series {
   hasLoss: boolean;
   /** How often it has advanced since the followed series last did. */
   lead: number;
+  /** It alternates with the followed series, so it is not a later stage of the job. */
+  isConcurrent: boolean;
 }
 
 const maxSeries = 16;
 /** Three lines. */
 const minIncreases = 2;
+/** After this many lines of its own, a later stage replaces even a named format. */
+const stageLines = 20;
 
 /** Other frameworks run on DeepSpeed, and print more than it does. */
 function priorityOf({ format, hasLoss }: Series): number {
@@ -54,7 +58,9 @@ function priorityOf({ format, hasLoss }: Series): number {
 function replaces(series: Series, followed: Series | null): boolean {
   if (series.format === "generic" && series.counter.increases() < minIncreases) return false;
   if (followed === null) return true;
+  if (!series.hasLoss && series.counter.step() === null) return false;
   const difference = priorityOf(series) - priorityOf(followed);
+  if (series.hasLoss && !series.isConcurrent && series.lead > stageLines) return true;
   return difference > 0 || (difference === 0 && series.lead > minIncreases);
 }
 
@@ -72,7 +78,14 @@ export function createRunProgress(): RunProgress {
     if (series === undefined) {
       if (allSeries.size >= maxSeries)
         for (const [name, other] of allSeries) if (other !== followed) allSeries.delete(name);
-      series = { format: reading.format, counter: createStepCounter(), stream, hasLoss: false, lead: 0 };
+      series = {
+        format: reading.format,
+        counter: createStepCounter(),
+        stream,
+        hasLoss: false,
+        lead: 0,
+        isConcurrent: false,
+      };
       allSeries.set(key, series);
     }
     if (reading.step !== null) series.stream = stream;
@@ -82,21 +95,25 @@ export function createRunProgress(): RunProgress {
 
   function follow(series: Series): void {
     if (series.format !== "deepspeed") losses = createLossHistory();
-    [followed, format] = [series, series.format];
+    if (followed !== null) followed.isConcurrent = true;
+    [followed, format, series.lead] = [series, series.format, 0];
     checkpoints.rewind(series.counter.step() ?? 0);
   }
 
   function addLoss(reading: Reading): void {
     if (!losses.read(reading, counts.advanced)) return;
     counts.losses++;
-    const step = followed?.counter.step() ?? null;
+    const step = reading.lossStep ?? followed?.counter.step() ?? null;
     if (step !== null && typeof reading.loss === "number") checkpoints.noteFiniteLoss(step);
   }
 
   function advance(steps: number, step: number): void {
     counts.advanced += steps;
     checkpoints.noteStep(step);
-    for (const series of allSeries.values()) series.lead = 0;
+    for (const series of allSeries.values()) {
+      series.isConcurrent ||= series.lead > 0;
+      series.lead = 0;
+    }
   }
 
   function addOther(series: Series, reading: Reading): void {

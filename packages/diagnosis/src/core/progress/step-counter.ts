@@ -56,7 +56,7 @@ export function createStepCounter(): StepCounter {
     step: () => last?.step ?? null,
     epoch: () => (isPerEpoch ? (last?.epoch ?? null) : null),
     increases: () => increases,
-    read({ format, step, epoch = null, total = null }, writer) {
+    read({ format, step, epoch = null, total = null, lossWindow }, writer) {
       if (step === null) return 0;
       const next = { step, epoch, total, writer };
       lowest = Math.min(lowest, step);
@@ -64,8 +64,15 @@ export function createStepCounter(): StepCounter {
         [last, counted, isPerEpoch] = [next, step, format === "lightning"];
         return 0;
       }
-      // A bar gets the next epoch's name before it is reset.
-      if (step === last.step && step > 0) return 0;
+      // A bar is reset and renamed for the next epoch in two redraws, in either order.
+      if (step === 0 && last.step > 0 && epoch !== null && epoch === last.epoch) return "late";
+      if (
+        step === last.step &&
+        step > 0 &&
+        lossWindow !== undefined &&
+        (epoch ?? 0) - (last.epoch ?? 0) === 1
+      )
+        return 0;
       const order = (epoch ?? 0) - (last.epoch ?? 0) || step - last.step;
       if (order === 0) return 0;
       return order > 0 ? goForward(last, next) : goBack(last, next, format === "generic");

@@ -13,6 +13,8 @@ export interface TrainerFormat {
 interface SeenBar {
   last: ProgressBar;
   readonly stream: number;
+  /** The highest count since it was at 0. srun passes on the bars of several nodes in blocks. */
+  highest: number;
   /** Where it was last erased and redrawn to print a line, and the distance from the time before. */
   printedAt: number;
   printInterval: number;
@@ -20,11 +22,16 @@ interface SeenBar {
 
 /** Messages that Transformers prints only while it prepares or runs a training loop. */
 const trainingSigns =
-  /\* Running training \*|max_steps is given, it will override|is incompatible with gradient checkpointing|`loss_type=None` was set|Could not estimate the number of tokens|same value as `TrainingArguments.output_dir`/;
+  /\* Running training \*|in _inner_training_loop|max_steps is given, it will override|is incompatible with gradient checkpointing|`loss_type=None` was set|Could not estimate the number of tokens|same value as `TrainingArguments.output_dir`/;
 const metricsLoss = labelled(/['"]loss['"]:/);
 const maxBars = 8;
 
 const isOpen = (bar: SeenBar | null): bar is SeenBar => bar !== null && bar.last.count !== bar.last.total;
+
+/** A resumed run draws 0 before it jumps to its checkpoint. */
+function stepOf({ last }: SeenBar): Reading | null {
+  return last.count === 0 ? null : { format: "trainer", step: last.count, loss: null };
+}
 
 /** By default, Trainer leaves NaN out of the mean, which becomes 0. Reinforcement learning can have a real 0. */
 function lossOf(metrics: string): Reading["loss"] {
@@ -45,13 +52,15 @@ export function createTrainerFormat(isTrainer: () => boolean): TrainerFormat {
   let hasSign = false;
   let lastMetrics = "";
   let hasCopies = false;
+  /** The steps at which the last two blocks of metrics arrived. */
+  let arrivals = { previous: 0, last: 0 };
 
   function remember(bar: ProgressBar, stream: number): SeenBar {
     const known = bars.get(bar.total);
     if (known !== undefined) return known;
     if (bars.size >= maxBars)
       for (const [total, seen] of bars) if (seen !== training && seen !== outer) bars.delete(total);
-    const seen = { last: bar, stream, printedAt: 0, printInterval: 0 };
+    const seen = { last: bar, stream, highest: 0, printedAt: 0, printInterval: 0 };
     bars.set(bar.total, seen);
     // Reading can begin during an evaluation.
     if (outer !== null && bar.count > 0 && bar.elapsedSeconds > outer.last.elapsedSeconds && !isConfirmed)
@@ -82,7 +91,7 @@ export function createTrainerFormat(isTrainer: () => boolean): TrainerFormat {
     const isAdjacent = isOpen(latest) && latest.stream === stream;
     if (isConfirmed) return isAdjacent && !isDrawnSinceMetrics ? (latest ?? undefined) : undefined;
     const printed = [...bars.values()].find(({ printedAt }) => printedAt > 0);
-    return printed ?? (isOpen(outer) ? outer : undefined);
+    return printed ?? (isOpen(outer) || latest?.stream === stream ? (outer ?? undefined) : undefined);
   }
 
   function readMetrics(metrics: string, stream: number): Reading {
@@ -90,6 +99,8 @@ export function createTrainerFormat(isTrainer: () => boolean): TrainerFormat {
     const isNewBar = bar !== undefined && bar !== training && bar.last.count > 0;
     if (bar !== undefined && bar.last.count > 0) confirm(bar);
     const loss = lossOf(metrics);
+    if (training !== null && training.highest !== arrivals.last)
+      arrivals = { previous: Math.min(arrivals.last, training.highest), last: training.highest };
     // Every node prints the metrics.
     hasCopies ||= metrics === lastMetrics && typeof loss === "number";
     [lastMetrics, hasSign, isDrawnSinceMetrics, latest] = [metrics, true, false, null];
@@ -105,23 +116,41 @@ export function createTrainerFormat(isTrainer: () => boolean): TrainerFormat {
       format: "trainer",
       step: isNewBar ? bar.last.count : printed,
       loss,
+      lossStep: printed ?? arrivals.previous + 1,
       id: `${schedule} ${printed ?? (hasCopies ? "" : training?.last.count)}`,
     };
+  }
+
+  /** A run of fewer than `logging_steps` prints only a summary. Its `train_loss` is the mean of the whole run. */
+  function readSummary(runtimeSeconds: number): Reading | null {
+    const bar = [...bars.values()].find(
+      ({ last }) => Math.abs(last.elapsedSeconds - runtimeSeconds) <= 1 + runtimeSeconds / 50,
+    );
+    if (bar === undefined || isConfirmed) return { format: "trainer", step: null, loss: null };
+    confirm(bar);
+    return stepOf(bar);
+  }
+
+  function readSign(): Reading | null {
+    hasSign = true;
+    if (!isOpen(outer) || !mayBeTraining(outer)) return null;
+    training = outer;
+    return stepOf(outer);
   }
 
   return {
     readBar(bar, stream, followsBlank) {
       const seen = remember(bar, stream);
-      const isRedrawn = followsBlank && seen.last !== bar && seen.last.count === bar.count;
+      if (bar.count > 0 && bar.count < seen.highest) return null;
+      seen.highest = bar.count;
       if (!isOpen(outer)) outer = seen;
       [seen.last, latest] = [bar, seen];
-      if (isRedrawn && isOpen(seen)) notePrint(seen);
+      if (followsBlank && bar.count > 0 && isOpen(seen)) notePrint(seen);
       if (bar.total === announcedTotal) confirm(seen);
       else if (seen !== training && mayBeTraining(seen)) training = seen;
       if (seen !== training) return training === null ? null : "pause";
       isDrawnSinceMetrics = true;
-      // A resumed run draws 0 before it jumps to its checkpoint.
-      return bar.count === 0 ? null : { format: "trainer", step: bar.count, loss: null };
+      return stepOf(seen);
     },
     readLine(text, stream) {
       const metrics = text.slice(text.indexOf("{") + 1, text.lastIndexOf("}") + 1);
@@ -131,7 +160,9 @@ export function createTrainerFormat(isTrainer: () => boolean): TrainerFormat {
         /['"]epoch['"]: /.test(metrics)
       )
         return readMetrics(metrics, stream);
-      hasSign ||= trainingSigns.test(text);
+      const runtimeSeconds = countIn(metrics, /'train_runtime': '?(\d[\d.e+]{0,24})/);
+      if (runtimeSeconds !== null) return readSummary(runtimeSeconds);
+      if (trainingSigns.test(text)) return readSign();
       announcedTotal = countIn(text, /Total (?:optimization )?steps = (\d[\d,]{0,14})/) ?? announcedTotal;
       return null;
     },
