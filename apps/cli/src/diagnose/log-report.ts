@@ -9,6 +9,7 @@ import {
 import { describeLead } from "@ringrift/diagnosis/internal";
 import { findLogs } from "./log-directory.ts";
 import { readLog } from "./log-input.ts";
+import { createProgressSearch, type ProgressSearch, type ReachedProgress } from "./log-progress.ts";
 
 export interface LogFile {
   readonly file: string;
@@ -38,6 +39,10 @@ export interface LogReport {
   readonly host: string | null;
   readonly summary: string | null;
   readonly action: string | null;
+  /** How far the last run got. */
+  readonly progress: Pick<ReachedProgress, "step" | "loss">;
+  /** Only if the step restarts in each epoch. */
+  readonly epoch: number | null;
   readonly evidence: readonly LogEvidence[];
   /** The last frame in the user's code. */
   readonly location: NonNullable<ScannedFinding["location"]> | null;
@@ -63,19 +68,22 @@ function countControlBytes(bytes: Uint8Array): number {
   );
 }
 
-async function scanFile(file: string): Promise<FileScan> {
+async function scanFile(file: string, progress: ProgressSearch): Promise<FileScan> {
   const scanner = createLogScanner();
   let sampled = 0;
   let controls = 0;
   let isBlank = true;
   for await (const chunk of readLog(file)) {
+    const before = scanner.progressLines();
     scanner.push(chunk);
+    progress.push(chunk, scanner.progressLines() > before);
     isBlank &&= chunk.every((byte) => byte === 32 || (byte >= 9 && byte <= 13));
     if (sampled >= sampleBytes) continue;
     sampled += chunk.length;
     controls += countControlBytes(chunk);
   }
   const { findings, lineCount, ncclErrors = [], earlierError, lastError } = scanner.end();
+  progress.endFile(earlierError ? lineCount - earlierError.line : null);
   const quote = ({ line, rank, text }: Omit<LogQuote, "file">): LogQuote => ({ file, line, rank, text });
   const content = controls > sampled * maxControlRatio ? "binary" : "text";
   return {
@@ -124,7 +132,10 @@ export async function diagnoseFiles(paths: readonly string[]): Promise<LogReport
   const selections = [];
   for (const path of paths) selections.push(await findLogs(path));
   const scans = [];
-  for (const path of new Set(selections.flatMap(({ files }) => files))) scans.push(await scanFile(path));
+  const files = new Set(selections.flatMap((selection) => selection.files));
+  const search = createProgressSearch(files.size);
+  for (const file of files) scans.push(await scanFile(file, search));
+  const { epoch, ...progress } = search.furthest();
   const diagnosis = diagnoseLogs(scans.map(({ findings }) => findings));
   const { verdict, rank, deciding } = diagnosis;
   const lead = describeLead(diagnosis);
@@ -142,6 +153,8 @@ export async function diagnoseFiles(paths: readonly string[]): Promise<LogReport
     action: isConflict
       ? "Compare the times of the lines below, and confirm that the logs belong to one job."
       : (lead?.action ?? null),
+    progress,
+    epoch,
     evidence: deciding.flatMap((finding) => {
       const description = describeFinding(finding);
       return description === null

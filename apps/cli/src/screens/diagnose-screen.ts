@@ -54,7 +54,16 @@ function unreadableNotes(files: readonly LogFile[]): string[] {
     : notes;
 }
 
-function noFailureFields({ files, evidence }: LogReport): string[] {
+function progressFields({ progress: { step, loss }, epoch }: LogReport): string[] {
+  const parts = [
+    ...(epoch === null ? [] : [`epoch ${epoch}`]),
+    ...(step === null ? [] : [`step ${step.toLocaleString("en-US")}`]),
+    ...(loss === null ? [] : [`loss ${loss === "NaN" ? loss : Number(loss.toPrecision(5))}`]),
+  ];
+  return parts.length === 0 ? [] : [field("Progress", parts.join(", "))];
+}
+
+function noFailureFields({ files, evidence }: LogReport, progress: readonly string[]): string[] {
   if (evidence.length === 0 && files.every(({ content }) => content !== "text"))
     return [
       field("Verdict", "none (no log text to diagnose)"),
@@ -65,26 +74,30 @@ function noFailureFields({ files, evidence }: LogReport): string[] {
     "Verdict",
     `none (${meanings.none} in ${lines.toLocaleString("en-US")} ${lines === 1 ? "line" : "lines"})`,
   );
-  if (evidence.length > 0) return [verdict];
+  if (evidence.length > 0) return [verdict, ...progress];
   const advice =
     "A job that hangs or is killed can leave no message. If it failed, add standard error and the other nodes' logs.";
-  return [verdict, field("Next step", advice)];
+  return [verdict, ...progress, field("Next step", advice)];
 }
 
-function failureFields({ verdict, rank, host, summary, action, location }: LogReport): string[] {
+function failureFields(
+  { verdict, rank, host, summary, action, location }: LogReport,
+  progress: readonly string[],
+): string[] {
   const exclusion = host === null ? "" : ` With Slurm, add --exclude=${host}`;
   return [
     field("Verdict", `${tint(verdict, verdict === "unknown" ? "warn" : "bad")} (${meanings[verdict]})`),
     field(verdict === "unknown" ? "Symptom" : "Cause", summary ?? ""),
     ...(location === null ? [] : [field("Location", locationText(location))]),
     field("First failing rank", rank === null ? "not identified" : String(rank)),
+    ...progress,
     field("Next step", `${action ?? ""}${exclusion}`),
   ];
 }
 
 export function diagnoseScreen(report: LogReport): string {
   const blocks = [
-    report.verdict === "none" ? noFailureFields(report) : failureFields(report),
+    (report.verdict === "none" ? noFailureFields : failureFields)(report, progressFields(report)),
     report.evidence.length === 0 ? [] : ["Deciding lines", ...report.evidence.map(evidenceLines)],
     quoteBlock("NCCL's last error (can be an earlier warning)", report.ncclErrors),
     quoteBlock("Last error (the log may hold several runs)", [report.laterError]),

@@ -31,6 +31,8 @@ export interface LogScan {
 export interface LogScanner {
   /** Scans the next bytes of a UTF-8 log. The chunk is not retained. */
   push(chunk: Uint8Array): void;
+  /** How many lines so far can show training progress or the start of a run, judging by their words. */
+  progressLines(): number;
   end(): LogScan;
 }
 
@@ -73,6 +75,7 @@ export function createLogScanner({
   const early = { opening: 0, start: 0, progress: 0 };
   /** Counts pieces, because a progress bar can redraw one line millions of times. */
   let following = 0;
+  let progressLines = 0;
 
   function decode(bytes: Uint8Array): string {
     const text = decoder.decode(bytes);
@@ -133,8 +136,9 @@ export function createLogScanner({
   }
 
   function wants(flags: number, line: number): boolean {
-    if (flags & (lineFlags.rules | lineFlags.structure) || tracebacks.isOpenAt(line) || isEarly(flags, line))
-      return true;
+    if (flags & lineFlags.structure || tracebacks.isOpenAt(line)) return true;
+    if (flags & (lineFlags.progress | lineFlags.start)) progressLines++;
+    if (flags & lineFlags.rules || isEarly(flags, line)) return true;
     const since = attempt.pendingSince();
     if (since === null) return false;
     if (following-- > 0) return true;
@@ -147,6 +151,7 @@ export function createLogScanner({
   const filter = createLineFilter(lineAutomaton(), { wants, take });
   return {
     push: filter.push,
+    progressLines: () => progressLines,
     end() {
       const lineCount = filter.end();
       const unfinished = tracebacks.unfinishedAt(lineCount);
