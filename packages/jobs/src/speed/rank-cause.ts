@@ -101,10 +101,12 @@ function delayOf(job: SlowRanks, rank: PlacedRank, kind: Kind): Delay {
   const { signal } = kinds[kind];
   const isClock = kind === "gpu_throttled";
   const current = job.current(rank, signal);
-  const baselines = [job.usual(rank, signal), ...(isClock ? [job.usual(rank, "clock")] : [])].filter(
-    Number.isFinite,
-  );
-  const usual = baselines.length > 0 ? Math.min(...baselines) : assumedUsual(job, rank, kind);
+  // A GPU without a throttle reason is known not to be delayed.
+  if (Number.isNaN(current)) return { rank, current, usual: current, seconds: isClock ? 0 : Number.NaN };
+  const own = job.usual(rank, isClock ? "clock" : signal);
+  const usual = Number.isNaN(own)
+    ? assumedUsual(job, rank, kind)
+    : Math.min(own, (isClock && job.usual(rank, signal)) || own);
   if (!isClock) {
     // A larger batch lengthens all parts of a step alike, and leaves their shares unchanged.
     const seconds = (job.stepSeconds * (current - usual)) / Math.max(minOtherShare, 1 - usual);

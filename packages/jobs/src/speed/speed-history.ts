@@ -4,7 +4,7 @@ import type { JobSlowdown } from "@ringrift/protocol/internal";
 import type { PlacedRank } from "../runs/placed-rank.ts";
 import { withNodeFault } from "./fault-cause.ts";
 import { rankCause } from "./rank-cause.ts";
-import { median, type SpeedWindow, SpeedWindows } from "./speed-windows.ts";
+import { median, type SpeedWindow, SpeedWindows, signalMedian } from "./speed-windows.ts";
 
 /** Step time over the usual one. */
 const slowRatio = { from: 1.2, until: 1.1 } as const;
@@ -52,8 +52,8 @@ export class SpeedHistory {
   loaderShares(ranks: readonly PlacedRank[]): readonly (number | null)[] {
     const window = this.#recent.at(-1) ?? this.windows.partial();
     return ranks.map((rank) => {
-      const [share] = this.windows.valuesOf(window ? [window] : [], rank, "loader");
-      return share === undefined ? null : Math.min(1, Number(share.toFixed(3)));
+      const share = signalMedian(window ? [window] : [], this.windows.slotOf(rank), "loader");
+      return Number.isNaN(share) ? null : Math.min(1, Number(share.toFixed(3)));
     });
   }
 
@@ -96,16 +96,14 @@ export class SpeedHistory {
       (window) => window.stepSeconds < slowRatio.from * usualStepSeconds,
     );
     this.#baseline = baseline;
+    const slots = new Map(ranks.map((rank) => [rank, this.windows.slotOf(rank)]));
     const ofRanks = rankCause({
       ranks,
       stepSeconds,
       usualStepSeconds,
       known,
-      usual: (rank, signal) => median(this.windows.valuesOf(baseline, rank, signal)),
-      current: (rank, signal) => {
-        const values = this.windows.valuesOf(recent, rank, signal);
-        return 2 * values.length > recentWindows ? median(values) : Number.NaN;
-      },
+      usual: (rank, signal) => signalMedian(baseline, slots.get(rank) ?? -1, signal),
+      current: (rank, signal) => signalMedian(recent, slots.get(rank) ?? -1, signal, recentWindows - 1),
     });
     const found = withNodeFault(ofRanks, {
       ranks,

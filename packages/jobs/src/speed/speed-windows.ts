@@ -33,11 +33,16 @@ const rankKey = ({ node, pid, rank }: PlacedRank): string => `${node} ${pid || r
 function countersOf({ progress, resources = {}, seenAt }: PlacedRank): readonly number[] {
   const { cpuWaitSeconds, cpuQuotaSeconds, smClockMhz, throttle } = resources;
   return [
-    ...[progress?.loaderSeconds, progress?.stepAt],
-    ...[cpuWaitSeconds, seenAt],
-    ...[cpuQuotaSeconds, seenAt],
-    ...[smClockMhz, 1],
-    ...[throttle && smClockMhz, 1],
+    progress?.loaderSeconds,
+    progress?.stepAt,
+    cpuWaitSeconds,
+    seenAt,
+    cpuQuotaSeconds,
+    seenAt,
+    smClockMhz,
+    1,
+    throttle && smClockMhz,
+    1,
   ].map((value) => value ?? Number.NaN);
 }
 
@@ -82,10 +87,9 @@ export class SpeedWindows {
     return { from, to: this.#last?.at ?? from, stepSeconds: seconds / steps, values };
   }
 
-  /** The known values of a rank's signal in these windows. */
-  valuesOf(windows: readonly SpeedWindow[], rank: PlacedRank, signal: Signal): readonly number[] {
-    const at = (this.#slots.get(rankKey(rank)) ?? -1) * signals.length + signals.indexOf(signal);
-    return windows.map(({ values }) => values[at] ?? Number.NaN).filter(Number.isFinite);
+  /** Where a rank's values are in each window. */
+  slotOf(rank: PlacedRank): number {
+    return this.#slots.get(rankKey(rank)) ?? -1;
   }
 
   #read(ranks: readonly PlacedRank[]): Float64Array<ArrayBuffer> {
@@ -120,4 +124,25 @@ function accumulate(sums: number[], before: Float64Array, after: Float64Array): 
 /** The lower middle value, so that of two ranks the healthy one is typical. NaN for none. */
 export function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? Number.NaN;
+}
+
+/** The median of one rank's signal, or NaN if fewer than `minCount` windows have it. */
+export function signalMedian(
+  windows: readonly SpeedWindow[],
+  slot: number,
+  signal: Signal,
+  minCount = 1,
+): number {
+  const at = slot * signals.length + signals.indexOf(signal);
+  // It runs for every rank, and an insertion sort of so few values is several times faster than `median`.
+  const sorted: number[] = [];
+  for (const { values } of windows) {
+    const value = values[at] ?? Number.NaN;
+    if (!Number.isFinite(value)) continue;
+    let index = sorted.length;
+    for (; index > 0 && (sorted[index - 1] as number) > value; index--)
+      sorted[index] = sorted[index - 1] as number;
+    sorted[index] = value;
+  }
+  return sorted.length < minCount ? Number.NaN : (sorted[(sorted.length - 1) >> 1] as number);
 }
