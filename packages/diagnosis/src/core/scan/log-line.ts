@@ -43,6 +43,21 @@ const maxPrefixes = 6;
 const loggerHeader =
   /^(?:[EWF]\d{4} [\d:.]{8,18} {1,8}\d{1,20}|(?:ERROR|WARNING) \d\d-\d\d [\d:]{8}) \[?\S{1,300}:\d{1,6}\] (?:\[\d{1,4}\/\d{1,4}(?:_\d)?\] )?/;
 
+/** Most lines have no prefix and nothing to remove, which one search each can tell. */
+const anyPrefix = new RegExp(
+  `^(?:${[timestamp, loggerHeader, ...writerPrefixes].map(({ source }) => source).join("|")})`,
+);
+const needsCleaning = /[^ -~\u2500-\u259f]|#033|\^\[|\[[\d;]{1,18}m/;
+
+function clean(text: string): string {
+  if (!needsCleaning.test(text)) return text;
+  return text
+    .replace(escapeCodes, "")
+    .replace(bareColors, "")
+    .replace(/[\t\u00a0\u2002-\u200a\u202f]/g, " ")
+    .replace(invisible, "");
+}
+
 /** Docker's json-file driver wraps each line in an object. */
 function unwrapJson(raw: string): string {
   if (!raw.startsWith('{"log":"')) return raw;
@@ -56,7 +71,7 @@ function unwrapJson(raw: string): string {
 function splitPrefixes(text: string): { body: string; writer: string } {
   let body = text;
   let writer = "";
-  for (let count = 0; count < maxPrefixes; count++) {
+  for (let count = 0; count < maxPrefixes && anyPrefix.test(body); count++) {
     let prefix = (timestamp.exec(body) ?? loggerHeader.exec(body))?.[0];
     if (prefix === undefined) {
       prefix = writerPrefixes.find((pattern) => pattern.test(body))?.exec(body)?.[0];
@@ -84,11 +99,7 @@ function writerOf(prefixes: string, rank: number | null): string {
 }
 
 export function parseLine(raw: string, number: number): LogLine {
-  const text = unwrapJson(raw)
-    .replace(escapeCodes, "")
-    .replace(bareColors, "")
-    .replace(/[\t\u00a0\u2002-\u200a\u202f]/g, " ")
-    .replace(invisible, "");
+  const text = clean(unwrapJson(raw));
   const rank = /\[rank|<std/.test(text) ? prefixedRank(text) : null;
   const { body, writer } = splitPrefixes(text);
   const nccl = text.includes("NCCL WARN") ? ncclPrefix.exec(text) : null;
