@@ -139,3 +139,35 @@ it.each([
   expect(screen).toContain(note);
   expect(screen).not.toContain("no failure");
 });
+
+const iteration = (step: number, loss = "1.5"): string => `iter ${step}: loss ${loss}, time 9ms\n`;
+const crash = 'Traceback (most recent call last):\n  File "train.py", line 1, in <module>\nKeyError: 1\n';
+
+it("shows the progress of standard input, with and without a failure", async () => {
+  expect(run(iteration(1200), "-").stdout).toMatch(/^Verdict +none.*\nProgress +step 1,200, loss 1.5\n/);
+  const report = await diagnoseFiles([
+    fileWith(`Epoch 2: 9%|# | 9/99 [00:01<00:09, 1.0it/s, v_num=0]\n${crash}`),
+  ]);
+  expect(diagnoseScreen(report)).toContain("epoch 2, step 9\n");
+});
+
+it.each([
+  ["no training", [crash], null, null],
+  ["an infinite loss", [iteration(7, "-inf")], 7, "NaN"],
+  ["no final line feed", [iteration(7).trim()], 7, 1.5],
+  ["a cut number", ["step:7 - train/loss:1.5\nstep:8 - train/loss:1."], 8, 1.5],
+  ["several ranks", [iteration(7), iteration(9, "1.25"), iteration(8)], 9, 1.25],
+  [
+    "Trainer's two streams",
+    ["{'loss': 1.5, 'learning_rate': 0.1, 'epoch': 1}\n", "9%|# | 9/99 [00:01<00:09, 1.0it/s]"],
+    9,
+    1.5,
+  ],
+  ["appended runs", [iteration(90) + crash + iteration(3)], 3, 1.5],
+  ["a last run without a step", [`${iteration(90)}${crash}nohup: ignoring input\n${crash}`], null, null],
+  ["a flood after the last step", [iteration(7) + `${"x".repeat(999)}\n`.repeat(6000)], 7, 1.5],
+  ["a long run", [(" ".repeat(999) + iteration(7)).repeat(6000) + iteration(8)], 8, 1.5],
+])("reports the progress of a directory with %s", async (_, logs, step, loss) => {
+  const root = treeWith(Object.fromEntries(logs.map((text, index) => [`${index}.log`, text])));
+  expect((await diagnoseFiles([root])).progress).toEqual({ step, loss });
+});

@@ -1,7 +1,7 @@
 import { barEnd } from "./progress-bar.ts";
 
 /** Longer lines are discarded. verl prints up to 10 KB, and Docker's escapes enlarge its 16 KiB records. */
-export const maxLineLength = 65_536;
+const maxLineLength = 65_536;
 
 export interface LineSplitter {
   push(text: string): void;

@@ -25,10 +25,11 @@ export function createLossHistory(): LossHistory {
   let hasBeenFinite = false;
   let isPersistent = false;
 
-  function persists({ lossWindow }: Reading, span: number): boolean {
+  function persists({ lossWindow, step }: Reading, span: number): boolean {
     if (invalidSteps.size < minReadings) return false;
     if (lossWindow !== undefined) return span >= changeInterval * (lossWindow + minReadings);
-    const { readings, steps } = hasBeenFinite ? persistence : startupPersistence;
+    const isStartup = !hasBeenFinite && (step ?? 0) <= startupPersistence.steps;
+    const { readings, steps } = isStartup ? startupPersistence : persistence;
     return invalidSteps.size >= readings || span >= steps;
   }
 
@@ -55,7 +56,8 @@ export function createLossHistory(): LossHistory {
         if (last !== null && advanced > changedAt) changeInterval = advanced - changedAt;
         changedAt = advanced;
       }
-      [last, lastId] = [loss, id];
+      last = loss;
+      lastId = id;
       noteValidity(reading, id, advanced);
       return isNew;
     },

@@ -4,7 +4,7 @@ import { countIn, labelled, lossIn, type ProgressFormat, type Reading } from "./
 
 interface LineFormat {
   readonly format: ProgressFormat;
-  /** Identifies the line, and captures its step. */
+  /** Identifies the line, and captures only its step. */
   readonly step: RegExp;
   readonly read: (text: string) => Pick<Reading, "loss" | "isOverflow">;
 }
@@ -62,7 +62,7 @@ const lineFormats: readonly LineFormat[] = [
     read: anyLoss,
   },
   // modded-nanogpt.
-  { format: "nanogpt", step: /\bstep:(\d{1,12})\/\d{1,12} .{0,80}train_time:/, read: anyLoss },
+  { format: "nanogpt", step: /\bstep:(\d{1,12})\/\d{1,12} (?:loss:|.{0,80}train_time:)/, read: anyLoss },
   // build-nanogpt, llm.c and nanochat.
   {
     format: "nanogpt",
@@ -77,12 +77,16 @@ const lineFormats: readonly LineFormat[] = [
   },
 ];
 
+/** One search is faster than several, because the agent compiles patterns but not JavaScript. */
+const anyFormat = new RegExp(lineFormats.map(({ step }) => step.source).join("|"));
+
 export function readNamedLine(text: string): Reading | null {
-  for (const { format, step: pattern, read } of lineFormats) {
-    const step = countIn(text, pattern);
-    if (step !== null) return { format, step, ...read(text) };
-  }
-  return null;
+  const step = anyFormat.exec(text)?.slice(1) ?? [];
+  const index = step.findIndex(Boolean);
+  const line = index < 0 ? undefined : lineFormats[index];
+  if (line === undefined) return null;
+  const { loss, isOverflow = false } = line.read(text);
+  return { format: line.format, step: Number(step[index]), loss, isOverflow };
 }
 
 /** Lightning 1.x prints the mean of the last 20 losses before all other metrics. */

@@ -9,15 +9,15 @@ export interface ProgressBar {
 
 /** The end of a tqdm bar: `[00:12<01:30,  2.50it/s, loss=1.2]`. */
 export const barEnd =
-  / \[(\d{1,5}:[\d:]{2,5})(?:<[\d:?]{1,14})?, {1,4}[\d.?]{1,12} ?(?:s\/ ?(\w{1,12})|([a-zA-Z]{1,12})\/s)((?:, (?:[^[\]]|\[[^[\]]{0,200}\]){0,1000})?)\]/;
+  / \[((?:\d{1,5}:)?\d\d:\d\d)(?:<[\d:?]{1,14})?, {1,4}[\d.?]{1,12} ?(?:s\/ ?(\w{1,12})|([a-zA-Z]{1,12})\/s)((?:, (?:[^[\]]|\[[^[\]]{0,200}\]){0,1000})?)\]/;
 const barCount = /(?:^|[ |])(\d{1,12})(?:\/(\d{1,12}|\?)|it)$/;
-const barGraphic = /(?:\d{1,3}%)?\|[^|]*\|?$/;
+const barGraphic = /(?:\d{1,3}%)?\|[^|]*\|?$|\d{1,3}%$/;
 /** Lightning's Rich bar: `Epoch 1/9 ━━━╸━━ 30/100 0:00:12 • 0:00:28 2.50it/s v_num: 0`. */
 const richBar =
   /^(Epoch \d{1,9})(?:\/-?\d{1,9})? [ ━╸╺-]{1,200}(\d{1,12})\/(\d{1,12}|--) {1,12}(\d[\d:]{6,9}) •(.*)/;
 
 function seconds(clock: string): number {
-  return clock.split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
+  return Number(clock.slice(0, -6)) * 3600 + Number(clock.slice(-5, -3)) * 60 + Number(clock.slice(-2));
 }
 
 export function parseRichBar(body: string): ProgressBar | null {

@@ -34,8 +34,9 @@ const runStart = new RegExp(
     "tokens per iteration will be",
   ].join("|"),
 );
+/** Saves normalizing the lines that no format can use. */
 const relevant = new RegExp(
-  `loss|step|iter|epoch|/s|s/|%\\||checkpoint|val|sav|train|tokens|${runStart.source}`,
+  `loss|step|iter|epoch|/s|s/|%\\||checkpoint|val|sav|train|token|TPU |${runStart.source}`,
   "i",
 );
 const pause =
@@ -50,6 +51,8 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
   const run = createRunProgress();
   const trainer = createTrainerFormat(isTrainer);
   let isLightning = false;
+  /** verl prints generated text, in which any word can occur. */
+  let isVerl = false;
 
   function readBar(bar: ProgressBar, stream: number, followsBlank: boolean): Reading | "pause" | null {
     isLightning ||= bar.metrics.includes("v_num");
@@ -60,7 +63,10 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
 
   function readText({ text, body }: LogLine, stream: number): Reading | null {
     const named = readNamedLine(text);
-    if (named !== null) return named;
+    if (named !== null) {
+      isVerl = named.format === "verl";
+      return named;
+    }
     const rich = parseRichBar(body);
     if (rich !== null) return readLightningBar(rich);
     if (runStart.test(text)) {
@@ -77,7 +83,7 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
     // A bar's prefix precedes its carriage return.
     if (reading !== null && reading !== "pause")
       run.add(reading, stream, bar === null ? `${stream} ${line.writer}` : `${stream} `);
-    if (reading === "pause" || (reading === null ? pause : pauseInStep).test(line.text))
+    if (reading === "pause" || (reading === null && !isVerl ? pause : pauseInStep).test(line.text))
       run.notePause(line.text);
   }
 
@@ -85,7 +91,7 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
     if (splitters.has(stream) || splitters.size >= maxStreams) return splitters.get(stream);
     let followsBlank = false;
     const splitter = createLineSplitter((raw) => {
-      if (relevant.test(raw) || raw.includes("TPU")) read(parseLine(raw, 0), stream, followsBlank);
+      if (relevant.test(raw)) read(parseLine(raw, 0), stream, followsBlank);
       followsBlank = raw.length > 20 && raw.trim() === "";
     });
     splitters.set(stream, splitter);

@@ -31,6 +31,11 @@ export function createStepCounter(): StepCounter {
   let increases = 0;
   let lateLines = 0;
 
+  function isRenamed(from: Position, { step, total, epoch }: Position): boolean {
+    const hasJustFilled = step === from.step && (total ?? step) === step && (previousStep ?? step) < step;
+    return hasJustFilled && epoch === (from.epoch ?? 0) + 1;
+  }
+
   function goForward(from: Position, to: Position): number {
     const isReset = to.step <= from.step || (isPerEpoch && to.epoch !== from.epoch);
     const steps = isReset
@@ -38,7 +43,9 @@ export function createStepCounter(): StepCounter {
       : Math.max(0, to.step - counted);
     isPerEpoch ||= isReset;
     counted = isReset ? to.step : Math.max(counted, to.step);
-    [last, previousStep, lateLines] = [to, from.step, 0];
+    last = to;
+    previousStep = from.step;
+    lateLines = 0;
     if (!isReset) increases++;
     return steps;
   }
@@ -66,13 +73,7 @@ export function createStepCounter(): StepCounter {
       }
       // A bar is reset and renamed for the next epoch in two redraws, in either order.
       if (step === 0 && last.step > 0 && epoch !== null && epoch === last.epoch) return "late";
-      if (
-        step === last.step &&
-        step > 0 &&
-        lossWindow !== undefined &&
-        (epoch ?? 0) - (last.epoch ?? 0) === 1
-      )
-        return 0;
+      if (lossWindow !== undefined && isRenamed(last, next)) return 0;
       const order = (epoch ?? 0) - (last.epoch ?? 0) || step - last.step;
       if (order === 0) return 0;
       return order > 0 ? goForward(last, next) : goBack(last, next, format === "generic");

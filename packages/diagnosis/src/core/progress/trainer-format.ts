@@ -22,11 +22,12 @@ interface SeenBar {
 
 /** Messages that Transformers prints only while it prepares or runs a training loop. */
 const trainingSigns =
-  /\* Running training \*|in _inner_training_loop|max_steps is given, it will override|is incompatible with gradient checkpointing|`loss_type=None` was set|Could not estimate the number of tokens|same value as `TrainingArguments.output_dir`/;
+  /\* Running training \*|in _inner_training_loop|tokenizer has new PAD|max_steps is given, it will override|is incompatible with gradient checkpointing|`loss_type=None` was set|Could not estimate the number of tokens|same value as `TrainingArguments.output_dir`/;
 const metricsLoss = labelled(/['"]loss['"]:/);
+const mayBeTrainer = new RegExp(`\\{|steps = |${trainingSigns.source}`);
 const maxBars = 8;
 
-const isOpen = (bar: SeenBar | null): bar is SeenBar => bar !== null && bar.last.count !== bar.last.total;
+const isOpen = (bar: SeenBar | null): boolean => bar !== null && bar.last.count !== bar.last.total;
 
 /** A resumed run draws 0 before it jumps to its checkpoint. */
 function stepOf({ last }: SeenBar): Reading | null {
@@ -45,7 +46,7 @@ export function createTrainerFormat(isTrainer: () => boolean): TrainerFormat {
   /** The last bar that was not drawn inside another one. */
   let outer: SeenBar | null = null;
   let training: SeenBar | null = null;
-  /** Otherwise, a longer bar replaces `training`. */
+  /** Otherwise, the next bar replaces `training`. */
   let isConfirmed = false;
   let isDrawnSinceMetrics = false;
   let announcedTotal: number | null = null;
@@ -74,21 +75,22 @@ export function createTrainerFormat(isTrainer: () => boolean): TrainerFormat {
 
   /** Trainer prints every `logging_steps`, which shows on stderr while stdout is still buffered. */
   function notePrint(bar: SeenBar): void {
+    // The summary. Any later bar is an evaluation.
+    if (bar === training && !isOpen(bar)) confirm(bar);
     const interval = bar.last.count - bar.printedAt;
-    if (interval === 0) return;
+    if (interval === 0 || !isOpen(bar)) return;
     if (interval === bar.printInterval) confirm(bar);
     [bar.printedAt, bar.printInterval] = [bar.last.count, interval];
   }
 
   function mayBeTraining(bar: SeenBar): boolean {
     if (isConfirmed || announcedTotal !== null || bar !== outer || bar.last.count === 0) return false;
-    const isLongest = training === null || bar.last.elapsedSeconds > training.last.elapsedSeconds;
-    return isLongest && (hasSign || isTrainer());
+    return hasSign || isTrainer();
   }
 
   /** Buffered metrics can arrive during an evaluation, or after the end. */
   function barOfMetrics(stream: number): SeenBar | undefined {
-    const isAdjacent = isOpen(latest) && latest.stream === stream;
+    const isAdjacent = isOpen(latest) && latest?.stream === stream;
     if (isConfirmed) return isAdjacent && !isDrawnSinceMetrics ? (latest ?? undefined) : undefined;
     const printed = [...bars.values()].find(({ printedAt }) => printedAt > 0);
     return printed ?? (isOpen(outer) || latest?.stream === stream ? (outer ?? undefined) : undefined);
@@ -133,7 +135,7 @@ export function createTrainerFormat(isTrainer: () => boolean): TrainerFormat {
 
   function readSign(): Reading | null {
     hasSign = true;
-    if (!isOpen(outer) || !mayBeTraining(outer)) return null;
+    if (outer === null || !isOpen(outer) || !mayBeTraining(outer)) return null;
     training = outer;
     return stepOf(outer);
   }
@@ -143,9 +145,11 @@ export function createTrainerFormat(isTrainer: () => boolean): TrainerFormat {
       const seen = remember(bar, stream);
       if (bar.count > 0 && bar.count < seen.highest) return null;
       seen.highest = bar.count;
-      if (!isOpen(outer)) outer = seen;
-      [seen.last, latest] = [bar, seen];
-      if (followsBlank && bar.count > 0 && isOpen(seen)) notePrint(seen);
+      // A bar can also end by being erased.
+      if (!isOpen(outer) || (followsBlank && bar.count === 0)) outer = seen;
+      seen.last = bar;
+      latest = seen;
+      if (followsBlank && bar.count > 0) notePrint(seen);
       if (bar.total === announcedTotal) confirm(seen);
       else if (seen !== training && mayBeTraining(seen)) training = seen;
       if (seen !== training) return training === null ? null : "pause";
@@ -153,6 +157,7 @@ export function createTrainerFormat(isTrainer: () => boolean): TrainerFormat {
       return stepOf(seen);
     },
     readLine(text, stream) {
+      if (!mayBeTrainer.test(text)) return null;
       const metrics = text.slice(text.indexOf("{") + 1, text.lastIndexOf("}") + 1);
       if (
         /['"]loss['"]: /.test(metrics) &&
