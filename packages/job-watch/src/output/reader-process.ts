@@ -26,6 +26,7 @@ export interface FilePart {
 
 // Each read opens the file again, which makes NFS revalidate its cached size.
 const program = `
+process.title = "${readerName}";
 const fs = require("node:fs");
 function withFile(path, flags, use) {
   const fd = fs.openSync(path, flags);
@@ -51,7 +52,7 @@ for (let rest = "", length; (length = fs.readSync(0, input)) > 0; ) {
   rest = lines.pop();
   for (const line of lines) fs.writeFileSync(1, JSON.stringify(answer(JSON.parse(Buffer.from(line, "latin1")))) + "\\n");
 }`;
-const flags = [`--title=${readerName}`, "--jitless", "--max-semi-space-size=1", "--v8-pool-size=1"];
+const flags = ["--jitless", "--max-semi-space-size=1", "--v8-pool-size=1"];
 
 /** A child process that reads regular files, one at a time and in order. It never keeps the agent alive. */
 export interface ReaderProcess {
