@@ -3,6 +3,7 @@ import type { LogProgress } from "@ringrift/protocol/internal";
 import type { RankFile } from "../output/rank-file.ts";
 import { type Checkpoint, type DatedProgress, nextDatedProgress } from "./dated-progress.ts";
 import { FileCursor, type NewText } from "./file-cursor.ts";
+import { withoutRepeatedLines } from "./repeated-lines.ts";
 
 /** Output that accumulated for longer than this has no usable time, except for its last line. */
 const datedSeconds = 60;
@@ -96,7 +97,10 @@ export class LogFollower {
   #push({ text, followsGap, stream }: Chunk, datesOnlyLastLine: boolean): void {
     if (followsGap) this.#parser.skip(stream);
     if (!datesOnlyLastLine) {
-      this.#parser.push(text, stream);
+      const { printed } = this.#progress;
+      // Epoch lengths and invalid losses are counted line by line.
+      const isSteady = printed?.epoch === null && typeof printed.loss !== "string";
+      this.#parser.push(isSteady ? withoutRepeatedLines(text) : text, stream);
       return;
     }
     const lines = text.trimEnd();

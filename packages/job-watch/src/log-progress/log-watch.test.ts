@@ -14,6 +14,7 @@ import type { RememberedRank } from "@ringrift/protocol";
 import type { LogProgress } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { createFileReader } from "../output/file-reader.ts";
+import * as heldFiles from "../output/held-file.ts";
 import { createJobOutputs, type JobOutputs } from "../output/job-outputs.ts";
 import {
   endedRank,
@@ -44,6 +45,7 @@ beforeEach(() => {
 });
 afterEach(() => {
   vi.useRealTimers();
+  vi.restoreAllMocks();
   outputs.keepOnly([]);
   rmSync(root, { recursive: true });
 });
@@ -239,6 +241,20 @@ it("reads the last rank's own file", async () => {
   expect(await pollAfter(steps(1, 5), "log2")).toMatchObject({ step: 5 });
 });
 
+it.each([
+  [1, false, undefined],
+  [1, true, 5],
+  [2, false, 5],
+])("leaves a network file to the first and last rank: rank %i, local: %s", async (rank, isLocal, step) => {
+  const { holdFile } = heldFiles;
+  vi.spyOn(heldFiles, "holdFile").mockImplementationOnce(async (path) => {
+    const file = await holdFile(path);
+    return file && { ...file, isLocal };
+  });
+  await start(["log"], { rank, world: 3 });
+  expect((await pollAfter(steps(1, 5)))?.step).toBe(step);
+});
+
 it("reads a file once for all its ranks", async () => {
   for (const rank of [0, 1]) await start(["log", "log"], { rank, meeting: "a:1" });
   await pollAfter(steps(1, 5));
@@ -284,4 +300,16 @@ it.each([
   write("python\0-u\0übung.py\0", `proc/${pid}/cmdline`);
   write(`from transformers import *\n${code}`, "übung.py");
   expect((await pollAfter("\r  3%|▎         | 3/100 [00:03<01:37,  1.00it/s]"))?.step).toBe(step);
+});
+
+it("misses no step, checkpoint or finite loss among many similar lines", async () => {
+  await start(["log"]);
+  await pollAfter(steps(1));
+  const text = steps(2, 50) + saved(50) + steps(51, 90, "nan") + steps(91) + steps(92, 93, "nan");
+  expect(await pollAfter(text)).toMatchObject({
+    step: 93,
+    advanced: 92,
+    loss: 2.5,
+    checkpoint: { step: 50 },
+  });
 });

@@ -11,6 +11,8 @@ import { LogFollower } from "./log-follower.ts";
 import { isMiddleRank, printingRanks } from "./printing-ranks.ts";
 import { createTrainerCheck } from "./trainer-script.ts";
 
+/** Every second call of an agent, which looks at its ranks every 5 s. */
+const pollSeconds = 8;
 const maxBytesPerFile = 128 * 1024;
 const maxBytesPerPoll = 512 * 1024;
 const maxFilesPerRank = 4;
@@ -58,6 +60,8 @@ export function createLogWatch(
   const isTrainer = createTrainerCheck(procRoot, outputs.readFile);
   /** By attempt. */
   const trainings = new Map<string, Training>();
+  let sourcesByPid: ReadonlyMap<number, Source> = new Map();
+  let polledAt = 0;
   let attempts: readonly (readonly [string, readonly KnownRank[]])[] = [];
 
   function sourceOf(rank: KnownRank, startsAtEnd: boolean): Source {
@@ -112,6 +116,8 @@ export function createLogWatch(
   return {
     async poll(known, now) {
       if (known.length + attempts.length === 0) return;
+      const isDue = now - polledAt >= pollSeconds;
+      if (isDue) polledAt = now;
       const groups = Map.groupBy(known, attemptKey);
       attempts = [...groups];
       for (const key of trainings.keys()) if (!groups.has(key)) trainings.delete(key);
@@ -120,10 +126,14 @@ export function createLogWatch(
         if (reportsSteps(group)) trainings.delete(key);
         // What follows the exit may be another attempt's output.
         if (reportsSteps(group) || running.length === 0) return [];
-        const training = nextTraining(trainings.get(key), running, now);
+        const old = trainings.get(key);
+        const training = nextTraining(old, running, now);
         trainings.set(key, training);
-        return readable(training);
+        return isDue || training !== old ? readable(training) : [];
       });
+      sourcesByPid = new Map(
+        [...trainings.values()].flatMap(({ sources }) => sources.map((one) => [one.rank.pid, one])),
+      );
       if (due.length === 0) return;
       const fileCount = due.reduce((sum, { files }) => sum + files.length, 0);
       const maxBytes = Math.min(maxBytesPerFile, Math.floor(maxBytesPerPoll / fileCount));
@@ -148,8 +158,8 @@ export function createLogWatch(
       return logOf(training);
     },
     remembered(rank) {
-      const source = trainings.get(attemptKey(rank))?.sources.find((one) => isSameProcess(one.rank, rank));
-      if (source === undefined) return undefined;
+      const source = sourcesByPid.get(rank.pid);
+      if (source === undefined || !isSameProcess(source.rank, rank)) return undefined;
       const { checkpoint, validCheckpoint } = source.follower.log ?? {};
       return {
         starts: filesOf(rank).flatMap((file) => file.knownStart() ?? []),

@@ -1,6 +1,6 @@
 // core: pure
 import type { KnownRank } from "../ranks/known-rank.ts";
-import { isHelper } from "../ranks/rank-helper.ts";
+import { withoutHelpers } from "../ranks/rank-helper.ts";
 
 /** What procfs shows of a process whose environment does not name its training. */
 export interface Kinship {
@@ -18,9 +18,7 @@ export function printingRanks(
   group: readonly KnownRank[],
   kinshipOf: (rank: KnownRank) => Kinship,
 ): readonly KnownRank[] {
-  const ranks = group
-    .filter((one) => !group.some((other) => isHelper(one, other)))
-    .sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0) || a.pid - b.pid);
+  const ranks = withoutHelpers(group).sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0) || a.pid - b.pid);
   if (ranks.length > 1 && !isOneTraining(ranks, kinshipOf)) return [];
   return ranks.filter((_, index) => index === 0 || index === ranks.length - 1);
 }

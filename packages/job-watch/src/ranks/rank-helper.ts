@@ -14,6 +14,12 @@ export function isHelper(one: Process, rank: Process): boolean {
   return one.rank !== null && one.rank === rank.rank && isOlder(rank, one);
 }
 
+export function withoutHelpers<One extends Process & Pick<KnownRank, "owner">>(all: readonly One[]): One[] {
+  return [...Map.groupBy(all, ({ gpus }) => gpus[0]).values()].flatMap((onGpu) =>
+    onGpu.filter((one) => !onGpu.some((other) => isHelper(one, other) && isSameRun(one, other))),
+  );
+}
+
 /** The processes that may be ranks, and those that have started ranks. */
 interface Sorted {
   readonly ranks: readonly RankReading[];

@@ -7,7 +7,7 @@ import { createCpuDelayReader } from "./cpu-delays.ts";
 import { createUsageReader } from "./job-usage.ts";
 import { isSameProcess, isSameRun, type KnownRank, type RankReading, stepsSeconds } from "./known-rank.ts";
 import { hasJoined } from "./meeting-socket.ts";
-import { sortOutImporters } from "./rank-helper.ts";
+import { sortOutImporters, withoutHelpers } from "./rank-helper.ts";
 import type { Usage } from "./rank-work.ts";
 import type { RankStatus } from "./status-file.ts";
 import { threadWork } from "./thread-work.ts";
@@ -110,7 +110,7 @@ export function createRankReader(
     });
     const sorted = sortOutImporters(all, launchers);
     launchers = sorted.launchers;
-    const delays = readCpuDelays(sorted.ranks, now);
+    const delays = readCpuDelays(withoutHelpers(sorted.ranks), now);
     const usage = await measure(sorted.ranks, facts, signal);
     const readings: RankReading[] = [];
     for (const one of sorted.ranks)
