@@ -144,8 +144,8 @@ function withReboot(part: AttemptPart, ofNode: readonly AttemptPart[]): AttemptP
     )
     .sort((a, b) => b.endedAt - a.endedAt);
   if (down === undefined) return part;
-  const { step, loss, checkpoint, firstExitAt, endedAt, lastSeenAt, command } = down;
-  return { ...part, step, loss, checkpoint, firstExitAt, endedAt, lastSeenAt, command };
+  const { step, loss, checkpoint, firstExitAt, endedAt, lastSeenAt, command, log } = down;
+  return { ...part, step, loss, checkpoint, firstExitAt, endedAt, lastSeenAt, command, ...(log && { log }) };
 }
 
 /** @param later Started no earlier than `earlier`, on the same node. */

@@ -39,14 +39,17 @@ export function lostParts(
 }
 
 function lastProgress(
-  { ranks }: NodeRun,
+  { ranks, log }: NodeRun,
   aheadSeconds: number,
-): Pick<JobOutcome, "step" | "loss" | "checkpoint"> {
+): Pick<JobOutcome, "step" | "loss" | "checkpoint" | "log"> {
   const all = ranks.flatMap(({ progress }) => progress ?? []);
-  const [saved] = all.flatMap(({ checkpoint }) => checkpoint ?? []).sort((a, b) => b.at - a.at);
+  const logged = all.length === 0 ? log : undefined;
+  const sources = logged === undefined ? all : [logged];
+  const [saved] = sources.flatMap(({ checkpoint }) => checkpoint ?? []).sort((a, b) => b.at - a.at);
   return {
     step: all.length === 0 ? null : Math.min(...all.map(({ step }) => step)),
-    loss: all.flatMap(({ loss }) => loss ?? [])[0] ?? null,
+    loss: sources.flatMap(({ loss }) => loss ?? [])[0] ?? null,
     checkpoint: saved === undefined ? null : { step: saved.step, at: saved.at + aheadSeconds },
+    ...(logged && { log: { step: logged.step, epoch: logged.epoch } }),
   };
 }

@@ -59,15 +59,13 @@ export function composePastJob(
   const failed = hungSince !== undefined || hasInvalidLoss || hasFailed(ends);
   const isPreempted = ends.some(({ scheduler }) => scheduler?.state === "preempted");
   const diagnosis = failed === true || isPreempted ? diagnose(ends) : undefined;
-  const checkpoint =
-    ends.flatMap((end) => end.checkpoint ?? []).toSorted((a, b) => b.step - a.step)[0] ?? null;
-  const steps = ends.flatMap(({ step }) => step ?? []);
+  const progress = finalProgress(ends);
+  const { checkpoint } = progress;
   // Checkpoints after an invalid loss save nothing.
   const invalidSince = Math.min(
     ...ends.map(({ firstExitAt, invalidLossSeconds = -Infinity }) => firstExitAt - invalidLossSeconds),
   );
   const usable = checkpoint && { ...checkpoint, at: Math.min(checkpoint.at, invalidSince) };
-  const losses = ends.flatMap(({ loss }) => loss ?? []);
   return {
     ...job,
     startedAt,
@@ -76,12 +74,27 @@ export function composePastJob(
     gpus,
     failed,
     why: whyText(ends, failed, diagnosis, { hungSince, hasInvalidLoss }),
-    step: steps.length === 0 ? null : Math.max(...steps),
-    loss: losses.find((loss) => typeof loss === "string") ?? losses[0] ?? null,
-    checkpoint,
+    ...progress,
     lostGpuHours: lostGpuHoursOf({ failed, checkpoint: usable, startedAt, endedAt, gpus }),
     ...(hungSince !== undefined && { hungSince }),
     ...(diagnosis && { diagnosis }),
+  };
+}
+
+/** Reported steps take precedence over those in a log. */
+function finalProgress(all: readonly JobOutcome[]): Pick<PastJob, "step" | "loss" | "checkpoint" | "log"> {
+  const steps = all.flatMap(({ step }) => step ?? []);
+  const ends = all.filter(({ log }) => log === undefined || steps.length === 0);
+  const latest = ends.toSorted(
+    ({ log: a }, { log: b }) => (b?.epoch ?? 0) - (a?.epoch ?? 0) || (b?.step ?? 0) - (a?.step ?? 0),
+  );
+  const [log] = latest.flatMap((end) => end.log ?? []);
+  const losses = latest.flatMap(({ loss }) => loss ?? []);
+  return {
+    step: steps.length === 0 ? (log?.step ?? null) : Math.max(...steps),
+    loss: losses.find((loss) => typeof loss === "string") ?? losses[0] ?? null,
+    checkpoint: ends.flatMap((end) => end.checkpoint ?? []).sort((a, b) => b.step - a.step)[0] ?? null,
+    ...(log && { log: { epoch: log.epoch ?? null } }),
   };
 }
 

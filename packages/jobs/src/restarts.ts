@@ -36,7 +36,7 @@ export interface Attempt {
 }
 
 /** A running or ended attempt, in wall clock time. */
-export interface Launch extends Pick<PastJob, "startedAt" | "nodes" | "step" | "checkpoint"> {
+export interface Launch extends Pick<PastJob, "startedAt" | "nodes" | "step" | "checkpoint" | "log"> {
   readonly command?: string | undefined;
 }
 
@@ -65,10 +65,13 @@ export function restartedAttempt<Item extends Attempt>(
 /** Whether `next` has got further than the attempts before it. */
 export function hasProgressed(
   before: Attempt,
-  { step, checkpoint, startedAt }: Launch,
+  { step, checkpoint, startedAt, log }: Launch,
   until: number,
 ): boolean {
-  if (step === null) return until - (startedAt ?? 0) >= productiveSeconds;
+  const hasLasted = until - (startedAt ?? 0) >= productiveSeconds;
+  // A step from a log can be stale or restart in each epoch, so it can only prove progress.
+  if (step === null || (log !== undefined && hasLasted)) return hasLasted;
+  if ((log?.epoch ?? 0) > (before.job.log?.epoch ?? Number.POSITIVE_INFINITY)) return true;
   // A script can count from 0 after it resumes, so any other checkpoint is a new one.
   if (checkpoint !== null && checkpoint.step !== before.job.checkpoint?.step) return true;
   // Ranks are stopped up to one step apart.

@@ -19,13 +19,15 @@ export function pastJobScreen(job: PastJob, now: number): string {
     `user ${jobUser(job) ?? "unknown"}, ${counted(gpus, "GPU")} on ${nodes.join(", ")}`,
     [
       ...(job.restarts ? [restartText(job)] : []),
-      ...(step === null ? [] : [`last step ${step}`]),
+      ...(step === null
+        ? []
+        : [`last step ${step}${job.log?.epoch == null ? "" : ` of epoch ${job.log.epoch}`}`]),
       ...(loss === null ? [] : [`loss ${figureText(loss)}`]),
       ...(checkpoint === null
         ? []
         : [`last checkpoint at step ${checkpoint.step}, ${dateTime(checkpoint.at)}`]),
       ...(lostGpuHours === null ? [] : [`${figureText(lostGpuHours)} GPU-hours lost`]),
-    ].join(", "),
+    ].join(", ") + (job.log === undefined ? "" : " (from log)"),
   ];
   const head = lines.filter((text) => text !== "").map((text, at) => wrap(text, at === 0 ? 0 : 2));
   return [head.join("\n"), ...(job.diagnosis === undefined ? [] : diagnosisBlocks(job.diagnosis))].join(

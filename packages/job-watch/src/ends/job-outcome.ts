@@ -94,7 +94,8 @@ function fromLog({
   loss,
   checkpoint,
 }: LogProgress): Pick<Outcome, "loss" | "checkpoint" | "log"> {
-  return { loss, checkpoint, log: { step, ...(epoch !== undefined && { epoch }) } };
+  const isEmpty = step === null && loss === null && checkpoint === null;
+  return { loss, checkpoint, ...(!isEmpty && { log: { step, ...(epoch !== undefined && { epoch }) } }) };
 }
 
 function invalidLossOf(

@@ -269,6 +269,16 @@ it("fails a job that ends with a lasting invalid loss, even if it exits cleanly"
   expect([summary(300), summary(1)]).toEqual(["The loss became NaN", undefined]);
 });
 
+it("takes the last step and the lost work from the log, unless a rank reported steps", () => {
+  const checkpoint = { step: 40, at: start };
+  const logged = recorded("gpu-1", 0, 900, { gpus: 8, log: { step: 50 }, loss: 3, checkpoint });
+  expect(composePastJobs([logged])).toMatchObject([
+    { step: 50, loss: 3, lostGpuHours: 2, log: { epoch: null } },
+  ]);
+  const [job] = composePastJobs([logged, recorded("gpu-2", 0, 900, { step: 7, loss: 2 })]);
+  expect([job?.step, job?.loss, job?.checkpoint, job?.log]).toEqual([7, 2, null, undefined]);
+});
+
 describe("restarts", () => {
   const loop = (fieldsOf: (index: number) => Partial<JobOutcome>, seconds = 100, node = "gpu-1") =>
     [0, 1, 2, 3].map((index) =>
@@ -281,6 +291,9 @@ describe("restarts", () => {
     ["long attempts without steps", () => ({}), 3600, 3, 0],
     ["later steps", (index) => ({ step: 50 * index }), 100, 3, 0],
     ["new checkpoints", (index) => ({ step: 50, checkpoint: { step: index, at: start } }), 100, 3, 0],
+    ["crashes at one logged step", () => ({ log: { step: 50 } }), 100, 3, 3],
+    ["long attempts with a stale logged step", () => ({ log: { step: 50 } }), 3600, 3, 0],
+    ["later logged epochs", (epoch) => ({ log: { step: 50, epoch } }), 100, 3, 0],
     ["preemptions", () => ({ scheduler: { state: "preempted" } }), 100, 3, 0],
     ["successful runs", () => ({ failed: false }), 100, 0, 0],
     ["different scripts", (index) => ({ command: `${index}.py` }), 100, 0, 0],

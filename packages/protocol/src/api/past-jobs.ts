@@ -31,6 +31,10 @@ const pastJob = jobOwnerSchema.extend({
   step: maybeNumber,
   loss: lossSchema.nullable(),
   checkpoint: savedStepSchema.nullable(),
+  log: z
+    .object({ epoch: maybeNumber.describe("Null unless `step` restarts in each epoch.") })
+    .optional()
+    .describe("Present if the step, loss and checkpoint come from the job's log."),
   lostGpuHours: maybeNumber.describe(
     "GPU-hours since a failed job's last checkpoint. Null if it reported no checkpoint.",
   ),

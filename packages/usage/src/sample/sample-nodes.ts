@@ -59,7 +59,7 @@ function activityOf(
   now: number,
   wall: number,
 ): JobActivity {
-  const { motion, work, since, step } = job.judged;
+  const { motion, work, since, step, log } = job.judged;
   if (!isHung(job.judged)) {
     const isActive = work !== undefined || ["moving", "checkpoint", "evaluation"].includes(motion);
     return { isWorking: isActive, hang: undefined };
@@ -67,8 +67,11 @@ function activityOf(
   const cause = causingFault(job, since ?? now, (id) => nodes.get(id)?.faults ?? [], now);
   const node = cause && nodes.get(cause.node);
   const fault = cause && node ? { node: node.id, name: faultName(node, cause.fault) } : null;
-  // A job that reports steps counts as progressing until its hang is detected.
-  return { isWorking: step !== null, hang: { since: Math.round((since ?? now) + wall - now), fault } };
+  // A job that reports steps counts as progressing until its hang is detected. One that only logs them does not.
+  return {
+    isWorking: step !== null && log === undefined,
+    hang: { since: Math.round((since ?? now) + wall - now), fault },
+  };
 }
 
 function sampleNode(

@@ -184,8 +184,10 @@ const pastColumns: readonly Column<PastJob>[] = [
   { name: "Last step", value: ({ step }) => step },
   {
     name: "Last checkpoint",
-    value: ({ checkpoint }) =>
-      checkpoint === null ? null : `step ${checkpoint.step}, ${timeText(checkpoint.at)}`,
+    value: ({ checkpoint, log }) =>
+      checkpoint === null
+        ? null
+        : `step ${checkpoint.step}, ${timeText(checkpoint.at)}${log ? " (from log)" : ""}`,
   },
   { name: "GPUs", value: ({ gpus }) => gpus },
   { name: "GPU-hours lost", value: ({ lostGpuHours }) => figureText(lostGpuHours) || null },
