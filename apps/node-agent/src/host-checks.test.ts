@@ -48,6 +48,7 @@ function startChecks(dataDir: string, env: Record<string, string> = {}, clock = 
     report,
     onChange: () => {},
     wasLateSince: () => false,
+    hasStartingJob: () => true,
     clock,
     log,
   });
@@ -87,6 +88,21 @@ it("misses a GPU after a restart until the parts are accepted, which ends the fa
 
   const third = startChecks(dataDir);
   await vi.waitFor(() => expect([third.gpuCheck(), third.lost()]).toEqual(["healthy", []]));
+});
+
+it("checks the GPUs after 15 s while a job is starting", async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), "host-checks-"));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  listGpus(1);
+  let now = nowSeconds();
+  const { checks, report } = startChecks(dataDir, {}, { ...createClock(), nowSeconds: () => now });
+  for (const seconds of [0, 15]) {
+    now += seconds;
+    await vi.waitFor(() => {
+      checks.poll();
+      expect(report.checks().find(({ check }) => check === "gpu")?.observedAt).toBe(now);
+    }, 10_000);
+  }
 });
 
 it("keeps a long nvidia-smi interval until a job's GPU becomes idle", async () => {

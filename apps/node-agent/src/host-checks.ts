@@ -27,6 +27,9 @@ import { createCheckMetrics } from "./check-metrics.ts";
 import type { HostReport } from "./host-report.ts";
 import { createProbeEvents } from "./probe-events.ts";
 
+/** The default GPU check interval while a job is starting, so that its first step is reported within 30 s. */
+const startingJobSeconds = 15;
+
 export interface HostChecksOptions
   extends Pick<AgentMemory, "dataDir" | "damaged" | "files">,
     Pick<ProgramContext, "clock" | "log"> {
@@ -35,6 +38,7 @@ export interface HostChecksOptions
   /** Whether the agent itself was late at any time since then. */
   readonly wasLateSince: (seconds: number) => boolean;
   readonly jobOfPod?: ProbeOptions["jobOfPod"];
+  readonly hasStartingJob?: () => boolean;
   /** Where every outcome goes. */
   readonly report: HostReport;
   /** The report has something that should be sent before the next tick. */
@@ -216,6 +220,9 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       for (const { name, isOutdated } of probes) if (isOutdated?.() === true) schedule.hasten(name);
       const isSampleOld = pollsSlowly && nowSeconds() - gpuSampledAt >= defaultSmiIntervalSeconds;
       if (isSampleOld && needsFreshGpuSamples(report.runs(), nowSeconds())) schedule.hasten("gpu");
+      const mayHasten =
+        config.nvidiaSmiIntervalSeconds === null && nowSeconds() - gpuSampledAt >= startingJobSeconds;
+      if (mayHasten && options.hasStartingJob?.()) schedule.hasten("gpu");
       askForEvents();
     },
     reload: () => {

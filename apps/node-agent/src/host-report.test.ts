@@ -6,6 +6,7 @@ import {
   type Fault,
   type GpuError,
   type GpuStatus,
+  type NodeRun,
   nodeReportSchema,
   type SignalState,
 } from "@ringrift/protocol";
@@ -32,6 +33,16 @@ const run = (check: string, state: SignalState = "healthy", ...faults: readonly 
 const lost = createFault("gpu_lost", "gpu:0000:3b:00.0", "GPU 5 fell off the bus");
 
 describe("the host's report", () => {
+  it("sends a log's first step and an invalid loss at once, and later steps with the next figures", () => {
+    const report = create();
+    const isSent = (log?: object): boolean => {
+      report.setRuns([{ kind: "slurm", id: "1", ranks: [], log } as unknown as NodeRun], start);
+      return report.takeDelta(start)?.runs !== undefined;
+    };
+    const logs = [undefined, { step: 1, loss: 2 }, { step: 2, loss: 1 }, { step: 3, loss: "NaN" }];
+    expect(logs.map(isSent)).toEqual([true, true, false, true]);
+  });
+
   it("says nothing while nothing was added", () => {
     expect(create().takeDelta(start)).toBeNull();
   });

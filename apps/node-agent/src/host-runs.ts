@@ -24,7 +24,7 @@ export interface HostRunsOptions extends Omit<RunWatchOptions, "folder"> {
 }
 
 /** The training runs of a host. */
-export interface HostRuns extends Pick<RunWatch, "remembered" | "rememberedEnds"> {
+export interface HostRuns extends Pick<RunWatch, "remembered" | "rememberedEnds" | "hasStartingJob"> {
   /** Takes how the ranks are now into the report. One look runs at a time: a slow one delays the next. */
   look(): Promise<void>;
   /** Notices jobs that are starting; to be called about once a second. */
@@ -81,6 +81,7 @@ export function createHostRuns(options: HostRunsOptions): HostRuns {
           isFinding = false;
         });
     },
+    hasStartingJob: watch.hasStartingJob,
     remembered: watch.remembered,
     rememberedEnds: watch.rememberedEnds,
     look: () => {

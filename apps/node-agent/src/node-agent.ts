@@ -59,6 +59,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     report,
     wasLateSince,
     jobOfPod,
+    hasStartingJob: host.runs.hasStartingJob,
     onChange: () => host.emit("change"),
   });
   const accepts = createAcceptOrder({

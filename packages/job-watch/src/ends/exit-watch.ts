@@ -4,7 +4,7 @@ import type { ReadPodEnd } from "@ringrift/scheduler/internal/job-ends";
 import { createLogWatch } from "../log-progress/log-watch.ts";
 import { createJobOutputs } from "../output/job-outputs.ts";
 import { scanReportedErrors } from "../output/scan-output.ts";
-import { isRank, isSameProcess, type KnownRank, rememberedRank } from "../ranks/known-rank.ts";
+import { isRank, isSameProcess, isSameRun, type KnownRank, rememberedRank } from "../ranks/known-rank.ts";
 import { type RunEnd, takeEndedRuns } from "../ranks/run-end.ts";
 import { RunEnds, withFaults } from "../ranks/run-ends.ts";
 import { nextEndedJobs } from "./ended-jobs.ts";
@@ -16,6 +16,8 @@ import { createSchedulerEnd } from "./scheduler-end.ts";
 
 /** A rank may still redirect its output, and the search for it can time out while a job's start loads the host. */
 const startupSeconds = 120;
+/** Most jobs open a GPU within this time. */
+const gpuStartSeconds = 300;
 
 export interface ExitWatchOptions {
   /** Below which the host's files lie. */
@@ -60,6 +62,7 @@ export interface ExitWatch extends Pick<Launches, "takeSuperseded"> {
   /** Adds the progress that the last look found in the job's output. */
   withLog(run: NodeRun): NodeRun;
   remember(rank: KnownRank): RememberedRank;
+  hasStartingJob(): boolean;
 }
 
 /** Collects the evidence for each run's end: its output, the node's faults and the scheduler's state. */
@@ -105,6 +108,16 @@ export function createExitWatch(options: ExitWatchOptions): ExitWatch {
   return {
     takeSuperseded: launches.takeSuperseded,
     held: () => ends.held,
+    hasStartingJob: () =>
+      outputs !== null &&
+      launches
+        .all()
+        .some(
+          (one) =>
+            one.process !== "ended" &&
+            nowSeconds() - (one.startedAt ?? 0) < gpuStartSeconds &&
+            !seen.some((rank) => isSameRun(rank, one)),
+        ),
     withLog: (run) => logWatch?.withLog(run) ?? run,
     remember(rank) {
       const log = logWatch?.remembered(rank);

@@ -50,6 +50,8 @@ export interface RunWatch {
   ): Promise<{ runs: readonly NodeRun[]; endedRuns: readonly NodeRun[] } & Exits>;
   /** Notices jobs that are starting, so that a crash before they use a GPU is recorded too. Call it every second. */
   findLaunches(signal: AbortSignal): Promise<void>;
+  /** Whether a job has just started whose output will be followed once a GPU check lists it. */
+  hasStartingJob(): boolean;
   remembered(): readonly RememberedRank[];
   /** The ranks that have ended, and for which others may wait. */
   rememberedEnds(): readonly NodeRun[];
@@ -77,6 +79,7 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
 
   return {
     findLaunches: (signal) => exits.findLaunches(known, signal),
+    hasStartingJob: exits.hasStartingJob,
     async look({ gpus, jobs, faults, checks = [], gpuErrors = [], oomKills = [] }, signal) {
       const [monotonicBefore, now, monotonicAfter] = [monotonicSeconds(), nowSeconds(), monotonicSeconds()];
       clockOffset = nextClockOffset(clockOffset, { monotonicBefore, now, monotonicAfter });
