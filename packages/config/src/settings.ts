@@ -294,7 +294,7 @@ const fixedSettings = [
     default: "true",
     programs: ["node-agent"],
     meaning:
-      "scan the end of a job's output when it exits, to diagnose a failure; only rule IDs, ranks and numbers leave the node",
+      "read a job's output, for its progress while it runs and to diagnose a failure when it exits; only rule IDs, ranks and numbers leave the node",
   }),
   setting("JOB_ERRORS", {
     kind: "choice",
