@@ -53,6 +53,11 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       minutes: 4,
       load: () => import("./agent/agent-release.ts"),
     },
+    "log-progress": {
+      measures: "agent memory and CPU usage when idle and with 8 logging jobs, vs. 0.2.0",
+      minutes: 4,
+      load: () => import("./agent/log-progress.ts"),
+    },
   },
   Mesh: {
     detect: {

@@ -25,3 +25,18 @@ export function processCost(pid: number): ProcessCost {
     rssBytes: Number(kibibytes) * 1024,
   };
 }
+
+/** Includes running children. Only their anonymous memory counts, because they share program files with other processes. */
+export function processTreeCost(pid: number): Pick<ProcessCost, "cpuSeconds" | "rssBytes"> {
+  let { cpuSeconds, rssBytes } = processCost(pid);
+  for (const child of readdirSync("/proc").map(Number).filter(Number.isInteger))
+    try {
+      const status = readFileSync(`/proc/${child}/status`, "utf8");
+      if (!status.includes(`\nPPid:\t${pid}\n`)) continue;
+      cpuSeconds += processCost(child).cpuSeconds;
+      rssBytes += Number(/^RssAnon:\s+(\d+)/m.exec(status)?.[1] ?? 0) * 1024;
+    } catch {
+      // It has just exited.
+    }
+  return { cpuSeconds, rssBytes };
+}

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { killLeftovers, type Program, startProgram, waitFor } from "@ringrift/e2e/program";
 import { withOrdinaryHost } from "./ordinary-host.ts";
 
-type Env = Readonly<Record<string, string>>;
+export type Env = Readonly<Record<string, string>>;
 
 const serverPort = 18_790;
 /** What an agent compiles and collects as it starts is no cost of idling. */
@@ -13,6 +13,7 @@ export const scrapeEveryMs = 5_000;
 
 export interface Lab {
   readonly folder: string;
+  readonly server: string;
   /** The variables of an agent on the ordinary host. */
   readonly onHost: Env;
   /** @param programs The directory of a release to run instead of this checkout. */
@@ -42,7 +43,7 @@ export async function withLab<Result>(use: (lab: Lab) => Promise<Result>): Promi
     try {
       startProgram("health-server", ["--port", String(serverPort)], common);
       await seriesOf(serverPort);
-      return await use({ folder, onHost, startAgent });
+      return await use({ folder, server: `http://127.0.0.1:${serverPort}`, onHost, startAgent });
     } finally {
       await killLeftovers();
       rmSync(folder, { recursive: true, force: true });
