@@ -10,7 +10,7 @@ function resourcesWith(reasons: readonly string[]): readonly NodeRank["resources
     { name: "gpu_sm_clock_hertz", labels: { uuid: "1" }, value: 990e6 },
     { name: "gpu_throttle", labels: { uuid: "1", reason: "sw_thermal_slowdown" }, value: 0 },
     ...reasons.map((reason) => ({ name: "gpu_throttle", labels: { uuid: "1", reason }, value: 1 })),
-  ];
+  ].map((reading) => ({ ...reading, source: "gpu", observedAt: now }));
   const statuses = ["0", "1"].map((uuid) => ({ uuid, busId: `gpu-${uuid}` }) as GpuStatus);
   const gpus = samplesOf(statuses, [{ readings } as CheckReport]);
   const look = {
