@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { GpuList, NodeDetail, StatusDocument } from "@ringrift/protocol";
+import type { GpuList, JobDetail, NodeDetail, StatusDocument } from "@ringrift/protocol";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { killLeftovers, type Program, startCommand, waitFor } from "../harness/cluster/program.ts";
 import { dashboardQueries } from "../harness/services/dashboard-queries.ts";
@@ -99,6 +99,16 @@ describe("the demo", () => {
       return node?.gpus?.healthy === 8 && !node.faults.some(isOfGpu) ? true : null;
     });
   });
+
+  it("shows an unmodified job's progress from its log, and names the rank that slows a job", async () => {
+    const progress = async (id: number) => (await read<JobDetail>(`jobs/${id}`)).job.progress;
+    await expect
+      .poll(() => progress(88_119))
+      .toMatchObject({ step: expect.any(Number), log: expect.anything() });
+    await expect
+      .poll(async () => (await progress(88_118))?.speed?.cause, { timeout: 240_000, interval: 1000 })
+      .toMatchObject({ kind: "data_loader", rank: 3, node: "gpu-11" });
+  }, 300_000);
 
   it("fills every panel of the dashboards in a real Prometheus, which finds the agents by itself", async () => {
     const { program, query } = prometheus;

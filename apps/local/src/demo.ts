@@ -16,6 +16,7 @@ import {
 } from "@ringrift/installer/internal";
 import {
   commandName,
+  jobDetailSchema,
   nodeDetailSchema,
   type StatusDocument,
   statusDocumentSchema,
@@ -24,6 +25,7 @@ import {
 import { shellWord } from "@ringrift/protocol/internal";
 import { repairedNodeJobs } from "./demo/repair-scene.ts";
 import { scenes } from "./demo/scenes.ts";
+import { slowJob } from "./demo/slow-scene.ts";
 import { writeSlurm } from "./demo/slurm.ts";
 import type { Actor, Scene, Stage } from "./demo/stage.ts";
 import { writeYesterday } from "./demo/yesterday.ts";
@@ -84,7 +86,7 @@ function jobsOf(name: string, index: number): readonly SlurmJob[] {
   if (index < hostsOfRun) return [{ id: 88_121, name: "llama-70b", firstRank: index * gpusOfHost, run }];
   if (name === spareNode) return [];
   if (name === "gpu-10") return repairedNodeJobs;
-  return [{ id: 88_122, name: "eval", firstRank: (index % 2) * gpusOfHost }];
+  return name === "gpu-11" ? [slowJob] : [{ id: 88_122, name: "eval" }];
 }
 
 const rulesFile = join(directory, "rules.json");
@@ -103,6 +105,7 @@ const servers = serverPorts.map((port, index) => {
   return new ServiceProcess("demo-server", name, {
     ...common,
     RINGRIFT_RULES_FILE: rulesFile,
+    RINGRIFT_JOB_SPEED_WINDOW: "15",
     RINGRIFT_NODE_ID: name,
     RINGRIFT_HEALTH_SERVER_PORT: String(port),
     RINGRIFT_DATA_DIR: join(directory, name),
@@ -178,6 +181,7 @@ const stage: Stage = {
     for (const server of servers) server.signal("SIGHUP");
   },
   repairOf: async (node) => (await ask(`/v1/nodes/${node}`, nodeDetailSchema))?.repair,
+  speedOf: async (id) => (await ask(`/v1/jobs/${id}`, jobDetailSchema))?.job.progress?.speed,
   leader: async () => {
     const leaderId = (await status())?.cluster.leaderId ?? null;
     return servers.find(({ name }) => name === leaderId) ?? null;

@@ -5,8 +5,8 @@ import { actor, type Scene, type Stage } from "./stage.ts";
 const node = "gpu-10";
 /** They share the node's GPUs. The first survives the loss of a GPU, so the repair has to wait for it. */
 export const repairedNodeJobs = [
-  { id: 88_119, name: "sweep-a", gpus: 4 },
-  { id: 88_120, name: "sweep-b", gpus: 4 },
+  { id: 88_119, name: "sweep-a", gpus: 4, loggedStepSeconds: 1.2 },
+  { id: 88_120, name: "sweep-b", gpus: 4, loggedStepSeconds: 1.6 },
 ] as const;
 const jobSeconds = 5;
 const bootSeconds = 8;

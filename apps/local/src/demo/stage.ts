@@ -1,4 +1,5 @@
 import type { ServiceProcess } from "@ringrift/installer/internal";
+import type { JobProgress } from "@ringrift/protocol";
 import type { Repair } from "@ringrift/protocol/internal";
 import type { TrainingHost } from "../training-host/training-host.ts";
 import type { TrainingRun } from "../training-host/training-run.ts";
@@ -25,6 +26,7 @@ export interface Stage {
   /** Replaces the rules file of all servers. */
   setRules(rules: object): void;
   repairOf(node: string): Promise<Repair | undefined>;
+  speedOf(jobId: number): Promise<JobProgress["speed"]>;
   say(text: string): void;
 }
 

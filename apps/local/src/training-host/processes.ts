@@ -9,6 +9,8 @@ export interface SlurmJob {
   readonly firstRank?: number;
   /** Its ranks say how far they are; without it they say nothing. */
   readonly run?: TrainingRun;
+  /** It is unmodified, and prints a step to its output at this interval. */
+  readonly loggedStepSeconds?: number;
 }
 
 /** Processes that use one GPU: the rank, and its workers. */
@@ -58,7 +60,7 @@ export function startJob(tree: FileTree, job: SlurmJob, gpu: number, startTicks:
     });
   }
   const [pid] = pidsOfGpu(gpu);
-  tree.write({ [outputOf(job.id)]: "step 10 loss 2.41", [`proc/${pid}/fdinfo/2`]: "flags:\t0102001" });
+  tree.write({ [outputOf(job.id)]: "Starting training", [`proc/${pid}/fdinfo/2`]: "flags:\t0102001" });
   tree.link(`proc/${pid}/fd/3`, `/dev/nvidia${gpu}`);
   tree.link(`proc/${pid}/fd/2`, `${tree.root}/${outputOf(job.id)}`);
 }
@@ -66,6 +68,12 @@ export function startJob(tree: FileTree, job: SlurmJob, gpu: number, startTicks:
 /** The file that a job's stderr goes to, relative to the host's root. */
 export function outputOf(jobId: number): string {
   return `home/ada/slurm-${jobId}.out`;
+}
+
+/** A progress line in nanoGPT's format. */
+export function stepLine(step: number, stepSeconds: number): string {
+  const loss = 2 + 9 / (step + 1) ** 0.25 + 0.02 * Math.sin(step);
+  return `iter ${step}: loss ${loss.toFixed(4)}, time ${(stepSeconds * 1000).toFixed(2)}ms, mfu 41.20%\n`;
 }
 
 export function endJob(tree: FileTree, gpu: number): void {

@@ -13,6 +13,7 @@ import {
   pidsOfGpu,
   type SlurmJob,
   startJob,
+  stepLine,
   writeOtherProcesses,
   writeProcess,
 } from "./processes.ts";
@@ -155,6 +156,7 @@ export class TrainingHost {
     this.#usage = usageAfter(this.#usage, seconds, this.gpus, swing);
     this.#tree.overwrite(countersAt(this.#uptimeSeconds, this.#bootedAt, this.#usage));
     this.#tellSteps();
+    this.#printSteps(seconds);
     if (this.#seed === null || this.#uptimeSeconds - this.#variedAt < variesEverySeconds) return;
     this.#vary();
     this.#answer();
@@ -314,6 +316,19 @@ export class TrainingHost {
       gpu.work = work;
     }
     if (hasChanged) this.#answer();
+  }
+
+  /** Appends the steps that unmodified jobs have completed in the last tick to their output. */
+  #printSteps(tickSeconds: number): void {
+    for (const { id, loggedStepSeconds } of this.#jobs) {
+      if (loggedStepSeconds === undefined) continue;
+      const gpu = this.gpus.find(({ index, isUsed }) => isUsed && this.#jobOf(index).id === id);
+      if (gpu === undefined) continue;
+      const age = this.#uptimeSeconds - (this.#startTicks[gpu.index] ?? 0) / ticksPerSecond;
+      const step = Math.floor(age / loggedStepSeconds);
+      if (step > Math.floor((age - tickSeconds) / loggedStepSeconds))
+        appendFileSync(join(this.#tree.root, outputOf(id)), stepLine(step, loggedStepSeconds));
+    }
   }
 
   /** Moves the values of the GPUs and of the memory. */

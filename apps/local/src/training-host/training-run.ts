@@ -1,6 +1,10 @@
-const stepSeconds = 2;
-const stepsBefore = 18_000;
-const stepsOfCheckpoint = 60;
+interface Pace {
+  readonly stepSeconds: number;
+  readonly checkpointSteps: number;
+  readonly stepsBefore: number;
+}
+
+const usualLoaderShare = 0.03;
 /** Steps after a checkpoint during which it is written. */
 const stepsOfSaving = 5;
 const inProcessGroup = 8;
@@ -16,10 +20,19 @@ export interface RankProcess {
 /** A training over many hosts. Its ranks make each step together, and one that stands still holds up all others. */
 export class TrainingRun {
   readonly world: number;
-  #firstStepAt = monotonicSeconds() - stepsBefore * stepSeconds;
+  readonly #pace: Pace;
+  #stepSeconds: number;
+  /** As if all steps had taken as long as the current ones. */
+  #firstStepAt: number;
+  /** By rank: the extra loader time per step since step `from`, and its total until then. */
+  readonly #delays = new Map<number, { seconds: number; from: number; before: number }>();
+  #checkpoint = { step: -1, at: 0 };
   #heldUp: { readonly at: number; readonly by: number | null } | null = null;
 
-  constructor(world: number) {
+  constructor(world: number, pace: Pace = { stepSeconds: 2, checkpointSteps: 60, stepsBefore: 18_000 }) {
+    this.#pace = pace;
+    this.#stepSeconds = pace.stepSeconds;
+    this.#firstStepAt = monotonicSeconds() - pace.stepsBefore * pace.stepSeconds;
     this.world = world;
   }
 
@@ -29,11 +42,11 @@ export class TrainingRun {
   }
 
   get step(): number {
-    return Math.floor(((this.#heldUp?.at ?? monotonicSeconds()) - this.#firstStepAt) / stepSeconds);
+    return Math.floor(((this.#heldUp?.at ?? monotonicSeconds()) - this.#firstStepAt) / this.#stepSeconds);
   }
 
   get isSaving(): boolean {
-    return this.#heldUp === null && this.step % stepsOfCheckpoint < stepsOfSaving;
+    return this.#heldUp === null && this.step % this.#pace.checkpointSteps < stepsOfSaving;
   }
 
   /**
@@ -50,11 +63,26 @@ export class TrainingRun {
     this.#heldUp = null;
   }
 
+  /** From now on, each step waits this much longer for one rank's data. */
+  delayLoader(rank: number, seconds: number): void {
+    const [step, stepSeconds] = [this.step, this.#pace.stepSeconds + seconds];
+    this.#delays.set(rank, { seconds, from: step, before: this.#totalDelay(rank, step) });
+    this.#firstStepAt += step * (this.#stepSeconds - stepSeconds);
+    this.#stepSeconds = stepSeconds;
+  }
+
+  #totalDelay(rank: number, step: number): number {
+    const { seconds = 0, from = 0, before = 0 } = this.#delays.get(rank) ?? {};
+    return before + seconds * (step - from);
+  }
+
   /** What `ringrift.py` keeps in the file of a rank. */
   statusOf({ pid, startTicks, rank }: RankProcess): Buffer {
-    const { step } = this;
+    const [step, stepSeconds] = [this.step, this.#stepSeconds];
     const timeOf = (one: number): number => this.#firstStepAt + one * stepSeconds;
-    const saved = step - (step % stepsOfCheckpoint);
+    const saved = step - (step % this.#pace.checkpointSteps);
+    if (saved !== this.#checkpoint.step) this.#checkpoint = { step: saved, at: timeOf(saved) };
+    const savedAt = this.#checkpoint.at;
     const phase = rank === this.heldUpBy ? dataPhase : stepPhase;
     const status = Buffer.alloc(512);
     status.write("RINGRIFT");
@@ -66,9 +94,14 @@ export class TrainingRun {
     const times = [stepSeconds, stepSeconds, stepSeconds / 10, stepSeconds, Number.NaN];
     const loss = 40 / Math.sqrt(step);
     const state = [step, timeOf(step), step, phase, timeOf(step), ...times, loss, timeOf(step)];
-    const all = [step, ...state, saved, timeOf(saved), timeOf(saved), 0, Number.NaN, step];
+    const all = [step, ...state, saved, savedAt, savedAt, 0, Number.NaN, step];
     for (const [index, value] of all.entries()) status.writeDoubleLE(value, 32 + index * 8);
     status.writeUInt8(inProcessGroup, 184);
+    status.writeDoubleLE(
+      step * this.#pace.stepSeconds * usualLoaderShare + this.#totalDelay(rank, step),
+      208,
+    );
+    status.writeDoubleLE(timeOf(step), 216);
     return status;
   }
 }
