@@ -24,7 +24,7 @@ try {
     demo.output,
   );
   const { page } = await openPage(browser, "http://127.0.0.1:8890/", {
-    viewport: { width: 1366, height: 800 },
+    viewport: { width: 1366, height: 880 },
   });
   await page.getByRole("article").filter({ hasText: "fell off the bus" }).waitFor();
   // Until the curve, the map and the events are there as well.
@@ -32,13 +32,16 @@ try {
   await page
     .locator(".lately li")
     .filter({ hasText: /gpu-03.*fell off/ })
+    .first()
     .waitFor();
+  const logged = page.getByRole("row").filter({ hasText: "from log", hasNotText: "unknown" });
+  await logged.nth(1).waitFor();
   await save(page, "live-page.png");
   await page.setViewportSize({ width: 1366, height: 840 });
   // As where it is installed, and without the folder of this clone.
   await page.evaluate("delete document.documentElement.dataset.command");
   await page.goto("http://127.0.0.1:8890/#/jobs/88121");
-  await page.getByRole("heading", { name: /^Stuck for .+ rank 37/ }).waitFor({ timeout: 480_000 });
+  await page.getByRole("heading", { name: /^Stuck for .+ rank 37/ }).waitFor({ timeout: 720_000 });
   await page.getByRole("button", { name: "Acknowledge" }).waitFor();
   await save(page, "stuck-job.png");
 } finally {
