@@ -250,6 +250,14 @@ export const suites: readonly Suite[] = [
     needs: ["root", "PyTorch", "PyTorch 2", "Python 3.8", "Python 3.14"],
   },
   { name: "frameworks", tier: "full", include: platform("frameworks"), needs: ["training frameworks"] },
+  // Other tests would be real CPU contention.
+  {
+    name: "slow-jobs",
+    tier: "full",
+    include: platform("slow-jobs"),
+    needs: ["root", "cgroup v1", "PyTorch 2"],
+    isExclusive: true,
+  },
   // Agents of other suites would find its OOM kill in the kernel log.
   {
     name: "job-ends",

@@ -15,15 +15,17 @@ const script = fileURLToPath(new URL("hang.py", import.meta.url));
 const bin = condaPrograms("pytorch2");
 const gpusPerNode = 20;
 
-const stackNodes = ["gpu-1", "gpu-2"] as const;
-type Node = (typeof stackNodes)[number];
+type Node = `gpu-${number}`;
+type Environment = Readonly<Record<string, string>>;
 
 interface SimulatedGpu {
   readonly pid: number;
   readonly watts: number;
+  /** Halves the SM clock, for this clock event reason of nvidia-smi. */
+  readonly throttle?: string | undefined;
 }
 
-/** A server with a webhook receiver, and two agents that use the real py-spy on this host's processes. */
+/** A server with a webhook receiver, and agents that use the real py-spy on this host's processes. */
 export interface StackCluster {
   readonly directory: string;
   readonly server: string;
@@ -31,7 +33,7 @@ export interface StackCluster {
   readonly programs: readonly Program[];
   ringrift(...args: string[]): Promise<string>;
   /** Runs a program of the PyTorch 2 environment as part of a Slurm job. */
-  run(job: string, node: Node, program: string, args: readonly string[]): void;
+  run(job: string, node: Node, program: string, args: readonly string[], env?: Environment): void;
   /** Runs `hang.py` under one torchrun per node, and returns the PIDs by rank once it trains. */
   torchrun(
     job: string,
@@ -47,7 +49,12 @@ export interface StackCluster {
 }
 
 /** @param bundles The directory of the server and the agent. */
-export async function startStackCluster(bundles: string): Promise<StackCluster> {
+export async function startStackCluster(
+  bundles: string,
+  nodeCount = 2,
+  settings: Environment = {},
+): Promise<StackCluster> {
+  const stackNodes = Array.from({ length: nodeCount }, (_, index): Node => `gpu-${index + 1}`);
   const directory = mkdtempSync(join(tmpdir(), "ringrift-stacks-"));
   // The agent refuses a py-spy below /tmp, and conda installs it as group-writable.
   const trusted = mkdtempSync(join(dirname(dirname(bin)), "py-spy-"));
@@ -60,6 +67,7 @@ export async function startStackCluster(bundles: string): Promise<StackCluster> 
   const port = await freePort();
   const server = `http://127.0.0.1:${port}`;
   const common = {
+    ...settings,
     RINGRIFT_SERVERS: `ws://127.0.0.1:${port}/mesh`,
     RINGRIFT_DATA_DIR: join(directory, "data"),
   };
@@ -105,7 +113,7 @@ export async function startStackCluster(bundles: string): Promise<StackCluster> 
     async () => (await cli("notify", "add", "webhook", receiver.url).exited) === 0 || null,
   );
 
-  const run: StackCluster["run"] = (job, node, program, args) => {
+  const run: StackCluster["run"] = (job, node, program, args, more) => {
     const cwd = join(directory, job);
     mkdirSync(cwd, { recursive: true });
     const output = openSync(join(cwd, "output"), "a");
@@ -118,6 +126,7 @@ export async function startStackCluster(bundles: string): Promise<StackCluster> 
       GLOO_SOCKET_IFNAME: "lo",
       RINGRIFT_RUNS: join(directory, node),
       SLURM_JOB_ID: job,
+      ...more,
     };
     spawn(join(bin, program), args, { cwd, env, stdio: ["ignore", output, output] });
   };
@@ -172,6 +181,8 @@ function smiDocument(gpus: readonly SimulatedGpu[]): string {
       .replace(/<gpu_util>\d+/, `<gpu_util>${gpu === undefined ? 0 : 100}`)
       .replace(/<average_power_draw>[\d.]+/, `<average_power_draw>${gpu?.watts ?? 70}`)
       .replace(/<instant_power_draw>[\d.]+/, `<instant_power_draw>${gpu?.watts ?? 70}`)
+      .replace("<sm_clock>1410", gpu?.throttle === undefined ? "$&" : "<sm_clock>705")
+      .replace(`${gpu?.throttle}>Not Active`, `${gpu?.throttle}>Active`)
       .replace(/<process_info>[\s\S]*<\/process_info>/, (entry) =>
         gpu === undefined ? "" : entry.replace(/<pid>\d+/, `<pid>${gpu.pid}`),
       );
