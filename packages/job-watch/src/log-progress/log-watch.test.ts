@@ -60,11 +60,19 @@ function startAgent(before: readonly RememberedRank[] = []): void {
 }
 
 /** A simulated process whose stdout and stderr are these files. */
-async function start(files: readonly string[], fields: Partial<RankReading> = {}): Promise<KnownRank> {
+async function start(
+  files: readonly string[],
+  fields: Partial<RankReading> = {},
+  program = "python",
+): Promise<KnownRank> {
   const reading = readingOf(ranks.length, { rank: 0, startedAt: now(), ...fields });
   const directory = join(root, `proc/${reading.pid}`);
   for (const name of ["fd", "fdinfo", "task/1"]) mkdirSync(join(directory, name), { recursive: true });
-  writeFileSync(`${directory}/stat`, `${reading.pid} (python) S ${"0 ".repeat(18)}${reading.startTicks} 0 0`);
+  writeFileSync(
+    `${directory}/stat`,
+    `${reading.pid} (${program}) S ${"0 ".repeat(18)}${reading.startTicks} 0 0`,
+  );
+  writeFileSync(`${directory}/comm`, program);
   for (const [index, file] of files.entries()) {
     appendFileSync(join(root, file), "");
     symlinkSync(join(root, file), `${directory}/fd/${index + 1}`);
@@ -312,4 +320,14 @@ it("misses no step, checkpoint or finite loss among many similar lines", async (
     loss: 2.5,
     checkpoint: { step: 50 },
   });
+});
+
+it.each([
+  [[900], 7],
+  [[900, 901], undefined],
+])("follows the Ray actor that prints verl's steps, if there is only one: %j", async (pids, step) => {
+  for (const pid of pids) await start([`${pid}.out`], { pid }, "ray::TaskRunner");
+  ranks = [];
+  await start(["worker.out"], {}, "ray::WorkerDict");
+  expect((await pollAfter("step:7 - actor/pg_loss:-0.02 - timing_s/step:9.5\n", "900.out"))?.step).toBe(step);
 });

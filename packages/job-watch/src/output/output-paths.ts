@@ -1,7 +1,7 @@
 import { readdirSync, readlinkSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { followLinks, hostTrees, parseProcessState } from "@ringrift/probe-kit/internal";
+import { followLinks, hostTrees, type ProcessState, parseProcessState } from "@ringrift/probe-kit/internal";
 import { trainerName } from "../ends/launches.ts";
 import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
 import { isSameRun, type KnownRank } from "../ranks/known-rank.ts";
@@ -23,6 +23,7 @@ const maxLaunchers = 3;
 const maxDescriptors = 16;
 /** srun forks a helper with the same name. */
 const processesPerSrun = 2;
+const verlNames = { worker: "ray::WorkerDict", trainers: ["ray::TaskRunner", "ray::main_task"] };
 const ticksPerSecond = 100;
 /** The ranks of a job start together, and need only one pass over all processes. */
 const relaysFreshMs = 1000;
@@ -36,7 +37,14 @@ export function createOutputPaths(
   const trees = hostTrees(hostRoot);
   const { procRoot } = trees;
   const owners = createProcessOwners(trees);
-  let relays = { at: Number.NEGATIVE_INFINITY, tee: [] as number[], srun: [] as number[] };
+  const stateOf = (pid: number): ProcessState | null =>
+    parseProcessState(readRecord(`${procRoot}/${pid}/stat`));
+  let relays = {
+    at: Number.NEGATIVE_INFINITY,
+    tee: [] as number[],
+    srun: [] as number[],
+    verl: [] as number[],
+  };
 
   const targetOf = (pid: number, fd: number | string): string => {
     try {
@@ -60,9 +68,9 @@ export function createOutputPaths(
     startTicks,
   }: KnownRank): readonly { pid: number; leadSeconds: number }[] {
     const found = [];
-    let state = meeting === undefined ? null : parseProcessState(readRecord(`${procRoot}/${pid}/stat`));
+    let state = meeting === undefined ? null : stateOf(pid);
     while (state !== null && found.length < maxLaunchers) {
-      state = parseProcessState(readRecord(`${procRoot}/${state.parent}/stat`));
+      state = stateOf(state.parent);
       if (state === null || !trainerName.test(state.name)) break;
       found.push({ pid: state.pid, leadSeconds: (startTicks - state.startTicks) / ticksPerSecond });
       // Above torchrun or DeepSpeed, a Python process may run other jobs too.
@@ -74,12 +82,21 @@ export function createOutputPaths(
   function findRelays({ meeting, gpus, status }: KnownRank): typeof relays {
     const isScript = meeting === undefined && gpus.length === 0 && status === null;
     if (performance.now() - relays.at < (isScript ? relaysFreshForScriptsMs : relaysFreshMs)) return relays;
-    relays = { at: performance.now(), tee: [], srun: [] };
+    relays = { at: performance.now(), tee: [], srun: [], verl: [] };
     for (const pid of listProcesses(procRoot)) {
       const name = readRecord(`${procRoot}/${pid}/comm`).trim();
       if (name === "tee" || name === "srun") relays[name].push(pid);
+      if (verlNames.trainers.includes(name)) relays.verl.push(pid);
     }
     return relays;
+  }
+
+  /** verl prints its steps in a Ray process without a GPU, which is a sibling of the workers. */
+  function verlOutput(rank: KnownRank): readonly string[] {
+    const own = stateOf(rank.pid);
+    if (own?.name !== verlNames.worker) return [];
+    const trainers = findRelays(rank).verl.filter((pid) => stateOf(pid)?.parent === own.parent);
+    return trainers.length === 1 ? trainers.flatMap((pid) => filesOf(pid, [1])) : [];
   }
 
   function descriptorsOf(pid: number): readonly string[] {
@@ -119,7 +136,7 @@ export function createOutputPaths(
 
   return async (rank, signal) => {
     const { pid, startTicks } = rank;
-    const isAlive = parseProcessState(readRecord(`${procRoot}/${pid}/stat`))?.startTicks === startTicks;
+    const isAlive = stateOf(pid)?.startTicks === startTicks;
     const launchers = isAlive ? launchersOf(rank) : [];
     const writers = isAlive ? [pid, ...launchers.map((launcher) => launcher.pid)] : [];
     const leadSeconds = launchers.at(-1)?.leadSeconds ?? 0;
@@ -130,6 +147,7 @@ export function createOutputPaths(
     return [
       ...paths("rank", isAlive ? filesOf(pid, [1, 2]) : []),
       ...paths("relay", relayed),
+      ...paths("relay", isAlive ? verlOutput(rank) : []),
       ...paths(...piped),
       ...paths(isAlive && launchers.length === 0 ? "container" : "relay", await containerLog(hostRoot, rank)),
     ];
