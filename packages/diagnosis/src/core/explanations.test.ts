@@ -330,3 +330,11 @@ it("keeps the last frame in the user's code", () => {
   );
   expect(scan(log)[0]?.location).toEqual({ file: "/app/data.py", line: 31, function: "load" });
 });
+
+it.each(["/app/ringrift.py", "ringrift.py"])("does not count %s as the user's code", (file) => {
+  const log = raisedIn("torch/utils/data/dataloader.py", "__next__", first).replace(
+    "main()",
+    `main()\n  File "/app/with_ringrift.py", line 31, in main\n  File "${file}", line 155, in __next__`,
+  );
+  expect(scan(log)[0]?.location?.file).toBe("/app/with_ringrift.py");
+});

@@ -82,9 +82,9 @@ function reachOf(file: string, name: string): Reach {
   return isMain ? "top" : "unknown";
 }
 
-/** Installed packages and their launchers, the standard library, and generated code. */
+/** Installed packages and their launchers, the standard library, generated code, and a copy of our Python client. */
 const libraryFile =
-  /-packages[\\/]|[\\/]lib(?:64)?[\\/]python[\d.]+t?[\\/]|\\lib\\|\/bin\/[\w-]+$|^<(?!stdin|ipython)|\.p(?:yx|xi)$|torchinductor_/i;
+  /-packages[\\/]|[\\/]lib(?:64)?[\\/]python[\d.]+t?[\\/]|\\lib\\|\/bin\/[\w-]+$|^<(?!stdin|ipython)|\.p(?:yx|xi)$|torchinductor_|(?:^|[\\/])ringrift\.py$/i;
 
 export interface Frame {
   readonly text: string;
