@@ -16,8 +16,17 @@ const messages: readonly CheckpointMessage[] = [
     awaitsStep: true,
   },
   { format: "torchtitan", pattern: /Finished saving the checkpoint/ },
-  { format: "deepspeed", pattern: /Checkpoint global_step(\d{1,12}) is ready now/, awaitsStep: true },
-  { format: "nanogpt", pattern: /\bsaving checkpoint to /, awaitsStep: true },
+  // Since 0.17.1, DeepSpeed prints only the start.
+  {
+    format: "deepspeed",
+    pattern: /\[Torch\] Checkpoint global_step(\d{1,12}) is (?:ready|about to|begin to) /,
+    awaitsStep: true,
+  },
+  {
+    format: "nanogpt",
+    pattern: /\bsaving checkpoint to |Writing checkpoint at step (\d{1,12})\b/,
+    awaitsStep: true,
+  },
   { format: "verl", pattern: / - timing_s\/save_checkpoint:/ },
 ];
 

@@ -11,7 +11,7 @@ interface LineFormat {
 
 const megatronLoss = labelled(/\| (?:lm[ _-])?loss[:=]?/);
 const lossScale = labelled(/\| loss[ _]scale[:=]?/);
-const titanLoss = labelled(/ loss:/);
+const plainLoss = labelled(/ loss:/);
 const verlLoss = labelled(/ - (?:actor\/pg_loss|train\/loss):/);
 const anyLoss: LineFormat["read"] = (text) => ({ loss: trainingLossIn(text) });
 
@@ -32,7 +32,7 @@ function readMegatron(text: string): ReturnType<LineFormat["read"]> {
 
 /** Pipeline stages other than the last print a placeholder: 0, or a multiple of -1. */
 function readTitan(text: string): ReturnType<LineFormat["read"]> {
-  const loss = lossIn(text, titanLoss);
+  const loss = lossIn(text, plainLoss);
   return { loss: typeof loss === "number" && loss <= 0 ? null : loss };
 }
 
@@ -53,8 +53,12 @@ const lineFormats: readonly LineFormat[] = [
     read: (text) => ({ loss: lossIn(text, verlLoss) }),
   },
   { format: "deepspeed", step: /\[Rank 0\] step=([1-9]\d{0,11}), skipped=/, read: () => ({ loss: null }) },
-  // The pipeline engine.
-  { format: "deepspeed", step: /\bsteps: (\d{1,12}) loss: .{1,60} iter time \(s\)/, read: anyLoss },
+  // The pipeline engine. The model's additional losses follow the main one.
+  {
+    format: "deepspeed",
+    step: /\bsteps: (\d{1,12}) loss: .{1,400} iter time \(s\)/,
+    read: (text) => ({ loss: lossIn(text, plainLoss) }),
+  },
   // nanoGPT, lit-llama and TinyLlama.
   {
     format: "nanogpt",
@@ -66,7 +70,7 @@ const lineFormats: readonly LineFormat[] = [
   // build-nanogpt, llm.c and nanochat.
   {
     format: "nanogpt",
-    step: /\bstep {1,8}(\d{1,12})(?:\/\d{1,12})?(?: \([\d.]{1,6}%\))? \| (?:train )?loss.{1,160}tok\/s/,
+    step: /\bstep {1,8}(\d{1,12})(?:\/\d{1,12})?(?: \([\d.]{1,6}%\))?(?: \| (?:train )?|: train )loss.{1,160}tok\/s/,
     read: anyLoss,
   },
   // llama2.c.

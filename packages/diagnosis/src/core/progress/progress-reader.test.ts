@@ -82,6 +82,13 @@ it.each([
   ],
   ["step:N/90 train_loss:1.5 train_time:9ms step_avg:nanms", "nanogpt"],
   ["step 0000N (1.00%) | loss: 1.5 | dt: 4ms | tok/sec: 9", "nanogpt"],
+  ["step    N/90 | train loss 1.500000 | norm 2.0 | lr 1.00e-04 | (9.10 ms | 900 tok/s)", "nanogpt"],
+  ["step    N/90: train loss 1.500000 (9.100000 ms, 900 tok/s)", "nanogpt"],
+  ["step N: train loss 1.500000 (took 9.100000 ms)", "generic"],
+  [
+    `steps: N loss: 1.5000 ${"router_loss: 0.1000 ".repeat(3)}total_loss: 9.0 iter time (s): 0.5`,
+    "deepspeed",
+  ],
   ["N | loss 1.5 | lr 1e-4 | 9.1ms | mfu 3%", "nanogpt"],
   ["step:N - train/loss:np.float64(1.5) - train/lr:0.1", "verl"],
   ["Epoch 2/9 ━━━╸━━ N/90 0:00:12 • 0:00:28 2.50it/s v_num: 0 train/loss: 1.500", "lightning"],
@@ -144,6 +151,18 @@ it("tells Megatron's hidden NaN from fp16 overflow", () => {
   expect(read(after("lm loss: 0.0E+00 | loss scale: 4096.0", 1, 0))?.loss).toBe(2);
 });
 
+it("follows llm.c through a checkpoint and into C's negative NaN", () => {
+  const line = (step: number, loss = "1.500000"): string =>
+    `step   ${step}/90 | loss ${loss} (+nanz)| norm 2.0000 (+nanz)| lr 1.00e-04 | 9.10 ms | 40.0% bf16 MFU | 900 tok/s\n`;
+  const log = `${line(20)}val loss 9.000000\nWriting checkpoint at step 20\n`;
+  expect(read(log)).toMatchObject({ format: "nanogpt", step: 20, loss: 1.5, checkpointStep: null });
+  expect(read(log + line(21) + steps(22, 26, (step) => line(step, "   -nan")))).toMatchObject({
+    step: 26,
+    isLossPersistentlyInvalid: true,
+    validCheckpointStep: 20,
+  });
+});
+
 describe("Lightning", () => {
   const at = (epoch: number, step: number, metrics = ""): string =>
     bar(step, 50, `Epoch ${epoch}:`, `${metrics}, v_num=0`);
@@ -178,6 +197,8 @@ describe("checkpoints", () => {
     ["verl", "step:20 - actor/pg_loss:1 - timing_s/save_checkpoint:3", 20],
     ["trainer", "Saving model checkpoint to out/checkpoint-20", null],
     ["deepspeed", "[Torch] Checkpoint global_step20 is ready now!", null],
+    ["deepspeed", "[Rank 0] [Torch] Checkpoint global_step20 is about to be saved!", null],
+    ["deepspeed", "[Rank 0] [Torch] Checkpoint global_step20 is begin to save!", null],
     ["nanogpt", "step 20: train loss 2.1, val loss 2.2\nsaving checkpoint to out", null],
   ] as const)("counts one of %s once it is complete", (format, message, atOnce) => {
     const log = print[format](20) + `${message}\n`.repeat(2);
