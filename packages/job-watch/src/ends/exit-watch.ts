@@ -4,7 +4,7 @@ import type { ReadPodEnd } from "@ringrift/scheduler/internal/job-ends";
 import { createLogWatch } from "../log-progress/log-watch.ts";
 import { createJobOutputs } from "../output/job-outputs.ts";
 import { scanReportedErrors } from "../output/scan-output.ts";
-import { isRank, isSameProcess, isSameRun, type KnownRank, rememberedRank } from "../ranks/known-rank.ts";
+import { isRank, isSameRun, type KnownRank, processIndex, rememberedRank } from "../ranks/known-rank.ts";
 import { type RunEnd, takeEndedRuns } from "../ranks/run-end.ts";
 import { RunEnds, withFaults } from "../ranks/run-ends.ts";
 import { nextEndedJobs } from "./ended-jobs.ts";
@@ -129,8 +129,9 @@ export function createExitWatch(options: ExitWatchOptions): ExitWatch {
     },
     async look({ known, ended, superseded, bootedAt }, node, now, signal) {
       const running = known.filter(({ process }) => process !== "ended");
+      const findSeen = processIndex(seen);
       for (const rank of running)
-        if (now - (rank.startedAt ?? 0) < startupSeconds || !seen.some((one) => isSameProcess(one, rank)))
+        if (now - (rank.startedAt ?? 0) < startupSeconds || findSeen(rank) === undefined)
           await outputs?.hold(rank, signal);
       seen = running;
       holders.update(node, [known, ...ended, ...superseded].flat());

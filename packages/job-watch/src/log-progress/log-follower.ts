@@ -99,7 +99,7 @@ export class LogFollower {
     if (!datesOnlyLastLine) {
       const { printed } = this.#progress;
       // Epoch lengths and invalid losses are counted line by line.
-      const isSteady = printed?.epoch === null && typeof printed.loss !== "string";
+      const isSteady = printed?.epoch === null && printed.step !== null && typeof printed.loss !== "string";
       this.#parser.push(isSteady ? withoutRepeatedLines(text) : text, stream);
       return;
     }

@@ -63,6 +63,14 @@ export function isSameProcess(
   return a.pid === b.pid && a.startTicks === b.startTicks;
 }
 
+/** Finds a process among these without a linear search. */
+export function processIndex(
+  ranks: readonly KnownRank[],
+): (process: Pick<KnownRank, "pid" | "startTicks">) => KnownRank | undefined {
+  const byPid = Map.groupBy(ranks, ({ pid }) => pid);
+  return (process) => byPid.get(process.pid)?.find((rank) => isSameProcess(rank, process));
+}
+
 export function isSameRun(
   { owner: a }: Pick<KnownRank, "owner">,
   { owner: b }: Pick<KnownRank, "owner">,

@@ -8,6 +8,7 @@ import {
   isSameRun,
   type KnownRank,
   killedForMemory,
+  processIndex,
   type RankReading,
   seenRank,
   toNodeRank,
@@ -53,13 +54,15 @@ export function observeRanks(
   { readings, lastWords, outOfMemory, gpus }: Look,
   now: number,
 ): readonly KnownRank[] {
+  const findKnown = processIndex(known);
   const seen = readings.slice(0, maxRunsPerNode * maxRanksPerRun).map((reading) => {
-    const before = known.find((rank) => isSameProcess(rank, reading));
+    const before = findKnown(reading);
     const gpu = gpus.find(({ busId }) => busId === reading.gpus[0]);
     return seenRank(before, reading, gpu, now);
   });
+  const findSeen = processIndex(seen);
   const gone = known
-    .filter((rank) => !seen.some((other) => isSameProcess(rank, other)))
+    .filter((rank) => findSeen(rank) === undefined)
     .map((rank) => endedRank(rank, lastWords(rank), now))
     // The kernel log may be read after the process is gone.
     .map((rank) => (outOfMemory.has(rank.pid) ? { ...rank, end: killedForMemory } : rank))

@@ -5,7 +5,14 @@ import type { OwnedProcess } from "../owners/process-owner.ts";
 import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
 import { createCpuDelayReader } from "./cpu-delays.ts";
 import { createUsageReader } from "./job-usage.ts";
-import { isSameProcess, isSameRun, type KnownRank, type RankReading, stepsSeconds } from "./known-rank.ts";
+import {
+  isSameProcess,
+  isSameRun,
+  type KnownRank,
+  processIndex,
+  type RankReading,
+  stepsSeconds,
+} from "./known-rank.ts";
 import { hasJoined } from "./meeting-socket.ts";
 import { sortOutImporters, withoutHelpers } from "./rank-helper.ts";
 import type { Usage } from "./rank-work.ts";
@@ -68,10 +75,10 @@ export function createRankReader(
     { known, now }: Known,
     signal: AbortSignal,
   ): Promise<ReadonlyMap<number, Usage>> {
+    const resting = known.filter(({ load }) => load?.kind === "idle" || load?.kind === "weak");
     const rests = (one: RankReading): boolean =>
-      known.some(
-        (rank) => isSameProcess(rank, one) && (rank.load?.kind === "idle" || rank.load?.kind === "weak"),
-      ) && ranks.some((other) => other !== one && isSameRun(one, other));
+      resting.some((rank) => isSameProcess(rank, one)) &&
+      ranks.some((other) => other !== one && isSameRun(one, other));
     const still = ranks.filter((one) =>
       one.status === null ? rests(one) : silentSeconds(one, now) > stepsSeconds,
     );
@@ -98,8 +105,9 @@ export function createRankReader(
     // Elsewhere, nvidia-smi numbers them in another way.
     const onGpus = smiProcRoot === procRoot ? gpusByProcess(jobs) : new Map<number, readonly string[]>();
     const pids = new Set([...onGpus.keys(), ...statuses.keys(), ...known.map(({ pid }) => pid)]);
+    const findKnown = processIndex(known);
     const all = [...(await owners.read(pids, signal))].flatMap(([pid, process]): RankReading[] => {
-      const before = known.find((rank) => isSameProcess(rank, { ...process, pid }));
+      const before = findKnown({ pid, startTicks: process.startTicks });
       if (!onGpus.has(pid) && !statuses.has(pid) && before === undefined) return [];
       const gpus = onGpus.get(pid) ?? before?.gpus ?? [];
       const start = before?.startedAt ?? Math.round(bootedAt + process.startTicks / ticksPerSecond);
@@ -120,7 +128,8 @@ export function createRankReader(
         resources: delays.get(one.pid),
         hasJoined: await joined(one, now, signal),
       });
-    return { readings, onGpus, strangers: all.filter((one) => !readings.some(({ pid }) => pid === one.pid)) };
+    const kept = new Set(readings.map(({ pid }) => pid));
+    return { readings, onGpus, strangers: all.filter(({ pid }) => !kept.has(pid)) };
   };
 }
 
