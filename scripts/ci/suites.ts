@@ -283,6 +283,13 @@ export const suites: readonly Suite[] = [
     isExclusive: true,
   },
   {
+    name: "log-progress",
+    tier: "full",
+    include: platform("log-progress hung-job-output"),
+    needs: ["root", "cgroup v1", "training frameworks", "munged", "slurmctld", "slurmd", "srun"],
+    isExclusive: true,
+  },
+  {
     name: "job-owners",
     tier: "full",
     include: platform("job-owners"),

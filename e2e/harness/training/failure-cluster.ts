@@ -38,7 +38,8 @@ export interface FailureCluster {
   stop(): Promise<void>;
 }
 
-export async function startFailureCluster(): Promise<FailureCluster> {
+/** @param checkSeconds The agent's `healthCheckInterval`. */
+export async function startFailureCluster(checkSeconds: number = 5): Promise<FailureCluster> {
   const directory = mkdtempSync(join(tmpdir(), "ringrift-failures-"));
   const at = (name: string): string => join(directory, name);
   for (const name of ["slurm", "work"]) mkdirSync(at(name));
@@ -83,7 +84,7 @@ export async function startFailureCluster(): Promise<FailureCluster> {
     RINGRIFT_RUNS: at("runs"),
     RINGRIFT_AGENT_PORT: "0",
     RINGRIFT_KMSG: at("kernel.log"),
-    RINGRIFT_HEALTH_CHECK_INTERVAL: "5",
+    RINGRIFT_HEALTH_CHECK_INTERVAL: String(checkSeconds),
     RINGRIFT_NVIDIA_SMI: join(fixtures, "nvidia-smi-replayer.mjs"),
     NVIDIA_SMI_REPLAY_FILE: at("smi.xml"),
   });

@@ -13,6 +13,7 @@ import { join } from "node:path";
 import type { RememberedRank } from "@ringrift/protocol";
 import type { LogProgress } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { composeOutcome } from "../ends/job-outcome.ts";
 import { createFileReader } from "../output/file-reader.ts";
 import * as heldFiles from "../output/held-file.ts";
 import { createJobOutputs, type JobOutputs } from "../output/job-outputs.ts";
@@ -330,4 +331,18 @@ it.each([
   ranks = [];
   await start(["worker.out"], {}, "ray::WorkerDict");
   expect((await pollAfter("step:7 - actor/pg_loss:-0.02 - timing_s/step:9.5\n", "900.out"))?.step).toBe(step);
+});
+
+it("records a logged step apart from the reported one, which servers compare with that of a hang", async () => {
+  await start(["log"]);
+  await pollAfter(steps(1, 5) + saved(5) + steps(6) + steps(7, 40, "nan"));
+  const group = [exit(0)];
+  const output = { status: "read", logs: [], progress: (await watch.finish(group)) as LogProgress } as const;
+  expect(composeOutcome({ group, output, hasRestarted: false, faults: [], said: null })).toMatchObject({
+    step: null,
+    log: { step: 40 },
+    loss: "NaN",
+    invalidLossSeconds: 10,
+    validCheckpointStep: 5,
+  });
 });

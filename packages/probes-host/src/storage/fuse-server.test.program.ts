@@ -1,13 +1,15 @@
 // A file system of "another host" for tests: node fuse-server.test.program.ts FOLDER TOTAL_BLOCKS FREE_BLOCKS [SOURCE]
 // It mounts itself with the program mount, as root, and answers only how much room it has. Stopped with SIGSTOP, it hangs as a server does.
 // While there is a file FOLDER.hold it keeps the questions that it has read. Who asked cannot even be killed then.
+// Mounted on a regular file, it is an empty file.
 import { spawnSync } from "node:child_process";
-import { existsSync, openSync, readSync, writeSync } from "node:fs";
+import { existsSync, openSync, readSync, statSync, writeSync } from "node:fs";
 
 const [folder = "", total = "0", free = "0", source = ""] = process.argv.slice(2);
+const mode = statSync(folder).isFile() ? 0o100000 : 0o40000;
 const device = openSync("/dev/fuse", "r+");
 // Without a source it belongs to a user, and other agents of this machine leave it alone.
-const options = `fd=3,rootmode=40000,user_id=${source === "" ? 1000 : 0},group_id=0,allow_other`;
+const options = `fd=3,rootmode=${mode.toString(8)},user_id=${source === "" ? 1000 : 0},group_id=0,allow_other`;
 const mounted = spawnSync("mount", ["-i", "-t", "fuse.share", "-o", options, source || "test", folder], {
   stdio: ["ignore", "inherit", "inherit", device],
 });
@@ -29,7 +31,7 @@ function answerTo(call: number): Buffer | null {
   if (call === calls.getAttributes) {
     const body = Buffer.alloc(104);
     body.writeBigUInt64LE(1n, 16);
-    body.writeUInt32LE(0o40755, 16 + 60);
+    body.writeUInt32LE(mode | 0o755, 16 + 60);
     body.writeUInt32LE(2, 16 + 64);
     return body;
   }
