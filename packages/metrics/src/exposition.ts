@@ -28,15 +28,14 @@ export function* expositionParts(
   for (const family of mergeByName(format === "text" ? families : withAllowedTypes(families))) {
     // In OpenMetrics a gauge `x` and a counter `x_total` would be one family of two types.
     const headName = format === "openmetrics" ? openMetricsName(family.name, family.type) : family.name;
-    if (headed.has(headName)) continue;
+    if (headed.has(headName) || family.samples.length + family.texts.length === 0) continue;
     const seen = new Set<string>();
-    const lines = yield* sampleLines(family, seen);
+    const lines = family.samples.length === 0 ? [] : yield* sampleLines(family, seen);
     const texts = seen.size === 0 ? family.texts : family.texts.map((text) => withoutSeries(text, seen));
     if (lines.length === 0 && texts.every((text) => text === "")) continue;
     headed.add(headName);
-    yield header(family, format);
-    yield lines.join("");
-    yield* texts;
+    yield header(family, format) + lines.join("") + (texts[0] ?? "");
+    for (let index = 1; index < texts.length; index += 1) yield texts[index] ?? "";
   }
   if (format === "openmetrics") yield "# EOF\n";
 }
@@ -47,6 +46,7 @@ export function writeExposition(families: readonly MetricFamily[], format: Expos
 }
 
 const samplesPerPart = 1000;
+const metricName = /^[a-zA-Z_:][a-zA-Z0-9_:]*$/;
 const plainLabelName = /^(?!__)[a-zA-Z_][a-zA-Z0-9_]*$/;
 const plainLabelValue = /^[\w .:/+-]*$/;
 
@@ -73,17 +73,17 @@ function mergeByName(families: readonly MetricFamily[]): Merged[] {
   const byName = new Map<string, Merged>();
   for (const family of families) {
     const name = fullName(family);
-    if (!/^[a-zA-Z_:][a-zA-Z0-9_:]*$/.test(name)) continue;
+    if (!metricName.test(name)) continue;
     let merged = byName.get(name);
     if (merged === undefined) {
       const { type, help, unit } = family;
       merged = { name, type, help, unit, samples: [], texts: [] };
       byName.set(name, merged);
     } else if (merged.type !== family.type) continue;
-    merged.samples.push(family.samples);
-    for (const text of family.texts ?? []) merged.texts.push(text);
+    if (family.samples.length > 0) merged.samples.push(family.samples);
+    if (family.texts !== undefined) for (const text of family.texts) merged.texts.push(text);
   }
-  return [...byName.values()].sort((left, right) => compare(left.name, right.name));
+  return [...byName.keys()].sort().map((name) => byName.get(name) as Merged);
 }
 
 function withoutSeries(text: string, unwanted: ReadonlySet<string>): string {
@@ -98,14 +98,14 @@ function fullName({ name, type, keepsName }: MetricFamily): string {
   return name;
 }
 
-function header({ name, type, help, ...family }: Merged, format: ExpositionFormat): string {
+function header({ name, type, help, unit: declaredUnit }: Merged, format: ExpositionFormat): string {
   const trimmed = help.toWellFormed().trim();
   const text = escapeBackslashes(trimmed === "" ? name : trimmed);
   if (format === "text") {
     return `# HELP ${name} ${text}\n# TYPE ${name} ${textType(type)}\n`;
   }
   const bare = openMetricsName(name, type);
-  const unit = family.unit ?? unitOf(name);
+  const unit = declaredUnit ?? unitOf(name);
   const unitLine = unit !== undefined && bare.endsWith(`_${unit}`) ? `# UNIT ${bare} ${unit}\n` : "";
   return `# HELP ${bare} ${text.replaceAll('"', '\\"')}\n# TYPE ${bare} ${type}\n${unitLine}`;
 }
@@ -122,8 +122,8 @@ function openMetricsName(name: string, type: MetricType): string {
 
 // These two are most of what an agent does when it is scraped. It runs without optimizing compilers, where each step of an
 // iterator is an object: hence loops over indexes.
-function* sampleLines({ name, type, ...merged }: Merged, seen: Set<string>): Generator<"", string[]> {
-  const samples = merged.samples.flat();
+function* sampleLines({ name, type, samples: lists }: Merged, seen: Set<string>): Generator<"", string[]> {
+  const samples = lists.length === 1 ? (lists[0] ?? []) : lists.flat();
   const lines: string[] = [];
   let inOrder = true;
   for (let index = 0; index < samples.length; index += 1) {
@@ -191,9 +191,4 @@ function numberText(value: number): string {
   if (Number.isNaN(value)) return "NaN";
   if (value === Infinity) return "+Inf";
   return value === -Infinity ? "-Inf" : String(value);
-}
-
-function compare(left: string, right: string): number {
-  if (left === right) return 0;
-  return left < right ? -1 : 1;
 }

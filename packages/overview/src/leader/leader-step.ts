@@ -93,7 +93,7 @@ export function createLeaderStep(
       alert(facts);
       if (isLeader) share(decide(facts));
     }
-    if (isAwake) recordGate();
+    if (isAwake) recordGate(mesh);
     // The others keep the history of the cluster, and would take over what this server saw from outside.
     if (isLeader || (isAlone && !standsAside(mesh))) events.recordPending();
     callListeners();
@@ -275,8 +275,8 @@ export function createLeaderStep(
 
   // Tell.
 
-  function recordGate(): void {
-    const { state, reasons } = known.gate();
+  function recordGate(mesh: MeshStatus): void {
+    const { state, reasons } = known.gate(mesh);
     if (state === gateState) return;
     gateState = state;
     events.add({ name: state === "paused" ? "PIPELINE_PAUSED" : "PIPELINE_RESUMED", data: { reasons } });

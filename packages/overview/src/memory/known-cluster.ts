@@ -219,9 +219,9 @@ export class KnownCluster {
     return { ...list, jobs: list.jobs.map((row) => this.latestAttempts.addTo(row)) };
   }
 
-  gate(): CurrentGate {
+  gate(mesh?: MeshStatus): CurrentGate {
     if (this.isServer) return this.decision.gate(this.nowSeconds());
-    const { gate } = this.#options.mesh();
+    const { gate } = mesh ?? this.#options.mesh();
     return gateNow(gate, (gate?.ageMs ?? 0) / 1000);
   }
 

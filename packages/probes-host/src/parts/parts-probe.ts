@@ -71,6 +71,8 @@ export const partsCheck: Check<PartsProbeOptions> = {
   start,
 };
 
+const controllerPollSeconds = 2;
+
 function start(options: PartsProbeOptions): Started {
   const { sysRoot, parts, nowSeconds, readSlots = createSlotReader(options) } = options;
   const checkMemory = createMemoryCheck(options, parts);
@@ -86,6 +88,14 @@ function start(options: PartsProbeOptions): Started {
   let links: readonly PciLink[] = [];
   let acsPorts: readonly string[] = [];
   let linksDueAt = Number.NEGATIVE_INFINITY;
+  let listedAt = Number.NEGATIVE_INFINITY;
+
+  function haveControllersChanged(): boolean {
+    if (controllers === "" || nowSeconds() - listedAt < controllerPollSeconds) return false;
+    if (controllers !== listControllers(sysRoot)) return true;
+    listedAt = nowSeconds();
+    return false;
+  }
 
   async function checkLinks(slots: Slots, signal: AbortSignal): Promise<readonly Fault[]> {
     if (nowSeconds() >= linksDueAt) {
@@ -111,8 +121,7 @@ function start(options: PartsProbeOptions): Started {
   };
 
   return {
-    isOutdated: () =>
-      judgedLoss !== lostDevices.current || (controllers !== "" && controllers !== listControllers(sysRoot)),
+    isOutdated: () => judgedLoss !== lostDevices.current || haveControllersChanged(),
     isSaidOutright: ({ kind, severity }) => sawLoss && kind === "drive_missing" && severity === "critical",
     async check(signal) {
       // Set first, so that a failing run is not repeated at once.
