@@ -40,7 +40,8 @@ export function composeJobDetail(parts: JobDetailParts): JobDetail {
   const ranks = (job?.run.ranks ?? []).map(
     (rank, index): JobRank => ({
       ...jobRank(rank, job as RunningJob, gpus.get(`${rank.node} ${rank.gpu}`), nowSeconds, shown),
-      loaderShare: parts.loaderShares?.[index] ?? null,
+      // It covers only completed steps, so it would contradict a rank that is blocked in its loader.
+      loaderShare: row.progress?.since === null ? (parts.loaderShares?.[index] ?? null) : null,
       ...(isListed(job?.slowdown?.cause, rank) && { tone: "warning" }),
       ...(waiting.has(rank) && { doing: "waiting for other ranks" }),
     }),

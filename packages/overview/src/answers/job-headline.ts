@@ -151,7 +151,7 @@ function lossText(progress: JobProgress, wallSeconds: number, invalidSeconds: nu
   const value =
     typeof loss === "number" ? Number(loss.toPrecision(4)) : `${loss} for ${durationText(invalidSeconds)}`;
   const source = logSourceText(progress, "loss", wallSeconds);
-  return [`loss ${value}${source && ` (${source})`}`];
+  return [`loss ${value}${source === logSourceText(progress, "step", wallSeconds) ? "" : ` (${source})`}`];
 }
 
 function savedText({ checkpoint, step, loss, log }: JobProgress, wallSeconds: number): readonly string[] {

@@ -86,7 +86,7 @@ export function stepText({ step, stepsPerMinute, log, speed }: JobProgress): str
 export function logSourceText(progress: JobProgress | null, value: "step" | "loss", now: number): string {
   if (progress?.log === undefined || progress[value] === null) return "";
   const at = value === "step" ? progress.stepAt : progress.log.lossAt;
-  return at === null ? "from log" : `from log, ${durationText(Math.max(0, now - at))} ago`;
+  return at === null ? "from log" : `from log, ${durationText(Math.max(1, Math.round(now - at)))} ago`;
 }
 
 /** "38% slower for 12 min: rank 12 on gpu-07 is waiting for data", with the duration only if `now` is given. Empty if not slow. */

@@ -330,6 +330,10 @@ function Gpus({ host }: { host: LiveHost }): JSX.Element {
   );
 }
 
+const loaderColumn: Column<RankGroup> = {
+  name: "Data loader",
+  value: ({ loaderShare }) => loaderShare || null,
+};
 const columns: readonly Column<RankGroup>[] = [
   {
     name: "Rank",
@@ -359,7 +363,7 @@ const columns: readonly Column<RankGroup>[] = [
     value: (group) => doingText(group, dataTime.value) || null,
   },
   { name: "Step", value: ({ step }) => step || null },
-  { name: "Data loader", value: ({ loaderShare }) => loaderShare || null },
+  loaderColumn,
   { name: "GPU utilization", value: ({ gpuUse }) => gpuUse || null },
   { name: "GPU power", value: ({ power }) => power || null },
 ];
@@ -380,7 +384,11 @@ function Ranks({ detail: { ranks, knownFrom } }: { detail: JobDetail }): JSX.Ele
       <Table
         isPart={!isLong}
         label="ranks"
-        columns={columns}
+        columns={
+          ranks.some(({ loaderShare }) => loaderShare != null)
+            ? columns
+            : columns.filter((column) => column !== loaderColumn)
+        }
         rows={isLong ? ranks.map(rankRow) : groupRanks(ranks)}
         keyOf={(group) => `${group.name} ${group.ranks[0]?.node}`}
         empty="No ranks detected."
