@@ -365,6 +365,14 @@ groups:
           summary: "Node not reporting: {{ $labels.node }}"
           description: "The agent is connected but is not sending health reports. Remediation: Check the agent log on the node, then restart the agent."
           runbook_url: http://ringrift:8790/runbooks/node_sends_no_reports
+      - alert: JobSlow
+        expr: "max without (job, instance) (ringrift_job_slow) == 1"
+        for: 2s
+        labels: { severity: warning }
+        annotations:
+          summary: "Job slow: {{ $labels.id }}"
+          description: "A job's steps have taken at least 20% longer than usual for 3 minutes and 60 steps, and a cause was found: the data loader, CPU contention, a CPU quota, a throttled GPU, or a node fault that began with the slowdown. The job is never stopped, and no node is drained for it. Remediation: Inspect the job's ranks: `ringrift job ID`"
+          runbook_url: http://ringrift:8790/runbooks/job_slow
       - alert: JobStuck
         expr: "max without (job, instance) (ringrift_job_stuck) == 1"
         for: 2s
