@@ -68,7 +68,7 @@ export function processIndex(
   ranks: readonly KnownRank[],
 ): (process: Pick<KnownRank, "pid" | "startTicks">) => KnownRank | undefined {
   const byPid = Map.groupBy(ranks, ({ pid }) => pid);
-  return (process) => byPid.get(process.pid)?.find((rank) => isSameProcess(rank, process));
+  return (wanted) => byPid.get(wanted.pid)?.find((rank) => isSameProcess(rank, wanted));
 }
 
 export function isSameRun(

@@ -275,7 +275,7 @@ export function createLeaderStep(
 
   // Tell.
 
-  function recordGate(mesh: MeshStatus): void {
+  function recordGate(mesh?: MeshStatus): void {
     const { state, reasons } = known.gate(mesh);
     if (state === gateState) return;
     gateState = state;
