@@ -9,7 +9,7 @@ const run: TrainingRun = new TrainingRun(8, {
   stepsBefore: 432_100,
 });
 export const slowJob: { id: number; name: string; run: TrainingRun } = { id: 88_118, name: "vit-large", run };
-const shownSeconds = 15;
+const shownSeconds = 40;
 
 export const slowScene: Scene = {
   title: `Job ${slowJob.id}: the data loader of rank 3 on gpu-11 slows down`,
