@@ -330,10 +330,6 @@ function Gpus({ host }: { host: LiveHost }): JSX.Element {
   );
 }
 
-const loaderColumn: Column<RankGroup> = {
-  name: "Data loader",
-  value: ({ loaderShare }) => loaderShare || null,
-};
 const columns: readonly Column<RankGroup>[] = [
   {
     name: "Rank",
@@ -363,9 +359,13 @@ const columns: readonly Column<RankGroup>[] = [
     value: (group) => doingText(group, dataTime.value) || null,
   },
   { name: "Step", value: ({ step }) => step || null },
-  loaderColumn,
+  { name: "Data loader", value: ({ loaderShare }) => loaderShare || null },
   { name: "GPU utilization", value: ({ gpuUse }) => gpuUse || null },
-  { name: "GPU power", value: ({ power }) => power || null },
+  {
+    name: "GPU power",
+    value: ({ power }) => power || null,
+    show: ({ power }) => <span class="power">{power}</span>,
+  },
 ];
 
 function Ranks({ detail: { ranks, knownFrom } }: { detail: JobDetail }): JSX.Element {
@@ -384,11 +384,7 @@ function Ranks({ detail: { ranks, knownFrom } }: { detail: JobDetail }): JSX.Ele
       <Table
         isPart={!isLong}
         label="ranks"
-        columns={
-          ranks.some(({ loaderShare }) => loaderShare != null)
-            ? columns
-            : columns.filter((column) => column !== loaderColumn)
-        }
+        columns={columns}
         rows={isLong ? ranks.map(rankRow) : groupRanks(ranks)}
         keyOf={(group) => `${group.name} ${group.ranks[0]?.node}`}
         empty="No ranks detected."
