@@ -4,6 +4,8 @@ import { reportedSeconds } from "../apps/node-agent/src/own-delay.ts";
 import { crashLoopRestarts, productiveSeconds } from "../packages/jobs/src/restarts.ts";
 import { gpusAloneSeconds } from "../packages/jobs/src/runs/motion-by-gpus.ts";
 import { stopsOfPatience, workingSeconds } from "../packages/jobs/src/runs/run-work.ts";
+import { recentWindows, slowRatio } from "../packages/jobs/src/speed/speed-history.ts";
+import { minWindowSteps } from "../packages/jobs/src/speed/speed-windows.ts";
 import { machineCheckRules } from "../packages/kernel-log/src/core/host-rules/machine-checks.ts";
 import { networkCardRules } from "../packages/kernel-log/src/core/host-rules/network-cards.ts";
 import { pcieRules } from "../packages/kernel-log/src/core/host-rules/pcie.ts";
@@ -153,6 +155,11 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
   stage_failing: [HealthThresholds.CIRCUIT_OPEN_FAILURES],
   job_stuck: [leastSeconds.inLoop, leastSeconds.outside],
   job_crash_loop: [crashLoopRestarts, productiveSeconds],
+  job_slow: [
+    slowRatio.from - 1,
+    recentWindows * HealthThresholds.JOB_SPEED_WINDOW_SECONDS,
+    recentWindows * minWindowSteps,
+  ],
   job_may_be_stuck: [workingSeconds, stopsOfPatience, 0, gpusAloneSeconds, 1, 1],
 };
 

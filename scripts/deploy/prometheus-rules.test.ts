@@ -13,6 +13,7 @@ it("A rule asks only for metrics that agents or servers have", () => {
     "ringrift_node_up",
     "ringrift_node_report_age_seconds",
     "ringrift_job_loss",
+    "ringrift_job_slow",
     "ringrift_job_stuck",
   ]);
   const asked = faultExpressions.flatMap(({ expr }) => expr.match(/ringrift_\w+/g) ?? []);

@@ -30,6 +30,7 @@ async function queued(attempts: readonly StoredJob[], { protocol = 7, tokenToRea
   const tasks: ((task: object) => unknown)[] = [];
   const overview = {
     orchestrator: { getNodes: () => [] },
+    jobsAtRisk: () => [],
     endedAttempts: async () => attempts,
     ownerState: () => state,
     setOwnerState: (next: OwnerState) => {

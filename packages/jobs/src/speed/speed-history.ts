@@ -7,8 +7,8 @@ import { rankCause } from "./rank-cause.ts";
 import { median, type SpeedWindow, SpeedWindows, signalMedian } from "./speed-windows.ts";
 
 /** Step time over the usual one. */
-const slowRatio = { from: 1.2, until: 1.1 } as const;
-const recentWindows = 3;
+export const slowRatio = { from: 1.2, until: 1.1 } as const;
+export const recentWindows = 3;
 /** A full baseline admits every 10th window, so that it does not follow a gradual slowdown. */
 const baselineWindows = { min: 3, max: 15, every: 10 } as const;
 /** After this many slow windows without a cause, the workload has changed. */

@@ -2,7 +2,7 @@
 import type { PlacedRank } from "../runs/placed-rank.ts";
 
 /** The host runs ahead of its GPU, which makes shorter windows uneven. */
-const minWindowSteps = 20;
+export const minWindowSteps = 20;
 
 /** The first three are shares of the elapsed time, and the clocks are means in MHz. */
 const signals = ["loader", "cpuWait", "cpuQuota", "clock", "throttledClock"] as const;
