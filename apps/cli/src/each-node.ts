@@ -1,5 +1,6 @@
 import { exitCodes } from "@ringrift/program";
 import { RingRiftError } from "@ringrift/protocol";
+import type { LabelOption } from "./ask/node-label.ts";
 import { isPlainName, targetNodes } from "./ask/node-names.ts";
 import { type Answer, type CommandLine, notice } from "./command-line.ts";
 
@@ -11,11 +12,12 @@ import { type Answer, type CommandLine, notice } from "./command-line.ts";
 export async function forEachNode(
   line: CommandLine,
   words: readonly string[],
-  { schema }: { readonly schema?: string },
+  { schema, label }: LabelOption & { readonly schema?: string },
   act: (node: string, index: number, nodes: readonly string[]) => Promise<Answer>,
 ): Promise<void> {
-  const nodes = await targetNodes(line, words);
-  const isCollected = line.asJson && (schema !== undefined || !isPlainName(words.join(" ")));
+  const nodes = await targetNodes(line, words, label);
+  const isCollected =
+    line.asJson && (schema !== undefined || label !== undefined || !isPlainName(words.join(" ")));
   const answers: unknown[] = [];
   for (const [index, node] of nodes.entries())
     try {

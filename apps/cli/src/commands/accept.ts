@@ -1,6 +1,7 @@
 import { acceptAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
+import { type LabelOption, labelOption } from "../ask/node-label.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { forEachNode } from "../each-node.ts";
 
@@ -9,14 +10,15 @@ const longestAnswerMs = 15_000;
 
 export function addAccept(program: Command, line: CommandLine): void {
   program
-    .command("accept <nodes...>")
+    .command("accept [nodes...]")
+    .addOption(labelOption())
     .summary("Set a node's current hardware as its baseline")
     .description(
       "Set a node's current hardware (GPUs, ports, drives) as its baseline, clearing faults for missing components and differences from peers",
     )
     .addHelpText("after", examples("ringrift accept gpu-7 --token-file token"))
-    .action((nodes: readonly string[]) =>
-      forEachNode(line, nodes, {}, async (id) => {
+    .action((nodes: readonly string[], { label }: LabelOption) =>
+      forEachNode(line, nodes, { label }, async (id) => {
         const timeoutMs = Math.max(line.timeoutMs, longestAnswerMs);
         const path = `/v1/nodes/${encodeURIComponent(id)}/accept`;
         const answer = await line.change(async (server) =>

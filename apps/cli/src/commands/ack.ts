@@ -3,10 +3,12 @@ import { selectNodes, shellWord } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { alertTargets } from "../ask/alert-targets.ts";
 import { postJson } from "../ask/client.ts";
+import { type LabelOption, labelOption } from "../ask/node-label.ts";
+import { assertSelection, targetNodes } from "../ask/node-names.ts";
 import { byOption } from "../ask/operator-name.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 
-interface Options {
+interface Options extends LabelOption {
   readonly reason?: string;
   readonly by: string;
   readonly undo?: boolean;
@@ -15,7 +17,8 @@ interface Options {
 
 export function addAck(program: Command, line: CommandLine): void {
   program
-    .command("ack <alerts...>")
+    .command("ack [alerts...]")
+    .addOption(labelOption())
     .description("Acknowledge alerts by ID, ID prefix or node")
     .option("--reason <text>", "Comment (one line, up to 200 characters)")
     .addOption(byOption())
@@ -32,7 +35,8 @@ export function addAck(program: Command, line: CommandLine): void {
     )
     .action((names: readonly string[], options: Options) => acknowledge(line, names, options));
   program
-    .command("unack <alerts...>")
+    .command("unack [alerts...]")
+    .addOption(labelOption())
     .description("Remove acknowledgements (same as ack --undo)")
     .addOption(byOption())
     .option("--same", "Include alerts for the same fault that were acknowledged together")
@@ -44,14 +48,16 @@ export function addAck(program: Command, line: CommandLine): void {
 
 async function acknowledge(
   line: CommandLine,
-  names: readonly string[],
-  { reason, by, undo = false, same }: Options,
+  words: readonly string[],
+  { reason, by, undo = false, same, label }: Options,
 ): Promise<void> {
+  assertSelection(words, label, "alerts, nodes");
+  const names = label === undefined ? words : await targetNodes(line, words, label);
   const { open: alerts, byId, nodeNames, known } = await alertTargets(line, names);
   const nodes = new Set<string | null>(selectNodes(nodeNames, known));
   const named = [...byId, ...alerts.filter(({ node }) => nodes.has(node))];
   if (named.length === 0)
-    throw new RingRiftError(`No open alerts on ${names.join(" ")}.`, { code: "ID_UNKNOWN" });
+    throw new RingRiftError(`No open alerts on ${label ?? names.join(" ")}.`, { code: "ID_UNKNOWN" });
   const others = same === true ? sameElsewhere(alerts, named, undo) : [];
   const ids = new Set([...named, ...others].map(({ id }) => id));
   const path = `/v1/alerts/${[...ids].join(",")}/${undo ? "unack" : "ack"}`;

@@ -46,7 +46,7 @@ export function addAlerts(program: Command, line: CommandLine): void {
       const ofCluster = await fetchAlerts(line, since === undefined ? "" : `?since=${since}`);
       const selected = await filteredNodes(
         line,
-        filter.node,
+        filter,
         ofCluster.alerts.flatMap(({ node }) => node ?? []),
       );
       const value =

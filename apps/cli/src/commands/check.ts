@@ -3,6 +3,8 @@ import { errorText } from "@ringrift/protocol";
 import { expandNodeList, matchNodes } from "@ringrift/protocol/internal";
 import { type Command, CommanderError } from "commander";
 import { getStatus } from "../ask/client.ts";
+import { type LabelOption, labelOption } from "../ask/node-label.ts";
+import { assertSelection, targetNodes } from "../ask/node-names.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import {
   checkCluster,
@@ -42,11 +44,14 @@ ${examples(
       await finish(line, async () => checkCluster((await line.ask(getStatus)).value));
     });
   check
-    .command("node <nodes...>")
+    .command("node [nodes...]")
+    .addOption(labelOption())
     .description("Check specific nodes and report the worst state")
-    .action((words: readonly string[]) =>
+    .action((words: readonly string[], { label }: LabelOption) =>
       finish(line, async () => {
-        const names = expandNodeList(words.join(" "));
+        assertSelection(words, label);
+        const names =
+          label === undefined ? expandNodeList(words.join(" ")) : await targetNodes(line, words, label);
         const { value: status } = await line.ask(getStatus);
         const matches = matchNodes(
           names,

@@ -2,6 +2,7 @@ import { listOption } from "@ringrift/program/internal";
 import { daemonAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
+import { type LabelOption, labelOption } from "../ask/node-label.ts";
 import { type Answer, type CommandLine, examples } from "../command-line.ts";
 import { forEachNode } from "../each-node.ts";
 import { stateWord } from "../screens/table.ts";
@@ -15,7 +16,7 @@ const acts = [
   ["restart", "Restart a daemon"],
 ] as const;
 
-interface Options {
+interface Options extends LabelOption {
   readonly node?: string;
 }
 
@@ -26,7 +27,7 @@ export function addDaemon(program: Command, line: CommandLine): void {
     .addHelpText(
       "after",
       `
-Without --node, the request goes to the local agent, or to --server.
+Without --node or --label, the request goes to the local agent, or to --server.
 Exits with code 1 if the daemon is stuck or is not allowed to start.
 ${examples(
   "ringrift daemon restart trainer --token-file token",
@@ -38,6 +39,7 @@ ${examples(
       .command(`${act} <name>`)
       .description(description)
       .addOption(listOption("--node <nodes>", "Nodes that run the daemon (default: this host)"))
+      .addOption(labelOption())
       .action(async (name: string, options: Options) => {
         const run = async (node?: string, prefix = ""): Promise<Answer> => {
           const answer = await order(line, `/daemons/${encodeURIComponent(name)}/${act}`, node);
@@ -47,8 +49,9 @@ ${examples(
           if (state === "stuck" || state === "start_refused") process.exitCode = 1;
           return { json: answer, screen: `${prefix}${name}  ${stateWord(state)}  ${reason}` };
         };
-        if (options.node === undefined) return line.print(await run());
-        await forEachNode(line, [options.node], {}, (node, _, { length }) =>
+        const { node: list, label } = options;
+        if (list === undefined && label === undefined) return line.print(await run());
+        await forEachNode(line, list === undefined ? [] : [list], { label }, (node, _, { length }) =>
           run(node, length > 1 ? `${node}  ` : ""),
         );
       });

@@ -10,12 +10,13 @@ import {
 } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
+import { type LabelOption, labelOption } from "../ask/node-label.ts";
 import { byOption } from "../ask/operator-name.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { forEachNode } from "../each-node.ts";
 import { dateTime } from "../screens/table.ts";
 
-interface Options {
+interface Options extends LabelOption {
   readonly by: string;
 }
 
@@ -24,7 +25,8 @@ const longestAnswerMs = 30_000;
 
 export function addDrain(program: Command, line: CommandLine): void {
   program
-    .command("drain <nodes...>")
+    .command("drain [nodes...]")
+    .addOption(labelOption())
     .description("Drain nodes in Slurm or Kubernetes; running jobs continue")
     .requiredOption("--reason <text>", "Reason shown with the node (one line, up to 200 characters)")
     .addOption(byOption())
@@ -40,11 +42,11 @@ ${examples('ringrift drain gpu-7 --reason "new fans"', "ringrift drain 'gpu-[07-
     .action(
       async (
         nodes: readonly string[],
-        { reason, by, yes = false }: Options & { readonly reason: string; readonly yes?: boolean },
+        { reason, by, label, yes = false }: Options & { readonly reason: string; readonly yes?: boolean },
       ) => {
         let confirmed = yes;
         const send = orders(line, "drain");
-        await changeAll(line, nodes, "drain", async (node, others) => {
+        await changeAll(line, nodes, label, "drain", async (node, others) => {
           try {
             return await send(node, { reason, by, confirmed, others });
           } catch (error) {
@@ -60,12 +62,13 @@ ${examples('ringrift drain gpu-7 --reason "new fans"', "ringrift drain 'gpu-[07-
 
 export function addUndrain(program: Command, line: CommandLine): void {
   program
-    .command("undrain <nodes...>")
+    .command("undrain [nodes...]")
+    .addOption(labelOption())
     .description("Return drained nodes to service")
     .addHelpText("after", examples("ringrift undrain gpu-7"))
-    .action(async (nodes: readonly string[]) => {
+    .action(async (nodes: readonly string[], { label }: LabelOption) => {
       const send = orders(line, "undrain");
-      await changeAll(line, nodes, "undrain", (node) => send(node, {}));
+      await changeAll(line, nodes, label, "undrain", (node) => send(node, {}));
     });
 }
 
@@ -75,14 +78,20 @@ type Order = "drain" | "undrain";
 async function changeAll(
   line: CommandLine,
   named: readonly string[],
+  label: string | undefined,
   order: Order,
   change: (node: string, others: readonly string[]) => Promise<DrainAnswer>,
 ): Promise<void> {
-  await forEachNode(line, named, { schema: "ringrift.drain-answers/1" }, async (node, index, nodes) => {
-    const answer = await change(node, nodes.slice(index + 1));
-    if ((answer.drain === null) === (order === "drain")) process.exitCode = exitCodes.failed;
-    return { json: answer, screen: answerText(answer, order) };
-  });
+  await forEachNode(
+    line,
+    named,
+    { schema: "ringrift.drain-answers/1", label },
+    async (node, index, nodes) => {
+      const answer = await change(node, nodes.slice(index + 1));
+      if ((answer.drain === null) === (order === "drain")) process.exitCode = exitCodes.failed;
+      return { json: answer, screen: answerText(answer, order) };
+    },
+  );
 }
 
 function answerText(answer: DrainAnswer, order: Order): string {

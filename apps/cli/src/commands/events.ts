@@ -12,6 +12,7 @@ import {
 import { matchNodeList } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { type EventFilter, EventReader, mostPerPage } from "../ask/event-reader.ts";
+import { type LabelOption, labeledNodes, labelOption } from "../ask/node-label.ts";
 import { isPlainName, knownNodes } from "../ask/node-names.ts";
 import { type CommandLine, examples, interrupted, notice } from "../command-line.ts";
 import { readLimit, readTime } from "../option-value.ts";
@@ -19,7 +20,7 @@ import { eventLine } from "../screens/event-line.ts";
 import { momentText } from "../screens/moment.ts";
 import { mostShown } from "../screens/row-filter.ts";
 
-interface Options extends Pick<EventFilter, "since" | "until"> {
+interface Options extends LabelOption, Pick<EventFilter, "since" | "until"> {
   readonly node?: string;
   readonly name?: readonly string[];
   readonly limit?: number;
@@ -46,6 +47,7 @@ export function addEvents(program: Command, line: CommandLine): void {
     )
     .option("--all", "Show all stored events without grouping")
     .addOption(listOption("--node <nodes>", "Filter by node list, such as gpu-[01-04]"))
+    .addOption(labelOption())
     .addOption(
       listOption("--name <names>", "Filter by event name, such as NODE_DOWN (comma-separated)").argParser(
         readNames,
@@ -67,12 +69,13 @@ export function addEvents(program: Command, line: CommandLine): void {
       ),
     )
     .action(async (options: Options) => {
-      const { name: names, since, until, node, follow = false } = options;
+      const { name: names, since, until, node, label, follow = false } = options;
       if (follow && until !== undefined)
         throw new CommanderError(exitCodes.usage, "until", "--until and --follow cannot be used together.");
       if (since !== undefined && until !== undefined && since > until)
         throw new CommanderError(exitCodes.usage, "until", "--since must be earlier than --until.");
-      const nodes = node === undefined ? undefined : await eventNodes(line, node, follow);
+      const named = node === undefined ? undefined : await eventNodes(line, node, follow);
+      const nodes = label === undefined ? named : new Set(await labeledNodes(line, label, named));
       const reader = new EventReader(line.servers(), { since, until, nodes, names });
       const asLines = options.jsonLines === true || (line.asJson && follow);
       if (line.asJson && !asLines) return await printDocument(pagesOf(reader, options, newestInJson));

@@ -3,10 +3,12 @@ import { RingRiftError, spanText } from "@ringrift/protocol";
 import { expandNodeList, type ForgetAnswer, forgetAnswerSchema } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { postJson } from "../ask/client.ts";
+import { type LabelOption, labelOption } from "../ask/node-label.ts";
+import { targetNodes } from "../ask/node-names.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { readDuration } from "../option-value.ts";
 
-interface Options {
+interface Options extends LabelOption {
   readonly offline?: boolean;
   readonly offlineFor?: number;
   readonly unretire?: boolean;
@@ -28,6 +30,7 @@ const skipTexts: Readonly<Record<string, string>> = {
 export function addForget(program: Command, line: CommandLine): void {
   program
     .command("forget [nodes...]")
+    .addOption(labelOption())
     .description("Remove nodes that have left the cluster permanently")
     .option("--offline", "Select all disconnected nodes, or those among the given ones")
     .addOption(
@@ -46,10 +49,15 @@ Forgotten nodes disappear from all lists and counts, and their alerts resolve.
 Their history is kept. A node rejoins when its agent connects again.
 ${examples("ringrift forget 'spot-[001-300]'", "ringrift forget --offline-for 2h --dry-run", "ringrift forget 'spot-*' --unretire")}`,
     )
-    .action(async (words: readonly string[], options: Options) => {
+    .action(async (given: readonly string[], options: Options) => {
+      const words = options.label === undefined ? given : await targetNodes(line, given, options.label);
       const isFiltered = options.offline === true || options.offlineFor !== undefined;
       if (words.length === 0 && !isFiltered)
-        throw new CommanderError(exitCodes.usage, "forget", "Specify nodes, --offline or --offline-for.");
+        throw new CommanderError(
+          exitCodes.usage,
+          "forget",
+          "Specify nodes, --label, --offline or --offline-for.",
+        );
       const answer = await send(line, words.length === 0 ? ["*"] : expandNodeList(words.join(" ")), options);
       line.print({ json: answer, screen: forgetScreen(answer) });
       if (answer.skipped.length > 0 && !isFiltered) process.exitCode = exitCodes.failed;

@@ -37,7 +37,7 @@ ${examples("ringrift gpus --bad", "ringrift gpus --server http://127.0.0.1:8791 
       const { value } = await line.ask((server) => getAnswer("/v1/gpus", gpuListSchema, server));
       const limit = filter.limit ?? (all || !line.isShort ? undefined : mostShown);
       const gpus = line.asJson ? value.gpus : withStableIndices(value.gpus);
-      const selected = await filteredNodes(line, filter.node, [
+      const selected = await filteredNodes(line, filter, [
         ...gpus.map(({ node }) => node),
         ...value.unknownNodes,
       ]);

@@ -31,6 +31,9 @@ interface JobsOptions extends RowFilter {
   readonly mine?: boolean;
 }
 
+/** Proxies commonly reject request lines over 8 KiB. */
+const maxQueryLength = 7000;
+
 export function addJobs(program: Command, line: CommandLine): void {
   addRowFilter(program.command("jobs"))
     .description("List GPU jobs, least healthy first")
@@ -47,7 +50,7 @@ export function addJobs(program: Command, line: CommandLine): void {
       const { value } = await line.ask((server) => getAnswer("/v1/jobs", jobListSchema, server));
       const selected = await filteredNodes(
         line,
-        filter.node,
+        filter,
         value.jobs.flatMap(({ nodes }) => nodes.map(({ node }) => node)),
       );
       const { rows, more } = filterRows(jobsOf(user, value.jobs), { ...filter, selected }, (job) => ({
@@ -91,7 +94,9 @@ async function fetchPastJobs(
 async function printPastJobs(line: CommandLine, filter: RowFilter, user: string | undefined): Promise<void> {
   // An invalid list gets the same error as in other commands.
   // The server rejects malformed parts. `filteredNodes` reports them.
-  let node = filter.node;
+  const labeled = filter.label === undefined ? undefined : await filteredNodes(line, filter, []);
+  let node = labeled === undefined ? filter.node : [...labeled].join(",");
+  if (labeled !== undefined && encodeURIComponent(node ?? "").length > maxQueryLength) node = undefined;
   if (node !== undefined)
     expandNodeList(node, () => {
       node = undefined;
@@ -100,11 +105,13 @@ async function printPastJobs(line: CommandLine, filter: RowFilter, user: string 
   const isPartialSearch = value.user !== user && value.truncated !== false;
   if (isPartialSearch)
     notice("warning: This server is too old to filter by user, so only its most recent jobs were searched.");
-  const selected = await filteredNodes(
-    line,
-    filter.node,
-    value.jobs.flatMap(({ nodes }) => nodes),
-  );
+  const selected =
+    labeled ??
+    (await filteredNodes(
+      line,
+      filter,
+      value.jobs.flatMap(({ nodes }) => nodes),
+    ));
   const { rows, more } = filterRows(
     jobsOf(user, value.jobs),
     { ...filter, selected },
@@ -113,7 +120,7 @@ async function printPastJobs(line: CommandLine, filter: RowFilter, user: string 
       nodes,
     }),
   );
-  const isFiltered = filter.bad === true || filter.node !== undefined || user !== undefined;
+  const isFiltered = filter.bad === true || selected !== undefined || user !== undefined;
   const screen =
     rows.length === 0 && isFiltered
       ? `No ${isPartialSearch ? "recently " : ""}ended jobs match the filters.`

@@ -1,6 +1,7 @@
 import { nodeDetailSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
+import { type LabelOption, labelOption } from "../ask/node-label.ts";
 import { runbookAddresses } from "../ask/runbook-addresses.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { forEachNode } from "../each-node.ts";
@@ -8,12 +9,13 @@ import { nodeScreen } from "../screens/node-screen.ts";
 
 export function addNode(program: Command, line: CommandLine): void {
   program
-    .command("node <nodes...>")
+    .command("node [nodes...]")
+    .addOption(labelOption())
     .description("Show a node's faults, GPUs, serial numbers, validation and repair")
     .option("--all", "Include passing checks, GPU processes, bus IDs and GPU models")
     .addHelpText("after", examples("ringrift node gpu-7"))
-    .action((nodes: readonly string[], { all = false }: { readonly all?: boolean }) =>
-      forEachNode(line, nodes, {}, async (id, index) => {
+    .action((nodes: readonly string[], { all = false, label }: LabelOption & { readonly all?: boolean }) =>
+      forEachNode(line, nodes, { label }, async (id, index) => {
         const path = `/v1/nodes/${encodeURIComponent(id)}`;
         const {
           value: { detail, asked },

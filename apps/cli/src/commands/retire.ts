@@ -1,13 +1,15 @@
 import { retirementAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
+import { type LabelOption, labelOption } from "../ask/node-label.ts";
 import { type Answer, type CommandLine, examples } from "../command-line.ts";
 import { forEachNode } from "../each-node.ts";
 import { dateTime, stateWord } from "../screens/table.ts";
 
 export function addRetire(program: Command, line: CommandLine): void {
   program
-    .command("retire <nodes...>")
+    .command("retire [nodes...]")
+    .addOption(labelOption())
     .description("Retire decommissioned nodes from monitoring")
     .option("--reason <text>", "Reason shown with the node (one line, up to 200 characters)")
     .addHelpText(
@@ -18,9 +20,9 @@ RINGRIFT_EXPECTED_NODES is not adjusted. Servers cannot be retired.
 For nodes that no longer exist, use \`ringrift forget\` instead.
 ${examples('ringrift retire gpu-7 --reason "RMA" --token-file token')}`,
     )
-    .action(async (nodes: readonly string[], options: { readonly reason?: string }) => {
-      const { reason } = options;
-      await forEachNode(line, nodes, {}, (id) =>
+    .action(async (nodes: readonly string[], options: LabelOption & { readonly reason?: string }) => {
+      const { reason, label } = options;
+      await forEachNode(line, nodes, { label }, (id) =>
         sendRetirement(line, `/v1/nodes/${encodeURIComponent(id)}/retire`, { reason }),
       );
     });
@@ -28,7 +30,8 @@ ${examples('ringrift retire gpu-7 --reason "RMA" --token-file token')}`,
 
 export function addUnretire(program: Command, line: CommandLine): void {
   program
-    .command("unretire <nodes...>")
+    .command("unretire [nodes...]")
+    .addOption(labelOption())
     .description("Resume monitoring of retired nodes")
     .addHelpText(
       "after",
@@ -36,8 +39,8 @@ export function addUnretire(program: Command, line: CommandLine): void {
 A node's state is unknown until its next report.
 ${examples("ringrift unretire gpu-7 --token-file token")}`,
     )
-    .action(async (nodes: readonly string[]) =>
-      forEachNode(line, nodes, {}, (id) =>
+    .action(async (nodes: readonly string[], { label }: LabelOption) =>
+      forEachNode(line, nodes, { label }, (id) =>
         sendRetirement(line, `/v1/nodes/${encodeURIComponent(id)}/unretire`, {}),
       ),
     );

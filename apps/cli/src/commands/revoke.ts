@@ -9,12 +9,13 @@ import {
 import { type Command, Option } from "commander";
 import { getAnswer, postJson } from "../ask/client.ts";
 import { confirmRevocation } from "../ask/confirm-revocation.ts";
-import { isPlainName } from "../ask/node-names.ts";
+import { type LabelOption, labelOption } from "../ask/node-label.ts";
+import { assertSelection, isPlainName } from "../ask/node-names.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { forEachNode } from "../each-node.ts";
 import { revocationAdvice, revocationLine } from "../screens/revocation-screen.ts";
 
-interface Options {
+interface Options extends LabelOption {
   readonly force?: boolean;
   readonly readmit?: boolean;
   readonly undo?: boolean;
@@ -26,7 +27,8 @@ const paceMs = 100;
 
 export function addRevoke(program: Command, line: CommandLine): void {
   program
-    .command("revoke <nodes...>")
+    .command("revoke [nodes...]")
+    .addOption(labelOption().conflicts(["readmit", "undo", "force"]))
     .description("Revoke the credentials of nodes and disconnect them")
     .addOption(
       new Option("--force", "Accept names that are not in the node list").conflicts(["readmit", "undo"]),
@@ -43,13 +45,14 @@ See \`ringrift manual node-keys\`.
 ${examples("ringrift revoke gpu-7", "ringrift revoke gpu-7 --undo")}`,
     )
     .action(async (words: readonly string[], options: Options) => {
+      assertSelection(words, options.label);
       const action = options.undo ? "unrevoke" : options.readmit ? "readmit" : "revoke";
       const revoked = await revokedNames(line);
       const names = resolveNames(words, revoked, options);
       const collected = isPlainName(words.join(" ")) ? {} : { schema: "ringrift.node-answers/1" };
       const answers: RevocationAnswer[] = [];
       try {
-        await forEachNode(line, names, collected, async (id, index) => {
+        await forEachNode(line, names, { ...collected, label: options.label }, async (id, index) => {
           if (index >= unpacedNodes) await sleep(paceMs);
           const path = `/v1/nodes/${encodeURIComponent(id)}/${action}`;
           const answer = await confirmRevocation(id, revoked.includes(id), () =>

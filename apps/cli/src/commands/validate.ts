@@ -1,9 +1,10 @@
 import { type Command, Option } from "commander";
+import { type LabelOption, labelOption } from "../ask/node-label.ts";
 import { byOption } from "../ask/operator-name.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { abortValidations, validateNodes } from "../validate/remote-validation.ts";
 
-interface Options {
+interface Options extends LabelOption {
   readonly local?: boolean;
   readonly assumeDrained?: boolean;
   readonly abort?: boolean;
@@ -13,6 +14,7 @@ interface Options {
 export function addValidate(program: Command, line: CommandLine): void {
   program
     .command("validate [nodes...]")
+    .addOption(labelOption())
     .summary("Test idle nodes under load")
     .description(
       "Test drained, idle nodes under load with DCGM, NCCL and site tests. Exit codes: 0 all passed, 2 a node failed, 3 could not test",
@@ -32,12 +34,13 @@ export function addValidate(program: Command, line: CommandLine): void {
     .action(
       async (
         nodes: readonly string[],
-        { local = false, assumeDrained = false, abort = false, by }: Options,
+        { local = false, assumeDrained = false, abort = false, by, label }: Options,
         command: Command,
       ) => {
-        if (local === nodes.length > 0) command.error("error: specify either nodes or --local");
+        if (local === (nodes.length > 0 || label !== undefined))
+          command.error("error: specify either nodes or --local");
         if (assumeDrained && !local) command.error("error: --assume-drained requires --local");
-        if (!local) return await (abort ? abortValidations : validateNodes)(line, nodes, by);
+        if (!local) return await (abort ? abortValidations : validateNodes)(line, nodes, by, label);
         // Only this command needs the tests, and they take a while to load.
         const { validateLocally } = await import("../validate/local-validation.ts");
         await validateLocally(line, assumeDrained);

@@ -1,12 +1,13 @@
 import { listOption } from "@ringrift/program/internal";
 import { type Command, Option } from "commander";
+import { type LabelOption, labelOption } from "../ask/node-label.ts";
 import { readLimit } from "../option-value.ts";
 
 /** Rows that a screen shows unless more are asked for. */
 export const mostShown = 20;
 
 /** Which rows of a long list to show. */
-export interface RowFilter {
+export interface RowFilter extends LabelOption {
   readonly bad?: boolean;
   readonly node?: string;
   readonly limit?: number | undefined;
@@ -23,6 +24,7 @@ export function addRowFilter(command: Command, bad = "Show only entries with a f
   return command
     .option("--bad", bad)
     .addOption(listOption("--node <nodes>", "Filter by node list, such as gpu-[01-04]"))
+    .addOption(labelOption())
     .addOption(new Option("--limit <count>", "Maximum number of rows").argParser((text) => readLimit(text)));
 }
 

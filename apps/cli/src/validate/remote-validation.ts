@@ -28,8 +28,13 @@ const concurrentStarts = 8;
 const requestTimeoutMs = 45_000;
 
 /** Validates the nodes in parallel, prints their results and sets the exit code. */
-export async function validateNodes(line: CommandLine, words: readonly string[], by: string): Promise<void> {
-  const nodes = await targetNodes(line, words);
+export async function validateNodes(
+  line: CommandLine,
+  words: readonly string[],
+  by: string,
+  label?: string,
+): Promise<void> {
+  const nodes = await targetNodes(line, words, label);
   const servers = await serversToAsk(line);
   const signal = interrupted();
   let runs: FollowedValidation[] = [];
@@ -71,9 +76,10 @@ export async function abortValidations(
   line: CommandLine,
   words: readonly string[],
   by: string,
+  label?: string,
 ): Promise<void> {
   const servers = await serversToAsk(line);
-  await forEachNode(line, words, {}, async (node) => {
+  await forEachNode(line, words, { label }, async (node) => {
     const answer = await post(line, servers, node, "validate/abort", by);
     const text =
       answer.validation.result === null ? "The tests are stopping." : validationText(answer.validation);

@@ -25,12 +25,31 @@ import { z } from "zod";
 import { maxPastJobs } from "../job-history/job-history.ts";
 import type { Overview } from "../overview.ts";
 import { addEventRoute } from "./event-route.ts";
+import { selectByLabel } from "./label-selection.ts";
 
 const userParameter = z
   .string()
   .min(1, "expected a username or namespace")
   .optional()
   .describe("Filter by username, or by namespace for Kubernetes jobs.");
+
+const labelParameter = z
+  .string()
+  .min(1, "expected a label such as rack=r12")
+  .max(400)
+  .optional()
+  .describe(
+    "List only the agents with this label, such as `rack=r12`. `*` is a wildcard. Totals are not filtered.",
+  );
+
+function labeledNodes(overview: Overview, label: string): ReturnType<Overview["nodes"]> {
+  const agents = overview.nodes().filter(({ role }) => role !== "server");
+  const matched = selectByLabel(
+    label,
+    agents.flatMap(({ id }) => overview.node(id) ?? []),
+  );
+  return agents.filter(({ id }) => matched.has(id));
+}
 
 export function unknownNode(id: string, identity: Overview["identity"]): RingRiftError {
   return new RingRiftError(`Node ${id} was not found.`, {
@@ -46,15 +65,18 @@ export function unknownNode(id: string, identity: Overview["identity"]): RingRif
 export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
   const addRoute = routeAdder(app, "cluster", {
     NODE_UNKNOWN: { status: 404, title: "Node not found" },
+    LABEL_UNKNOWN: { status: 404, title: "Label not found" },
     JOB_UNKNOWN: { status: 404, title: "Job not found" },
   });
   addRoute("GET /v1/nodes", {
     does: "Lists all nodes, with totals by state.",
     role: "viewer",
-    answers: { 200: nodeListSchema },
-    handle: () => ({
+    parameters: { label: labelParameter },
+    answers: { 200: nodeListSchema, 404: "No node has the label." },
+    handle: ({ label }) => ({
       schema: nodeListSchemaName,
-      nodes: overview.nodes(),
+      nodes: label === undefined ? overview.nodes() : labeledNodes(overview, label),
+      label,
       drains: [...overview.recovery().drains],
       schedulable: overview.recovery().schedulable,
       summary: overview.summary(),

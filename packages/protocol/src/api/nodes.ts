@@ -78,6 +78,10 @@ export interface ClusterHealthSummary extends Shape<typeof summary> {}
 export const nodeListSchemaName = "ringrift.nodes/1";
 export const nodeListSchema = answer("NodeList", nodeListSchemaName, {
   nodes: z.array(statusNodeSchema),
+  label: z
+    .string()
+    .optional()
+    .describe("The label that `nodes` was filtered by. Older servers ignore the filter."),
   // Older servers do not tell them.
   drains: z.array(drainSchema).default([]).describe("Drained nodes."),
   schedulable: schedulableSchema,
