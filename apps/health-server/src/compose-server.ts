@@ -6,6 +6,7 @@ import { asServerMesh } from "@ringrift/mesh/internal";
 import { createOverview, type Overview, type SavedOverview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import type { NodeHealth } from "@ringrift/protocol";
+import type { ManualRepair } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "@ringrift/recovery";
 import type { WorkScheduler } from "@ringrift/scheduler/internal";
 import { ServerAccess } from "./access/server-access.ts";
@@ -17,6 +18,7 @@ import { hostSetup } from "./join/host-setup.ts";
 import { BaselineRequests } from "./nodes/baseline-requests.ts";
 import { HostReachability } from "./nodes/host-reachability.ts";
 import { ServerNotifications } from "./notifications/server-notifications.ts";
+import { manualRepairOf } from "./recovery/manual-repairs.ts";
 import { ServerRecovery } from "./recovery/server-recovery.ts";
 import { connectSchedulers } from "./recovery/server-schedulers.ts";
 import { ServerRules } from "./rules/server-rules.ts";
@@ -106,6 +108,7 @@ export async function composeServer(
     overview: (): Overview => overview,
     reservedIds: (): readonly string[] => departures.reservedIds(),
     adapters: schedulerAdapters,
+    manualRepairOf: (id): ManualRepair | undefined => manualRepairOf(overview, id),
   });
   const departures: NodeDepartures = new NodeDepartures({
     ...config,
@@ -142,6 +145,7 @@ export async function composeServer(
     receivers: notifications.receivers,
     hasAlertmanager: notifications.hasAlertmanager,
     ownHost: () => hostSetup({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
+    automation: () => recovery.automation.current(),
     moreFaults: () => [...notifications.faults(), ...recovery.faults()],
   });
   mesh.syncNodes(overview.nodeTable);

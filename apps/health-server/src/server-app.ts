@@ -100,6 +100,7 @@ export function createServerApp(
     families: [
       overview.families,
       () => usage.families(),
+      () => recovery.automation.families(),
       () => budgetFamilies(budget.status),
       () => taskFamilies(tasks.stats()),
       () => processMetrics.families(),

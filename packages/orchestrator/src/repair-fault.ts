@@ -21,7 +21,7 @@ export function withRepairFault(
   const others = faults.filter(({ kind }) => !absences.has(kind));
   const ageSeconds = Math.max(0, Math.round(now - last.at));
   if (repair.state === "failed" && !faults.some(({ kind }) => kind === "inspection_required")) {
-    const summary = `automatic repair failed at the ${last.step} step`;
+    const summary = `${repair.manual ? "manual" : "automatic"} repair failed at the ${last.step} step`;
     const action = faultCatalog.repair_failed.action.replaceAll("NODE", () => shellWord(repair.node));
     const fault = createFault("repair_failed", "node", summary, { action, evidence: last.detail });
     // Without a reboot, an outage has its own cause, and its alert may be firing.
@@ -29,7 +29,14 @@ export function withRepairFault(
   }
   if (!isRebooting(repair) || link === "alive") return faults;
   return [
-    { ...createFault("node_rebooting", "node", "rebooting for an automatic repair"), ageSeconds },
+    {
+      ...createFault(
+        "node_rebooting",
+        "node",
+        `rebooting for ${repair.manual ? "a manual" : "an automatic"} repair`,
+      ),
+      ageSeconds,
+    },
     ...others,
   ];
 }

@@ -3,7 +3,7 @@ import type { JobIndex } from "@ringrift/history/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import type { Retirement } from "@ringrift/orchestrator";
 import type { LeaderView, OpenFault, ThresholdValues } from "@ringrift/protocol";
-import type { JobErrorDetail } from "@ringrift/protocol/internal";
+import type { Automation, JobErrorDetail } from "@ringrift/protocol/internal";
 import type { OwnHost } from "./answers/first-run/next-steps.ts";
 import type { StoredJob } from "./job-history/job-records.ts";
 import type { SavedOverview } from "./memory/saved-overview-schema.ts";
@@ -48,6 +48,8 @@ export interface OverviewOptions {
   readonly hasAlertmanager?: () => boolean;
   /** This host. By default no other program reaches it. */
   readonly ownHost?: () => OwnHost;
+  /** @internal For the status and the dashboard. */
+  readonly automation?: () => Automation;
   /** Faults of the cluster that this program finds besides. */
   readonly moreFaults?: () => readonly OpenFault[];
 }

@@ -21,6 +21,12 @@ export {
   auditListSchema,
   maxAuditSummaryLength,
 } from "./api/audit.ts";
+export {
+  type AutomationAnswer,
+  automationAnswerSchema,
+  type RepairAnswer,
+  repairAnswerSchema,
+} from "./api/automation.ts";
 export type { ElectionStatus } from "./api/election.ts";
 export { type ForgetAnswer, forgetAnswerSchema, forgetSchemaName } from "./api/forget.ts";
 export type { JobArray } from "./api/job-array.ts";
@@ -77,6 +83,13 @@ export { readServerAddress } from "./input/server-address.ts";
 export { tokenFlaw } from "./input/token-strength.ts";
 export type { Allocation, ClusterAllocations, NodeAllocations } from "./messages/allocations.ts";
 export { type AuditMessage, firstVersionWithAudit, maxAuditSources } from "./messages/audit-message.ts";
+export {
+  type Automation,
+  type AutomationPause,
+  automationPauseSchema,
+  firstVersionWithPause,
+  type RecoveryPolicy,
+} from "./messages/automation.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
 export { decodeLabelSets } from "./messages/frame-codec.ts";
@@ -126,12 +139,15 @@ export { encodeTimes, type ReadingTimes, timeDecoder } from "./messages/reading-
 export { type SchedulableNode, schedulers } from "./messages/recovery.ts";
 export {
   isRebooting,
+  type ManualRepair,
+  manualRepairSchema,
   type Repair,
   type RepairStep,
   type RepairStepName,
   repairStallSeconds,
   repairSteps,
 } from "./messages/repair.ts";
+export { asRepairDrain, isManagedDrain } from "./messages/repair-drain.ts";
 export {
   firstVersionWithUpdates,
   nextReportChain,
@@ -187,6 +203,7 @@ export {
   singleJobId,
 } from "./words/array-text.ts";
 export { hangText, restartText } from "./words/attempt-text.ts";
+export { pauseAlternative, pauseText, policyText, repairAnswerText } from "./words/automation-text.ts";
 export { pendingFaultText } from "./words/concerns.ts";
 export { runOnText } from "./words/drain-text.ts";
 export { describeElection } from "./words/election-text.ts";
@@ -207,7 +224,7 @@ export { podJobId, podJobName, rendezvousName } from "./words/pod-job.ts";
 export { logSourceText, slowdownText, stepText } from "./words/progress-text.ts";
 export { isOwnerReceiver } from "./words/receiver-text.ts";
 export { repairAdvice } from "./words/repair-advice.ts";
-export { repairTimeline, repairTitle } from "./words/repair-timeline.ts";
+export { repairCause, repairTimeline, repairTitle } from "./words/repair-timeline.ts";
 export { schedulingText } from "./words/scheduling-text.ts";
 export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } from "./words/setup-note.ts";
 export { createTextSearch, type SearchSection } from "./words/text-search.ts";

@@ -11,7 +11,7 @@ import {
   schedulerNames,
   type ViewNode,
 } from "@ringrift/protocol";
-import { isRebooting, SchedulerError } from "@ringrift/protocol/internal";
+import { asRepairDrain, isManagedDrain, isRebooting, SchedulerError } from "@ringrift/protocol/internal";
 import type { WorkScheduler } from "@ringrift/scheduler/internal";
 import {
   markedReason,
@@ -19,6 +19,7 @@ import {
   SchedulerInventory,
   type SchedulerReader,
 } from "@ringrift/scheduler/internal";
+import { type AutomationState, automationHold } from "./core/automation-hold.ts";
 import { type FailedOrder, holdOrders, isForgotten, nextFailure } from "./core/failed-orders.ts";
 import { endangersJobs, isWell, type RecoveryNode } from "./core/node-signs.ts";
 import { keepOwn } from "./core/own-drain.ts";
@@ -60,9 +61,9 @@ export interface LeaderRecoveryOptions {
   /** Seconds since 1970. */
   readonly wallSeconds: () => number;
   /** True for a kind of fault for which nodes may be drained without a person. */
-  readonly mayDrain: (kind: string) => boolean;
+  readonly mayDrain: (kind: string, node?: string) => boolean;
   /** True for a fault kind whose drain starts an automatic repair. Only health-server continues one. */
-  readonly mayRepair?: (kind: string) => boolean;
+  readonly mayRepair?: (kind: string, node?: string) => boolean;
   /** Throws where another server leads by now. */
   readonly assertLeader: () => void;
   readonly log: (level: "info" | "warn", text: string) => void;
@@ -73,6 +74,7 @@ export interface LeaderOptions extends Omit<LeaderRecoveryOptions, "schedulers">
   readonly inventory: SchedulerInventory;
   /** The time between listings of the drained nodes. */
   readonly pollSeconds?: number;
+  readonly automation?: () => AutomationState;
   /** Counts a failure, whether or not it is logged. */
   readonly onFailure?: () => void;
 }
@@ -125,7 +127,7 @@ export class LeaderRecovery {
   /** @internal True if the latest listing has an automatic drain of the node, or if a scheduler in use has not provided one. */
   mayHaveDrained(node: string): boolean {
     if (this.#drains !== null)
-      return this.#drains.some((drain) => drain.node === node && drain.alert !== null);
+      return this.#drains.some((drain) => drain.node === node && isManagedDrain(drain));
     return this.#options.inventory.schedulers.length > 0 && this.#options.cluster.recovery().isKnown;
   }
 
@@ -141,7 +143,7 @@ export class LeaderRecovery {
     try {
       await this.#list();
       const order = this.#step();
-      if (order !== null) await this.#attempt(order);
+      if (order !== null && this.#options.automation?.() !== "unknown") await this.#attempt(order);
       await this.#shareSchedulable();
     } catch (error) {
       this.#options.onFailure?.();
@@ -265,8 +267,10 @@ export class LeaderRecovery {
         alerts: () => cluster.alerts() ?? [],
         ...holdOrders(this.#failed, nowSeconds()),
         scheduler: schedulers[0]?.scheduler ?? schedulerOf(nodes),
-        mayAct: (fault) => this.#mayAct(fault),
-        mayRepair: (fault) => this.#mayAct(fault) && this.#options.mayRepair?.(fault.kind) === true,
+        mayAct: (fault, node) => this.#mayAct(fault, node),
+        mayRepair: (fault, node) =>
+          this.#mayAct(fault, node) && this.#options.mayRepair?.(fault.kind, node) === true,
+        isPaused: this.#options.automation?.() === "paused",
       },
       limits,
     );
@@ -290,22 +294,23 @@ export class LeaderRecovery {
     return events.filter((event) => event.name !== "NODE_EMPTY" || !this.#emptied.has(event.data.nodeId));
   }
 
-  #mayAct({ kind }: Pick<OpenFault, "kind">): boolean {
-    return this.#options.inventory.schedulers.length > 0 && this.#options.mayDrain(kind);
+  #mayAct({ kind }: Pick<OpenFault, "kind">, node: string | undefined): boolean {
+    return this.#options.inventory.schedulers.length > 0 && this.#options.mayDrain(kind, node);
   }
 
   /** Most of the time no node is drained or should be. Then thousands of nodes are not looked at. */
   #hasNothingToDo(): boolean {
     const { cluster } = this.#options;
     const { isKnown, drains, undrained } = cluster.recovery();
-    const isOwn = ({ alert }: Drain): boolean => alert !== null;
-    if (undrained.length > 0 || drains.some(isOwn)) return false;
+    if (undrained.length > 0 || drains.some(isManagedDrain)) return false;
     // Those of people change only when the job scheduler lists them anew.
     if (this.#drains !== this.#stepped && (!isKnown || drains.length + (this.#drains?.length ?? 0) > 0))
       return false;
     if (this.#options.inventory.schedulers.length === 0 && drains.length > 0) return false;
-    return !(cluster.decided()?.nodes ?? []).some(({ faults }) =>
-      faults.some((fault) => (fault.severity === "critical" && asksForDrain(fault)) || this.#mayAct(fault)),
+    return !(cluster.decided()?.nodes ?? []).some(({ id, faults }) =>
+      faults.some(
+        (fault) => (fault.severity === "critical" && asksForDrain(fault)) || this.#mayAct(fault, id),
+      ),
     );
   }
 
@@ -324,9 +329,10 @@ export class LeaderRecovery {
         code: "NODE_NOT_SCHEDULED",
       });
     assertLeader();
+    if (automationHold(this.#options.automation?.(), found.drain) !== null) return null;
     if (order.type === "undrain") {
       const before = cluster.recovery().drains.find((drain) => drain.node === node);
-      if (found.drain === null || keepOwn(found.drain, before).alert !== alert) return null;
+      if (found.drain === null || asRepairDrain(keepOwn(found.drain, before)).alert !== alert) return null;
       // A fault or a validation may have started during the query.
       if (!cluster.fleet().some((each) => each.id === node && isWell(each) && !isTesting(each))) return null;
       await inventory.undrain(found);

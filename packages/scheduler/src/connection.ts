@@ -2,7 +2,7 @@ import { hasKubernetes } from "@ringrift/kubernetes-client";
 import type { ClusterAllocations } from "@ringrift/protocol/internal";
 import type { PollOptions, SchedulerAdapter, WorkScheduler } from "./adapter.ts";
 import { AllocationReader } from "./allocations/allocation-reader.ts";
-import { SchedulerInventory } from "./inventory.ts";
+import { type InventoryOptions, SchedulerInventory } from "./inventory.ts";
 import { createKubernetes, type KubernetesAdapter } from "./kubernetes/kubernetes.ts";
 import type { NodeApi } from "./kubernetes/node-conditions.ts";
 import type { PodRules } from "./kubernetes/pod.ts";
@@ -10,7 +10,7 @@ import { hasSlurm, hasSlurmSync } from "./slurm/installation.ts";
 import { createSlurm } from "./slurm/slurm.ts";
 import { countWorkerJobs } from "./worker-jobs.ts";
 
-export interface ConnectionOptions extends PollOptions, PodRules {
+export interface ConnectionOptions extends PollOptions, PodRules, Pick<InventoryOptions, "manualRepairOf"> {
   readonly env: NodeJS.ProcessEnv;
   /** Disables the detection of schedulers, and uses these instead. */
   readonly adapters?: readonly SchedulerAdapter[] | undefined;

@@ -19,8 +19,10 @@ export function readReason(text: string, by: string): Pick<Drain, "alert" | "rep
   if (repair !== undefined) return { alert: repair, repairBoot, by, reason: ofRepair.slice(0, 300) };
   const [, alert, ofAlert = ""] = /^ringrift:([a-z0-9]{10})\b ?(.*)$/s.exec(text) ?? [];
   if (alert !== undefined) return { alert, by, reason: ofAlert.slice(0, 300) };
-  const [, own = text, operator = by] = /^(.*?) ?\(by ([^()]{1,60})\)$/s.exec(text) ?? [];
-  return { alert: null, by: operator, reason: own.slice(0, 300) };
+  // Slurm appends the progress of a reboot.
+  const [, own = text, operator = by, suffix = ""] =
+    /^(.*?) ?\(by ([^()]{1,60})\)( : [^()]*)?$/s.exec(text) ?? [];
+  return { alert: null, by: operator, reason: (own + suffix).slice(0, 300) };
 }
 
 /** Whether two readings show the same owner and reason, or both show no drain. */

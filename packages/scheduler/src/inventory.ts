@@ -1,6 +1,8 @@
 import type { Drain, Scheduler } from "@ringrift/protocol";
+import type { ManualRepair } from "@ringrift/protocol/internal";
 import { type DrainOrder, type ScheduledNode, type SchedulerAdapter, uncached } from "./adapter.ts";
 import { isSameDrain, nodeChanged } from "./drain-mark.ts";
+import { withManualRepair } from "./manual-repair.ts";
 import { matchNodes } from "./node-matches.ts";
 
 /** Polling must not list a large cluster's names every few seconds. */
@@ -22,6 +24,8 @@ export interface InventoryOptions {
   readonly adapters: () => readonly SchedulerAdapter[];
   /** All agents, including retired ones, which keep their scheduler names. */
   readonly agentIds: () => readonly string[];
+  /** Every read attaches this request to the node's drain. */
+  readonly manualRepairOf?: (id: string) => ManualRepair | undefined;
   /** A monotonic clock. */
   readonly nowSeconds?: () => number;
 }
@@ -37,6 +41,7 @@ interface DrainQuery {
 export class SchedulerInventory {
   readonly agentIds: () => readonly string[];
   readonly #adapters: InventoryOptions["adapters"];
+  readonly #withRepair: (drain: Drain, id: string) => Drain;
   readonly #nowSeconds: () => number;
   readonly #names = new WeakMap<
     SchedulerReader,
@@ -44,9 +49,10 @@ export class SchedulerInventory {
   >();
   readonly #reads = new WeakMap<NodeRef, { readonly adapter: SchedulerAdapter; at: number }>();
 
-  constructor({ adapters, agentIds, nowSeconds = uncached.nowSeconds }: InventoryOptions) {
+  constructor({ adapters, agentIds, manualRepairOf, nowSeconds = uncached.nowSeconds }: InventoryOptions) {
     this.agentIds = agentIds;
     this.#adapters = adapters;
+    this.#withRepair = (drain, id) => withManualRepair(drain, manualRepairOf?.(id));
     this.#nowSeconds = nowSeconds;
   }
 
@@ -66,7 +72,14 @@ export class SchedulerInventory {
     for (const adapter of this.#adapters().filter((each) => among.includes(each))) {
       const node = await this.#readFrom(adapter, id).catch((error: unknown) => void errors.push(error));
       if (node == null) continue;
-      const ref = { ...node, id, in: adapter };
+      const drain = node.drain && this.#withRepair(node.drain, id);
+      const ref = {
+        ...node,
+        drain,
+        ...(node.down && { down: this.#withRepair(node.down, id) }),
+        id,
+        in: adapter,
+      };
       this.#reads.set(ref, { adapter, at: this.#nowSeconds() });
       return ref;
     }
@@ -101,7 +114,8 @@ export class SchedulerInventory {
         : await from.recheckDrains([...(await this.#match(from, recheck)).keys()]);
     const ids = new Set(this.agentIds());
     const drained = drains.map(({ node }) => node);
-    if (drained.every((name) => ids.has(name))) return drains;
+    if (drained.every((name) => ids.has(name)))
+      return drains.map((drain) => this.#withRepair(drain, drain.node));
     const matches = matchNodes([...drained, ...(await this.#namesIn(from))], ids);
     const matched = new Set(matches.values());
     const kept = matchNodes(
@@ -112,7 +126,7 @@ export class SchedulerInventory {
     );
     return drains.flatMap((drain) => {
       const node = matches.get(drain.node) ?? kept.get(drain.node);
-      return node === undefined ? [] : [{ ...drain, node }];
+      return node === undefined ? [] : [this.#withRepair({ ...drain, node }, node)];
     });
   }
 

@@ -139,7 +139,7 @@ async function accessTo(
 }
 
 /** @throws RingRiftError if no scheduler on this server manages the node */
-async function nodeToChange({ overview, inventory }: DrainRouteParts, id: string): Promise<NodeRef> {
+export async function nodeToChange({ overview, inventory }: DrainRouteParts, id: string): Promise<NodeRef> {
   assertAgent(overview.orchestrator, id);
   if (inventory.schedulers.length === 0)
     throw new RingRiftError(

@@ -49,7 +49,7 @@ it.each([
   await server.tick(10, 8);
   expect(server.node.reboots).toBe(0);
   replicate(server, "");
-  await server.tick(10);
+  await server.tick(10, 8);
   expect(server.node.reboots).toBe(1);
 });
 

@@ -16,17 +16,22 @@ import type { SchedulerConnection } from "@ringrift/scheduler/internal";
 import { sendAgentRequest } from "../nodes/daemon-routes.ts";
 import type { Task, TaskRunner } from "../tasks/task-runner.ts";
 import { addDrainRoutes } from "./drain-routes.ts";
+import { type ManualRepairParts, removeEndedRequests } from "./manual-repairs.ts";
 import { rebootPostponement } from "./reboot-postponement.ts";
+import { recoveryOf } from "./recovery-policies.ts";
+import { addRepairRoutes } from "./repair-routes.ts";
+import { ServerAutomation } from "./server-automation.ts";
 import { hostsServer } from "./server-hosts.ts";
 import { addValidationRoutes, stopTestsForUndrain, type ValidationParts } from "./validation-routes.ts";
 
 const intervalMs = 2000;
+const requestCleanupMs = 10_000;
 
 export interface RecoveryParts {
   readonly nodeId: string;
   readonly mesh: Pick<
     ServerMesh,
-    "ask" | "assertUpgraded" | "servers" | "assertLeader" | "isWaking" | "onEvent"
+    "ask" | "assertUpgraded" | "servers" | "assertLeader" | "isWaking" | "onEvent" | "propose"
   >;
   readonly overview: Overview;
   readonly rules: () => AlertRules;
@@ -39,8 +44,10 @@ export interface RecoveryParts {
   readonly kubernetesConditions: boolean;
 }
 
-/** Drains and validations: manual ones through any server, and automatic ones on the leader. */
+/** Drains, validations and repairs: manual ones through any server, and automatic ones on the leader. */
 export class ServerRecovery {
+  readonly automation: ServerAutomation;
+  readonly #manual: ManualRepairParts;
   readonly #parts: RecoveryParts;
   readonly #tasks = new Map<string, Task>();
   readonly #recovery: LeaderRecovery;
@@ -60,13 +67,20 @@ export class ServerRecovery {
       send: this.#send.bind(this),
     };
     this.#links = links;
+    this.automation = new ServerAutomation(parts);
+    const policyOf = (kind: string, node: string = ""): string =>
+      recoveryOf(rules(), kind, () => overview.orchestrator.getNodeHealth(node));
     const options: LeaderRepairsOptions = {
       ...links,
       limits,
       nowSeconds: context.clock.nowSeconds,
       wallSeconds: context.clock.wallSeconds,
-      mayDrain: (kind) => rules().faults.get(kind)?.mayDrain === true,
-      mayRepair: (kind) => rules().faults.get(kind)?.mayRepair === true,
+      mayDrain: (kind, node) => policyOf(kind, node) !== "advise",
+      mayRepair: (kind, node) => policyOf(kind, node) === "repair",
+      automation: () => {
+        if (overview.operatorDecisions().pause !== undefined) return "paused";
+        return overview.areDecisionsCurrent() ? "running" : "unknown";
+      },
       hostsServer: (node) =>
         hostsServer(
           node,
@@ -83,7 +97,14 @@ export class ServerRecovery {
     });
     this.#recovery = new LeaderRecovery({ ...optionsFor("drains"), pollSeconds: parts.pollSeconds });
     overview.setUnknownDrains((node) => this.#recovery.mayHaveDrained(node));
+    this.#manual = { ...options, mesh, overview, onChange: () => this.#recovery.lookSoon() };
+    let requests = "";
     mesh.onEvent((event) => {
+      if (event.type === "agreed") {
+        const before = requests;
+        requests = [...(overview.operatorDecisions().repairs?.values() ?? [])].map(({ id }) => id).join();
+        if (requests !== before) this.#recovery.lookSoon();
+      }
       if (event.type === "report" && event.report.maintenance?.validation?.result === null)
         this.#validations?.wake();
       if (event.type !== "leader") return;
@@ -152,6 +173,8 @@ export class ServerRecovery {
       beforeUndrain: (node) => stopTestsForUndrain(this.#links, node),
     });
     addValidationRoutes(app, this.#links);
+    addRepairRoutes(app, this.#manual);
+    this.automation.addRoutes(app);
   }
 
   /** Failures to publish to Kubernetes. */
@@ -164,6 +187,13 @@ export class ServerRecovery {
       void this.#tasks.set(name, tasks.every(name, intervalMs, run));
     add("drains", () => this.#recovery.tick());
     add("repairs", () => this.#repairs?.tick());
+    add("recovery_policies", () => this.#repairs && this.automation.sharePolicies());
+    // The drain listing reports scheduler outages, and the next run repeats a failed proposal.
+    tasks.every(
+      "repair_requests",
+      requestCleanupMs,
+      (task) => this.#repairs && removeEndedRequests(this.#manual).catch(task.reportFailure),
+    );
     add("validations", () => this.#validations?.tick());
     add("node_conditions", () => this.#publisher?.tick());
   }

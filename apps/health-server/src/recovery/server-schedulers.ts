@@ -4,7 +4,9 @@ import type { Overview } from "@ringrift/overview";
 import { type ConnectionOptions, SchedulerConnection } from "@ringrift/scheduler/internal";
 import { agentIds } from "../decisions/proposals.ts";
 
-interface SchedulerParts extends Pick<ConnectionOptions, "adapters"> {
+interface SchedulerParts
+  extends Pick<ConnectionOptions, "adapters">,
+    Required<Pick<ConnectionOptions, "manualRepairOf">> {
   readonly mesh: Pick<Mesh, "ask">;
   readonly overview: () => Pick<Overview, "orchestrator">;
   readonly reservedIds: () => readonly string[];
@@ -18,6 +20,7 @@ export async function connectSchedulers(
   const connection = new SchedulerConnection({
     env: process.env,
     adapters: parts.adapters,
+    manualRepairOf: parts.manualRepairOf,
     nowSeconds: parts.nowSeconds,
     intervalSeconds: config.schedulerPollSeconds,
     readsAllocations: config.schedulerAllocations,

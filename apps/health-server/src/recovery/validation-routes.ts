@@ -104,7 +104,7 @@ async function abortValidation(
 
 function assertNoRebootDue({ cluster }: ValidationParts, node: string): void {
   if (cluster.recovery().repairs?.some((repair) => repair.node === node && isRebooting(repair)))
-    throw new RingRiftError(`An automatic repair is rebooting ${node}, and will validate it afterward.`, {
+    throw new RingRiftError(`A repair is rebooting ${node}, and will validate it afterward.`, {
       code: "NODE_BUSY",
       nextStep: `Follow its progress with: ringrift node ${shellWord(node)}`,
     });

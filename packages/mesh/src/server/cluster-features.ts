@@ -1,6 +1,10 @@
 // core: pure
 import { MeshError } from "@ringrift/mesh-link";
-import { firstVersionWithOwners, firstVersionWithUsage } from "@ringrift/protocol/internal";
+import {
+  firstVersionWithOwners,
+  firstVersionWithPause,
+  firstVersionWithUsage,
+} from "@ringrift/protocol/internal";
 
 interface Feature {
   /** The subject of the error message. */
@@ -17,6 +21,8 @@ export type ClusterFeature =
   | "undoRevocation"
   | "validation"
   | "repair"
+  | "manualRepair"
+  | "pause"
   | "owners"
   | "usage";
 
@@ -29,6 +35,8 @@ export const clusterFeatures: Readonly<Record<ClusterFeature, Feature>> = {
   undoRevocation: { title: "Undoing a revocation", minProtocol: 6 },
   validation: { title: "Validating nodes", minProtocol: 6 },
   repair: { title: "Automatic repair", minProtocol: 6 },
+  manualRepair: { title: "Manual repair", minProtocol: firstVersionWithPause },
+  pause: { title: "The automation pause", minProtocol: firstVersionWithPause },
   owners: { title: "Notifying job owners", minProtocol: firstVersionWithOwners },
   usage: { title: "Uninterrupted usage accounting", minProtocol: firstVersionWithUsage },
 };

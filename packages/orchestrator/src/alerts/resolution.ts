@@ -66,7 +66,7 @@ export function resolutionOf(alert: Alert, context: ResolutionFacts): Resolution
   if (!isUncleanAbsence(alert.kind) && facts.reboots?.wasOrdered(node, alert.boot ?? ""))
     return {
       resolution: "repaired",
-      resolutionReason: "The reboot of an automatic repair cleared the fault.",
+      resolutionReason: "The reboot of a repair cleared the fault.",
     };
   const reboot = facts.reboots?.crashedBoot(node.id) === alert.boot ? "an unexpected reboot" : "a reboot";
   const outcome = isUncleanAbsence(alert.kind) ? "The node is back" : "The fault cleared";

@@ -13,7 +13,8 @@ import { type OperatorDecisions, readDecisions } from "./value.ts";
 export function missingProposals(own: string, agreed: string): readonly string[] {
   const [from, to] = [readDecisions(own), readDecisions(agreed)];
   const proposals: Proposal[] = [
-    // First, so that no receiver gets what is silenced or acknowledged.
+    ...(from.pause && !to.pause ? [{ type: "pause" as const, ...from.pause }] : []),
+    // Early, so that no receiver gets what is silenced or acknowledged.
     ...from.silences
       .filter(({ id }) => !to.silences.some((other) => other.id === id))
       .map((silence) => ({ type: "silence" as const, ...silence })),

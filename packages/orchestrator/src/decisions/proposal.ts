@@ -1,9 +1,11 @@
 // core: pure
 
 import { maxSilencedLength, RingRiftError, receiverSettingsSchema } from "@ringrift/protocol";
+import { manualRepairSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { type AcceptProposal, applyAccept } from "./accept-orders.ts";
 import { type AcknowledgeProposal, applyAcknowledgement, maxAcknowledged } from "./acknowledgements.ts";
+import { applyPause, applyRepair, type PauseProposal, type RepairProposal } from "./automation.ts";
 import { operatorSchema, reasonSchema } from "./operator-text.ts";
 import { applyReceiver, type ReceiverProposal } from "./receivers.ts";
 import { applyRetirement, type RetireProposal } from "./retirements.ts";
@@ -23,6 +25,8 @@ export type Proposal =
   | SilenceProposal
   | TokenProposal
   | ReceiverProposal
+  | PauseProposal
+  | RepairProposal
   | TidyProposal;
 
 // JSON and zod both treat `__proto__` as no ordinary key.
@@ -69,6 +73,15 @@ const proposalSchema = z.discriminatedUnion("type", [
   ...tokenProposalSchemas,
   z.strictObject({ type: z.literal("set_receiver"), receiver: receiverSettingsSchema }),
   z.strictObject({ type: z.literal("remove_receiver"), name: z.string().max(40) }),
+  z.strictObject({ type: z.literal("pause"), by: operatorSchema, reason: reasonSchema, at }),
+  z.strictObject({ type: z.literal("resume") }),
+  z.strictObject({
+    type: z.literal("repair"),
+    node,
+    repair: manualRepairSchema,
+    replaces: z.string().optional(),
+  }),
+  z.strictObject({ type: z.literal("end_repair"), node, id: z.string() }),
   z.strictObject({ type: z.literal("tidy"), alerts, at }),
 ]);
 
@@ -87,7 +100,8 @@ export function proposalText(proposal: Proposal): string {
 export function applyProposal(value: string, proposal: string): string {
   const before = readStored(value);
   const after = decide(before, readProposal(proposal));
-  return after === before ? value : writeStored(after, value, after.revoked !== before.revoked);
+  const isUrgent = after.revoked !== before.revoked || after.pause !== before.pause;
+  return after === before ? value : writeStored(after, value, isUrgent);
 }
 
 function decide(decisions: StoredDecisions, proposal: Proposal): StoredDecisions {
@@ -119,6 +133,12 @@ function decide(decisions: StoredDecisions, proposal: Proposal): StoredDecisions
     case "set_receiver":
     case "remove_receiver":
       return applyReceiver(decisions, proposal);
+    case "pause":
+    case "resume":
+      return applyPause(decisions, proposal);
+    case "repair":
+    case "end_repair":
+      return applyRepair(decisions, proposal);
     case "tidy":
       return applyTidy(decisions, proposal);
   }

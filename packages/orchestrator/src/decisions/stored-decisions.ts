@@ -1,5 +1,7 @@
 // core: pure
+
 import { maxAgreedLength, RingRiftError, type Shape } from "@ringrift/protocol";
+import { automationPauseSchema, manualRepairSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 // Reads more than it writes: a newer server may store further fields. Unknown fields stay.
@@ -11,6 +13,8 @@ const decisionsSchema = z.looseObject({
   reasons: z.array(z.string()).optional(),
   revoked: z.record(z.string(), z.array(z.string())).optional(),
   accepts: z.record(z.string(), z.string()).optional(),
+  pause: automationPauseSchema.loose().optional(),
+  repairs: z.record(z.string(), manualRepairSchema.loose()).optional(),
   tokens: z.array(z.unknown()).optional(),
   acks: z.array(z.unknown()).optional(),
   silences: z.array(z.unknown()).optional(),
@@ -32,7 +36,7 @@ export function readStored(value: string): StoredDecisions {
 /** Characters of the replicated state that only this kind of record may use. */
 const reserves = { acks: 4000, silences: 3000, receivers: 3000 } as const;
 
-/** Characters that other changes leave free, so that a full state does not block a revocation. */
+/** Characters that other changes leave free, so that a full state does not block a revocation or a pause. */
 const urgentHeadroom = 1000;
 
 /**

@@ -1,7 +1,7 @@
 // core: pure
 
 import type { Acknowledgement, ReceiverSettings, Silence } from "@ringrift/protocol";
-import type { Revocations } from "@ringrift/protocol/internal";
+import type { AutomationPause, ManualRepair, Revocations } from "@ringrift/protocol/internal";
 import { readAcknowledgements } from "./acknowledgements.ts";
 import { readReceivers } from "./receivers.ts";
 import type { Retirement } from "./retirements.ts";
@@ -17,6 +17,10 @@ export interface OperatorDecisions {
   readonly revocations?: Revocations;
   /** Open orders to accept the parts that a node has, by node. */
   readonly accepts: ReadonlyMap<string, string>;
+  /** @internal */
+  readonly pause?: AutomationPause | undefined;
+  /** @internal Open manual repairs, by node. */
+  readonly repairs?: ReadonlyMap<string, ManualRepair> | undefined;
   /** Named API tokens, including expired ones. */
   readonly tokens?: readonly StoredToken[];
   /** By alert. */
@@ -38,6 +42,8 @@ export function readDecisions(value: OperatorDecisions | string): OperatorDecisi
     retired: new Map(Object.entries(stored.retired)),
     revocations: readRevocations(stored),
     accepts: new Map(Object.entries(stored.accepts ?? {})),
+    pause: stored.pause,
+    repairs: stored.repairs && new Map(Object.entries(stored.repairs)),
     tokens: readTokens(stored),
     acknowledged: readAcknowledgements(stored),
     silences: readSilences(stored),

@@ -65,6 +65,8 @@ export interface FaultChange {
   readonly mayDrain?: boolean | undefined;
   /** Whether the drain is followed by a reboot and a validation. */
   readonly mayRepair?: boolean | undefined;
+  /** Limits both to the nodes for which {@link isAbout} holds. `elsewhere` applies to the others. */
+  readonly scope?: Pick<AlertRule, "nodes" | "label"> & { readonly elsewhere: "advise" | "act" };
 }
 
 export interface AlertRules {

@@ -36,7 +36,7 @@ const ruleKeys = ["when", "severity", "summary", "action", "nodes", "label"] as 
 const elsewhere = {
   for: 'append it to the condition: "when: gpu_temperature_celsius > 85 for 10m"',
 };
-const changeKeys = ["severity", "after", "recovery"] as const;
+const changeKeys = ["severity", "after", "recovery", "nodes", "label", "elsewhere"] as const;
 /** Faults that no drained node helps against. */
 const ofNoNode = ["Agents and servers", "Cluster", "Jobs"].flatMap((part) =>
   Object.keys(faultsByPart[part] ?? {}),
@@ -109,6 +109,39 @@ function readChange(places: YamlPlaces, entry: YamlEntry): FaultChange {
     afterSeconds: after === undefined ? undefined : readAfter(places, after),
     mayDrain: recovery === undefined ? undefined : readRecovery(places, recovery, key),
     ...(recovery?.text === "repair" ? { mayRepair: true } : {}),
+    ...readScope(places, fields),
+  };
+}
+
+function readScope(
+  places: YamlPlaces,
+  {
+    recovery,
+    nodes,
+    label,
+    elsewhere: others,
+    severity,
+    after,
+  }: Partial<Record<(typeof changeKeys)[number], YamlEntry>>,
+): Pick<FaultChange, "scope"> {
+  const first = nodes ?? label;
+  if (first === undefined) {
+    if (others !== undefined) places.mistake(others, "requires nodes or label");
+    return {};
+  }
+  if (recovery === undefined) places.mistake(first, "limits only recovery; add recovery: act or repair");
+  // With `advise`, the operator may mean an exception from a policy that does not exist.
+  else if (recovery.text === "advise") places.warn(first, "has no effect: recovery is advise on all nodes");
+  else if (severity ?? after)
+    places.warn(first, "limits only recovery; severity and after apply to all nodes");
+  if (others !== undefined && others.text !== "act" && others.text !== "advise")
+    places.mistake(others, `${said(others)}; expected advise or act`);
+  return {
+    scope: {
+      nodes: nodes === undefined ? null : readNodes(places, nodes),
+      label: label === undefined ? null : readLabel(places, label),
+      elsewhere: others?.text === "act" ? "act" : "advise",
+    },
   };
 }
 

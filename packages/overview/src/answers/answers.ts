@@ -219,6 +219,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     return composeStatus({
       ...current,
       identity,
+      automation: options.automation?.(),
       cluster: cluster(),
       nodes: shownNodes(current.alerts),
       gate: known.gate(),
@@ -253,6 +254,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
       return composeLiveSummary({
         ...situation(),
         identity,
+        automation: options.automation?.(),
         leaderId,
         quorum,
         election: electionOf(mesh).summary,

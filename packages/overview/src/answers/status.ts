@@ -37,6 +37,7 @@ export interface StatusParts {
   readonly alerts: readonly AlertRow[];
   readonly firstRun: FirstRun | undefined;
   readonly refusedNote?: StatusDocument["refusedNote"];
+  readonly automation?: StatusDocument["automation"];
   readonly cluster: StatusCluster;
   /** Voters that run, and do not count because they differ. */
   readonly differing?: readonly string[];
@@ -71,6 +72,7 @@ export function composeStatus(parts: StatusParts): StatusDocument {
     alerts: parts.alerts,
     drains: [...(parts.view.recovery?.drains ?? [])],
     repairs: parts.view.recovery?.repairs?.filter(({ state }) => state === "running"),
+    automation: parts.automation,
     schedulable: parts.view.recovery?.schedulable,
     ...(parts.firstRun === undefined ? {} : { firstRun: parts.firstRun }),
     ...(parts.refusedNote === undefined ? {} : { refusedNote: parts.refusedNote }),

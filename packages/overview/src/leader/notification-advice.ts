@@ -88,11 +88,13 @@ function drainTexts(nodes: readonly NodeHealth[], recovery: Scheduling, now: num
 
 function repairTexts(nodes: readonly NodeHealth[], { repairs = [] }: Scheduling): readonly string[] {
   const running = repairs.filter(
-    ({ node, state }) => state === "running" && nodes.some(({ id }) => id === node),
+    ({ node, state, isPaused }) => state === "running" && !isPaused && nodes.some(({ id }) => id === node),
   );
   if (running.length === 0) return [];
   const where = nodes.length === 1 ? "" : ` on ${running.length} of them`;
-  return [`An automatic repair is in progress${where}. Another alert follows if it fails.`];
+  return [
+    `${running.some(({ manual }) => manual) ? "A" : "An automatic"} repair is in progress${where}. Another alert follows if it fails.`,
+  ];
 }
 
 /** A message is read in many places, so its times name their zone. */

@@ -17,7 +17,14 @@ import {
   noRecovery,
   type RecoveryMemory,
 } from "@ringrift/protocol";
-import { blocksUndrain, needsInspection, type OwnerState, type Repair } from "@ringrift/protocol/internal";
+import {
+  asRepairDrain,
+  blocksUndrain,
+  isManagedDrain,
+  needsInspection,
+  type OwnerState,
+  type Repair,
+} from "@ringrift/protocol/internal";
 import { mergedRecovery } from "./merged-recovery.ts";
 import type { DatedView } from "./shared-view.ts";
 
@@ -77,7 +84,7 @@ export class ClusterMemory {
   isDrainedAutomatically(node: string): boolean {
     const { isKnown, drains, past } = this.recovery;
     if (isKnown || drains.length > 0)
-      return drains.some((drain) => drain.node === node && drain.alert !== null);
+      return drains.some((drain) => drain.node === node && isManagedDrain(drain));
     // A leader without scheduler access lists no drains.
     return past.some((each) => each.node === node && (each.drainedAt.at(-1) ?? 0) > (each.backAt ?? 0));
   }
@@ -91,7 +98,10 @@ export class ClusterMemory {
     const isRequested =
       repair.rebootAt !== undefined || (approval !== undefined && repair.state === "running");
     return (
-      isRequested && this.recovery.drains.some(({ node, repairBoot }) => node === id && repairBoot === boot)
+      isRequested &&
+      this.recovery.drains
+        .map(asRepairDrain)
+        .some(({ node, repairBoot }) => node === id && repairBoot === boot)
     );
   }
 

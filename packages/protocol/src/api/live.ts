@@ -2,6 +2,7 @@ import { z } from "zod";
 import { faultSchema } from "../faults/fault.ts";
 import { faultSeverities } from "../faults/fault-severity.ts";
 import { nodeStates } from "../health/health.ts";
+import { automationSchema } from "../messages/automation.ts";
 import { clusterScoreSchema, nodeCountsSchema } from "../messages/leader-view.ts";
 import { jobOwnerSchema } from "../messages/node-job.ts";
 import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
@@ -110,7 +111,8 @@ export const liveSummarySchema = clusterScoreSchema
     drained: z.array(text).optional(),
     /** Those of them that nobody drained: Slurm has them down. */
     down: z.array(text).optional(),
-    repairing: z.array(text).optional().describe("IDs of the nodes with a running automatic repair."),
+    repairing: z.array(text).optional().describe("IDs of the nodes with a running repair."),
+    automation: automationSchema.optional(),
     schedulable: schedulableSchema,
     /** Further rows that are left out. */
     moreNeeds: z.number(),

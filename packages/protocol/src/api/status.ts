@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { openFaultSchema } from "../faults/fault.ts";
 import { nodeRoles } from "../health/health.ts";
+import { automationSchema } from "../messages/automation.ts";
 import { clusterScoreSchema, nodeCountsSchema } from "../messages/leader-view.ts";
 import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
 import { repairSchema } from "../messages/repair.ts";
@@ -51,7 +52,8 @@ export const statusDocumentSchema = clusterScoreSchema
     alerts: z.array(alertRowSchema).describe("Most severe first. Empty on agents."),
     // Older servers do not tell them.
     drains: z.array(drainSchema).default([]).describe("Drained nodes. Empty on agents."),
-    repairs: z.array(repairSchema).optional().describe("Automatic repairs in progress."),
+    repairs: z.array(repairSchema).optional().describe("Repairs in progress."),
+    automation: automationSchema.optional(),
     schedulable: schedulableSchema,
     /** Of a server, only while no node has a GPU. */
     firstRun: firstRunSchema.optional(),

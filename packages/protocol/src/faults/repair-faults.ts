@@ -12,10 +12,10 @@ export const repairFaults = faultsOfPart({
     drainAdvice: "drain",
   },
   repair_failed: {
-    title: "Automatic repair failed",
+    title: "Repair failed",
     severity: "warning",
     meaning:
-      "An automatic repair has stopped. The node remains drained and will not be rebooted again. It returns to service after a passed validation, unless it has been drained repeatedly.",
+      "A repair has stopped. The node remains drained and will not be rebooted again. It returns to service after a passed validation, unless it has been drained manually or repeatedly.",
     howToTell: "`ringrift node NODE` shows the repair's steps and the cause.",
     action:
       "Fix the cause, then run `ringrift validate NODE`. For a vendor ticket, run `sudo ringrift bundle` on the node.",
@@ -33,7 +33,7 @@ export const repairFaults = faultsOfPart({
   },
   node_rebooting: {
     severity: "info",
-    meaning: "The node is offline because an automatic repair is rebooting it.",
+    meaning: "The node is offline because a repair is rebooting it.",
     howToTell: "`ringrift node NODE` shows when the reboot was requested.",
     action: "No action is needed. An alert fires if the node has not returned after 45 minutes.",
   },

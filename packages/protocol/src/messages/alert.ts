@@ -13,7 +13,7 @@ export const resolutionFields = {
     .optional()
     .catch(undefined)
     .describe(
-      "Why the alert resolved. `recovered`: the fault cleared. `repaired`: the reboot of an automatic repair cleared it. `removed`: the alert no longer applies, but the fault may remain. `failed`, `restarted`, `ended`: the alert's job did so instead of resuming. Absent if an older version resolved it.",
+      "Why the alert resolved. `recovered`: the fault cleared. `repaired`: the reboot of a repair cleared it. `removed`: the alert no longer applies, but the fault may remain. `failed`, `restarted`, `ended`: the alert's job did so instead of resuming. Absent if an older version resolved it.",
     ),
   resolutionReason: z.string().max(1000).optional().describe("The resolution as a sentence."),
 };

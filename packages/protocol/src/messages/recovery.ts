@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { nodeStates } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
-import { repairSchema } from "./repair.ts";
+import { recoveryPolicySchema } from "./automation.ts";
+import { manualRepairSchema, repairSchema } from "./repair.ts";
 
 export const schedulers = ["slurm", "kubernetes"] as const;
 /** Who gives work to the nodes. */
@@ -45,6 +46,7 @@ export const drainSchema = z
       .max(12)
       .optional()
       .describe("Present for an automatic repair: identifies the boot in which the node was drained."),
+    manualRepair: manualRepairSchema.optional(),
     state: z
       .string()
       .max(40)
@@ -105,6 +107,8 @@ export const recoveryMemorySchema = z.object({
   repairs: z.array(repairSchema).max(1200).optional(),
   /** Valid only while the leader refreshes it, so it is never stored. */
   schedulable: schedulableSchema,
+  /** From the leader's rules file, so it is not stored either. */
+  policies: z.array(recoveryPolicySchema).optional(),
 });
 /** What the leader knows of drained nodes. It sends it with its view, so that the next one can go on. */
 export interface RecoveryMemory extends Shape<typeof recoveryMemorySchema> {}

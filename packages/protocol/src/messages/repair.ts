@@ -12,6 +12,17 @@ export const repairStepSchema = z.object({
 });
 export interface RepairStep extends Shape<typeof repairStepSchema> {}
 
+export const manualRepairSchema = z
+  .object({
+    id: z.string().max(20).describe("Takes the place of an automatic repair's alert ID."),
+    boot: z.string().max(12).describe("Identifies the only boot that the repair may end."),
+    drain: z.string().max(20).describe("Fingerprint of the drain for which it was requested."),
+    by: z.string().max(100),
+    keepsDrain: z.boolean().describe("True if the node had a manual drain, which stays in place."),
+  })
+  .meta({ id: "ManualRepair", description: "An operator's request to repair a node." });
+export interface ManualRepair extends Shape<typeof manualRepairSchema> {}
+
 export const repairSchema = z
   .object({
     node: z.string().max(200),
@@ -20,6 +31,11 @@ export const repairSchema = z
     state: z
       .enum(["running", "failed", "completed", "canceled"])
       .describe("`failed`: the node remains drained. `canceled`: an operator undrained it or took over."),
+    manual: manualRepairSchema
+      .pick({ by: true, keepsDrain: true })
+      .optional()
+      .describe("Present if an operator requested it."),
+    isPaused: z.boolean().optional().describe("True while it waits for automation to be resumed."),
     earlierValidation: z.string().max(60).optional().describe("ID of a validation that predates the repair."),
     rebootAt: z
       .number()
@@ -29,7 +45,7 @@ export const repairSchema = z
     rebootFrom: z.string().max(12).optional().describe("Identifies the boot that this reboot ended."),
     steps: z.array(repairStepSchema).max(repairSteps.length).describe("The steps reached so far, in order."),
   })
-  .meta({ id: "Repair", description: "The latest automatic repair of a node." });
+  .meta({ id: "Repair", description: "The latest repair of a node." });
 export interface Repair extends Shape<typeof repairSchema> {}
 
 export function isRebooting({ state, steps }: Repair): boolean {

@@ -22,8 +22,16 @@ const tones = {
   failed: "critical",
 } as const;
 
-export function repairTitle({ state }: Repair): string {
-  return `Automatic repair ${state === "running" ? "in progress" : state}`;
+export function repairTitle({ state, manual, isPaused }: Repair): string {
+  const progress = isPaused ? "paused" : "in progress";
+  return `${manual ? "Manual" : "Automatic"} repair ${state === "running" ? progress : state}`;
+}
+
+export function repairCause({ kind, alert, manual }: Repair): readonly string[] {
+  return [
+    ...(kind === null ? [] : [kind]),
+    manual ? `requested by ${manual.by || "an operator"}` : `alert ${alert}`,
+  ];
 }
 
 /** All six steps. Once a repair has ended, none of them is running or pending. */

@@ -86,7 +86,7 @@ function ofCluster(
   return null;
 }
 
-function clusterOutage(nodes: readonly RecoveryNode[], limits: RecoveryLimits): string | null {
+export function clusterOutage(nodes: readonly RecoveryNode[], limits: RecoveryLimits): string | null {
   const ill = nodes.filter(isIll).length;
   if (ill <= Math.max(limits.illNodes, nodes.length * limits.illShare)) return null;
   return `${ill} of ${nodes.length} nodes are unhealthy or offline, which suggests a cluster-wide problem`;
@@ -101,7 +101,14 @@ export function rebootBrake(
   if (leadsForSeconds < limits.newLeaderSeconds)
     return `Reboots are suspended for ${durationText(limits.newLeaderSeconds)} after a leader change.`;
   const outage = clusterOutage(nodes, limits);
-  if (outage !== null) return `${outage}.`;
+  return outage === null ? rebootRateLimit(now, repairs, limits) : `${outage}.`;
+}
+
+export function rebootRateLimit(
+  now: number,
+  repairs: readonly Repair[],
+  limits: RecoveryLimits,
+): string | null {
   const recent = repairs.filter(
     ({ rebootAt }) => rebootAt !== undefined && now - rebootAt < hourSeconds,
   ).length;

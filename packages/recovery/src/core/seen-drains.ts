@@ -59,7 +59,9 @@ export function drainsWhileSettling(
   listed: readonly Drain[],
   nodes: Nodes,
 ): Drain[] {
-  const kept = before.filter(({ node, alert }) => alert !== null || !nodes.has(node));
+  const kept = before.filter(
+    ({ node, alert, manualRepair }) => alert !== null || manualRepair || !nodes.has(node),
+  );
   const keptNodes = new Set(kept.map(({ node }) => node));
   return [...kept, ...listed.filter(({ node, alert }) => alert === null && !keptNodes.has(node))];
 }
@@ -90,7 +92,7 @@ function drained(
 
 function emptied(drain: Drain, nodes: Nodes): readonly EventOccurrence[] {
   // A person who drained a node may not want it repaired.
-  if (drain.alert === null) return [];
+  if (drain.alert === null || drain.manualRepair !== undefined) return [];
   const action =
     drain.repairBoot === undefined
       ? nextStep(nodes.get(drain.node)?.faults ?? [])

@@ -11,7 +11,7 @@ import {
   type Scheduler,
   type Undrained,
 } from "@ringrift/protocol";
-import { bootTag, shellWord } from "@ringrift/protocol/internal";
+import { asRepairDrain, bootTag, isManagedDrain, shellWord } from "@ringrift/protocol/internal";
 import { type Brake, brakeOf } from "./brakes.ts";
 import type { HeldOrder } from "./failed-orders.ts";
 import { isProven, isWell, mayHaveCleared, type RecoveryNode } from "./node-signs.ts";
@@ -37,9 +37,11 @@ export interface RecoveryFacts {
   /** Who gives work to the nodes, for the advice; null where that is unknown. */
   readonly scheduler: Scheduler | null;
   /** True for a kind of fault for which the user lets the programs drain nodes. */
-  mayAct(fault: OpenFault): boolean;
+  mayAct(fault: OpenFault, node?: string): boolean;
   /** True for a fault whose drain starts an automatic repair. Implies `mayAct`. */
-  mayRepair?(fault: OpenFault): boolean;
+  mayRepair?(fault: OpenFault, node?: string): boolean;
+  /** @internal An operator has paused automatic actions. */
+  readonly isPaused?: boolean;
 }
 
 /** What to do now; at most one thing, so that the next step sees what came of it. */
@@ -62,6 +64,11 @@ export interface RecoveryStep {
 }
 
 const mostUndrained = 200;
+const pausedDrain: Brake = { why: "paused", reason: "Not drained. Automation is paused." };
+const pausedReturn: Brake = {
+  why: "paused_return",
+  reason: "The node has recovered but remains drained. Automation is paused.",
+};
 
 /**
  * Decides which node gets no new jobs, and which one gets them again. It knows its own drains by
@@ -84,7 +91,7 @@ export function stepRecovery(
   const current =
     drains ??
     before.memory.drains.map((drain) => (drain.jobs === 0 ? drain : { ...drain, jobs: null, jobIds: [] }));
-  const own = current.filter(({ alert }) => alert !== null);
+  const own = current.filter(isManagedDrain).map(asRepairDrain);
   const wellSince = new Map(
     own.flatMap((drain) => {
       const { node } = drain;
@@ -101,9 +108,13 @@ export function stepRecovery(
     wellSince.has(node) && leadsForSeconds - (wellSince.get(node) ?? leadsForSeconds) >= limits.wellSeconds;
   const ready = own.filter(isReady);
   const back = ready.filter(({ node }) => !staysOut(node));
+  const isPaused = ({ manualRepair }: Drain): boolean =>
+    facts.isPaused === true && manualRepair === undefined;
   const sick = judgeNodes({ ...facts, drains: current, past }, limits);
   const undrained = [
-    ...back.flatMap(({ node }) => {
+    ...back.flatMap((drain) => {
+      const { node } = drain;
+      if (isPaused(drain)) return [{ node, ...pausedReturn, command: null }];
       const why = refusal ?? failed?.get(node)?.reason ?? null;
       const reason = `The node has recovered but remains drained. ${why}`;
       return why === null ? [] : [{ node, why: "refused", reason, command: null }];
@@ -117,7 +128,9 @@ export function stepRecovery(
   const news = undrained.filter(({ node, why }) => !told.has(`${node} ${why}`));
   // A repaired node goes first: it makes room for the next one.
   const orders = [
-    ...back.map(({ node, alert }): RecoveryOrder => ({ type: "undrain", node, alert: alert ?? "" })),
+    ...back
+      .filter((drain) => !isPaused(drain))
+      .map(({ node, alert }): RecoveryOrder => ({ type: "undrain", node, alert: alert ?? "" })),
     ...sick.flatMap(({ order }) => order ?? []),
   ];
   return {
@@ -164,10 +177,14 @@ function judgeNodes(
   facts: Omit<RecoveryFacts, "drains"> & Pick<RecoveryMemory, "drains" | "past">,
   limits: RecoveryLimits,
 ): readonly Judged[] {
-  const { nodes, drains, alerts, scheduler, refusal, failed, mayAct, mayRepair = () => false } = facts;
+  const { nodes, drains, alerts, scheduler, refusal, failed } = facts;
   const drained = new Set(drains.map(({ node }) => node));
+  const refused = refusal === null ? null : { why: "refused", reason: `Not drained. ${refusal}` };
+  const clusterBrake = facts.isPaused ? pausedDrain : refused;
   return nodes.flatMap((node): Judged[] => {
     if (drained.has(node.id) || node.link !== "alive") return [];
+    const mayAct = (fault: OpenFault): boolean => facts.mayAct(fault, node.id);
+    const mayRepair = (fault: OpenFault): boolean => facts.mayRepair?.(fault, node.id) === true;
     const faults = node.faults.filter(
       (fault) => fault.severity !== "info" && isProven(fault, limits) && !mayHaveCleared(fault, node),
     );
@@ -185,10 +202,7 @@ function judgeNodes(
       return command === null
         ? []
         : advise({ why: "advice", reason: `Drain recommended: ${fault.summary}.` });
-    const brake =
-      refusal === null
-        ? brakeOf(node, fault, facts, limits)
-        : { why: "refused", reason: `Not drained. ${refusal}` };
+    const brake = clusterBrake ?? brakeOf(node, fault, facts, limits);
     if (brake !== null) return advise(brake);
     const alert = alerts().find(
       (each) => each.node === node.id && each.state !== "resolved" && isSameFault(each, fault),

@@ -1,5 +1,6 @@
 import { errorText, RingRiftError, schedulerNames } from "@ringrift/protocol";
 import { problemText, SchedulerError } from "@ringrift/protocol/internal";
+import { automationHold } from "../core/automation-hold.ts";
 import { isOpen } from "../core/return-gate.ts";
 import type { LeaderOptions } from "../leader-recovery.ts";
 import {
@@ -63,7 +64,8 @@ export class LeaderRepairs {
     const { cluster, nowSeconds, wallSeconds, assertLeader } = this.#options;
     const memory = cluster.recovery();
     const hasWork =
-      memory.repairs?.some(isOpen) || memory.drains.some(({ repairBoot }) => repairBoot !== undefined);
+      memory.repairs?.some(isOpen) ||
+      memory.drains.some(({ repairBoot, manualRepair }) => repairBoot ?? manualRepair);
     if (!hasWork || !cluster.isSettled()) return [];
     assertLeader();
     const { repairs, events, orders } = stepRepairs(memory, {
@@ -73,6 +75,7 @@ export class LeaderRepairs {
       nodes: cluster.fleet(),
       alerts: () => cluster.alerts() ?? [],
       attempts: this.#attempts,
+      isPaused: this.#options.automation?.() === "paused",
     });
     if (JSON.stringify(repairs) !== JSON.stringify(memory.repairs))
       cluster.setRecovery({ ...memory, repairs }, events);
@@ -112,6 +115,8 @@ export class LeaderRepairs {
   async #carryOut(order: RepairOrder): Promise<Outcome> {
     const { step, node, alert } = order;
     const empty = await this.#confirm(order);
+    const hold = this.#hold(order, empty);
+    if (hold !== null) return { result: "refused", detail: hold };
     if (step === "reboot") return await this.#reboot(order, empty);
     if (step === "validate") await startValidation(this.#options, node.id, empty, "");
     else await this.#options.send(node.id, { type: "save_evidence", alert });
@@ -120,10 +125,8 @@ export class LeaderRepairs {
 
   /** The agent approves once, so a request that may have been executed is never repeated. */
   async #reboot(order: RepairOrder, { ref, drain: { scheduler } }: EmptyNode): Promise<Outcome> {
-    const { send, log, rebootPostponement } = this.#options;
+    const { send, log } = this.#options;
     const { alert, node } = order;
-    const early = rebootPostponement(node.id);
-    if (early !== null) return { result: "refused", detail: early };
     const { rebootBy } = await send(node.id, {
       type: "approve_reboot",
       alert,
@@ -134,7 +137,7 @@ export class LeaderRepairs {
     // The approval can take seconds.
     const empty = await this.#confirm(order).catch(problemText);
     if (typeof empty === "string") return await this.#cancelReboot(order, empty);
-    const late = rebootPostponement(node.id);
+    const late = this.#hold(order, empty);
     if (late !== null) return await this.#cancelReboot(order, late);
     try {
       if (rebootBy === "node") await send(node.id, { type: "reboot", alert });
@@ -150,9 +153,19 @@ export class LeaderRepairs {
         code: "REBOOT_FAILED",
       });
     }
-    log("info", `${node.id} reboot requested for alert ${alert}`);
+    log(
+      "info",
+      `${node.id} reboot requested for ${empty.drain.manualRepair ? "manual repair" : "alert"} ${alert}`,
+    );
     const method = rebootBy === "node" ? "the node's reboot command" : schedulerNames[scheduler];
     return { result: "accepted", detail: `Requested through ${method}.` };
+  }
+
+  /** Why an operator's decision forbids this order right now. */
+  #hold({ step, node }: RepairOrder, { drain }: EmptyNode): string | null {
+    const { automation, rebootPostponement } = this.#options;
+    const heedsSilences = step === "reboot" && drain.manualRepair === undefined;
+    return automationHold(automation?.(), drain) ?? (heedsSilences ? rebootPostponement(node.id) : null);
   }
 
   async #cancelReboot({ node, alert }: RepairOrder, reason: string): Promise<Outcome> {

@@ -1,4 +1,5 @@
 import { type Drain, errorText, type RecoveryMemory } from "@ringrift/protocol";
+import { asRepairDrain } from "@ringrift/protocol/internal";
 import type { SchedulerInventory, SchedulerReader } from "@ringrift/scheduler/internal";
 import { isOpen } from "../core/return-gate.ts";
 
@@ -19,14 +20,22 @@ export async function restoreDrain(
   leader: Leader,
 ): Promise<Drain> {
   const { cluster, inventory, assertLeader, log } = leader;
-  if (listed.state === undefined || listed.repairBoot === undefined) return listed;
-  const { state: _, ...drain } = listed;
-  const repair = cluster.recovery().repairs?.find(({ alert }) => alert === drain.alert);
+  const { alert: id, repairBoot } = asRepairDrain(listed);
+  if (listed.state === undefined || repairBoot === undefined) return listed;
+  const { drains, repairs } = cluster.recovery();
+  const { state: _, ...down } = listed;
+  // The adapter omits a `recovery: act` mark, and a manual repair can have started from one.
+  const drain = {
+    ...down,
+    alert: down.alert ?? drains.find(({ node }) => node === down.node)?.alert ?? null,
+  };
+  const repair = repairs?.find(({ alert }) => alert === id);
   // An operator undrained it during the reboot.
-  if (repair !== undefined && !isOpen(repair)) return { ...listed, alert: null, repairBoot: undefined };
+  if (repair !== undefined && !isOpen(repair))
+    return { ...listed, alert: null, repairBoot: undefined, manualRepair: undefined };
   try {
     const found = await inventory.read(drain.node, [scheduler]);
-    if (found?.down?.alert !== drain.alert) return listed;
+    if (found?.down === undefined || asRepairDrain(found.down).alert !== id) return listed;
     assertLeader();
     await inventory.drain(found, drain);
     log("info", `${drain.node} drained again: its reboot exceeded Slurm's ResumeTimeout`);

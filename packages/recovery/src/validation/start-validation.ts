@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { type Drain, type Fault, type FaultKind, RingRiftError, schedulerNames } from "@ringrift/protocol";
 import {
+  asRepairDrain,
   type MaintenanceAnswer,
   type MaintenanceOrder,
   runOnText,
@@ -54,7 +55,7 @@ export async function findEmptyNode(links: MaintenanceLinks, node: string): Prom
           : "Try again when its jobs have finished.",
     });
   const before = links.cluster.recovery().drains.find((drain) => drain.node === node);
-  return { ref: found, drain: keepOwn(found.drain, before) };
+  return { ref: found, drain: asRepairDrain(keepOwn(found.drain, before)) };
 }
 
 /** @param empty The result of {@link findEmptyNode}. Given null, an agent under a scheduler refuses. */

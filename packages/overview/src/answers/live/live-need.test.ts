@@ -38,7 +38,7 @@ it("keeps that advice for other nodes, before the drain, and after a failure", (
   expect(advice(["a"], { ...running, state: "failed" })).toBe(manual);
   expect(advice(["a"], { ...running, steps: [{ ...step, step: "drain", state: "waiting" }] })).toBe(manual);
   expect(advice(["a", "b"], running)).toBe(
-    `Automatic repair is in progress on a. The next steps apply to the other nodes. ${manual}`,
+    `A repair is in progress on a. The next steps apply to the other nodes. ${manual}`,
   );
 });
 

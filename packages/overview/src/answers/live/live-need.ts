@@ -95,12 +95,12 @@ function withRepairs(need: LiveNeed, { fault, nodes }: Cause, repairs: readonly 
   const advice = repairAdvice(fault, running[0]);
   if (advice === null) return need;
   if (running.length === nodes.length) {
-    const text = nodes.length === 1 ? advice : "Automatic repair is in progress on all of these nodes.";
+    const text = nodes.length === 1 ? advice : "A repair is in progress on all of these nodes.";
     return { ...need, command: null, canDrain: false, steps: [{ text, command: null }] };
   }
   const names = running.slice(0, mostOthers).map(({ node }) => node);
   const more = running.length > names.length ? ` and ${running.length - names.length} more` : "";
-  const text = `Automatic repair is in progress on ${names.join(", ")}${more}. The next steps apply to the other nodes.`;
+  const text = `A repair is in progress on ${names.join(", ")}${more}. The next steps apply to the other nodes.`;
   return { ...need, steps: [{ text, command: null }, ...(need.steps ?? [])] };
 }
 

@@ -26,6 +26,7 @@ export interface LiveParts extends Omit<NeedParts, "drains" | "isAlone"> {
   readonly firstRun: FirstRun | undefined;
   readonly leaderId: string | null;
   readonly quorum: StatusCluster["quorum"];
+  readonly automation?: LiveSummary["automation"];
   readonly election?: string;
   readonly pipeline: Pick<StatusPipeline, "state" | "known" | "text" | "unasked">;
 }
@@ -55,7 +56,10 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
     drained: drains.map(({ node }) => node),
     ...(down.length === 0 ? {} : { down }),
     schedulable,
-    repairing: repairs?.flatMap(({ node, state }) => (state === "running" ? node : [])),
+    repairing: repairs?.flatMap(({ node, state, isPaused }) =>
+      state === "running" && !isPaused ? node : [],
+    ),
+    automation: parts.automation,
     moreNeeds: Math.max(0, rows.length - mostNeeds),
     ...(parts.firstRun === undefined ? {} : { firstRun: parts.firstRun }),
   };

@@ -1,0 +1,120 @@
+import { randomBytes } from "node:crypto";
+import type { ServerMesh } from "@ringrift/mesh/internal";
+import { applyProposal, type Proposal, proposalText } from "@ringrift/orchestrator";
+import type { Overview } from "@ringrift/overview";
+import { type Drain, type NodeHealth, RingRiftError } from "@ringrift/protocol";
+import { type ManualRepair, problemText, type RepairAnswer, shellWord } from "@ringrift/protocol/internal";
+import type { RecoveryLimits } from "@ringrift/recovery";
+import { planManualRepair } from "@ringrift/recovery/internal";
+import { drainFingerprint, manualRepairMark, type NodeRef } from "@ringrift/scheduler/internal";
+import { assertAgent, propose } from "../decisions/proposals.ts";
+import { type DrainRouteParts, nodeToChange } from "./drain-routes.ts";
+
+export interface ManualRepairParts extends DrainRouteParts {
+  readonly mesh: Pick<ServerMesh, "assertUpgraded" | "propose">;
+  readonly overview: Overview;
+  readonly limits: RecoveryLimits;
+  readonly hostsServer: (node: NodeHealth) => boolean;
+}
+
+interface RepairRequest {
+  readonly by: string;
+  readonly reason: string;
+  readonly confirmed: boolean;
+  /** Other nodes in the same batch. */
+  readonly others: readonly string[];
+}
+
+type Result = Pick<RepairAnswer, "changed" | "drain">;
+
+/** A server whose replicated state may be outdated also trusts the last leader, so that it cancels no repair. */
+export function manualRepairOf(overview: Overview, node: string): ManualRepair | undefined {
+  const agreed = overview.operatorDecisions().repairs?.get(node);
+  if (agreed !== undefined || overview.areDecisionsCurrent()) return agreed;
+  return overview.recovery().drains.find((drain) => drain.node === node)?.manualRepair;
+}
+
+/** Drains the node if necessary, and replicates the request. The leader runs the other steps. @throws RingRiftError */
+export async function startManualRepair(
+  parts: ManualRepairParts,
+  node: string,
+  request: RepairRequest,
+): Promise<Result> {
+  const { overview, mesh } = parts;
+  mesh.assertUpgraded("manualRepair");
+  const found = await nodeToChange(parts, node);
+  if (overview.decided() === null)
+    throw new RingRiftError("A repair needs a leader. No changes were made.", { code: "NO_LEADER" });
+  const plan = planManualRepair({
+    ...parts,
+    ...request,
+    found,
+    nodes: overview.fleet(),
+    memory: overview.recovery(),
+    newId: randomBytes(5).toString("hex"),
+  });
+  if (plan === null) return { changed: false, drain: found.drain && { ...found.drain, node } };
+  const replaces = overview.operatorDecisions().repairs?.get(node)?.id;
+  const proposalFor = (drain: string): Proposal => ({
+    type: "repair",
+    node,
+    repair: { ...plan, drain },
+    replaces,
+  });
+  // A full state must refuse the request before the node is drained.
+  applyProposal(overview.agreedValue(), proposalText(proposalFor("-".repeat(8))));
+  // An identical drain would revive the previous request.
+  if (found.drain === null && replaces !== undefined)
+    await propose(parts, { type: "end_repair", node, id: replaces });
+  const drain = found.drain ?? (await drainForRepair(parts, found, request));
+  await propose(parts, proposalFor(drainFingerprint(drain))).catch((error: unknown) => {
+    throw new RingRiftError(
+      `Node ${node} is drained, but its repair was not confirmed. ${problemText(error)}`,
+      {
+        code: "REPAIR_UNCONFIRMED",
+        nextStep: `Run again: ringrift repair ${shellWord(node)}`,
+      },
+    );
+  });
+  const manualRepair = manualRepairOf(overview, node);
+  return { changed: manualRepair?.id === plan.id, drain: { ...drain, node, manualRepair } };
+}
+
+async function drainForRepair(
+  { inventory }: ManualRepairParts,
+  found: NodeRef,
+  { by, reason }: RepairRequest,
+): Promise<Drain> {
+  await inventory.drain(found, { alert: null, by, reason: `${manualRepairMark} ${reason}`.trim() });
+  const drain = (await inventory.read(found.id))?.drain;
+  if (drain?.reason.startsWith(manualRepairMark)) return drain;
+  throw new RingRiftError(`Someone else changed the drain of ${found.id}, so no repair was started.`, {
+    code: "NODE_CHANGED",
+  });
+}
+
+/** @throws RingRiftError */
+export async function cancelManualRepair(parts: ManualRepairParts, node: string): Promise<Result> {
+  assertAgent(parts.overview.orchestrator, node);
+  const request = manualRepairOf(parts.overview, node);
+  if (request !== undefined) await propose(parts, { type: "end_repair", node, id: request.id });
+  return { changed: request !== undefined, drain: null };
+}
+
+/** On the leader: removes each request whose repair has ended, or whose node or drain is gone. @throws RingRiftError */
+export async function removeEndedRequests(parts: ManualRepairParts): Promise<void> {
+  const { overview, inventory } = parts;
+  if (!overview.isSettled() || !overview.areDecisionsCurrent()) return;
+  const { drains, repairs = [] } = overview.recovery();
+  for (const [node, { id }] of overview.operatorDecisions().repairs ?? []) {
+    const state = repairs.find((each) => each.node === node && each.alert === id)?.state;
+    const isClosed = state === "completed" || state === "canceled";
+    if (!isClosed && drains.some(({ manualRepair }) => manualRepair?.id === id)) continue;
+    if (!isClosed && overview.orchestrator.getNodeHealth(node)?.retired === null) {
+      // The listing can predate the request.
+      const found = await inventory.read(node);
+      if (inventory.schedulers.length === 0 || (found?.drain ?? found?.down)?.manualRepair) continue;
+    }
+    await propose(parts, { type: "end_repair", node, id });
+  }
+}

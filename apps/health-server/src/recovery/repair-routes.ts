@@ -1,0 +1,53 @@
+import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import { operatorName } from "@ringrift/endpoints/internal";
+import { operatorSchema, reasonSchema } from "@ringrift/orchestrator";
+import { repairAnswerSchema } from "@ringrift/protocol/internal";
+import { z } from "zod";
+import { decisionRefusals, emptyBody, refusedOrUndecided } from "../decisions/proposals.ts";
+import { cancelManualRepair, type ManualRepairParts, startManualRepair } from "./manual-repairs.ts";
+
+const repairBody = z
+  .strictObject({
+    reason: reasonSchema.default(""),
+    by: operatorSchema.default(""),
+    confirmed: z
+      .boolean()
+      .default(false)
+      .describe("Proceed even if more than 10% of all nodes would be drained, or many are unhealthy."),
+    others: z.array(z.string().max(200)).max(10_000).default([]).describe("Other nodes in the same batch."),
+  })
+  .meta({ id: "RepairBody" });
+
+export function addRepairRoutes(app: EndpointsApp, parts: ManualRepairParts): void {
+  const addRoute = routeAdder(app, "alerts and decisions", {
+    ...decisionRefusals,
+    NO_SCHEDULER: { status: 503, title: "No scheduler available" },
+    MANY_DRAINED: { status: 409, title: "Confirmation required" },
+    default: { status: 409, title: "Rejected" },
+  });
+  const common = {
+    role: "operator",
+    parameters: { id: "Node ID." },
+    answers: { 200: repairAnswerSchema, 404: "Node not found.", ...refusedOrUndecided },
+  } as const;
+  const schema = "ringrift.repair/1";
+  addRoute("POST /v1/nodes/:id/repair", {
+    ...common,
+    does: "Starts a repair: drains the node, waits until it is empty, saves a support bundle, reboots and validates it. A pass returns it to service, unless it was already drained manually. `GET /v1/nodes/{id}` shows the progress.",
+    audit: ({ id }, result) =>
+      `Repair node ${id}${result?.changed === false ? " (already in progress)" : ""}`,
+    body: repairBody,
+    handle: async ({ id, body }, context) => {
+      const result = await startManualRepair(parts, id, { ...body, by: operatorName(context, body.by) });
+      return { schema, node: id, ...result } as const;
+    },
+  });
+  addRoute("POST /v1/nodes/:id/repair/cancel", {
+    ...common,
+    does: "Cancels a manual repair, and leaves the node's drain unchanged.",
+    audit: ({ id }, result) =>
+      `Cancel the repair of node ${id}${result?.changed === false ? " (none was open)" : ""}`,
+    body: emptyBody,
+    handle: async ({ id }) => ({ schema, node: id, ...(await cancelManualRepair(parts, id)) }) as const,
+  });
+}

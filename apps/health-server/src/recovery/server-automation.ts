@@ -1,0 +1,143 @@
+import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import { operatorName } from "@ringrift/endpoints/internal";
+import type { ServerMesh } from "@ringrift/mesh/internal";
+import type { MetricFamily } from "@ringrift/metrics";
+import { type AlertRules, operatorSchema, reasonSchema } from "@ringrift/orchestrator";
+import type { Overview } from "@ringrift/overview";
+import { RingRiftError } from "@ringrift/protocol";
+import {
+  type Automation,
+  type AutomationAnswer,
+  automationAnswerSchema,
+  pauseAlternative,
+  type RecoveryPolicy,
+} from "@ringrift/protocol/internal";
+import { z } from "zod";
+import { decisionRefusals, emptyBody, propose, refusedOrUndecided } from "../decisions/proposals.ts";
+import { listPolicies } from "./recovery-policies.ts";
+
+interface AutomationParts {
+  readonly mesh: Pick<ServerMesh, "assertUpgraded" | "propose">;
+  readonly overview: Overview;
+  readonly rules: () => AlertRules;
+}
+
+const pauseBody = z
+  .strictObject({ reason: reasonSchema.default(""), by: operatorSchema.default("") })
+  .meta({ id: "PauseBody" });
+
+/** Counting the nodes in a scope reads the whole fleet. */
+const recountSeconds = 10;
+
+/** Shows which automatic actions are enabled, and lets operators pause them. */
+export class ServerAutomation {
+  readonly #parts: AutomationParts;
+  #listed:
+    | { readonly rules: AlertRules; readonly at: number; readonly policies: RecoveryPolicy[] }
+    | undefined;
+
+  constructor(parts: AutomationParts) {
+    this.#parts = parts;
+  }
+
+  current(): Automation {
+    const { overview } = this.#parts;
+    const { pause = null } = overview.operatorDecisions();
+    const { isKnown, policies: shared } = overview.recovery();
+    const policies = shared ?? this.#ownPolicies();
+    const upgrade = pause && this.#missingUpgrade();
+    const isEnabled = policies.length > 0;
+    const warnings = [
+      upgrade && `An older server ignores the pause while it leads. ${upgrade.nextStep} ${pauseAlternative}`,
+      isEnabled && !isKnown && "The leader has no data from a scheduler, so it cannot drain nodes.",
+      shared === undefined &&
+        "The leader has not reported its policies. These are from this server's rules file.",
+    ];
+    return { pause, policies, warnings: warnings.filter((text) => typeof text === "string") };
+  }
+
+  /** Only the leader's rules file has an effect, so the leader sends its policies to the other servers. */
+  sharePolicies(): void {
+    const { overview } = this.#parts;
+    const policies = this.#ownPolicies();
+    if (JSON.stringify(policies) !== JSON.stringify(overview.recovery().policies))
+      overview.setRecovery({ ...overview.recovery(), policies }, []);
+  }
+
+  families(): MetricFamily[] {
+    const value = Number(this.#parts.overview.operatorDecisions().pause !== undefined);
+    const help = "1 while an operator has paused automatic actions.";
+    return [{ name: "ringrift_automation_paused", type: "gauge", help, samples: [{ labels: {}, value }] }];
+  }
+
+  addRoutes(app: EndpointsApp): void {
+    const { overview } = this.#parts;
+    const addRoute = routeAdder(app, "alerts and decisions", {
+      ...decisionRefusals,
+      SERVER_TOO_OLD: { status: 409, title: "Upgrade required" },
+    });
+    const response = (): AutomationAnswer => ({
+      schema: "ringrift.automation/1",
+      ...this.current(),
+      repairs: overview.recovery().repairs?.filter(({ state }) => state === "running") ?? [],
+    });
+    const change = {
+      role: "operator",
+      answers: { 200: automationAnswerSchema, ...refusedOrUndecided },
+    } as const;
+    addRoute("GET /v1/automation", {
+      does: "Lists the enabled automatic actions, the pause and the repairs in progress.",
+      role: "viewer",
+      answers: { 200: automationAnswerSchema },
+      handle: response,
+    });
+    addRoute("POST /v1/automation/pause", {
+      ...change,
+      does: "Pauses automatic drains, repairs and undrains. None starts after the response. An existing pause is left unchanged.",
+      audit: () => "Pause automation",
+      body: pauseBody,
+      handle: async ({ body: { reason, by } }, context) => {
+        const upgrade = this.#missingUpgrade();
+        if (upgrade !== null)
+          throw new RingRiftError(upgrade.message, {
+            code: upgrade.code,
+            nextStep: `${upgrade.nextStep} ${pauseAlternative}`,
+          });
+        const at = Math.round(overview.wallSeconds());
+        await propose(this.#parts, { type: "pause", by: operatorName(context, by), reason, at });
+        return response();
+      },
+    });
+    addRoute("POST /v1/automation/resume", {
+      ...change,
+      does: "Resumes automatic actions.",
+      audit: () => "Resume automation",
+      body: emptyBody,
+      handle: async () => {
+        await propose(this.#parts, { type: "resume" }).catch((error: unknown) => {
+          const isUnknown = error instanceof RingRiftError && error.code === "PROPOSAL_INVALID";
+          throw (isUnknown && this.#missingUpgrade()) || error;
+        });
+        return response();
+      },
+    });
+  }
+
+  #ownPolicies(): RecoveryPolicy[] {
+    const { overview } = this.#parts;
+    const [rules, at] = [this.#parts.rules(), overview.wallSeconds()];
+    if (this.#listed?.rules !== rules || Math.abs(at - this.#listed.at) >= recountSeconds)
+      this.#listed = { rules, at, policies: listPolicies(rules, overview.fleet) };
+    return this.#listed.policies;
+  }
+
+  #missingUpgrade(): RingRiftError | null {
+    try {
+      this.#parts.mesh.assertUpgraded("pause");
+      return null;
+    } catch (error) {
+      if (error instanceof RingRiftError) return error;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,45 @@
+// core: pure
+import { RingRiftError } from "@ringrift/protocol";
+import type { AutomationPause, ManualRepair } from "@ringrift/protocol/internal";
+import type { StoredDecisions } from "./stored-decisions.ts";
+
+/** At 6 reboots per hour, these take most of a day. */
+const maxManualRepairs = 100;
+
+export type PauseProposal = ({ readonly type: "pause" } & AutomationPause) | { readonly type: "resume" };
+
+export type RepairProposal =
+  | {
+      readonly type: "repair";
+      readonly node: string;
+      readonly repair: ManualRepair;
+      /** The ID of the node's previous request. Any other request wins, so that a retry cannot reboot the node twice. */
+      readonly replaces?: string | undefined;
+    }
+  | { readonly type: "end_repair"; readonly node: string; readonly id: string };
+
+/** A second pause keeps the first one's author and reason. */
+export function applyPause(decisions: StoredDecisions, proposal: PauseProposal): StoredDecisions {
+  const { pause, ...resumed } = decisions;
+  if (proposal.type === "resume") return pause === undefined ? decisions : resumed;
+  const { by, reason, at } = proposal;
+  return pause === undefined ? { ...decisions, pause: { by, reason, at } } : decisions;
+}
+
+/** @throws RingRiftError `TOO_MANY_REPAIRS` */
+export function applyRepair(decisions: StoredDecisions, proposal: RepairProposal): StoredDecisions {
+  const repairs = new Map(Object.entries(decisions.repairs ?? {}));
+  const current = repairs.get(proposal.node)?.id;
+  if (proposal.type === "end_repair") {
+    if (current !== proposal.id) return decisions;
+    repairs.delete(proposal.node);
+  } else {
+    if (current !== undefined && current !== proposal.replaces) return decisions;
+    if (repairs.set(proposal.node, { ...proposal.repair }).size > maxManualRepairs)
+      throw new RingRiftError(`The limit of ${maxManualRepairs} open manual repairs has been reached.`, {
+        code: "TOO_MANY_REPAIRS",
+        nextStep: "Wait for some to finish, or cancel failed ones: ringrift repair --cancel NODE",
+      });
+  }
+  return { ...decisions, repairs: Object.fromEntries(repairs) };
+}

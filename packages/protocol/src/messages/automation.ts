@@ -1,0 +1,29 @@
+import { z } from "zod";
+import type { Shape } from "../shape.ts";
+
+/** The first mesh protocol version with the automation pause and manual repairs. */
+export const firstVersionWithPause = 7;
+
+export const automationPauseSchema = z
+  .object({ by: z.string(), reason: z.string(), at: z.number().describe("Unix timestamp.") })
+  .meta({ id: "AutomationPause" });
+export interface AutomationPause extends Shape<typeof automationPauseSchema> {}
+
+export const recoveryPolicySchema = z
+  .object({
+    kinds: z.array(z.string()).describe("Fault kinds."),
+    recovery: z.string().describe("`act` drains. `repair` also reboots and validates."),
+    scope: z.string().describe("The nodes to which it applies, in words."),
+    matched: z.int().optional().describe("Number of nodes that a limited policy currently matches."),
+  })
+  .meta({ id: "RecoveryPolicy" });
+export interface RecoveryPolicy extends Shape<typeof recoveryPolicySchema> {}
+
+export const automationSchema = z
+  .object({
+    pause: automationPauseSchema.nullable().describe("Null unless automatic actions are paused."),
+    policies: z.array(recoveryPolicySchema).describe("The actions that the leader's rules file enables."),
+    warnings: z.array(z.string()).describe("Why the pause or the policies may not apply as shown."),
+  })
+  .meta({ id: "Automation" });
+export interface Automation extends Shape<typeof automationSchema> {}

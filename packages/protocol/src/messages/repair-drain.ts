@@ -1,0 +1,15 @@
+// core: pure
+import type { Drain } from "./recovery.ts";
+
+/** The drain as the repair steps see it: a manual repair's ID and boot take the place of the scheduler's mark. */
+export function asRepairDrain(drain: Drain): Drain {
+  const { manualRepair } = drain;
+  return manualRepair === undefined
+    ? drain
+    : { ...drain, alert: manualRepair.id, repairBoot: manualRepair.boot };
+}
+
+/** Whether the leader removes this drain once the node is healthy. */
+export function isManagedDrain({ alert, manualRepair }: Drain): boolean {
+  return manualRepair === undefined ? alert !== null : !manualRepair.keepsDrain;
+}

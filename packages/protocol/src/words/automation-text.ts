@@ -1,0 +1,33 @@
+// core: pure
+import type { RepairAnswer } from "../api/automation.ts";
+import type { AutomationPause, RecoveryPolicy } from "../messages/automation.ts";
+import { runOnText } from "./drain-text.ts";
+
+export const pauseAlternative =
+  "To stop automatic drains and reboots now, set every `recovery` to `advise` in the rules file of each server, and reload them with SIGHUP.";
+
+export function pauseText(
+  { by, reason, at }: AutomationPause,
+  timeText: (seconds: number) => string,
+): string {
+  const why = reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
+  return `Automation is paused${by === "" ? "" : ` by ${by}`} since ${timeText(at)}${why}.`;
+}
+
+export function policyText({ kinds, recovery, scope, matched }: RecoveryPolicy): string {
+  const count = matched === undefined ? "" : ` (${matched} ${matched === 1 ? "node" : "nodes"})`;
+  return `Automatic ${recovery === "act" ? "drain" : recovery} on ${scope}${count}: ${kinds.join(", ")}`;
+}
+
+export function repairAnswerText({ changed, drain }: RepairAnswer): string {
+  if (drain?.manualRepair === undefined)
+    return changed
+      ? "Manual repair canceled; the drain is unchanged. A reboot or validation that has already started continues."
+      : "No manual repair to cancel; no changes made.";
+  const start = changed ? "Repair started." : "A repair is already in progress; no changes made.";
+  const jobs = drain.jobs ? ` ${runOnText(drain)} The reboot waits until the node is empty.` : "";
+  const end = drain.manualRepair.keepsDrain
+    ? "The node's earlier drain stays in place afterward."
+    : "The node returns to service if it passes validation.";
+  return `${start}${jobs} ${end}`;
+}
