@@ -8,6 +8,7 @@ import { addAccept } from "./commands/accept.ts";
 import { addAck } from "./commands/ack.ts";
 import { addAlerts } from "./commands/alerts.ts";
 import { addAudit } from "./commands/audit.ts";
+import { addAutomation } from "./commands/automation.ts";
 import { addBundle } from "./commands/bundle.ts";
 import { addCheck } from "./commands/check.ts";
 import { addCompletion } from "./commands/completion.ts";
@@ -64,7 +65,16 @@ const commandGroups = {
     addEvents,
   ],
   "Alerting:": [addAlerts, addAck, addSilence, addSilences, addUnsilence, addNotify, addDrill],
-  "Node maintenance:": [addDrain, addUndrain, addValidate, addRetire, addUnretire, addForget, addAccept],
+  "Node maintenance:": [
+    addDrain,
+    addUndrain,
+    addValidate,
+    addAutomation,
+    addRetire,
+    addUnretire,
+    addForget,
+    addAccept,
+  ],
   "Process supervision:": [addDaemons, addDaemon, addLogs],
   "Cluster management:": [addLeader, addServers, addMembers],
   "Access control:": [addToken, addRevoke, addAudit],

@@ -9,13 +9,21 @@ export function askUpgraded<Value>(
   feature: string,
   question: (server: ClientOptions) => Promise<Value>,
 ): Promise<FirstAnswer<Value>> {
-  return line.ask((server) =>
+  return line.ask(requireRoute(feature, question));
+}
+
+/** Makes a request skip a server that lacks its route. */
+export function requireRoute<Value>(
+  feature: string,
+  question: (server: ClientOptions) => Promise<Value>,
+  alternative: string = "",
+): (server: ClientOptions) => Promise<Value> {
+  return (server) =>
     question(server).catch((error: unknown) => {
       if (!(error instanceof RingRiftError) || error.code !== "NOT_FOUND") throw error;
       throw new RingRiftError(`${server.server} does not support ${feature}.`, {
         code: "NOT_NOW",
-        nextStep: "Check that it is a server rather than an agent, and upgrade it.",
+        nextStep: `Check that it is a server rather than an agent, and upgrade it. ${alternative}`.trim(),
       });
-    }),
-  );
+    });
 }

@@ -1,5 +1,11 @@
 import type { NodeHealth } from "@ringrift/protocol";
-import { type Repair, repairTimeline, repairTitle, validationText } from "@ringrift/protocol/internal";
+import {
+  type Repair,
+  repairCause,
+  repairTimeline,
+  repairTitle,
+  validationText,
+} from "@ringrift/protocol/internal";
 import { dateTime, signed, wrap } from "./table.ts";
 import { validationScreen } from "./validation-screen.ts";
 
@@ -9,7 +15,7 @@ export function repairScreen(repair: Repair): string {
     `${signed(tone, label.padEnd(17))}  ${state.padEnd(7)}  ${at === null ? "" : dateTime(at)}`.trimEnd(),
     ...(detail === "" ? [] : [wrap(detail, 4)]),
   ]);
-  const cause = `${repair.kind === null ? "" : `${repair.kind}, `}alert ${repair.alert}`;
+  const cause = repairCause(repair).join(", ");
   return [wrap(`${repairTitle(repair)} (${cause})`, 0), ...steps].join("\n");
 }
 

@@ -11,6 +11,7 @@ import {
   type StatusNode,
 } from "@ringrift/protocol";
 import { describeElection, repairAdvice, schedulingText, shellWord } from "@ringrift/protocol/internal";
+import { pauseBlock, policyLines } from "./automation-screen.ts";
 import { causeName, clusterName, concernText, isOfConcern } from "./concern-text.ts";
 import { leaderText, problemText } from "./election-text.ts";
 import { faultTone } from "./fault-tone.ts";
@@ -39,7 +40,7 @@ const headlineTones = { ok: "ok", warning: "warn", critical: "bad", unknown: "di
  * two lines on the cluster.
  */
 export function statusScreen(status: StatusDocument, options: StatusScreenOptions): string {
-  const { headline, nodes, faults, firstRun, refusedNote } = status;
+  const { headline, nodes, faults, firstRun, refusedNote, automation } = status;
   const tone = headlineTones[headline.tone ?? headline.severity];
   const concerns = listConcerns({ nodes, faults: faults.filter(isOfConcern) }, status.alerts);
   const byId = new Map(nodes.map((node) => [node.id, node]));
@@ -70,7 +71,8 @@ export function statusScreen(status: StatusDocument, options: StatusScreenOption
         .map(({ notMonitored = [] }) => notMonitored),
     ),
     ...(firstRun === undefined ? [] : firstRunBlocks(firstRun, options.all)),
-    clusterLines(status).join("\n"),
+    ...(automation?.pause ? [pauseBlock(automation)] : []),
+    [...clusterLines(status), ...(options.all && automation ? policyLines(automation) : [])].join("\n"),
     ...(options.all ? details(status) : []),
     tint(`more: ${worst}${options.all ? "ringrift events" : "ringrift status --all"}`, "dim"),
   ];

@@ -1,0 +1,49 @@
+import { automationAnswerSchema, pauseAlternative } from "@ringrift/protocol/internal";
+import type { Command } from "commander";
+import { getAnswer, postJson } from "../ask/client.ts";
+import { byOption } from "../ask/operator-name.ts";
+import { requireRoute } from "../ask/upgraded-server.ts";
+import { type CommandLine, examples } from "../command-line.ts";
+import { automationScreen } from "../screens/automation-screen.ts";
+
+const feature = "the automation command";
+
+export function addAutomation(program: Command, line: CommandLine): void {
+  const change = async (action: "pause" | "resume", body: object): Promise<void> => {
+    const alternative = action === "pause" ? pauseAlternative : "";
+    const response = await line.change(
+      requireRoute(feature, (server) => postJson(`/v1/automation/${action}`, server, body), alternative),
+    );
+    const json = automationAnswerSchema.parse(response);
+    line.print({ json, screen: automationScreen(json) });
+  };
+  const automation = program
+    .command("automation")
+    .description("Show, pause or resume automatic drains and repairs")
+    .addHelpText(
+      "after",
+      examples(
+        "ringrift automation",
+        'ringrift automation pause --reason "fabric upgrade"',
+        "ringrift automation resume",
+      ),
+    )
+    .action(async () => {
+      const { value } = await line.ask(
+        requireRoute(feature, (server) => getAnswer("/v1/automation", automationAnswerSchema, server)),
+      );
+      line.print({ json: value, screen: automationScreen(value) });
+    });
+  automation
+    .command("pause")
+    .description("Stop automatic drains, repairs and undrains on all servers")
+    .option("--reason <text>", "Reason shown in the status (one line, up to 200 characters)")
+    .addOption(byOption())
+    .action(({ reason, by }: { readonly reason?: string; readonly by: string }) =>
+      change("pause", { reason, by }),
+    );
+  automation
+    .command("resume")
+    .description("End the pause; interrupted repairs continue")
+    .action(() => change("resume", {}));
+}
