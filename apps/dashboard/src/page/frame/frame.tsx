@@ -2,6 +2,7 @@ import { computed } from "@preact/signals";
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { view } from "../address.ts";
+import { PauseBanner } from "../automation.tsx";
 import { OpenDialog } from "../dialog.tsx";
 import {
   isClosed,
@@ -28,6 +29,7 @@ export function Frame(): JSX.Element {
       <Top />
       <main tabIndex={-1}>
         <Connection />
+        <PauseBanner />
         <Content />
       </main>
       <Foot />

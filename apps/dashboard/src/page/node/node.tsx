@@ -29,6 +29,7 @@ import { SetupNoteBanner } from "../setup-note.tsx";
 import { Curves } from "./curves.tsx";
 import { GpuInventory } from "./gpu-inventory.tsx";
 import { RepairCard } from "./repair.tsx";
+import { RepairButton } from "./repair-button.tsx";
 import { ValidateButton } from "./validate-button.tsx";
 import { ValidationCard } from "./validation.tsx";
 import { WorstFault } from "./worst-fault.tsx";
@@ -88,6 +89,7 @@ function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.E
         <div class="acts">
           <DrainButtons nodes={[id]} drains={drains} canDrain={page.isAgent && host.state !== "retired"} />
           {page.isAgent && <ValidateButton node={id} isRunning={validation?.result === null} />}
+          {page.isAgent && host.state !== "retired" && <RepairButton node={id} repair={page.repair} />}
           <SilenceNodeButton node={id} />
         </div>
       </Hero>

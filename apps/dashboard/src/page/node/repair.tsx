@@ -1,5 +1,5 @@
 import { signs } from "@ringrift/protocol";
-import { type Repair, repairTimeline, repairTitle } from "@ringrift/protocol/internal";
+import { type Repair, repairCause, repairTimeline, repairTitle } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { Advice } from "../advice.tsx";
@@ -11,7 +11,7 @@ const maxNamedNodes = 8;
 export function RepairBanner({ nodes }: { nodes: readonly string[] }): JSX.Element | null {
   return nodes.length === 0 ? null : (
     <p class="say neutral">
-      Automatic repair in progress:{" "}
+      Repair in progress:{" "}
       {nodes.slice(0, maxNamedNodes).map((node, index) => (
         <span key={node}>
           {index > 0 && ", "}
@@ -30,9 +30,7 @@ export function RepairCard({ repair }: { repair: Repair }): JSX.Element {
         <h2 id="repair" class={repair.state === "failed" ? "critical" : ""}>
           {repairTitle(repair)}
         </h2>
-        <span class="dim">
-          {repair.kind && `${repair.kind} · `}alert {repair.alert}
-        </span>
+        <span class="dim">{repairCause(repair).join(" · ")}</span>
       </div>
       <ol class="timeline">
         {repairTimeline(repair).map(({ label, state, tone, at, detail }) => (

@@ -3,6 +3,7 @@ import { describeElection } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { Advice } from "../advice.tsx";
 import { useAnswer } from "../ask.ts";
+import { AutomationCard } from "../automation.tsx";
 import { State } from "../sign.tsx";
 import { type Column, Table } from "../table.tsx";
 import { capitalized, span } from "../words.ts";
@@ -35,6 +36,7 @@ export function ClusterPage(): JSX.Element {
       <Page title="Cluster" answer={leader}>
         {leader.value !== null && <Leader answer={leader.value} />}
       </Page>
+      <AutomationCard />
       <Page title="Members" answer={members}>
         <Table
           label="members"

@@ -1,0 +1,59 @@
+import { pauseText, policyText } from "@ringrift/protocol/internal";
+import type { JSX } from "preact";
+import { Advice } from "./advice.tsx";
+import { change } from "./ask.ts";
+import { summary } from "./live.ts";
+import { openRequestDialog } from "./request-dialog.tsx";
+import { timeText } from "./words.ts";
+
+/** On every page, so that a pause is not forgotten. */
+export function PauseBanner(): JSX.Element | null {
+  const { pause, warnings = [] } = summary.value?.automation ?? {};
+  return pause == null ? null : (
+    <p class="say">
+      {pauseText(pause, timeText)} <Advice text={warnings.join(" ")} /> <PauseButton isPaused />
+    </p>
+  );
+}
+
+export function AutomationCard(): JSX.Element | null {
+  const automation = summary.value?.automation;
+  if (automation === undefined) return null;
+  const { pause, policies, warnings } = automation;
+  return (
+    <section class="card" aria-labelledby="automation">
+      <div class="head">
+        <h2 id="automation">Automation{pause && " (paused)"}</h2>
+        <PauseButton isPaused={pause !== null} />
+      </div>
+      {policies.length === 0 && <p class="dim">No automatic drains or repairs are enabled.</p>}
+      {policies.map(policyText).map((text) => (
+        <p key={text}>{text}</p>
+      ))}
+      {warnings.map((text) => (
+        <p key={text} class="warning">
+          <Advice text={text} />
+        </p>
+      ))}
+    </section>
+  );
+}
+
+function PauseButton({ isPaused }: { isPaused: boolean }): JSX.Element {
+  const verb = isPaused ? "Resume" : "Pause";
+  const open = (): void =>
+    openRequestDialog({
+      title: `${verb} automation`,
+      verb,
+      explanation: isPaused
+        ? "Faulty nodes are drained according to the rules file, and paused repairs continue."
+        : "No automatic drain, reboot, validation or undrain starts until you resume. Alerts and manual repairs continue.",
+      fields: isPaused ? [] : ["reason", "by"],
+      send: (entered) => change("POST", `v1/automation/${verb.toLowerCase()}`, entered),
+    });
+  return (
+    <button type="button" onClick={open}>
+      {verb} automation…
+    </button>
+  );
+}

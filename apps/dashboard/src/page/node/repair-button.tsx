@@ -1,0 +1,33 @@
+import type { Repair } from "@ringrift/protocol/internal";
+import type { JSX } from "preact";
+import { change } from "../ask.ts";
+import { openRequestDialog } from "../request-dialog.tsx";
+
+/** One button for both actions, so that it keeps the focus when the repair starts. */
+export function RepairButton({ node, repair }: { node: string; repair: Repair | undefined }): JSX.Element {
+  const path = `v1/nodes/${encodeURIComponent(node)}/repair`;
+  const start = (): void =>
+    openRequestDialog({
+      title: `Repair ${node}`,
+      verb: "Repair",
+      explanation:
+        "Drains the node, waits for its jobs to finish, saves a support bundle, reboots it once and validates it. A pass returns it to service, unless it was already drained manually.",
+      fields: ["reason", "by"],
+      send: (entered, confirmed) => change("POST", path, { ...entered, confirmed }),
+    });
+  const cancel = (): void =>
+    openRequestDialog({
+      title: `Cancel the repair of ${node}`,
+      verb: "Cancel repair",
+      explanation:
+        "The node's drain is unchanged. A reboot or validation that has already started continues.",
+      fields: [],
+      send: () => change("POST", `${path}/cancel`, {}),
+    });
+  const isRunning = repair?.state === "running" && repair.manual !== undefined;
+  return (
+    <button type="button" onClick={isRunning ? cancel : start}>
+      {isRunning ? "Cancel repair" : "Repair"}…
+    </button>
+  );
+}
