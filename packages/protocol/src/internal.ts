@@ -70,6 +70,15 @@ export {
 export { blocksUndrain, drainAdviceOf, needsInspection } from "./faults/drain-advice.ts";
 export { clip, maxTextLength } from "./faults/fault.ts";
 export { directReportText } from "./faults/runbook.ts";
+export {
+  domainLabels,
+  isGroupAlert,
+  isShareable,
+  isSharedFault,
+  memberKindOf,
+  type ShareableKind,
+  sharedWindowSeconds,
+} from "./faults/shared-fault.ts";
 export { EventSubscribers } from "./health/event-subscribers.ts";
 export { SchedulerError } from "./health/scheduler-error.ts";
 export { checkpointBeforeInvalidLoss, resumeAfterInvalidLoss } from "./health/valid-checkpoint.ts";

@@ -1,7 +1,7 @@
 import { exitCodes } from "@ringrift/program";
 import { listOption } from "@ringrift/program/internal";
 import { errorText, type SilenceList, silenceListSchema, silenceText, spanText } from "@ringrift/protocol";
-import { expandNodeList, matchNodeList } from "@ringrift/protocol/internal";
+import { expandNodeList, isSharedFault, matchNodeList, memberKindOf } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { alertTargets } from "../ask/alert-targets.ts";
 import { deleteJson, getAnswer, postJson } from "../ask/client.ts";
@@ -120,7 +120,7 @@ async function named(
 ): Promise<{ node?: string | undefined; kind?: string }> {
   // An alert ID is never part of a list.
   if (words.some((word) => word.includes(","))) return { node: await nodeMatcher(line, words.join(" ")) };
-  const { byId, nodeNames, known } = await alertTargets(line, words);
+  const { open, byId, nodeNames, known } = await alertTargets(line, words);
   const [alert] = byId;
   if (alert === undefined) return { node: matchNodeList(nodeNames.join(), known).patterns.join(",") };
   if (byId.length + nodeNames.length > 1)
@@ -130,6 +130,13 @@ async function named(
       `Alert ${alert.id} cannot be combined with other arguments. Specify one alert, or a list of nodes.`,
     );
   const { node, kind } = alert;
+  // Its own kind would also match the incidents of other racks.
+  const members = isSharedFault(alert) ? open.filter(({ explainedBy }) => explainedBy === alert.id) : [];
+  if (members.length > 0)
+    return {
+      node: [...new Set(members.map((member) => member.node))].join(),
+      kind: memberKindOf(alert.subject),
+    };
   return node === null ? { kind } : { node, kind };
 }
 

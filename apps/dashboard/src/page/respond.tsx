@@ -1,4 +1,5 @@
 import { maxSilencedLength } from "@ringrift/protocol";
+import { isSharedFault, memberKindOf } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { change } from "./ask.ts";
@@ -104,10 +105,11 @@ function durations(): readonly (readonly [string, number])[] {
 function silence(to: Answerable, { what, pick }: Entered, who: object): Promise<unknown> {
   // The alert of nodes that stopped together is silenced with those of all its nodes.
   const memberKind = to.subject?.startsWith("shutdown:") ? "node_not_back" : "*_down";
-  const kindOnNodes = to.kind === "nodes_down_together" ? memberKind : to.kind;
+  const kind = isSharedFault(to) ? memberKindOf(to.subject ?? "") : to.kind;
+  const kindOnNodes = to.kind === "nodes_down_together" ? memberKind : kind;
   return change("POST", "v1/silences", {
     node: to.node ?? (what === "nodes" ? namesOf(to) : undefined),
-    kind: what === "node" ? undefined : what === "kind" ? to.kind : kindOnNodes,
+    kind: what === "node" ? undefined : what === "kind" ? kind : kindOnNodes,
     label: what === "label" ? to.shared : undefined,
     durationSeconds: Number(pick),
     ...who,

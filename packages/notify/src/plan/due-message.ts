@@ -1,6 +1,8 @@
 // core: pure
+
 import type { Delivery, DeliveryState, Notification } from "@ringrift/protocol";
 import type { GroupMember } from "@ringrift/protocol/internal";
+import { isShareable } from "@ringrift/protocol/internal";
 import { isHang } from "./hang-groups.ts";
 import { isActive, isUndelivered, membersOf, rankOf, wasSent, withSent } from "./notification-log.ts";
 
@@ -59,7 +61,10 @@ function dueWhileFiring(
   const matching = membersOf(notification).filter(
     (member) => isActive(member) && rankOf(member) >= minRank && !(rules.pages && isCrashLoopWarning(member)),
   );
-  if (matching.length === 0) return null;
+  // A shared incident takes over the reminders of members that were notified before it.
+  const isCovered = ({ kind, inhibitedFor = [] }: GroupMember): boolean =>
+    isShareable(kind) && inhibitedFor.includes(rules.name);
+  if (matching.every(isCovered)) return null;
   const undelivered = matching.filter((member) => isUndelivered(member, rules.name));
   if (last === undefined) return undelivered.length > 0 && hasGroupWaitPassed(notification) ? "new" : null;
   if (last.state === "ended" || last.state === "ending") return "again";

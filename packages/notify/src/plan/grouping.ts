@@ -1,7 +1,10 @@
 // core: pure
+
 import { type Alert, causeOf, type Fault, isDrill, type Notification } from "@ringrift/protocol";
+import { isSharedFault } from "@ringrift/protocol/internal";
 import { isHang } from "./hang-groups.ts";
 import { rankOf } from "./notification-log.ts";
+import { groupOfIncident } from "./shared-faults.ts";
 
 /** A group accepts related alerts for this long after the last one joined. */
 const groupWindowSeconds = 60;
@@ -44,18 +47,20 @@ export function groupFor(
   const alike = open.filter(({ notification }) => notification.severity === alert.severity);
   const recent = alike.filter(
     ({ notification: { node, ageSeconds, grownAt }, alerts }) =>
-      alert.node !== null &&
-      node !== null &&
+      (isSharedFault(alert) || (alert.node !== null && node !== null)) &&
       ageSeconds - grownAt <= groupWindowSeconds &&
       (alert.returns === 0 || ageSeconds <= alert.ageSeconds) &&
       alerts.some((other) => other.severity === alert.severity && isActive(other)),
   );
-  const related =
-    recent.find(({ notification }) => notification.node === alert.node) ??
-    recent.find(({ notification }) => isAlike(notification, alert)) ??
-    alike.find(({ alerts }) =>
-      alerts.some((other) => (isSameSweep(alert, other) || sharesSlowdown(alert, other)) && isActive(other)),
-    );
+  const related = isSharedFault(alert)
+    ? groupOfIncident(alert, recent)
+    : (recent.find(({ notification }) => notification.node === alert.node) ??
+      recent.find(({ notification }) => isAlike(notification, alert)) ??
+      alike.find(({ alerts }) =>
+        alerts.some(
+          (other) => (isSameSweep(alert, other) || sharesSlowdown(alert, other)) && isActive(other),
+        ),
+      ));
   const mustJoin = isFull || (alert.severity === "warning" && alike.length >= maxWarnings);
   return related ?? (mustJoin ? (alike.at(-1) ?? open.at(-1)) : undefined);
 }

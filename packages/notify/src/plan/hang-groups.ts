@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   type Alert,
   byUrgency,
@@ -8,7 +9,7 @@ import {
   jobText,
   type Notification,
 } from "@ringrift/protocol";
-import { maxTextLength } from "@ringrift/protocol/internal";
+import { isSharedFault, maxTextLength } from "@ringrift/protocol/internal";
 
 /** Whether the hang of a job has the same cause as another hang or a node's alert. */
 export type SharesCause = (hang: Alert, other: Alert) => boolean;
@@ -17,6 +18,11 @@ const maxNamedJobs = 10;
 
 export function isHang({ kind }: Pick<Fault, "kind">): boolean {
   return kind === "job_stuck" || kind === "job_may_be_stuck";
+}
+
+/** Only the faults of nodes can block a job. */
+export function isOfNodes(alert: Alert): boolean {
+  return alert.node !== null || isSharedFault(alert);
 }
 
 /** Finds, during one step, the open notification that already covers the cause of an alert. */
@@ -60,7 +66,7 @@ export function hasPendingCause(
   all: readonly Alert[],
   sharesCause: SharesCause,
 ): boolean {
-  if (members.some(({ node }) => node !== null)) return false;
+  if (members.some(isOfNodes)) return false;
   const isPending = ({ node, state, goneSeconds }: Alert): boolean =>
     node !== null && state === "pending" && goneSeconds === null;
   return members.some(
@@ -75,7 +81,7 @@ export function withHangText(notification: Notification, alerts: readonly Alert[
   const [worst] = open;
   const [first] = hangs;
   if (worst === undefined || first === undefined) return notification;
-  const cause = open.find(({ node }) => node !== null);
+  const cause = open.find(isOfNodes);
   const names = hangs.flatMap(({ subject }) => jobOfSubject(subject) ?? []).map(jobText);
   const more = names.length > maxNamedJobs ? ` and ${names.length - maxNamedJobs} more` : "";
   const stalled = `stalled: ${names.slice(0, maxNamedJobs).join(", ")}${more}`;

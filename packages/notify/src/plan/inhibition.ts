@@ -1,7 +1,9 @@
 // core: pure
+
 import type { Alert, Notification } from "@ringrift/protocol";
 import type { GroupMember } from "@ringrift/protocol/internal";
-import { isHang, type SharesCause } from "./hang-groups.ts";
+import { isSharedFault } from "@ringrift/protocol/internal";
+import { isHang, isOfNodes, type SharesCause } from "./hang-groups.ts";
 
 /** How long a critical alert waits for a parent that may be about to fire. */
 const parentWaitSeconds = 60;
@@ -20,12 +22,14 @@ export class Inhibition {
   readonly #facts: InhibitionFacts;
   readonly #alerts: ReadonlyMap<string, Alert>;
   readonly #members: ReadonlyMap<string, GroupMember>;
+  readonly #incidents: ReadonlyMap<string | null, GroupMember>;
 
   constructor(notifications: readonly Notification[], facts: InhibitionFacts) {
     this.#facts = facts;
     this.#alerts = new Map(facts.alerts.map((alert) => [alert.id, alert]));
     const members = notifications.flatMap(({ members = [] }) => members);
     this.#members = new Map(members.filter(isFiringCritical).map((member) => [member.id, member]));
+    this.#incidents = new Map(members.filter(isSharedFault).map((member) => [member.id, member]));
   }
 
   /** Any parent inhibits a warning. A critical alert needs a critical parent that every receiver has or will get. */
@@ -41,8 +45,11 @@ export class Inhibition {
 
   /** The receivers that got a critical cause of this alert: a parent, or the node fault in its group that blocks a job. */
   inhibitedFor(alert: Alert, group: readonly Alert[]): readonly string[] | undefined {
+    // A shared incident of warnings covers them too.
+    const incident = alert.severity === "warning" ? this.#incidents.get(alert.explainedBy) : undefined;
+    if (incident !== undefined) return incident.sent.map(([receiver]) => receiver);
     const blocks = (other: Alert): boolean =>
-      other.node !== null && isFiringCritical(other) && this.#facts.sharesCause(alert, other);
+      isOfNodes(other) && isFiringCritical(other) && this.#facts.sharesCause(alert, other);
     const causes = isHang(alert) ? [group.find(blocks) ?? []].flat() : this.#ancestors(alert);
     const notified = causes.flatMap((cause) => this.#receiversOf(cause));
     return notified.length === 0 ? undefined : [...new Set(notified)];

@@ -1,6 +1,7 @@
 // core: pure
 // The notification log records which receivers got each alert of a group. Only `withSent` adds to it,
 // after a receiver has accepted a message, so no grouping decision can lose an alert.
+
 import {
   type Alert,
   type Delivery,
@@ -8,7 +9,7 @@ import {
   faultSeverities,
   type Notification,
 } from "@ringrift/protocol";
-import { type GroupMember, isJobEnd, maxMemberTextLength } from "@ringrift/protocol/internal";
+import { type GroupMember, isJobEnd, isSharedFault, maxMemberTextLength } from "@ringrift/protocol/internal";
 import { isHang } from "./hang-groups.ts";
 
 export function rankOf({ severity }: Pick<Fault, "severity">): number {
@@ -57,7 +58,7 @@ export function hasEscalated(before: GroupMember, now: Pick<Fault, "severity" | 
   );
 }
 
-/** The member keeps the text that receivers know, unless its alert escalates or fires again. */
+/** The member keeps the text that receivers know, unless its alert escalates, fires again or counts nodes. */
 export function updatedMember(before: GroupMember, alert: Alert, isMuted: boolean): GroupMember {
   if (alert.state === "resolved") {
     const { resolution, resolutionReason: reason } = alert;
@@ -65,7 +66,11 @@ export function updatedMember(before: GroupMember, alert: Alert, isMuted: boolea
     return { ...before, state: "resolved", resolution, resolutionReason };
   }
   const isNew = before.state === "resolved" || (!isMuted && hasEscalated(before, alert));
-  return { ...(isNew ? newMember(alert) : before), isMuted };
+  return {
+    ...(isNew ? newMember(alert) : before),
+    ...(isSharedFault(alert) && { summary: shortened(alert.summary) }),
+    isMuted,
+  };
 }
 
 /** Records that a receiver accepted a message about `listed`. An alert that has escalated since then stays undelivered. */

@@ -1,4 +1,5 @@
 // core: pure
+
 import type { Alert, Notification } from "@ringrift/protocol";
 import {
   type Group,
@@ -13,6 +14,7 @@ import { HangGroups, hasPendingCause, type SharesCause, withHangText } from "./h
 import { knownIncidents, withoutSharedIncidents } from "./incident-names.ts";
 import { Inhibition } from "./inhibition.ts";
 import { inferredMembers } from "./notification-log.ts";
+import { throughMembers } from "./shared-faults.ts";
 import { updateGroup } from "./update-group.ts";
 
 /** The resolved notification waits this long, because the fault may return. */
@@ -41,9 +43,10 @@ export interface NotificationStep {
 /** Groups the alerts and updates the notification log. It has no clock, so the next leader can continue from its result. */
 export function stepNotifications(
   before: readonly Notification[],
-  { alerts, handled, receivers, sharesCause = () => false, sharesSlowdown }: NotificationFacts,
+  { alerts, handled, receivers, sharesCause: blocksJob = () => false, sharesSlowdown }: NotificationFacts,
   elapsedSeconds: number,
 ): NotificationStep {
+  const sharesCause = throughMembers(blocksJob, alerts);
   let mutedIds: ReadonlySet<string> | undefined;
   const isMuted = ({ id }: Alert): boolean => {
     mutedIds ??= handled(alerts);

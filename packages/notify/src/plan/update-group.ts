@@ -1,7 +1,10 @@
 // core: pure
+
 import { type Alert, byUrgency, type Notification } from "@ringrift/protocol";
 import type { GroupMember } from "@ringrift/protocol/internal";
+import { isSharedFault } from "@ringrift/protocol/internal";
 import { type Group, textOf } from "./grouping.ts";
+import { isHang } from "./hang-groups.ts";
 import { incidentName } from "./incident-names.ts";
 import type { Inhibition } from "./inhibition.ts";
 import { hasEscalated, newMember, nodesOf, rankOf, updatedMember } from "./notification-log.ts";
@@ -10,7 +13,7 @@ export const maxNames = 5;
 /** For each resolution, so that a late resolved notification still reports every outcome. */
 const maxExpiredMembers = 100;
 
-/** The notification with the current state of its alerts. Its text changes only when one of them escalates. */
+/** The notification with the current state of its alerts. Its text changes only when one of them escalates, or a shared incident grows. */
 export function updateGroup(
   { notification: before, alerts }: Group,
   isMuted: (alert: Alert) => boolean,
@@ -35,9 +38,13 @@ export function updateGroup(
     .flatMap((members) => members.slice(0, maxExpiredMembers))
     .map((member): GroupMember => ({ ...member, state: "resolved" }));
   const members = [...current, ...expired];
+  const incident = alerts.some(isHang)
+    ? undefined
+    : alerts.find((alert) => isSharedFault(alert) && alert.subject === before.subject);
   const nodes = nodesOf(members);
   return {
     ...before,
+    ...(incident && { summary: incident.summary, evidence: incident.evidence }),
     ...(worst && { ...textOf(worst), node: worst.node }),
     ...(members.length > 0 && { nodes: nodes.length, names: nodes.toSorted().slice(0, maxNames) }),
     ...(expired.length < known.size && {

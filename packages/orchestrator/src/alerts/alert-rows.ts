@@ -1,5 +1,7 @@
 // core: pure
+
 import type { Alert, AlertMessage, AlertRow, Notification, Silence } from "@ringrift/protocol";
+import { isGroupAlert } from "@ringrift/protocol/internal";
 import { type OperatorDecisions, readDecisions } from "../decisions/value.ts";
 import { compareAlerts } from "./alert-limit.ts";
 import { delayOf } from "./alert-step.ts";
@@ -100,11 +102,15 @@ function silencedAlerts(
     const silence = silenceOf(alert, labels.get(alert.node) ?? {}, all, nowSeconds);
     if (silence !== null) found.set(alert.id, silence);
   }
-  for (const { id, kind } of alerts) {
-    if (kind !== "nodes_down_together" || found.has(id)) continue;
-    const explained = alerts.filter(
-      ({ explainedBy, goneSeconds }) => explainedBy === id && goneSeconds === null,
+  const byParent = Map.groupBy(alerts, ({ explainedBy }) => explainedBy);
+  for (const { id, kind, goneSeconds } of alerts.filter(isGroupAlert)) {
+    if (found.has(id)) continue;
+    const members = (byParent.get(id) ?? []).filter(
+      (member) => goneSeconds !== null || member.goneSeconds === null,
     );
+    // A pending member may yet recover, so it does not end the silence.
+    const lasting = members.filter(({ state }) => state !== "pending");
+    const explained = kind === "shared_fault" && lasting.length > 0 ? lasting : members;
     const silence = found.get(explained[0]?.id ?? "");
     if (silence !== undefined && explained.every((alert) => found.has(alert.id))) found.set(id, silence);
   }

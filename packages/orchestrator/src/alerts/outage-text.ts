@@ -23,9 +23,13 @@ export function outageSummary(ids: ReadonlySet<string | null>, nodes: readonly A
 
 /** The nodes that are still down. */
 export function outageEvidence(ids: readonly string[]): string {
+  return `Currently down: ${shortNodeList(ids)}`;
+}
+
+export function shortNodeList(ids: readonly string[]): string {
   const more = ids.length - mostNamed;
   const named = ids.slice(0, mostNamed).join(", ");
-  return `Currently down: ${named}${more > 0 ? ` and ${more} more` : ""}`;
+  return `${named}${more > 0 ? ` and ${more} more` : ""}`;
 }
 
 function plural(name: string): string {

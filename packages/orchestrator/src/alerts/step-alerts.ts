@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   type Alert,
   type EventOccurrence,
@@ -6,7 +7,7 @@ import {
   joinGpuFaults,
   type OpenFault,
 } from "@ringrift/protocol";
-import { isJobEnd } from "@ringrift/protocol/internal";
+import { isJobEnd, isShareable, isSharedFault, type Resolution } from "@ringrift/protocol/internal";
 import { isUncleanAbsence } from "../node-boots.ts";
 import { gpusOf, notBackFault } from "../node-health.ts";
 import { alertEvent } from "./alert-events.ts";
@@ -14,6 +15,7 @@ import type { AlertFacts } from "./alert-facts.ts";
 import { createAlertId } from "./alert-id.ts";
 import { limitAlerts } from "./alert-limit.ts";
 import { ageAlert, openAlert } from "./alert-step.ts";
+import { FailureDomains } from "./failure-domains.ts";
 import { findGroupShutdowns, withNotBack } from "./group-shutdowns.ts";
 import { awaitsBootId, covers, isHeld, markHidden } from "./reboots.ts";
 import {
@@ -24,6 +26,8 @@ import {
   withLateJobEnd,
   withOrigin,
 } from "./resolution.ts";
+import { findSharedIncidents, type SharedIncident } from "./shared-incidents.ts";
+import { parentFault, parentResolution, withMemberDelay } from "./shared-parent.ts";
 import { findGroupOutages, type GroupOutage, isDown } from "./stopped-together.ts";
 import {
   type AlertNode,
@@ -53,7 +57,8 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
   const step = new Step(before, facts, elapsedSeconds);
   const { rules } = facts;
   const changed = (fault: OpenFault): OpenFault => rules?.changed(fault) ?? fault;
-  const outages = findGroups(before, facts, changed);
+  const domains = new FailureDomains(facts.nodes);
+  const outages = findGroups(before, facts, domains, changed);
   const ofCluster = [...facts.clusterFaults, ...outages.map(({ fault }) => fault)];
   step.take(null, ofCluster, visibilityOfCluster(facts.isSettled), null);
   const groupAlertOf = groupAlertIds(outages, step.alerts);
@@ -75,19 +80,21 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
   }
   for (const node of step.notTaken())
     step.take(node, [], visibilityOfUnlisted(node, facts, step), groupAlertOf.get(node) ?? null);
+  step.takeSharedIncidents(domains);
   return limitAlerts(step.alerts, step.events);
 }
 
 function findGroups(
   before: readonly Alert[],
   { nodes, isSettled, handled, isInMaintenance = () => false }: AlertFacts,
+  domains: FailureDomains,
   changed: (fault: OpenFault) => OpenFault,
 ): readonly GroupOutage[] {
   const isHandled = ({ id }: Alert): boolean => handled?.(before).has(id) ?? false;
   // A rule that turns off node_not_back turns off all alerts for clean shutdowns.
   const isOff = changed(notBackFault("", 0)).severity === "info";
   const shutdowns = isOff ? [] : findGroupShutdowns(before, { nodes, isSettled, isInMaintenance, isHandled });
-  const groups = [...findGroupOutages(before, nodes, isSettled), ...shutdowns];
+  const groups = [...findGroupOutages(before, nodes, isSettled, domains), ...shutdowns];
   return groups.map((group) => ({ ...group, fault: changed(group.fault) }));
 }
 
@@ -129,6 +136,10 @@ class Step {
   readonly events: EventOccurrence[] = [];
   readonly #before: Map<string | null, Alert[]>;
   readonly #all: readonly Alert[];
+  /** The earlier alerts of shared incidents, by ID. */
+  readonly #parents: ReadonlyMap<string | null, Alert>;
+  /** IDs of the alerts that fire unless a shared incident explains them. */
+  readonly #deferred = new Set<string>();
   readonly #facts: AlertFacts;
   readonly #wallMs: number;
   readonly #elapsedSeconds: number;
@@ -139,7 +150,11 @@ class Step {
     const { wallMs, handled } = facts;
     this.#all = before;
     this.#facts = facts;
-    this.#before = Map.groupBy(before, ({ node }) => node);
+    this.#before = Map.groupBy(
+      before.filter((alert) => !isSharedFault(alert)),
+      ({ node }) => node,
+    );
+    this.#parents = new Map(before.filter(isSharedFault).map((alert) => [alert.id, alert]));
     this.#isHandled = ({ id }) => handled?.(before).has(id) ?? false;
     this.#ids = new Set(before.map(({ id }) => id));
     this.#wallMs = wallMs;
@@ -232,6 +247,8 @@ class Step {
       (fault) => !before.some((alert) => alert.goneSeconds === null && isSameFault(alert, fault)),
     );
     const context = { facts: this.#facts, before: this.#all, node: health, faults: listed, newFaults };
+    const resolution = (alert: Alert): Resolution =>
+      visibility.removed === null ? resolutionOf(alert, context) : removed(visibility.removed);
     const alertOf = new Map<OpenFault, Alert>();
     for (const fault of faults) {
       const known = stepped.findLast((each) => each.fault === fault && !each.isPart);
@@ -243,9 +260,61 @@ class Step {
       const next = health === undefined ? alert : withOrigin(alert, fault, health, this.#facts);
       const isNewlyResolved =
         next.state === "resolved" && before.some(({ id, state }) => id === next.id && state !== "resolved");
-      if (isNewlyResolved) this.#resolve(next, context, visibility.removed);
+      if (isNewlyResolved) this.#resolve(next, resolution(next));
       else this.#keep(withLateJobEnd(withLateReboot(next, context), this.#facts), fault !== undefined);
     }
+  }
+
+  /** Call it after all nodes have been taken. */
+  takeSharedIncidents(domains: FailureDomains): void {
+    if (this.#parents.size + this.#deferred.size === 0) return;
+    const earlier = new Map([...this.#parents.values()].map((alert) => [alert.subject, alert]));
+    const parentOf = new Map<Alert, string>();
+    for (const incident of findSharedIncidents(this.#all, this.alerts, domains, this.#isHandled)) {
+      const parent = this.#stepParent(incident, earlier.get(incident.subject));
+      if (parent === null) continue;
+      earlier.delete(incident.subject);
+      this.#keep(parent, true);
+      // A pending parent must not hide a firing alert.
+      const covered = incident.members.filter(
+        ({ state }) => parent.state === "firing" || state === "pending",
+      );
+      for (const member of covered) parentOf.set(member, parent.id);
+    }
+    for (const parent of earlier.values()) this.#endParent(parent);
+    this.#link(parentOf);
+  }
+
+  #link(parentOf: ReadonlyMap<Alert, string>): void {
+    for (const [index, alert] of this.alerts.entries()) {
+      const explainedBy = parentOf.get(alert);
+      if (explainedBy !== undefined) this.alerts[index] = { ...alert, explainedBy };
+      else if (this.#deferred.has(alert.id)) this.alerts[index] = this.#announce(alert);
+    }
+  }
+
+  /** Null if a rule turns shared incidents off. Other rules apply through the members. */
+  #stepParent(incident: SharedIncident, known: Alert | undefined): Alert | null {
+    const fault = parentFault(incident);
+    if (this.#facts.rules?.changed(fault).severity === "info") return null;
+    const parent = (known && this.#goOn(known, [fault], invisible)?.alert) ?? this.#open(null, fault, 0);
+    if (known?.state !== "firing") return withMemberDelay(parent, incident);
+    // While its nodes recover, the summary keeps the extent of the failure, and the evidence lists the rest.
+    return incident.isRecovering ? { ...parent, summary: known.summary } : parent;
+  }
+
+  #endParent(parent: Alert): void {
+    if (parent.state === "pending") return;
+    const resolution = parent.state === "firing" ? parentResolution(parent, this.#all, this.alerts) : null;
+    const removal = resolution?.resolution === "removed" ? resolution.resolutionReason : null;
+    const next = ageAlert(
+      parent,
+      undefined,
+      { wouldList: () => true, removed: removal },
+      this.#elapsedSeconds,
+    );
+    if (next?.state === "resolved" && resolution !== null) this.#resolve(next, resolution);
+    else if (next !== null) this.alerts.push(next);
   }
 
   #staysOpen(alert: Alert, node: AlertNode | undefined): boolean {
@@ -263,11 +332,13 @@ class Step {
       : undefined;
   }
 
-  #resolve(alert: Alert, context: ResolutionFacts, removal: string | null): void {
-    const resolved = { ...alert, ...(removal === null ? resolutionOf(alert, context) : removed(removal)) };
+  #resolve(alert: Alert, resolution: Resolution): void {
+    const resolved = { ...alert, ...resolution };
     // These events are the only lasting record of a hidden fault.
     if (alert.isHidden && !alert.told) this.events.push(alertEvent("ALERT_FIRING", alert));
-    if (alert.isHidden || alert.told) this.events.push(alertEvent("ALERT_RESOLVED", resolved));
+    // Fault histories and usage reports need to know the members of a shared incident.
+    if (alert.isHidden || alert.told || this.#parents.has(alert.explainedBy))
+      this.events.push(alertEvent("ALERT_RESOLVED", resolved));
     this.alerts.push({ ...resolved, told: false });
   }
 
@@ -288,13 +359,20 @@ class Step {
    * an alert of their own.
    */
   #hasOutgrown(alert: Alert, { parts = 1 }: OpenFault): boolean {
-    return parts > (alert.parts ?? 1) && (alert.explainedBy !== null || this.#isHandled(alert));
+    const isExplained = alert.explainedBy !== null && !this.#parents.has(alert.explainedBy);
+    return parts > (alert.parts ?? 1) && (isExplained || this.#isHandled(alert));
   }
 
   #keep(alert: Alert, isPresent: boolean): void {
-    const fires = alert.state === "firing" && isPresent && alert.explainedBy === null && !alert.told;
-    if (fires) this.events.push(alertEvent("ALERT_FIRING", alert));
-    this.alerts.push(fires ? { ...alert, told: fires } : alert);
+    const isDeferred = isPresent && isShareable(alert.kind);
+    if (isDeferred) this.#deferred.add(alert.id);
+    this.alerts.push(isPresent && !isDeferred ? this.#announce(alert) : alert);
+  }
+
+  #announce(alert: Alert): Alert {
+    if (alert.state !== "firing" || alert.explainedBy !== null || alert.told) return alert;
+    this.events.push(alertEvent("ALERT_FIRING", alert));
+    return { ...alert, told: true };
   }
 
   #open(node: string | null, fault: OpenFault, returns: number): Alert {

@@ -1,5 +1,8 @@
 // core: pure
+
 import { type Alert, createFault, type OpenFault } from "@ringrift/protocol";
+import { domainLabels, sharedWindowSeconds } from "@ringrift/protocol/internal";
+import type { FailureDomains } from "./failure-domains.ts";
 import { outageEvidence, outageSummary } from "./outage-text.ts";
 import { type AlertNode, visibilityOfNode } from "./visibility.ts";
 
@@ -40,16 +43,19 @@ export function findGroupOutages(
   before: readonly Alert[],
   nodes: readonly AlertNode[],
   isSettled: boolean,
+  domains: FailureDomains,
 ): readonly GroupOutage[] {
   const earlier = new Map(before.filter(isGroupOutage).map((alert) => [alert.id, alert]));
   const members = before.filter(({ explainedBy }) => explainedBy !== null && earlier.has(explainedBy));
   const stopped = stoppedNodes(members, nodes, isSettled);
   const groups = Map.groupBy(stopped, ({ groupAlertId }) => earlier.get(groupAlertId ?? ""));
   const free = groups.get(undefined) ?? [];
+  const failedDomains = free.length === 0 ? [] : byFailedDomain(stopped, domains);
   const outages: GroupOutage[] = [];
   for (const [alert, group] of groups) {
     if (alert === undefined) continue;
-    const joined = takeJoining(free, group);
+    const joined =
+      free.length === 0 ? [] : takeJoining(free, group, isNeighborOf(group, failedDomains, domains));
     const down = [...group, ...joined];
     if (isTooSmall(down) && !isReturning(members, alert, idsOf(down))) free.push(...down);
     else if (alert.goneSeconds === null && joined.length === 0)
@@ -62,7 +68,41 @@ export function findGroupOutages(
       outages.push(createGroupOutage(alert.subject, outageSummary(ids, nodes), down));
     }
   }
-  return [...outages, ...newGroupOutages(free, nodes, new Set(outages.map(({ fault }) => fault.subject)))];
+  const taken = new Set(outages.map(({ fault }) => fault.subject));
+  const created = newGroups(free, domains).flatMap((down) => {
+    const ids = idsOf(down);
+    const subject = ids.map((id) => `nodes:${id}`).find((name) => !taken.has(name));
+    return subject === undefined ? [] : createGroupOutage(subject, outageSummary(new Set(ids), nodes), down);
+  });
+  return [...outages, ...created];
+}
+
+function byFailedDomain(stopped: readonly StoppedNode[], domains: FailureDomains): readonly StoppedNode[][] {
+  const failures = stopped.map((each) => ({ node: each.id, ageSeconds: each.downSeconds, each }));
+  return domains.group(failures).map((group) => group.failures.map(({ each }) => each));
+}
+
+/** Whether a node belongs to a failure that spreads through the group's domain for more than 1 minute. */
+function isNeighborOf(
+  group: readonly StoppedNode[],
+  failedDomains: readonly StoppedNode[][],
+  domains: FailureDomains,
+): (node: StoppedNode) => boolean {
+  const own = new Set(group);
+  const ofFailed = new Set(failedDomains.filter((down) => down.some((node) => own.has(node))).flat());
+  // Unrelated nodes share a zone too often.
+  const labels = domainLabels.filter((label) => label !== "zone");
+  const byDomain = new Map(
+    labels.flatMap((label) => [...Map.groupBy(group, ({ id }) => domains.of(id, label))]),
+  );
+  const follows = ({ downSeconds }: StoppedNode, peers: readonly StoppedNode[] = []): boolean =>
+    peers.length >= leastAgents &&
+    peers.some(
+      (peer) => peer.downSeconds >= downSeconds && peer.downSeconds - downSeconds <= sharedWindowSeconds,
+    );
+  return (node) =>
+    ofFailed.has(node) ||
+    labels.some((label) => follows(node, byDomain.get(domains.of(node.id, label) ?? "")));
 }
 
 /** True while the nodes come back one after the other: the last ones get no alert of their own. */
@@ -73,29 +113,24 @@ export function isReturning(members: readonly Alert[], { id }: Alert, down: read
   );
 }
 
-/** Group outages among the nodes that belong to no group. */
-function newGroupOutages(
-  free: readonly StoppedNode[],
-  nodes: readonly AlertNode[],
-  taken: ReadonlySet<string>,
-): readonly GroupOutage[] {
-  const outages: GroupOutage[] = [];
-  const sorted = free.toSorted((a, b) => b.downSeconds - a.downSeconds);
-  let first = 0;
-  while (first < sorted.length) {
-    const longest = sorted[first]?.downSeconds ?? 0;
-    let end = first + 1;
-    while (longest - (sorted[end]?.downSeconds ?? Number.NEGATIVE_INFINITY) <= togetherSeconds) end += 1;
-    const down = sorted.slice(first, end);
-    const isAlone = isTooSmall(down);
-    first = isAlone ? first + 1 : end;
-    if (isAlone) continue;
-    const ids = idsOf(down);
-    const subject = ids.map((id) => `nodes:${id}`).find((name) => !taken.has(name));
-    if (subject !== undefined)
-      outages.push(createGroupOutage(subject, outageSummary(new Set(ids), nodes), down));
+/** Groups the nodes that belong to no group: by time, and then by failure domain. */
+function newGroups(free: readonly StoppedNode[], domains: FailureDomains): readonly StoppedNode[][] {
+  const groups: StoppedNode[][] = [];
+  const failedDomains = byFailedDomain(free, domains);
+  const rest = free.toSorted((a, b) => b.downSeconds - a.downSeconds);
+  const alone: StoppedNode[] = [];
+  while (rest.length > 0) {
+    const longest = rest[0]?.downSeconds ?? 0;
+    let end = 1;
+    while (longest - (rest[end]?.downSeconds ?? Number.NEGATIVE_INFINITY) <= togetherSeconds) end += 1;
+    if (isTooSmall(rest.slice(0, end))) alone.push(...rest.splice(0, 1));
+    else {
+      const down = rest.splice(0, end);
+      const isNeighbor = isNeighborOf(down, failedDomains, domains);
+      groups.push([...down, ...[alone, rest].flatMap((others) => takeJoining(others, down, isNeighbor))]);
+    }
   }
-  return outages;
+  return [...groups, ...byFailedDomain(alone, domains)];
 }
 
 function stoppedNodes(
@@ -162,12 +197,17 @@ function downSecondsOf(node: AlertNode, alert: Alert | undefined): number | null
   return visibilityOfNode(node).wouldList(alert.kind) ? null : alert.ageSeconds;
 }
 
-/** Removes those from the list that stopped at the same time as all of the group. */
-function takeJoining(free: StoppedNode[], group: readonly StoppedNode[]): readonly StoppedNode[] {
+/** Removes those from the list that stopped at the same time as all of the group, and its neighbors. */
+function takeJoining(
+  free: StoppedNode[],
+  group: readonly StoppedNode[],
+  isNeighbor: (node: StoppedNode) => boolean,
+): readonly StoppedNode[] {
   const longest = longestDown(group);
   const shortest = group.reduce((least, { downSeconds }) => Math.min(least, downSeconds), longest);
-  const joins = ({ downSeconds }: StoppedNode): boolean =>
-    longest - downSeconds <= togetherSeconds && downSeconds - shortest <= togetherSeconds;
+  const joins = (node: StoppedNode): boolean =>
+    (longest - node.downSeconds <= togetherSeconds && node.downSeconds - shortest <= togetherSeconds) ||
+    isNeighbor(node);
   const joining = free.filter(joins);
   if (joining.length > 0) free.splice(0, free.length, ...free.filter((node) => !joins(node)));
   return joining;

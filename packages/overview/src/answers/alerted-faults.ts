@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   type AlertRow,
   byUrgency,
@@ -9,6 +10,7 @@ import {
   type OpenFault,
   type ViewNode,
 } from "@ringrift/protocol";
+import { isGroupAlert } from "@ringrift/protocol/internal";
 
 /** No verdict may be OK while this is true of an alert. */
 export function isUnhandledCritical(alert: AlertRow): boolean {
@@ -27,9 +29,7 @@ export class AlertedFaults {
     const firing = alerts.filter(
       (alert) => alert.state === "firing" && alert.quietSince === undefined && !isDrill(alert),
     );
-    const groups = new Map(
-      firing.filter(({ kind }) => kind === "nodes_down_together").map((alert) => [alert.id, alert]),
-    );
+    const groups = new Map(firing.filter(isGroupAlert).map((alert) => [alert.id, alert]));
     // A group is listed through its nodes, which clients join into one incident.
     const listed = firing.flatMap((alert) => {
       if (alert.explainedBy === null) return groups.has(alert.id) ? [] : alert;

@@ -1,4 +1,5 @@
 // core: pure
+
 import { byRoleAndId, isAvailable, schedulerOf } from "@ringrift/cluster-monitor";
 import { hitJobs, mostHitJobs } from "@ringrift/jobs/internal";
 import { inertText } from "@ringrift/notify/internal";
@@ -13,7 +14,7 @@ import {
   type RecoveryMemory,
   stateText,
 } from "@ringrift/protocol";
-import { type GroupMember, schedulingText } from "@ringrift/protocol/internal";
+import { type GroupMember, isSharedFault, schedulingText } from "@ringrift/protocol/internal";
 import { holdsTraining } from "../memory/gate-questions.ts";
 
 type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable" | "repairs">;
@@ -37,7 +38,11 @@ export function adviseOn(
   const own = members
     .filter((member) => member.kind === kind && member.state === "firing")
     .map(({ node, summary }) => ({ node, summary: inertText(summary) }));
-  const ids = new Set([first, ...own.map(({ node }) => node)]);
+  const incidents = new Set<string | null>(members.filter(isSharedFault).map((member) => member.id));
+  const shared = alerts.filter(
+    ({ explainedBy, goneSeconds }) => incidents.has(explainedBy) && goneSeconds === null,
+  );
+  const ids = new Set([first, ...[...own, ...shared].map(({ node }) => node)]);
   const hit = nodes.filter((node) => ids.has(node.id)).sort(byRoleAndId);
   const causes = gate.reasons.map((reason) => pauseReasonText(reason, null)).join(", ");
   const pause = holdsTraining(gate) ? [`Training is paused: ${causes}.`] : [];

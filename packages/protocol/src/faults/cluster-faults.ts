@@ -40,12 +40,20 @@ export const clusterFaults = faultsOfPart({
     title: "Multiple nodes down",
     severity: "critical",
     meaning:
-      "Three or more nodes became unreachable within 1 minute, or several undrained nodes shut down cleanly and did not return. This alert replaces their individual alerts, and lists the common labels of unreachable nodes. The severity is warning if only servers are down.",
+      "Three or more nodes became unreachable within 1 minute (5 minutes for 50% of a rack or other failure domain), or several undrained nodes shut down cleanly and did not return. This alert replaces their individual alerts, and lists the common labels of unreachable nodes. The severity is warning if only servers are down.",
     howToTell: "List the nodes with `ringrift nodes --bad`, then `ping` one of them from another rack.",
     action: "Check shared infrastructure: power, switch, rack or provider.",
     // Their switch may lose its links for some seconds.
     alertAfterSeconds: 25,
     explains: "nodes",
+  },
+  shared_fault: {
+    title: "Shared incident",
+    severity: "critical",
+    meaning:
+      "At least 3 nodes, and at least 50% of a rack, switch, NVLink domain or zone, reported the same network, NVLink, heat or power fault within 5 minutes. This alert replaces their individual alerts, and takes its severity and alert delay from them. The nodes are not drained or rebooted automatically for this fault. A node that keeps the fault after the others recover gets its own alert.",
+    howToTell: "`ringrift alerts --all` lists the alert of each affected node.",
+    action: "Check the switch, cooling or power that the nodes share.",
   },
   node_shut_down: {
     severity: "info",

@@ -1,4 +1,5 @@
 // core: pure
+
 import { hitJobs } from "@ringrift/jobs/internal";
 import {
   type AlertRow,
@@ -17,7 +18,7 @@ import {
   type Scheduler,
   shownFault,
 } from "@ringrift/protocol";
-import { type Repair, repairAdvice } from "@ringrift/protocol/internal";
+import { isGroupAlert, type Repair, repairAdvice } from "@ringrift/protocol/internal";
 import { costOf, messagesOf, type Receivers } from "./need-effects.ts";
 import { stepsOf } from "./need-steps.ts";
 
@@ -65,7 +66,7 @@ export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
     fault: {
       ...{ kind, severity, summary, action },
       ...(drainAdvice === undefined ? {} : { drainAdvice }),
-      ...((nodes.length > 0 || id !== null) && kind !== "nodes_down_together" ? {} : { subject }),
+      ...((nodes.length > 0 || id !== null) && !isGroupAlert(fault) ? {} : { subject }),
       ...(evidence === undefined ? {} : { evidence }),
       ...(user === undefined ? {} : { user }),
     },

@@ -1,4 +1,5 @@
 // core: pure
+
 import { gpuCounts, isAvailable } from "@ringrift/cluster-monitor";
 import {
   type AlertRow,
@@ -9,7 +10,7 @@ import {
   type NodeHealth,
   stopsWork,
 } from "@ringrift/protocol";
-import { jobOwnerOf } from "@ringrift/protocol/internal";
+import { isGroupAlert, jobOwnerOf } from "@ringrift/protocol/internal";
 import { standsStill } from "./live-home.ts";
 
 const mostJobs = 3;
@@ -26,7 +27,7 @@ export function costOf(
   jobs: readonly JobRow[],
 ): NonNullable<LiveNeed["cost"]> {
   const ids = new Set(nodes.map(({ id }) => id));
-  const isHolding = stopsWork(fault) || fault.kind === "node_down" || fault.kind === "nodes_down_together";
+  const isHolding = stopsWork(fault) || fault.kind === "node_down" || isGroupAlert(fault);
   const hit = jobs.filter((job) =>
     nodes.length === 0
       ? fault.subject === `job:${job.kind}:${job.id}`
