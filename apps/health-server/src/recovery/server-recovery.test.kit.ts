@@ -1,4 +1,5 @@
 import type { MemberView } from "@ringrift/mesh";
+import { applyProposal } from "@ringrift/orchestrator";
 import { member } from "@ringrift/overview/test-kit";
 import { RingRiftError } from "@ringrift/protocol";
 import type { ScheduledNode } from "@ringrift/recovery";
@@ -36,6 +37,15 @@ export class RecoveryServer extends ScriptedLeader {
           if (request.type !== "maintenance") throw new Error(`Unexpected request: ${request.type}`);
           return await agent(id).receive(request.order);
         },
+        propose: async (proposal) => {
+          const agreed = {
+            value: applyProposal(server.overview.agreedValue(), proposal),
+            stamp: "1.2",
+            confirmed: true,
+          };
+          server.emit({ type: "agreed", agreed });
+          return agreed;
+        },
         assertLeader: () => assert(server.hasLease, "NOT_LEADER"),
         assertUpgraded: () => assert(server.isUpgraded, "SERVER_TOO_OLD"),
         servers: () => [{ voter: "server-1", url: server.serverUrl }],
@@ -62,8 +72,8 @@ export class RecoveryServer extends ScriptedLeader {
       });
   }
 
-  async request(method: "GET" | "POST", path: string): Promise<{ readonly status: number }> {
-    const response = await this.server.request(method, `/v1/${path}`);
+  async request(method: "GET" | "POST", path: string, body?: object): Promise<{ readonly status: number }> {
+    const response = await this.server.request(method, `/v1/${path}`, body);
     return { ...((await response.json()) as object), status: response.status };
   }
 }

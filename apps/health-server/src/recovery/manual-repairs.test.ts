@@ -1,0 +1,163 @@
+import { createFault } from "@ringrift/protocol";
+import type { Repair } from "@ringrift/protocol/internal";
+import { expect, it } from "vitest";
+import { type RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
+
+type Change = (server: RecoveryServer) => unknown;
+
+const repair = (server: RecoveryServer): Promise<unknown> =>
+  server.request("POST", "nodes/gpu-1/repair", { by: "on-call" });
+const latest = ({ overview }: RecoveryServer): Repair | undefined => overview.recovery().repairs?.at(-1);
+
+async function finish(server: RecoveryServer, outcome: "passed" | "failed" = "passed"): Promise<void> {
+  await server.tick(10, 7);
+  server.node.boot();
+  await server.tick(10, 3);
+  server.node.finishValidation(outcome);
+  await server.tick(20, 7);
+}
+
+it.each([
+  ["", 0],
+  ["gpu_lost: { recovery: act }", 1],
+  ["gpu_lost: { recovery: repair }", 1],
+])(
+  "with the rules %j, reboots once and returns the node despite a pause and a silence",
+  async (rules, counted) => {
+    const server = await serverWithFault(rules);
+    await server.tick(10, 2);
+    await server.request("POST", "automation/pause");
+    await server.request("POST", "silences", { node: "gpu-1", durationSeconds: 3600 });
+    expect([await repair(server), await repair(server)]).toMatchObject([
+      { changed: true },
+      { changed: false },
+    ]);
+    await finish(server);
+    expect(latest(server)).toMatchObject({ state: "completed", manual: { by: "on-call" } });
+    expect([server.node.reboots, server.slurm.isDrained("gpu-1")]).toEqual([1, false]);
+    expect(server.overview.recovery().past.flatMap(({ drainedAt }) => drainedAt)).toHaveLength(counted);
+    expect(server.overview.operatorDecisions().repairs?.size).toBe(0);
+  },
+);
+
+it("never writes to an operator's earlier drain", async () => {
+  const server = await serverWithFault("");
+  server.slurm.set("gpu-1", "new fans");
+  await repair(server);
+  server.slurm.amend("gpu-1", { reason: "new fans : reboot issued", by: "slurm" });
+  await finish(server);
+  expect([latest(server)?.state, latest(server)?.steps.at(-1)?.state]).toEqual(["completed", "skipped"]);
+  expect(server.slurm.calls.filter(({ act }) => act.endsWith("drain"))).toEqual([]);
+  expect([server.node.reboots, server.overview.operatorDecisions().repairs?.size]).toEqual([1, 0]);
+});
+
+it("restores an earlier drain that Slurm dropped at its reboot timeout", async () => {
+  const server = await serverWithFault("");
+  server.slurm.set("gpu-1", "new fans");
+  await repair(server);
+  await server.tick(10, 7);
+  server.slurm.amend("gpu-1", { reason: "new fans : reboot timed out", state: "down" });
+  await finish(server);
+  expect([latest(server)?.state, (await server.slurm.look("gpu-1"))?.drain?.alert]).toEqual([
+    "completed",
+    null,
+  ]);
+});
+
+it("does not reboot again when it continues an automatic repair", async () => {
+  const server = await serverWithFault();
+  await server.tick(10, 8);
+  await repair(server);
+  await finish(server);
+  expect([server.node.reboots, latest(server)?.state]).toEqual([1, "completed"]);
+});
+
+it("leaves a node drained after a failed validation, and can be started again", async () => {
+  const server = await serverWithFault("");
+  await repair(server);
+  await finish(server, "failed");
+  expect([latest(server)?.state, server.slurm.isDrained("gpu-1")]).toEqual(["failed", true]);
+  await repair(server);
+  await finish(server);
+  expect([server.node.reboots, server.slurm.isDrained("gpu-1")]).toEqual([2, false]);
+});
+
+it("holds a node whose hardware error the reboot only hid", async () => {
+  const server = await serverWithFault("");
+  server.node.report({
+    faults: [{ ...createFault("hardware_error", "memory", "uncorrectable error"), ageSeconds: 100 }],
+  });
+  await repair(server);
+  await server.tick(10, 7);
+  server.node.boot();
+  await server.tick(20, 7);
+  expect([latest(server)?.state, server.slurm.isDrained("gpu-1")]).toEqual(["failed", true]);
+  expect(server.overview.alerts()?.map(({ kind }) => kind)).toContain("inspection_required");
+});
+
+it.each<[string, Change, number?]>([
+  ["nothing changes", () => undefined, 1],
+  ["a new leader is elected", (server) => server.elect(), 1],
+  ["a job is running", ({ slurm }) => slurm.jobs.set("gpu-1", ["7"])],
+  ["the node has rebooted by itself", ({ node }) => node.boot()],
+  ["it is canceled", (server) => server.request("POST", "nodes/gpu-1/repair/cancel")],
+  ["the node is undrained", ({ slurm }) => slurm.set("gpu-1", null)],
+  ["an operator replaces the drain", ({ slurm }) => slurm.set("gpu-1", "do not reboot")],
+  [
+    "6 nodes were rebooted in the last hour",
+    ({ overview }) => {
+      const done = {
+        alert: "a",
+        kind: null,
+        state: "completed",
+        rebootAt: overview.wallSeconds(),
+        steps: [],
+      } as const;
+      overview.setRecovery(
+        { ...overview.recovery(), repairs: [..."abcdef"].map((node) => ({ ...done, node })) },
+        [],
+      );
+    },
+  ],
+])("reboots only while it is safe: %s", async (_, change, reboots = 0) => {
+  const server = await serverWithFault("");
+  await repair(server);
+  await server.tick(2, 2);
+  await change(server);
+  await server.tick(10, 8);
+  expect(server.node.reboots).toBe(reboots);
+});
+
+it("does not apply an old request to a later drain with the same reason", async () => {
+  const server = await serverWithFault("");
+  server.slurm.set("gpu-1", "new fans");
+  await repair(server);
+  server.slurm.set("gpu-1", null);
+  await server.tick(10, 2);
+  server.slurm.set("gpu-1", "new fans");
+  await server.tick(10, 8);
+  expect(server.node.orders).toEqual([]);
+});
+
+it.each<[string, Change]>([
+  ["SERVER_TOO_OLD", (server) => Object.assign(server, { isUpgraded: false })],
+  ["A health-server runs", (server) => Object.assign(server, { serverUrl: "ws://gpu-1/mesh" })],
+  ["retired", (server) => server.request("POST", "nodes/gpu-1/retire")],
+  ["2 of 2 nodes would be out of service", ({ slurm }) => slurm.set("gpu-2", "new fans")],
+  [
+    "drained 3 times",
+    ({ overview }) => {
+      const drainedAt = [1, 2, 3].map((days) => overview.wallSeconds() - days * 86_400);
+      overview.setRecovery(
+        { ...overview.recovery(), past: [{ node: "gpu-1", drainedAt, backAt: null, byPerson: false }] },
+        [],
+      );
+    },
+  ],
+])("refuses before it drains: %s", async (reason, change) => {
+  const server = await serverWithFault("");
+  await change(server);
+  await server.tick(10);
+  expect(JSON.stringify(await repair(server))).toContain(reason);
+  expect(server.slurm.isDrained("gpu-1")).toBe(false);
+});

@@ -1,0 +1,112 @@
+import { applyProposal, missingProposals, proposalText, readDecisions } from "@ringrift/orchestrator";
+import { expect, it, vi } from "vitest";
+import { RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
+
+const pause = (server: RecoveryServer, by: string = "on-call"): Promise<unknown> =>
+  server.request("POST", "automation/pause", { by, reason: "fabric upgrade" });
+
+const actionCount = ({ node, slurm }: RecoveryServer): number =>
+  node.reboots +
+  node.count("save_evidence") +
+  node.count("validate") +
+  slurm.calls.filter(({ act }) => act.endsWith("drain")).length;
+
+/** Plays the node's part of a repair until this many of its 5 actions have started. */
+async function repairUntil(server: RecoveryServer, count: number, seconds: number = 10): Promise<void> {
+  const { node } = server;
+  for (let step = 0; step < 25 && actionCount(server) < count; step += 1) {
+    if (node.reboots > 0 && node.health().faults.length > 0) node.boot();
+    if (node.count("validate") > 0) node.finishValidation("passed");
+    await server.tick(seconds);
+  }
+}
+
+it.each([0, 1, 2, 3, 4])(
+  "a pause after %d actions outlasts every timeout, and the repair then completes",
+  async (count) => {
+    const server = await serverWithFault();
+    await repairUntil(server, count);
+    await pause(server);
+    await repairUntil(server, 5, 600);
+    expect(actionCount(server)).toBe(count);
+    await server.request("POST", "automation/resume");
+    await repairUntil(server, 5);
+    await server.tick(2);
+    expect(server.overview.recovery().repairs).toMatchObject([{ state: "completed" }]);
+    expect(server.node.reboots).toBe(1);
+  },
+);
+
+it.each([0, 1, 2, 3, 4])("a pause during the scheduler query before action %d prevents it", async (count) => {
+  const server = await serverWithFault();
+  await repairUntil(server, count);
+  const look = server.slurm.look.bind(server.slurm);
+  vi.spyOn(server.slurm, "look").mockImplementation(async (name) => {
+    if (count !== 2 || server.node.count("approve_reboot") > 0) await pause(server);
+    return await look(name);
+  });
+  await repairUntil(server, 5);
+  expect(actionCount(server)).toBe(count);
+});
+
+it("keeps the first pause's author, and explains a skipped drain", async () => {
+  const server = await serverWithFault();
+  await pause(server);
+  expect(await pause(server, "second")).toMatchObject({ pause: { by: "on-call", reason: "fabric upgrade" } });
+  await server.tick(10);
+  expect(server.overview.recovery().undrained).toMatchObject([{ node: "gpu-1", why: "paused" }]);
+  expect(await (await server.server.request("GET", "/metrics")).text()).toMatch(
+    /^ringrift_automation_paused\S* 1$/m,
+  );
+});
+
+it("refuses a pause while an older server remains, and warns if one returns", async () => {
+  const server = await RecoveryServer.create();
+  server.isUpgraded = false;
+  expect(JSON.stringify(await pause(server))).toMatch(/rules file/);
+  expect(await server.request("GET", "automation")).toMatchObject({ pause: null });
+  server.isUpgraded = true;
+  await pause(server);
+  server.isUpgraded = false;
+  expect(server.overview.status().automation?.warnings[0]).toContain("ignores the pause");
+});
+
+it("pauses although the replicated state is full, and restores a pause that new servers lack", () => {
+  const full = JSON.stringify({ filler: "x".repeat(31_700) });
+  const paused = applyProposal(full, proposalText({ type: "pause", by: "", reason: "", at: 1 }));
+  expect(readDecisions(missingProposals(paused, "").reduce(applyProposal, "")).pause?.at).toBe(1);
+});
+
+it.each([
+  ["label: rack=r2", true, 1, 1],
+  ["label: rack=r3", false, 0, 0],
+  ["label: rack=r3, elsewhere: act", true, 0, 0],
+  ['nodes: "gpu-[1-2]"', true, 1, 2],
+  ["nodes: gpu-2", false, 0, 1],
+  ["nodes: gpu-2, label: rack=r2", false, 0, 0],
+])("a repair policy with %s drains: %s, and reboots %d times", async (scope, isDrained, reboots, matched) => {
+  const server = await serverWithFault(`gpu_lost: { recovery: repair, ${scope} }`);
+  server.node.report({ labels: { rack: "r2" } });
+  await server.tick(10, 8);
+  expect([server.slurm.isDrained("gpu-1"), server.node.reboots]).toEqual([isDrained, reboots]);
+  expect(server.overview.recovery().policies?.[0]).toMatchObject({ kinds: ["gpu_lost"], matched });
+});
+
+it("does not reboot a node that has left the scope since its drain", async () => {
+  const server = await serverWithFault();
+  await repairUntil(server, 2);
+  server.loadRules("gpu_lost: { recovery: repair, nodes: gpu-2 }");
+  await server.tick(10, 8);
+  expect(server.node.reboots).toBe(0);
+});
+
+it.each([
+  ["label: rack=r2, severity: info", "limits only recovery"],
+  ["recovery: repair, elsewhere: act", "requires nodes or label"],
+  ["recovery: act, nodes: a, elsewhere: repair", "expected advise or act"],
+  ["recovery: repair, label: r2", "expected a label"],
+  ["recovery: repair, nodes: ''", "must be a string"],
+])("rejects the policy %s", async (fields, message) => {
+  const server = await RecoveryServer.create();
+  expect(() => server.loadRules(`gpu_lost: { ${fields} }`)).toThrow(message);
+});
