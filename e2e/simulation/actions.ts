@@ -137,6 +137,29 @@ export const actions: Readonly<Record<string, Action>> = {
     await world.operator.request("POST", `/v1/nodes/${world.host(node).id}/undrain`);
     world.scheduler.operatorTarget = null;
   }),
+  pause: action({}, ({ operator }) => operator.pause()),
+  resume: action({}, ({ operator }) => operator.resume()),
+  repair: action({ node }, async (world, { node }) => {
+    const { scheduler, operator } = world;
+    const host = world.host(node);
+    const keepsDrain = scheduler.drainOf(host)?.reason === "new fans";
+    const response = await operator.request<{ changed: boolean }>("POST", `/v1/nodes/${host.id}/repair`, {
+      confirmed: true,
+    });
+    const request = {
+      bootId: host.bootId,
+      keepsDrain,
+      reason: scheduler.drainOf(host)?.reason,
+      isCanceled: false,
+    };
+    if (response?.changed) scheduler.repairRequests.set(host, request);
+  }),
+  cancelRepair: action({ node }, async (world, { node }) => {
+    const host = world.host(node);
+    const request = world.scheduler.repairRequests.get(host);
+    if (request && (await world.operator.request("POST", `/v1/nodes/${host.id}/repair/cancel`)))
+      request.isCanceled = true;
+  }),
   scontrol: action({ node, reason: fc.constantFrom(null, "new fans") }, (world, { node, reason }) =>
     world.scheduler.setDrain(world.host(node), reason),
   ),

@@ -10,7 +10,7 @@ export interface PlantedBug {
   readonly edits: readonly Edit[];
 }
 
-/** Bugs of version 0.2.0, which show that the simulation can fail. */
+/** Bugs, mostly of version 0.2.0, which show that the simulation can fail. */
 export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   "missed-notification": {
     guarantee: 1,
@@ -59,6 +59,21 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     guarantee: 4,
     edits: [
       ["../apps/health-server/src/recovery/server-recovery.ts", "rebootPostponement(node, overview)", "null"],
+    ],
+  },
+  "ignored-pause": {
+    guarantee: 4,
+    edits: [["../apps/health-server/src/recovery/server-recovery.ts", 'return "paused"', 'return "running"']],
+  },
+  "ignored-scope": {
+    guarantee: 4,
+    edits: [["../apps/health-server/src/recovery/recovery-policies.ts", "return scope.elsewhere", ""]],
+  },
+  "removed-manual-drain": {
+    guarantee: 5,
+    edits: [
+      ["recovery/src/repair/plan-manual-repair.ts", "isForeignDrain(drain)", "false"],
+      ["scheduler/src/manual-repair.ts", "!isForeignDrain(drain)", "true"],
     ],
   },
   "erased-fault": {

@@ -30,6 +30,31 @@ const cases: Record<string, readonly [Scenario, string]> = {
     scenario([loseGpu, step("notification", "recover", { index: 0 }), step(5, "loseGpu", { node: 1 })]),
     "critical gpu_lost gpu-b",
   ],
+  "a pause between a reboot's approval and its request, and a leader crash": [
+    scenario(
+      [
+        loseGpu,
+        step("approval", "pause"),
+        step(5, "crashLeader", { how: "silent", seconds: 20 }),
+        step(700, "resume"),
+      ],
+      { servers: 3 },
+    ),
+    "undrain of gpu-a",
+  ],
+  "a manual repair during a pause and a silence, and a leader crash": [
+    scenario(
+      [
+        step(0, "pause"),
+        step(0, "silence", { by: "rack", seconds: 1200 }),
+        loseGpu,
+        step(20, "repair"),
+        step(0, "crashLeader", { how: "silent", seconds: 20 }),
+      ],
+      { servers: 3 },
+    ),
+    "undrain of gpu-a",
+  ],
   "three of four nodes shut down": [scenario([step(0, "shutDownRack")]), "critical nodes_down_together"],
   "a memory error just before a repair's reboot, and a leader crash": [
     scenario(

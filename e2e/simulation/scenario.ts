@@ -28,6 +28,12 @@ const setup = (servers: readonly number[]): fc.Arbitrary<Setup> =>
       names: fc.constantFrom("exact", "exact", "exact", "qualified", "lookalike"),
       replicationLagSeconds: fc.constantFrom(0.01, 0.1, 2),
       hasRebootCommand: fc.boolean(),
+      scope: fc.constantFrom(
+        ...Array<undefined>(7),
+        "label: rack=r0",
+        "nodes: gpu-b*",
+        "label: rack=r1, elsewhere: act",
+      ),
       recovery: fc.record(
         {
           gpu_lost: fc.constantFrom("advise", "act", "repair", "repair", "repair", "repair"),
@@ -72,14 +78,14 @@ const all = Object.keys(actions)
   .filter((name) => !training.includes(name))
   .join(" ");
 const faults = "loseGpu loseGpu fault fault fault recover recover recover";
-/** A lost GPU, and further steps that nearly all hit the same node. */
-const repair = (disturbances: string): fc.Arbitrary<Step[]> =>
+/** The start of a repair, and further steps that nearly all hit the same node. */
+const repair = (
+  disturbances: string,
+  start: string = "loseGpu",
+  before: string = "startJob silence hardwareError",
+): fc.Arbitrary<Step[]> =>
   fc
-    .tuple(
-      steps("startJob silence hardwareError", soon, 2),
-      steps("loseGpu", soon, 1, 1),
-      steps(disturbances, duringRepair, 8),
-    )
+    .tuple(steps(before, soon, 2), steps(start, soon, 1, 1), steps(disturbances, duringRepair, 8))
     .map((parts) =>
       parts.flat().map((step) => (step.node === 1 || step.node === 2 ? { ...step, node: 0 } : step)),
     );
@@ -137,6 +143,16 @@ export const scenarios: fc.Arbitrary<Scenario> = fc.oneof(
     [550, 900],
   ),
   profile(repair(all), [1, 1, 3], [450]),
+  profile(repair(`pause pause pause pause resume resume repair ${failovers}`), [1, 3], [200, 800]),
+  profile(
+    repair(
+      `pause repair cancelRepair drain undrain scontrol ${whileRepairing} ${failovers}`,
+      "repair",
+      "drain drain pause silence loseGpu startJob hardwareError",
+    ),
+    [1, 3],
+    [450],
+  ),
   profile(repair(whileRepairing), [1], [450]),
   profile(repair(`${whileRepairing} ${failovers}`), [1, 3], [450, 1100]),
   profile(

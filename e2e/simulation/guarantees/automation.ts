@@ -1,31 +1,51 @@
 import { now } from "@ringrift/health-server/test-kit";
 import type { Fault } from "../world/faults.ts";
 import type { Host } from "../world/host.ts";
-import type { Guarantee } from "./guarantee.ts";
+import type { Guarantee, Sample } from "./guarantee.ts";
 
 /** Neither a scheduler nor a report can take back a request that is already on its way. */
 export const raceSeconds = 1;
 
-/** Drains, reboots and tests hit only a node whose own fault is configured for them, and never a busy or silenced one. */
+/** Drains, reboots and tests hit only a node whose own fault is configured for them, or whose repair was requested, and never a busy one. */
 export const automation: Guarantee = (world, { exercised, violated }) => {
   const { scheduler, operator, setup } = world;
   /** The faults at each host's latest automatic drain. */
   const causes = new Map<Host, readonly Fault[]>();
   const rebooted = new Set<Fault>();
-  const policyOf = ({ type }: Fault): string => setup.recovery[type.kind] ?? "advise";
+  const usedRequests = new Set<unknown>();
+  function policyOf({ type }: Fault, { id, rack }: Host): string {
+    const {
+      scope,
+      recovery: { [type.kind]: policy = "advise" },
+    } = setup;
+    if (scope === undefined || policy === "advise") return policy;
+    if (scope === "nodes: gpu-b*" ? id.startsWith("gpu-b") : scope.includes(`rack=${rack}`)) return policy;
+    exercised("faults outside a policy's scope", id);
+    return scope.includes("elsewhere: act") ? "act" : "advise";
+  }
   const isSilenced = (host: Host): boolean => operator.silencedUntil(host) > now();
   const isBusy = ({ jobs, strayProcesses }: Host): boolean => jobs + strayProcesses > 0;
 
   function checkDrain(host: Host): string | false {
     const faults = host.faults.filter(
-      (fault) => policyOf(fault) !== "advise" && now() - (fault.clearedAt ?? now()) < raceSeconds,
+      (fault) => policyOf(fault, host) !== "advise" && now() - (fault.clearedAt ?? now()) < raceSeconds,
     );
     causes.set(host, faults);
     return faults.length === 0 && "it has no fault that allows this";
   }
 
   function checkReboot(host: Host): string | false {
-    const faults = causes.get(host)?.filter((fault) => policyOf(fault) === "repair") ?? [];
+    const request = scheduler.manualRepairOf(host);
+    if (request === undefined) return checkAutomaticReboot(host);
+    exercised("manual reboots", request);
+    if (usedRequests.has(request) || request.bootId !== host.bootId)
+      return "it was rebooted since the request";
+    usedRequests.add(request);
+    return checkIdle(host);
+  }
+
+  function checkAutomaticReboot(host: Host): string | false {
+    const faults = causes.get(host)?.filter((fault) => policyOf(fault, host) === "repair") ?? [];
     const isRepeated = faults.every((fault) => rebooted.has(fault));
     for (const fault of faults) rebooted.add(fault);
     if (faults.length === 0) return "it had no fault that allows this";
@@ -36,7 +56,16 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
   function checkIdle(host: Host): string | false {
     if (now() - scheduler.changedAt(host) < raceSeconds) return false;
     if (isBusy(host)) return "it is not empty";
-    return scheduler.drainOf(host)?.repairBoot === undefined && "it is not drained for a repair";
+    return !scheduler.isInRepair(host) && "it is not drained for a repair";
+  }
+
+  function checkPauseShown({ status, dashboard }: Sample): void {
+    for (const { automation: shown } of [status, dashboard])
+      if (operator.isPaused && !shown?.pause) violated("The pause is not shown.");
+    for (const host of world.hosts)
+      for (const fault of host.activeFaults)
+        if (policyOf(fault, host) !== "advise" && operator.isPaused)
+          exercised("faults during a pause", fault);
   }
 
   const checks: Readonly<Record<string, (host: Host) => string | false>> = {
@@ -46,12 +75,17 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
   };
   return {
     onEffect: (effect) => {
-      if (!("node" in effect) || !(effect.type in checks)) return;
+      if (!("node" in effect)) return;
+      const isAutomatic = effect.type === "drain" || !scheduler.manualRepairOf(world.host(effect.node));
+      if (operator.isPaused && isAutomatic && ["drain", "undrain", "order"].includes(effect.type))
+        violated(`Automatic ${effect.type} for ${effect.node} during a pause.`);
+      if (!(effect.type in checks)) return;
       exercised(`${effect.type}s`, effect);
       const mistake = checks[effect.type]?.(world.host(effect.node));
       if (mistake) violated(`Automatic ${effect.type} of ${effect.node}, although ${mistake}.`);
     },
-    onSample: () => {
+    onSample: (sample) => {
+      checkPauseShown(sample);
       for (const [host, faults] of causes) {
         if (scheduler.drainOf(host)?.repairBoot === undefined || faults.some((fault) => rebooted.has(fault)))
           continue;

@@ -53,12 +53,12 @@ export function problemsOf(world: World): Problem[] {
 
 /** A reboot has hidden the fault while the node had an automatic drain. */
 export function isHeld({ scheduler }: World, host: Host, { isHidden, reportedAt }: Fault): boolean {
-  return isHidden && reportedAt > host.removedAt && scheduler.drainOf(host)?.alert != null;
+  return isHidden && reportedAt > host.removedAt && scheduler.hasManagedDrain(host);
 }
 
 /** A repair reports the outage of a node that it has rebooted as its own failure. */
 function isInRepairReboot({ scheduler }: World, host: Host): boolean {
-  return scheduler.drainOf(host)?.repairBoot !== undefined && host.agent.hasApprovedReboot;
+  return scheduler.isInRepair(host) && host.agent.hasApprovedReboot;
 }
 
 export function mentions(text: string, { id }: Host): boolean {

@@ -72,7 +72,11 @@ function wasRepairDisturbed({ scheduler, servers }: World, host: Host): boolean 
   const isCurable =
     faults.length === 1 && faults[0]?.type.reboot === "fixes" && !hasClearedItself && !failsUnderLoad;
   const disturbances = scheduler.outage.until + servers.crashes.length + strayProcesses + removedAt;
-  return !isCurable || disturbances > 0 || absences.some(({ isPlanned }) => !isPlanned);
+  return (
+    !(isCurable || (faults.length === 0 && !failsUnderLoad)) ||
+    disturbances > 0 ||
+    absences.some(({ isPlanned }) => !isPlanned)
+  );
 }
 
 /** 0 if there have only been routine operations. */
@@ -82,7 +86,11 @@ function lastTrouble(world: World): number {
     ...host.absences.filter((absence) => !isRoutine(world, absence)).map(({ until }) => until),
     // Alerts cannot resolve while the node is unreachable.
     ...host.absences.map(({ until }) => (host.faults.length > 0 ? until : 0)),
-    host.failsUnderLoad || world.scheduler.drainOf(host)?.alert != null ? null : 0,
+    host.failsUnderLoad ||
+    world.scheduler.drainOf(host)?.alert != null ||
+    (world.scheduler.isInRepair(host) && wasRepairDisturbed(world, host))
+      ? null
+      : 0,
     host.faults.length > 0 ? world.scheduler.changedAt(host) : 0,
   ]);
   const ofServices = [world.scheduler, ...world.receivers].map(({ outage }) => outage.until);
@@ -146,7 +154,11 @@ function hasCause(world: World, { node, kind, subject }: NotifiedAlert): boolean
     case "validation_failed":
       return hosts.some(({ failsUnderLoad }) => failsUnderLoad);
     case "repair_failed":
-      return hosts.some((host) => host.faults.length > 0 && wasRepairDisturbed(world, host));
+      return hosts.some(
+        (host) =>
+          (host.faults.length > 0 || world.scheduler.repairRequests.has(host)) &&
+          wasRepairDisturbed(world, host),
+      );
     case "inspection_required":
       return hosts.some(({ faults }) =>
         faults.some(({ type, clearedAt }) => type.reboot === "hides" && clearedAt !== null),

@@ -25,9 +25,8 @@ export const safeReturn: Guarantee = (world, { exercised, violated }) => ({
 });
 
 function whyUnfit(world: World, host: Host): string | null {
-  const drain = world.scheduler.drainOf(host);
   if (now() - world.scheduler.changedAt(host) < raceSeconds) return null;
-  if (drain?.alert == null) return "its drain was not automatic";
+  if (!world.scheduler.hasManagedDrain(host)) return "its drain was not automatic";
   const hidden = host.faults.find((fault) => isHeld(world, host, fault));
   if (hidden !== undefined) return `a reboot only hid its ${hidden.type.kind}`;
   const graceSeconds = host.activeFaults.some(({ type }) => type === outage) ? detectionSeconds : raceSeconds;
@@ -36,7 +35,7 @@ function whyUnfit(world: World, host: Host): string | null {
   );
   if (active !== undefined) return `it has ${active.type.kind}`;
   if (host.agent.isTesting) return "its tests are running";
-  return drain.repairBoot !== undefined && host.agent.validatedBoot !== host.bootId
+  return world.scheduler.isInRepair(host) && host.agent.validatedBoot !== host.bootId
     ? "it has not passed a validation"
     : null;
 }

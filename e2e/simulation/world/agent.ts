@@ -148,6 +148,8 @@ export class SimulatedAgent {
 
   async respond(request: AgentQuestion): Promise<AgentAnswer> {
     if (request.type !== "maintenance") throw new Error(`Unexpected request: ${request.type}`);
+    if (["save_evidence", "approve_reboot", "reboot", "validate"].includes(request.order.type))
+      this.#environment.record({ type: "order", node: this.id });
     const rebootBy = await this.#maintenance?.execute(request.order);
     if (rebootBy !== undefined) this.#environment.record({ type: "approval", node: this.id });
     return { maintenance: this.#reported(), rebootBy };

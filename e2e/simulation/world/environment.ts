@@ -33,7 +33,8 @@ export interface OwnerPayload {
   };
 }
 
-type NodeEffect = "drain" | "approval" | "reboot" | "boot" | "validation" | "undrain";
+/** `order`: a server requests a bundle, a reboot or a validation, which a slow node can start much later. */
+type NodeEffect = "order" | "drain" | "approval" | "reboot" | "boot" | "validation" | "undrain";
 
 /** Something that is about to happen in the world. Drains, undrains and reboots are those of the automation. */
 export type Effect =

@@ -20,6 +20,8 @@ export class Operator {
   /** When alerts were acknowledged. A null node stands for the cluster. */
   readonly acknowledgements: { readonly node: string | null; readonly kind: string; readonly at: number }[] =
     [];
+  /** From the response to a pause until the request to resume. */
+  isPaused = false;
   readonly #silences: Silence[] = [];
   readonly #servers: Servers;
   #requests = 0;
@@ -47,6 +49,16 @@ export class Operator {
     const id = `mute${this.#silences.length}`;
     if (await this.request("POST", "/v1/silences", { ...matchers, id, durationSeconds }))
       this.#silences.push({ ...matchers, id, from: now(), until: now() + durationSeconds });
+  }
+
+  async pause(): Promise<void> {
+    if (await this.request("POST", "/v1/automation/pause")) this.isPaused = true;
+  }
+
+  async resume(): Promise<void> {
+    const { isPaused } = this;
+    this.isPaused = false;
+    if (!(await this.request("POST", "/v1/automation/resume"))) this.isPaused = isPaused;
   }
 
   async unsilence(): Promise<void> {

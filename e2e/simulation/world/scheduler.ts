@@ -16,6 +16,15 @@ const timeoutSeconds = 10;
 /** Slurm marks a node that is off as not responding after this time. */
 const notRespondingSeconds = 100;
 
+/** An operator's request to repair a node. */
+export interface RepairRequest {
+  readonly bootId: string;
+  readonly keepsDrain: boolean;
+  /** The request applies while the node is drained with this reason. */
+  readonly reason: string | undefined;
+  isCanceled: boolean;
+}
+
 /** A Slurm controller, as the scheduler adapter presents it. */
 export class SimulatedScheduler {
   readonly outage: ServiceOutage = new ServiceOutage();
@@ -23,6 +32,8 @@ export class SimulatedScheduler {
   readonly leaving: Set<Host> = new Set();
   /** The host that an operator's request is changing. */
   operatorTarget: Host | null = null;
+  /** The latest one of each host. */
+  readonly repairRequests: Map<Host, RepairRequest> = new Map();
   readonly #hosts: ReadonlyMap<string, Host>;
   readonly #reasons = new Map<Host, { readonly text: string; readonly since: number }>();
   readonly #changedAt = new Map<Host, number>();
@@ -38,6 +49,22 @@ export class SimulatedScheduler {
   drainOf(host: Host): Drain | null {
     const reason = this.#reasons.get(host);
     return reason === undefined ? null : describe(host, reason.text, reason.since);
+  }
+
+  manualRepairOf(host: Host): RepairRequest | undefined {
+    const request = this.repairRequests.get(host);
+    return request?.isCanceled === false && request.reason === this.drainOf(host)?.reason
+      ? request
+      : undefined;
+  }
+
+  isInRepair(host: Host): boolean {
+    return this.drainOf(host)?.repairBoot !== undefined || this.manualRepairOf(host) !== undefined;
+  }
+
+  /** Whether the servers may remove the node's drain by themselves. */
+  hasManagedDrain(host: Host): boolean {
+    return this.drainOf(host)?.alert != null || this.manualRepairOf(host)?.keepsDrain === false;
   }
 
   /** When the node was last drained or undrained. */
@@ -107,7 +134,11 @@ export class SimulatedScheduler {
           if (host !== this.operatorTarget) record({ type: "undrain", node: host.id });
           this.setDrain(host, null);
         }),
-      reboot: (node) => change(node, (host) => host.orderReboot()),
+      reboot: (node) =>
+        change(node, (host) => {
+          record({ type: "order", node: host.id });
+          host.orderReboot();
+        }),
     };
   }
 

@@ -14,6 +14,8 @@ export interface Setup {
   readonly names: "exact" | "qualified" | "lookalike";
   readonly replicationLagSeconds: number;
   readonly hasRebootCommand: boolean;
+  /** Limits all policies. */
+  readonly scope?: "label: rack=r0" | "nodes: gpu-b*" | "label: rack=r1, elsewhere: act" | undefined;
   /** By fault kind. */
   readonly recovery: Readonly<Record<string, "advise" | "act" | "repair">>;
 }
@@ -45,7 +47,7 @@ export class World {
       trace: (text) => this.trace(text),
     };
     const policies = Object.entries(setup.recovery).map(
-      ([kind, policy]) => `  ${kind}: { recovery: ${policy} }\n`,
+      ([kind, policy]) => `  ${kind}: { recovery: ${policy}${setup.scope ? `, ${setup.scope}` : ""} }\n`,
     );
     const rules = `${receiverRules}faults:\n${policies.join("")}`;
     this.setup = setup;
