@@ -24,6 +24,7 @@ import {
 } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import { repairedNodeJobs } from "./demo/repair-scene.ts";
+import { awaitManualRepairs, simulateRepairedHosts } from "./demo/repaired-hosts.ts";
 import { scenes } from "./demo/scenes.ts";
 import { slowJob } from "./demo/slow-scene.ts";
 import { writeSlurm } from "./demo/slurm.ts";
@@ -91,15 +92,13 @@ function jobsOf(name: string, index: number): readonly SlurmJob[] {
 
 const rulesFile = join(directory, "rules.json");
 writeFileSync(rulesFile, "{}");
-const slurm = writeSlurm(
-  slurmDirectory,
-  new Map(
-    names.map((name, index) => [
-      name,
-      jobsOf(name, index).map((job) => ({ gpus: gpusOfHost - freeGpusOf(index), ...job })),
-    ]),
-  ),
+const heldGpus = new Map(
+  names.map((name, index) => [
+    name,
+    jobsOf(name, index).map((job) => ({ gpus: gpusOfHost - freeGpusOf(index), ...job })),
+  ]),
 );
+const slurm = writeSlurm(slurmDirectory, heldGpus);
 const servers = serverPorts.map((port, index) => {
   const name = `server-${index + 1}`;
   return new ServiceProcess("demo-server", name, {
@@ -176,6 +175,7 @@ const stage: Stage = {
   run,
   slurm,
   say,
+  status,
   setRules: (rules) => {
     writeFileSync(rulesFile, JSON.stringify(rules));
     for (const server of servers) server.signal("SIGHUP");
@@ -198,6 +198,7 @@ async function runScenes(): Promise<void> {
 }
 
 async function play({ title, watch, seconds, over, begin, follow }: Scene): Promise<void> {
+  await awaitManualRepairs(stage, ended.signal);
   say(title);
   say(`  expect: ${watch}`);
   const end = await begin(stage);
@@ -242,6 +243,13 @@ async function stopAll(): Promise<void> {
   rmSync(directory, { recursive: true, force: true });
 }
 
+function fail(error: unknown): void {
+  if (ended.signal.aborted) return;
+  console.error(error);
+  process.exitCode = 1;
+  ended.abort();
+}
+
 try {
   say(`Starting 3 servers and ${agentCount} simulated nodes. Dashboard: http://127.0.0.1:${serverPorts[0]}/`);
   for (const line of sshTunnel(serverPorts[0] ?? 0, process.env)) say(`  ${line}`);
@@ -254,12 +262,15 @@ try {
   say(
     `  to test GPUs under load, select Validate at http://127.0.0.1:${serverPorts[0]}/#/nodes/${spareNode}`,
   );
-  for (;;) for (const scene of scenes) await play(scene);
+  const playAll = async (): Promise<void> => {
+    for (;;) for (const scene of scenes) await play(scene);
+  };
+  const loops = [playAll(), simulateRepairedHosts(stage, heldGpus, ended.signal)];
+  await Promise.race(loops).catch(fail);
+  // The end of a scene can start processes, which must be stopped too.
+  await Promise.allSettled(loops);
 } catch (error) {
-  if (!ended.signal.aborted) {
-    console.error(error);
-    process.exitCode = 1;
-  }
+  fail(error);
 } finally {
   await stopAll();
 }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Repair, type RepairStep, repairStepLabels } from "@ringrift/protocol/internal";
-import { actor, type Scene, type Stage } from "./stage.ts";
+import { type RepairStep, repairStepLabels } from "@ringrift/protocol/internal";
+import { actor, type Scene } from "./stage.ts";
 
 const node = "gpu-10";
 /** They share the node's GPUs. The first survives the loss of a GPU, so the repair has to wait for it. */
@@ -8,8 +8,6 @@ export const repairedNodeJobs = [
   { id: 88_119, name: "sweep-a", gpus: 4, loggedStepSeconds: 1.2 },
   { id: 88_120, name: "sweep-b", gpus: 4, loggedStepSeconds: 1.6 },
 ] as const;
-const jobSeconds = 5;
-const bootSeconds = 8;
 
 let rounds = 0;
 
@@ -47,20 +45,6 @@ export const repairScene: Scene = {
         stage.say(`  ${repairStepLabels[step]}: ${state}`);
       }
       if (repair.state !== "running") return stage.say(`  repair ${repair.state}`);
-      await simulateHost(stage, repair, signal);
     }
   },
 };
-
-async function simulateHost(stage: Stage, { steps }: Repair, signal: AbortSignal): Promise<void> {
-  const { host, agent } = actor(stage, 10);
-  const current = steps.at(-1);
-  if (current?.step === "wait" && Date.now() / 1000 - current.at >= jobSeconds) {
-    host.endJobs();
-    stage.slurm.setJobs(node, []);
-  }
-  if (!stage.slurm.takeRebootRequest(node)) return;
-  await agent.stop();
-  host.reboot();
-  await sleep(bootSeconds * 1000, undefined, { signal }).finally(() => agent.start());
-}

@@ -23,8 +23,14 @@ export const scenes: readonly Scene[] = [
     title: "gpu-03: GPU 5 falls off the bus (Xid 79)",
     watch:
       "the dashboard shows gpu-03 as critical with a recommended action; 8 of the 64 ranks of job 88121 exit",
-    seconds: 45,
+    seconds: 900,
     over: "host rebooted and marked as repaired",
+    follow: async ({ say, slurm }, signal) => {
+      say("  to handle this incident yourself, drain gpu-03 within 45 s");
+      await sleep(45_000, undefined, { signal });
+      if (slurm.isDrained("gpu-03")) say("  waiting up to 15 minutes until gpu-03 is back in service");
+      while (slurm.isDrained("gpu-03")) await sleep(1000, undefined, { signal });
+    },
     begin: (stage) => {
       const { host } = actor(stage, 3);
       host.begin("lost", [5]);

@@ -33,6 +33,7 @@ export interface SimulatedSlurm {
   readonly path: string;
   setJobs(node: string, jobs: readonly HeldGpus[]): void;
   drain(node: string, reason: string): void;
+  isDrained(node: string): boolean;
   resume(node: string): void;
   /** True once after each `scontrol reboot`. */
   takeRebootRequest(node: string): boolean;
@@ -74,6 +75,7 @@ export function writeSlurm(
   for (const name of ["squeue", "scontrol"]) symlinkSync("sinfo", join(directory, name));
   return {
     path: directory,
+    isDrained: (node) => existsSync(join(directory, "drains", node)),
     resume: (node) => rmSync(join(directory, "drains", node), { force: true }),
     drain: (node, reason) => replace(`drains/${node}`, `${Math.floor(Date.now() / 1000)} ${reason}\n`),
     setJobs: (node, held) => {

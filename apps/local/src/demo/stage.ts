@@ -1,5 +1,5 @@
 import type { ServiceProcess } from "@ringrift/installer/internal";
-import type { JobProgress } from "@ringrift/protocol";
+import type { JobProgress, StatusDocument } from "@ringrift/protocol";
 import type { Repair } from "@ringrift/protocol/internal";
 import type { TrainingHost } from "../training-host/training-host.ts";
 import type { TrainingRun } from "../training-host/training-run.ts";
@@ -25,6 +25,7 @@ export interface Stage {
   readonly slurm: SimulatedSlurm;
   /** Replaces the rules file of all servers. */
   setRules(rules: object): void;
+  status(): Promise<StatusDocument | null>;
   repairOf(node: string): Promise<Repair | undefined>;
   speedOf(jobId: number): Promise<JobProgress["speed"]>;
   say(text: string): void;

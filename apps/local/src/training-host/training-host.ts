@@ -83,6 +83,8 @@ exit 2`;
  * host.begin("lost", [5]);
  */
 export class TrainingHost {
+  /** While false, `repair()` starts no jobs. */
+  acceptsJobs = true;
   readonly gpus: readonly Gpu[];
   readonly #name: string;
   readonly #tree: FileTree;
@@ -176,7 +178,7 @@ export class TrainingHost {
   /** All is repaired: the GPUs answer, an operator has written so to the kernel log, and the jobs run. */
   repair(): void {
     for (const gpu of this.gpus) {
-      const isUsed = gpu.index < this.#usedGpus;
+      const isUsed = this.acceptsJobs && gpu.index < this.#usedGpus;
       if (isUsed && !gpu.isUsed) {
         this.#startTicks[gpu.index] = Math.floor(this.#uptimeSeconds * ticksPerSecond);
         this.#start(gpu.index);
