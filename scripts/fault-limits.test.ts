@@ -1,4 +1,5 @@
 import { alertAfterSeconds, type FaultKind, faultCatalog, HealthThresholds } from "@ringrift/protocol";
+import { sharedWindowSeconds } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { reportedSeconds } from "../apps/node-agent/src/own-delay.ts";
 import { crashLoopRestarts, productiveSeconds } from "../packages/jobs/src/restarts.ts";
@@ -10,6 +11,7 @@ import { machineCheckRules } from "../packages/kernel-log/src/core/host-rules/ma
 import { networkCardRules } from "../packages/kernel-log/src/core/host-rules/network-cards.ts";
 import { pcieRules } from "../packages/kernel-log/src/core/host-rules/pcie.ts";
 import { neededPrograms, weekSeconds } from "../packages/kernel-log/src/core/program-failures.ts";
+import { minNodes, minShare } from "../packages/orchestrator/src/alerts/failure-domains.ts";
 import { leastAgents, togetherSeconds } from "../packages/orchestrator/src/alerts/stopped-together.ts";
 import { leastEqual, newerRatio } from "../packages/orchestrator/src/like-hosts/compare-hosts.ts";
 import { patienceSeconds } from "../packages/orchestrator/src/like-hosts/like-hosts.ts";
@@ -146,7 +148,8 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
   kernel_crashed: [crashDays * day],
   agent_slow: [reportedSeconds],
   agent_stopped: [lastReportSeconds],
-  nodes_down_together: [leastAgents, togetherSeconds],
+  nodes_down_together: [leastAgents, togetherSeconds, sharedWindowSeconds, minShare],
+  shared_fault: [minNodes, minShare, sharedWindowSeconds],
   node_not_back: [notBackSeconds],
   node_differs: [leastEqual],
   node_outdated: [newerRatio, patienceSeconds.node_outdated, patienceSeconds.node_outdated],

@@ -5,7 +5,8 @@ import type { AlertNode } from "./visibility.ts";
 /** The domain of all nodes. Every other domain is a label, such as `rack=r3`. */
 export const wholeCluster = "cluster";
 
-const minNodes = 3;
+export const minNodes = 3;
+export const minShare = 0.5;
 /** This many failed domains are one failure of the domain that contains them. */
 const minSubdomains = 3;
 
@@ -20,7 +21,7 @@ export interface DomainFailure<Failure> {
 }
 
 export function isDomainWide(failed: number, total: number): boolean {
-  return failed >= minNodes && failed >= total / 2;
+  return failed >= minNodes && failed >= total * minShare;
 }
 
 export function countNodes(failures: readonly NodeFailure[]): number {
@@ -91,7 +92,7 @@ export class FailureDomains {
   #supersedes(domain: string, inner: readonly DomainFailure<NodeFailure>[], ungrouped: number): boolean {
     if (inner.length >= (labelOfDomain(domain) === "rack" ? 2 : minSubdomains)) return true;
     const remaining = inner.reduce((rest, group) => rest - this.size(group.domain), this.size(domain));
-    return domain !== wholeCluster && ungrouped > 0 && ungrouped >= remaining / 2;
+    return domain !== wholeCluster && ungrouped > 0 && ungrouped >= remaining * minShare;
   }
 
   #agents(): ReadonlyMap<string, AlertNode> {

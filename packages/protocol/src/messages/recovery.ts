@@ -81,6 +81,8 @@ const pastRecovery = z.object({
   drainedAt: z.array(time).max(20),
   /** The alert of the last of them. */
   alert: z.string().max(20).optional(),
+  /** The time of its current drain, if a shared incident keeps that out of `drainedAt`. */
+  sharedDrainAt: time.optional(),
   /** When it last got back to work; null for never. */
   backAt: time.nullable(),
   /** A person decided that. */

@@ -9,7 +9,9 @@ export type RecoveryNode = Pick<
   NodeHealth,
   "id" | "link" | "state" | "faults" | "pendingChecks" | "bootId" | "maintenance"
 > &
-  Partial<Pick<NodeHealth, "lastSeenSeconds">> & { readonly checks?: readonly { readonly check: string }[] };
+  Partial<Pick<NodeHealth, "lastSeenSeconds" | "labels">> & {
+    readonly checks?: readonly { readonly check: string }[];
+  };
 
 /** True where the node takes no work, or does not answer. */
 export function isIll({ state, link }: RecoveryNode): boolean {

@@ -46,7 +46,10 @@ export function compareDrains(
   const kept = [...past.values()]
     .map((each) => ({ ...each, drainedAt: each.drainedAt.filter((at) => now - at < memorySeconds) }))
     // After a drain of a person, only a fault that was there before needs to be told from a new one.
-    .filter(({ node, drainedAt }) => drainedAt.length > 0 || (nodes.get(node)?.faults.length ?? 0) > 0);
+    .filter(
+      ({ node, drainedAt, sharedDrainAt }) =>
+        drainedAt.length > 0 || sharedDrainAt !== undefined || (nodes.get(node)?.faults.length ?? 0) > 0,
+    );
   return { past: kept.slice(-mostPast), events: [...begun, ...ended] };
 }
 
@@ -70,7 +73,9 @@ export function drainsWhileSettling(
 function change(past: Map<string, PastRecovery>, node: string, next: Partial<PastRecovery>): void {
   const old = past.get(node) ?? { node, drainedAt: [], backAt: null, byPerson: false };
   past.delete(node);
-  past.set(node, { ...old, ...next });
+  // An exemption ends with its drain. The next drain counts, even if it has the same alert.
+  const { sharedDrainAt, ...rest } = old;
+  past.set(node, { ...rest, ...(sharedDrainAt !== undefined && { alert: undefined }), ...next });
 }
 
 function drained(

@@ -1,6 +1,6 @@
 // core: pure
+
 import {
-  type Alert,
   asksForDrain,
   type Drain,
   type EventOccurrence,
@@ -19,6 +19,8 @@ import { keepOwn } from "./own-drain.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 import { mayReturn } from "./return-gate.ts";
 import { compareDrains } from "./seen-drains.ts";
+import { exemptSharedDrains } from "./shared-drains.ts";
+import { type RecoveryAlert, SharedFaults } from "./shared-faults.ts";
 
 export interface RecoveryFacts {
   /** Seconds since 1970. */
@@ -28,8 +30,8 @@ export interface RecoveryFacts {
   readonly nodes: readonly RecoveryNode[];
   /** Null where no job scheduler could be asked. */
   readonly drains: readonly Drain[] | null;
-  /** Asked for only where a node is to be drained. */
-  alerts(): readonly Pick<Alert, "id" | "node" | "kind" | "subject" | "state">[];
+  /** Asked for only where a node is drained, or is to be. */
+  alerts(): readonly RecoveryAlert[];
   /** Why the job scheduler refuses all orders, in a sentence; null where it does not. */
   readonly refusal: string | null;
   /** The nodes whose last order failed. */
@@ -83,14 +85,20 @@ export function stepRecovery(
   const known = new Map(before.memory.drains.map((drain) => [drain.node, drain]));
   const drains = facts.drains?.map((drain) => keepOwn(drain, known.get(drain.node))) ?? null;
   const byId = new Map(nodes.map((node) => [node.id, node]));
-  const { past, events } =
+  const { past: seen, events } =
     drains === null
       ? { past: before.memory.past, events: [] }
       : compareDrains(before.memory, drains, byId, now, limits);
   // What ran on them may have ended since. Where nothing ran, nothing can have begun.
-  const current =
+  const listed =
     drains ??
     before.memory.drains.map((drain) => (drain.jobs === 0 ? drain : { ...drain, jobs: null, jobIds: [] }));
+  const shared = new SharedFaults(facts.alerts);
+  const { drains: current, past } = exemptSharedDrains(
+    { ...before.memory, drains: listed, past: seen },
+    { ...facts, shared },
+    limits,
+  );
   const own = current.filter(isManagedDrain).map(asRepairDrain);
   const wellSince = new Map(
     own.flatMap((drain) => {
@@ -110,7 +118,7 @@ export function stepRecovery(
   const back = ready.filter(({ node }) => !staysOut(node));
   const isPaused = ({ manualRepair }: Drain): boolean =>
     facts.isPaused === true && manualRepair === undefined;
-  const sick = judgeNodes({ ...facts, drains: current, past }, limits);
+  const sick = judgeNodes({ ...facts, drains: current, past }, shared, limits);
   const undrained = [
     ...back.flatMap((drain) => {
       const { node } = drain;
@@ -175,6 +183,7 @@ interface Judged {
 /** What to do about each node that should get no new jobs and still does. */
 function judgeNodes(
   facts: Omit<RecoveryFacts, "drains"> & Pick<RecoveryMemory, "drains" | "past">,
+  shared: SharedFaults,
   limits: RecoveryLimits,
 ): readonly Judged[] {
   const { nodes, drains, alerts, scheduler, refusal, failed } = facts;
@@ -186,7 +195,11 @@ function judgeNodes(
     const mayAct = (fault: OpenFault): boolean => facts.mayAct(fault, node.id);
     const mayRepair = (fault: OpenFault): boolean => facts.mayRepair?.(fault, node.id) === true;
     const faults = node.faults.filter(
-      (fault) => fault.severity !== "info" && isProven(fault, limits) && !mayHaveCleared(fault, node),
+      (fault) =>
+        fault.severity !== "info" &&
+        isProven(fault, limits) &&
+        !mayHaveCleared(fault, node) &&
+        shared.isOwn(node.id, fault),
     );
     const fault =
       faults.find(mayRepair) ??

@@ -16,6 +16,8 @@ import { rebootBrake, rebootRateLimit } from "../core/brakes.ts";
 import type { RecoveryNode } from "../core/node-signs.ts";
 import type { RecoveryLimits } from "../core/recovery-limits.ts";
 import { isLaterBoot, isOpen, isValidated, validationOf } from "../core/return-gate.ts";
+import { sharedRepairEnd } from "../core/shared-drains.ts";
+import { SharedFaults } from "../core/shared-faults.ts";
 import type { RecoveryFacts } from "../core/step-recovery.ts";
 import { repeatVeto, serverVeto } from "./reboot-veto.ts";
 import { type Attempt, type StepVerdict, stepRules } from "./step-rules.ts";
@@ -149,6 +151,7 @@ function advance(
   const current = currentStep(repair);
   const attempt = facts.attempts.get(node.id);
   const { repairs = [] } = memory;
+  const shared = new SharedFaults(facts.alerts);
   const verdict = stepRules[current.step]({
     now,
     repair,
@@ -160,7 +163,10 @@ function advance(
     brake: () =>
       repair.manual
         ? rebootRateLimit(now, repairs, facts.limits)
-        : (facts.rebootPostponement(node.id) ?? rebootBrake(facts, repairs, facts.limits)),
+        : (facts.rebootPostponement(node.id) ??
+          shared.rebootHold(node, repair.alert, (kind) => facts.mayRepair(kind, node.id)) ??
+          rebootBrake(facts, repairs, facts.limits)),
+    isInSharedIncident: () => shared.affects(node),
     undrainProblem: memory.undrained.find((each) => each.node === node.id)?.reason,
   });
   if (facts.isPaused && !repair.manual && awaitsLeader(current.step, verdict)) {
@@ -243,7 +249,8 @@ function close(
   const takeover = repair.manual
     ? "An operator canceled the repair or changed the drain."
     : "Someone else took over the drain.";
-  const change = drain === undefined ? "The node was undrained." : takeover;
+  const change =
+    drain === undefined ? "The node was undrained." : (sharedRepairEnd(repair.alert, drain) ?? takeover);
   const cause = node === undefined ? "The node was retired or has left the cluster." : change;
   const pending = isRebooting(repair) ? " The reboot had already been requested." : "";
   return { ...withVerdict(repair, { state: "skipped", detail: cause + pending }, now), state: "canceled" };

@@ -43,6 +43,8 @@ export interface StepFacts {
   readonly veto: () => string | null;
   /** Why reboots must wait. */
   readonly brake: () => string | null;
+  /** Such a node cannot recover by itself, so waiting for it has no timeout. */
+  readonly isInSharedIncident?: () => boolean;
   /** Why the node has not been undrained although it is ready. */
   readonly undrainProblem: string | undefined;
 }
@@ -186,8 +188,8 @@ function lostContact({ node: { link, state, lastSeenSeconds } }: StepFacts): Ste
   return (lastSeenSeconds ?? 0) >= 600 ? failed("The agent stopped after the reboot.") : null;
 }
 
-function waitFor({ now, current }: StepFacts, detail: string): StepVerdict {
-  return current.state === "waiting" && now - current.at >= stepTimeoutSeconds
+function waitFor({ now, current, isInSharedIncident }: StepFacts, detail: string): StepVerdict {
+  return current.state === "waiting" && now - current.at >= stepTimeoutSeconds && !isInSharedIncident?.()
     ? timedOut(detail)
     : { state: "waiting", detail };
 }

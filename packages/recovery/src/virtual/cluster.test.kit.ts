@@ -10,6 +10,7 @@ import type { Repair } from "@ringrift/protocol/internal";
 import type { WorkScheduler } from "@ringrift/scheduler/internal";
 import { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { type RecoveryLimits, recoveryLimits } from "../core/recovery-limits.ts";
+import type { RecoveryAlert } from "../core/shared-faults.ts";
 import { LeaderRecovery } from "../leader-recovery.ts";
 import { LeaderRepairs, type LeaderRepairsOptions } from "../repair/leader-repairs.ts";
 import { LeaderValidations } from "../validation/leader-validations.ts";
@@ -37,6 +38,7 @@ export class VirtualCluster<Node extends UnguardedNode> {
   hasLease = true;
   isSettled = true;
   hasAlerts = true;
+  otherAlerts: readonly RecoveryAlert[] = [];
   readonly serverHosts: Set<string> = new Set();
   readonly retired: Set<string> = new Set();
   /** Called before and after each of the leader's calls. It can kill a process, or throw to fail the call. */
@@ -113,12 +115,16 @@ export class VirtualCluster<Node extends UnguardedNode> {
         },
         fleet,
         alerts: () =>
-          (this.hasAlerts ? this.nodes : []).map(({ id }) => ({
-            ...lostGpu,
-            id: id.replace("-", "").padEnd(10, "x"),
-            node: id,
-            state: "firing",
-          })),
+          (this.hasAlerts ? this.nodes : [])
+            .map(
+              ({ id }): RecoveryAlert => ({
+                ...lostGpu,
+                id: id.replace("-", "").padEnd(10, "x"),
+                node: id,
+                state: "firing",
+              }),
+            )
+            .concat(this.otherAlerts),
         isSettled: () => this.isSettled,
         decided: () => ({ nodes: fleet() }),
       },
