@@ -1,6 +1,7 @@
 import type { Overview } from "@ringrift/overview";
 import type { Clock } from "@ringrift/program";
 import { HourOutcomes, hourOf, hourSeconds } from "@ringrift/usage/internal";
+import { readSharedFailures } from "./shared-failures.ts";
 
 /** A node that was down can report the end of its jobs days later. */
 const revisedHours = 7 * 24;
@@ -53,9 +54,10 @@ export class OutcomeCounter {
     const [oldest] = await this.#overview.events.query({ after: 0, limit: 1 });
     if (oldest === undefined || oldest.time >= until) return 0;
     const outcomes = new HourOutcomes();
+    const isShared = await readSharedFailures(this.#overview, { since, until });
     let jobs = 0;
     outcomes.isComplete = await this.#overview.scanPastJobs({ since, until }, (job) => {
-      outcomes.add(job);
+      outcomes.add(job, isShared(job));
       jobs += 1;
     });
     this.#counted.set(since, outcomes);

@@ -21,8 +21,12 @@ export class HourOutcomes {
     for (const job of ended.toSorted((a, b) => a.endedAt - b.endedAt)) this.add(job);
   }
 
-  /** Call it in the order in which the attempts ended. */
-  add(job: PastJob): void {
+  /**
+   * Call it in the order in which the attempts ended.
+   *
+   * @param isShared It failed in a shared incident, which says nothing about its nodes.
+   */
+  add(job: PastJob, isShared: boolean = false): void {
     if (job.gpus <= 0) return;
     const rows = this.#rows;
     const { verdict = "unknown", node = null } = job.diagnosis ?? {};
@@ -35,19 +39,25 @@ export class HourOutcomes {
         addLostWork(rows.row("node", node), job);
         this.#nodeFailures.push([node, job]);
       }
-      const earlier = this.#incidents.get(node) ?? [];
-      if (earlier.some((other) => isSameIncident(other, job))) return;
-      if (!hasNodeEvidence(job)) {
-        // A broken script, and its sweep or array, tends to land on the node that it has just freed.
-        const ofUser = rows.unconfirmed(node, job);
-        if (ofUser.failures > 0) return;
-        ofUser.failures = 1;
-        addExposure(ofUser, job);
-      }
-      this.#incidents.set(node, [...earlier, job]);
-      rows.row("node", node).failures += 1;
+      if (isShared || !this.#countFailure(node, job)) return;
     }
     for (const id of job.nodes) addExposure(rows.row("node", id), job);
+  }
+
+  /** @returns False if it only repeats an earlier failure. */
+  #countFailure(node: string, job: PastJob): boolean {
+    const earlier = this.#incidents.get(node) ?? [];
+    if (earlier.some((other) => isSameIncident(other, job))) return false;
+    if (!hasNodeEvidence(job)) {
+      // A broken script, and its sweep or array, tends to land on the node that it has just freed.
+      const ofUser = this.#rows.unconfirmed(node, job);
+      if (ofUser.failures > 0) return false;
+      ofUser.failures = 1;
+      addExposure(ofUser, job);
+    }
+    this.#incidents.set(node, [...earlier, job]);
+    this.#rows.row("node", node).failures += 1;
+    return true;
   }
 
   /** Replaces the block's counts, because records change as nodes report late. @returns Whether any differed. */
