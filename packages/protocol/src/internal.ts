@@ -236,7 +236,14 @@ export { repairAdvice } from "./words/repair-advice.ts";
 export { repairCause, repairTimeline, repairTitle } from "./words/repair-timeline.ts";
 export { schedulingText } from "./words/scheduling-text.ts";
 export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } from "./words/setup-note.ts";
+export {
+  drainSilencePrefix,
+  isDrainSilence,
+  isScheduled,
+  recordedSilenceText,
+} from "./words/silence-text.ts";
 export { createTextSearch, type SearchSection } from "./words/text-search.ts";
+export { undrainWarnings } from "./words/undrain-warnings.ts";
 export {
   amountText,
   costText,

@@ -1,5 +1,5 @@
 import { durationText, type SilenceList, silenceText } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { isDrainSilence, isScheduled, shellWord } from "@ringrift/protocol/internal";
 import { dateTime, table, tint } from "./table.ts";
 
 /** The screen of `ringrift silences`. */
@@ -9,9 +9,9 @@ export function silencesScreen({ silences, timestamp }: SilenceList): string {
     ["SILENCE", "DURATION", "BY", "ALERTS", "MATCHERS"],
     silences.map(({ id, by, at, until, reason, alerts, ...what }) => [
       id,
-      at > Math.ceil(timestamp)
-        ? `from ${dateTime(at)}, ${durationText(until - at)}`
-        : durationText(Math.max(0, until - timestamp)),
+      isScheduled({ at }, timestamp)
+        ? `scheduled from ${dateTime(at)}, ${durationText(until - at)}`
+        : `${durationText(Math.max(0, until - timestamp))}${isDrainSilence({ id }) ? " or until undrained" : ""}`,
       by,
       alerts === 0 ? "none" : String(alerts),
       [silenceText(what), ...(reason === "" ? [] : [tint(reason, "dim")])].join("\n"),
@@ -28,10 +28,14 @@ export function newSilenceText({ silences, timestamp }: SilenceList): string {
   const what = { ...first, node: first.node && silences.map(({ node }) => node).join(",") };
   const alerts = silences.reduce((sum, each) => sum + each.alerts, 0);
   return [
-    `Silenced ${at > Math.ceil(timestamp) ? `from ${dateTime(at)}` : `for ${durationText(until - timestamp)}`}, until ${dateTime(until)}: ${silenceText(what)}.`,
-    alerts === 0
-      ? "No open alerts match. The silence applies to new alerts."
-      : `Matches ${alerts} open ${alerts === 1 ? "alert" : "alerts"}.`,
-    `To expire it early: ringrift unsilence ${silences.map(({ id }) => shellWord(id)).join(" ")}`,
+    `${isScheduled(first, timestamp) ? `Silence scheduled from ${dateTime(at)}` : `Silenced for ${durationText(until - timestamp)}`}, until ${dateTime(until)}: ${silenceText(what)}.`,
+    alerts === 0 && isScheduled(first, timestamp)
+      ? "Notifications continue until it starts."
+      : alerts === 0
+        ? "No open alerts match. The silence applies to new alerts."
+        : `Matches ${alerts} open ${alerts === 1 ? "alert" : "alerts"}.`,
+    isDrainSilence(first)
+      ? "Undraining a node ends its silence."
+      : `To expire it early: ringrift unsilence ${silences.map(({ id }) => shellWord(id)).join(" ")}`,
   ].join("\n");
 }

@@ -15,14 +15,16 @@ import {
   RingRiftError,
   type Silence,
   type SilenceList,
+  silencedNodes,
   silenceListSchema,
   silenceListSchemaName,
-  silenceText,
 } from "@ringrift/protocol";
+import { recordedSilenceText } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/proposals.ts";
 import { type AlertParts, alertsUnknownYet, refuseUnknownAlerts } from "./alert-routes.ts";
-import { splitSilence } from "./silence-split.ts";
+import { releaseProposals } from "./drain-silences.ts";
+import { asDrainSilence, splitSilence } from "./silence-split.ts";
 
 const patternOf = (maxLength: number) =>
   z
@@ -49,7 +51,21 @@ const silenceBody = z
       .optional()
       .describe("Start time for planned maintenance, in Unix seconds. Defaults to now."),
     durationSeconds: z.number().min(1).describe("Duration in seconds, up to 30 days."),
+    endsWithDrain: z
+      .boolean()
+      .default(false)
+      .describe(
+        "For planned work on drained nodes: undraining a node removes it from the silence, and it is not undrained automatically.",
+      ),
   })
+  .refine(
+    ({ endsWithDrain, node = "*", kind, label, from }) =>
+      !endsWithDrain || (!node.includes("*") && (kind ?? label ?? from) === undefined),
+    {
+      path: ["endsWithDrain"],
+      message: "expected `node` without wildcards, and no `kind`, `label` or `from`",
+    },
+  )
   .meta({ id: "SilenceBody" });
 
 export interface SilenceParts extends Omit<AlertParts, "resolvedAlerts"> {
@@ -87,7 +103,13 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
     body: silenceBody,
     answers: { 200: silenceListSchema, ...refusedOrUndecided },
     handle: async ({ body }, context) => {
-      const { durationSeconds, from = 0, id = randomBytes(4).toString("hex"), ...fields } = body;
+      const {
+        durationSeconds,
+        endsWithDrain,
+        from = 0,
+        id = randomBytes(4).toString("hex"),
+        ...fields
+      } = body;
       const at = Math.max(from, parts.wallSeconds());
       const alerts = parts.alerts() ?? refuseUnknownAlerts();
       const known = [...parts.nodes().map((node) => node.id), ...alerts.flatMap(({ node }) => node ?? [])];
@@ -101,7 +123,9 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
       const warnings = /[\s,]/.test(fields.kind ?? "")
         ? [`"${fields.kind}" matches no alert: expected one fault kind.`]
         : [];
-      const silences = splitSilence(requested, known, (text) => warnings.push(text));
+      const silences = splitSilence(requested, known, (text) => warnings.push(text)).map((part) =>
+        endsWithDrain ? asDrainSilence(part) : part,
+      );
       const silence = { ...requested, node: fields.node && silences.map(({ node }) => node).join(",") };
       // A mistyped silence would mute nothing. One that matches an alert is valid,
       // even if only newer versions know its fault kind.
@@ -109,7 +133,13 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
       if (mistake !== null && countSilenced([silence], alerts, parts.nodes(), at)[0]?.alerts === 0)
         throw new RingRiftError(`${mistake} Nothing was silenced.`, { code: "SILENCE_FITS_NONE" });
       await proposeAll(silences, parts);
-      const created = listOf(current().filter((one) => silences.some((part) => part.id === one.id)));
+      const isNew = (one: Silence): boolean => silences.some((part) => part.id === one.id);
+      const superseded = current().filter(
+        (one) => endsWithDrain && !isNew(one) && one.until <= Math.round(silence.until),
+      );
+      for (const proposal of releaseProposals(superseded, silencedNodes(silence.node ?? "")))
+        await parts.propose(proposal);
+      const created = listOf(current().filter(isNew));
       return warnings.length === 0 ? created : { ...created, warnings };
     },
   });
@@ -136,7 +166,9 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
 function silencesText(list: SilenceList | undefined): string {
   const end = ({ until }: Silence): string => `${new Date(until * 1000).toJSON()?.slice(0, 16)}Z`;
   return (
-    list?.silences.map((each) => `${each.id} (${silenceText(each)}, until ${end(each)})`).join(", ") ?? ""
+    list?.silences
+      .map((each) => `${each.id} (${recordedSilenceText(each, list.timestamp)}, until ${end(each)})`)
+      .join(", ") ?? ""
   );
 }
 

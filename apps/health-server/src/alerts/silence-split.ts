@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { maxSilencedLength, RingRiftError, type Silence } from "@ringrift/protocol";
-import { matchNodeList } from "@ringrift/protocol/internal";
+import { drainSilencePrefix, matchNodeList } from "@ringrift/protocol/internal";
 
 /** About half of the replicated state, which also holds acknowledgements and receivers. */
 const maxParts = 24;
@@ -43,5 +43,13 @@ function patternsOf(list: string, known: readonly string[], warn: (text: string)
 
 /** Deterministic, so that a retried request replaces its own silences. */
 function partId(id: string, index: number): string {
-  return index === 0 ? id : createHash("sha256").update(`${id} ${index}`).digest("hex").slice(0, 8);
+  return index === 0 ? id : shortHash(`${id} ${index}`);
+}
+
+export function asDrainSilence(silence: Silence): Silence {
+  return { ...silence, id: drainSilencePrefix + shortHash(silence.id) };
+}
+
+function shortHash(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 8);
 }

@@ -16,6 +16,7 @@ import {
 import type { NodeRef, SchedulerInventory, SchedulerReader } from "@ringrift/scheduler/internal";
 import { z } from "zod";
 import { assertAgent, emptyBody, nodeRefusals } from "../decisions/proposals.ts";
+import type { SilenceOutcome } from "./planned-work.ts";
 
 export interface DrainRouteParts {
   readonly overview: Pick<Overview, "orchestrator" | "recovery" | "fleet">;
@@ -24,6 +25,7 @@ export interface DrainRouteParts {
   readonly isRepairEnabled?: () => boolean;
   /** Stops a running validation. @throws RingRiftError if the node must not be undrained yet */
   readonly beforeUndrain?: (node: string) => Promise<void>;
+  readonly afterUndrain?: (node: string) => Promise<SilenceOutcome>;
   /** Makes the leader list the drained nodes soon. */
   readonly onChange: () => void;
 }
@@ -115,16 +117,21 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
   });
   addRoute("POST /v1/nodes/:id/undrain", {
     ...common,
-    does: "Returns a drained node, or one that is down in Slurm, to service. A running validation is aborted first.",
+    does: "Returns a drained node, or one that is down in Slurm, to service. A running validation is aborted first, and the node's drain silence ends.",
     role: "operator",
-    audit: ({ id }, result) => `Undrain node ${id}${result?.changed === false ? " (was not drained)" : ""}`,
+    audit: ({ id }, result) =>
+      `Undrain node ${id}${result?.changed === false ? " (was not drained)" : ""}${result?.unsilenced ? " and end its silence" : ""}`,
     body: emptyBody,
     handle: async ({ id }) => {
       const found = await nodeToChange(parts, id);
-      if (found.drain === null && found.down === undefined) return await responseOf(found, id, false);
-      await parts.beforeUndrain?.(id);
-      await inventory.undrain(found);
-      return await responseOf(found, id, true);
+      const isOut = found.drain !== null || found.down !== undefined;
+      if (isOut) {
+        await parts.beforeUndrain?.(id);
+        await inventory.undrain(found);
+      }
+      // A node that is still down can accept jobs at any moment, so its silence ends too.
+      const silences = await parts.afterUndrain?.(id);
+      return { ...(await responseOf(found, id, isOut)), ...silences };
     },
   });
 }

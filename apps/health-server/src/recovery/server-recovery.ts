@@ -17,6 +17,7 @@ import { sendAgentRequest } from "../nodes/daemon-routes.ts";
 import type { Task, TaskRunner } from "../tasks/task-runner.ts";
 import { addDrainRoutes } from "./drain-routes.ts";
 import { type ManualRepairParts, removeEndedRequests } from "./manual-repairs.ts";
+import { PlannedWork } from "./planned-work.ts";
 import { rebootPostponement } from "./reboot-postponement.ts";
 import { recoveryOf } from "./recovery-policies.ts";
 import { addRepairRoutes } from "./repair-routes.ts";
@@ -48,6 +49,7 @@ export interface RecoveryParts {
 export class ServerRecovery {
   readonly automation: ServerAutomation;
   readonly #manual: ManualRepairParts;
+  readonly #plannedWork: PlannedWork;
   readonly #parts: RecoveryParts;
   readonly #tasks = new Map<string, Task>();
   readonly #recovery: LeaderRecovery;
@@ -67,6 +69,7 @@ export class ServerRecovery {
       send: this.#send.bind(this),
     };
     this.#links = links;
+    this.#plannedWork = new PlannedWork(parts);
     this.automation = new ServerAutomation(parts);
     const policyOf = (kind: string, node: string = ""): string =>
       recoveryOf(rules(), kind, () => overview.orchestrator.getNodeHealth(node));
@@ -95,7 +98,11 @@ export class ServerRecovery {
       ...options,
       onFailure: () => this.#tasks.get(task)?.reportFailure(),
     });
-    this.#recovery = new LeaderRecovery({ ...optionsFor("drains"), pollSeconds: parts.pollSeconds });
+    this.#recovery = new LeaderRecovery({
+      ...optionsFor("drains"),
+      cluster: this.#plannedWork.cluster(),
+      pollSeconds: parts.pollSeconds,
+    });
     overview.setUnknownDrains((node) => this.#recovery.mayHaveDrained(node));
     this.#manual = { ...options, mesh, overview, onChange: () => this.#recovery.lookSoon() };
     let requests = "";
@@ -170,6 +177,7 @@ export class ServerRecovery {
       wallSeconds: context.clock.wallSeconds,
       onChange: () => this.#recovery.lookSoon(),
       isRepairEnabled: () => [...rules().faults.values()].some(({ mayRepair }) => mayRepair),
+      afterUndrain: (node) => this.#plannedWork.end(node),
       beforeUndrain: (node) => stopTestsForUndrain(this.#links, node),
     });
     addValidationRoutes(app, this.#links);

@@ -1,5 +1,6 @@
 // core: pure
-import { type AlertRow, type EventOccurrence, silenceText } from "@ringrift/protocol";
+import type { AlertRow, EventOccurrence } from "@ringrift/protocol";
+import { recordedSilenceText } from "@ringrift/protocol/internal";
 import { type OperatorDecisions, readDecisions } from "./value.ts";
 
 /**
@@ -7,12 +8,14 @@ import { type OperatorDecisions, readDecisions } from "./value.ts";
  * gets makes no event.
  *
  * @param alerts Where the summaries of the acknowledged alerts come from.
+ * @param nowSeconds A silence that starts later is described as scheduled.
  * @throws RingRiftError `DECISIONS_UNREADABLE`
  */
 export function decisionEvents(
   before: OperatorDecisions | string,
   after: OperatorDecisions | string,
   alerts: readonly Pick<AlertRow, "id" | "node" | "summary">[],
+  nowSeconds: number = Number.POSITIVE_INFINITY,
 ): readonly EventOccurrence[] {
   if (before === after) return [];
   const [old, now] = [readDecisions(before), readDecisions(after)];
@@ -38,7 +41,7 @@ export function decisionEvents(
         data: {
           silenceId: id,
           ...(isOneNode ? { nodeId: node } : {}),
-          what: silenceText(silence),
+          what: recordedSilenceText(silence, nowSeconds),
           by,
           reason,
           until,

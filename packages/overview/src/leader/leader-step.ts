@@ -144,7 +144,8 @@ export function createLeaderStep(
     const { confirmed: wasConfirmed, decisions: before } = operators;
     if (!operators.take(next)) return;
     const { decisions } = operators;
-    if (wasConfirmed) for (const event of decisionEvents(before, decisions, memory.alerts)) events.add(event);
+    if (wasConfirmed)
+      for (const event of decisionEvents(before, decisions, memory.alerts, wallSeconds())) events.add(event);
     orchestrator.setRetired(decisions.retired, wasConfirmed ? null : identity.startedAtSeconds);
     options.publishRetired?.(decisions.retired);
   }

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { drainSchema, schedulers } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
+import { silenceSchema } from "./alerts.ts";
 import { answer } from "./answer.ts";
 
 const schedulerAccessSchema = z
@@ -34,6 +35,10 @@ export const drainAnswerSchema = answer("DrainAnswer", drainAnswerSchemaName, {
   node: z.string(),
   changed: z.boolean().describe("False if the node was already in the requested state."),
   drain: drainSchema.nullable().describe("Null if the node is in service."),
+  unsilenced: z.boolean().optional().describe("True if the undrain ended the node's drain silence."),
+  silence: silenceSchema
+    .optional()
+    .describe("After an undrain, a silence that still mutes all of the node's alerts."),
 });
 /** The answer of `POST /v1/nodes/{id}/drain` and `/undrain`. */
 export interface DrainAnswer extends Shape<typeof drainAnswerSchema> {}

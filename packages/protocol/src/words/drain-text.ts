@@ -1,6 +1,8 @@
 // core: pure
+
 import type { DrainAnswer } from "../api/drains.ts";
 import type { Drain, Scheduler } from "../messages/recovery.ts";
+import { shellWord } from "../untrusted/shell-word.ts";
 
 export const schedulerNames: Readonly<Record<Scheduler, string>> = {
   slurm: "Slurm",
@@ -39,16 +41,20 @@ function downText(
  * @param timeText As in {@link drainText}.
  */
 export function drainAnswerText(
-  { changed, drain }: Pick<DrainAnswer, "changed" | "drain">,
+  { changed, drain, unsilenced, silence }: Pick<DrainAnswer, "changed" | "drain" | "unsilenced" | "silence">,
   order: "drain" | "undrain",
   timeText: (seconds: number) => string,
 ): string {
   if (drain === null) {
     if (order === "drain") return "The scheduler accepted the request, but the node is still schedulable.";
-    return changed ? "Returned to service." : "Already in service; no changes made.";
+    if (unsilenced) return `${changed ? "Returned to" : "Already in"} service. Its silence has ended.`;
+    const state = changed ? "Returned to service." : "Already in service; no changes made.";
+    if (silence === undefined) return state;
+    return `${state} Its alerts are still silenced until ${timeText(silence.until)}. To expire the silence: ringrift unsilence ${shellWord(silence.id)}`;
   }
   const text = drainText(drain, timeText);
-  if (order === "undrain") return `Still out of service. ${text}`;
+  if (order === "undrain")
+    return `Still out of service. ${text}${unsilenced ? " Its silence has ended." : ""}`;
   return changed ? text : `Already drained; no changes made. ${text}`;
 }
 

@@ -23,3 +23,25 @@ function nodesText(node = "*"): string {
   const more = names.length - mostNamed;
   return more <= 1 ? names.join(", ") : `${names.slice(0, mostNamed).join(", ")} and ${more} more`;
 }
+
+/** The mark is part of the ID, because older servers replicate no other field. */
+export const drainSilencePrefix = "dr";
+const drainSilenceId = new RegExp(`^${drainSilencePrefix}[\\da-f]{8}$`);
+
+/** Whether the silence ends for each node when that node is undrained. */
+export function isDrainSilence({ id }: Pick<Silence, "id">): boolean {
+  return drainSilenceId.test(id);
+}
+
+/** Allows for rounding, and for the clock of the server that created the silence. */
+const startToleranceSeconds = 5;
+
+export function isScheduled({ at }: Pick<Silence, "at">, now: number): boolean {
+  return at > now + startToleranceSeconds;
+}
+
+/** As {@link silenceText}, with the start of a scheduled silence. For events and audit entries. */
+export function recordedSilenceText(silence: Silence, now: number): string {
+  const start = `${new Date(silence.at * 1000).toJSON()?.slice(0, 16)}Z`;
+  return `${silenceText(silence)}${isScheduled(silence, now) ? `, scheduled from ${start}` : ""}`;
+}

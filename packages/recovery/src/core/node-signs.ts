@@ -10,6 +10,8 @@ export type RecoveryNode = Pick<
   "id" | "link" | "state" | "faults" | "pendingChecks" | "bootId" | "maintenance"
 > &
   Partial<Pick<NodeHealth, "lastSeenSeconds" | "labels">> & {
+    /** An operator has drained it with a silence. */
+    readonly hasPlannedWork?: boolean;
     readonly checks?: readonly { readonly check: string }[];
   };
 

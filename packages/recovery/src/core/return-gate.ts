@@ -30,8 +30,9 @@ export function isValidated(repair: Repair, node: RecoveryNode): boolean {
   return validation?.result?.outcome === "passed" && validation.bootId === node.bootId;
 }
 
-/** Whether validations allow an automatic undrain. A repair requires a pass; other drains only forbid a failure. */
+/** Whether planned work and validations allow an automatic undrain. A repair requires a pass; other drains only forbid a failure. */
 export function mayReturn(drain: Drain, node: RecoveryNode, repairs: readonly Repair[] = []): boolean {
+  if (node.hasPlannedWork) return false;
   if (isTesting(node) || node.maintenance?.validation?.result?.outcome === "failed") return false;
   if (drain.repairBoot === undefined) return true;
   const repair = repairs.find(

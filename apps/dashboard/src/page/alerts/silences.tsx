@@ -1,4 +1,5 @@
 import { type SilenceList, silenceText } from "@ringrift/protocol";
+import { isDrainSilence, isScheduled } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { change, useAnswer } from "../ask.ts";
@@ -10,7 +11,7 @@ export function Silences(): JSX.Element | null {
   const { value } = useAnswer<SilenceList>("v1/silences", 3);
   const [problem, setProblem] = useState("");
   const silences = value?.silences ?? [];
-  if (silences.length === 0) return null;
+  if (value === null || silences.length === 0) return null;
   const end = async (id: string): Promise<void> => {
     await change("DELETE", `v1/silences/${id}`).then(
       () => setProblem(""),
@@ -24,10 +25,20 @@ export function Silences(): JSX.Element | null {
       {silences.map((silence) => (
         <p key={silence.id} class="head">
           <span>
-            {silenceText(silence)} until {timeText(silence.until)}
+            {isScheduled(silence, value.timestamp) ? (
+              <>
+                <span class="tag">Scheduled</span> {silenceText(silence)} from {timeText(silence.at)}
+              </>
+            ) : (
+              silenceText(silence)
+            )}{" "}
+            until {timeText(silence.until)}
+            {isDrainSilence(silence) && " or until undrained"}
             <span class="dim">
               {silence.by !== "" && `, by ${silence.by}`}
-              {silence.reason !== "" && `: ${silence.reason}`} ({counted(silence.alerts, "open alert")})
+              {silence.reason !== "" && `: ${silence.reason}`}
+              {(silence.alerts > 0 || !isScheduled(silence, value.timestamp)) &&
+                ` (${counted(silence.alerts, "open alert")})`}
             </span>
           </span>
           <button type="button" class="right" onClick={() => end(silence.id)}>

@@ -1,0 +1,65 @@
+import { labelsOf, silenceOf } from "@ringrift/orchestrator";
+import type { Overview } from "@ringrift/overview";
+import { type DrainAnswer, RingRiftError, type Silence, silencedNodes } from "@ringrift/protocol";
+import { isDrainSilence } from "@ringrift/protocol/internal";
+import type { RecoveryCluster } from "@ringrift/recovery";
+import { releaseProposals } from "../alerts/drain-silences.ts";
+import { type ProposalParts, propose } from "../decisions/proposals.ts";
+
+type Parts = ProposalParts & { readonly overview: Overview };
+export type SilenceOutcome = Pick<DrainAnswer, "unsilenced" | "silence">;
+
+/** The nodes that an operator has drained with a silence. */
+export class PlannedWork {
+  readonly #parts: Parts;
+  /** Each release rewrites a silence's node list, so concurrent ones would undo each other. */
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** The cluster as automatic recovery sees it: these nodes must not return to service. */
+  cluster(): RecoveryCluster {
+    const { overview } = this.#parts;
+    const fleet: RecoveryCluster["fleet"] = () => {
+      const lists = this.#silences().filter(isDrainSilence);
+      if (lists.length === 0) return overview.fleet();
+      const held = new Set(lists.flatMap(({ node = "" }) => silencedNodes(node)));
+      return overview.fleet().map((node) => (held.has(node.id) ? { ...node, hasPlannedWork: true } : node));
+    };
+    return { ...overview, fleet };
+  }
+
+  /** Ends the drain silence of a node that is in service again, and reports any silence that still covers all its alerts. */
+  async end(node: string): Promise<SilenceOutcome> {
+    const { overview } = this.#parts;
+    const release = this.#queue.then(() => this.#release(node));
+    this.#queue = release.catch(() => undefined);
+    const isReleased = await release;
+    const health = overview.orchestrator.getNodeHealth(node);
+    const labels = health === null ? {} : labelsOf(health);
+    const silence = silenceOf({ node, kind: "" }, labels, this.#silences(), overview.wallSeconds());
+    if (silence !== null) return { silence };
+    return isReleased ? { unsilenced: true } : {};
+  }
+
+  async #release(node: string): Promise<boolean> {
+    // An outdated copy could restore a silence that has been expired.
+    if (!this.#parts.overview.areDecisionsCurrent()) return false;
+    const proposals = releaseProposals(this.#silences(), [node]);
+    try {
+      for (const proposal of proposals) await propose(this.#parts, proposal);
+      return proposals.length > 0;
+    } catch (error) {
+      // The undrain has succeeded, and its response names the remaining silence.
+      if (error instanceof RingRiftError) return false;
+      throw error;
+    }
+  }
+
+  #silences(): readonly Silence[] {
+    const { overview } = this.#parts;
+    return overview.operatorDecisions().silences.filter(({ until }) => until > overview.wallSeconds());
+  }
+}
