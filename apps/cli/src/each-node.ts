@@ -4,18 +4,24 @@ import type { LabelOption } from "./ask/node-label.ts";
 import { isPlainName, targetNodes } from "./ask/node-names.ts";
 import { type Answer, type CommandLine, notice } from "./command-line.ts";
 
-/**
- * Runs an action on each node of a list and prints the results, continuing after a node that fails.
- *
- * @param schema Of the JSON document that collects the answers. Without it, a single plain name prints its answer unwrapped.
- */
+interface BatchOptions extends LabelOption {
+  /** Of the JSON document that collects the answers. Without it, a single plain name prints its answer unwrapped. */
+  readonly schema?: string;
+  /** Runs once, before the first node. It throws to cancel the batch. */
+  readonly before?: (nodes: readonly string[]) => Promise<void>;
+  /** Runs after the last node, and returns further fields for the JSON document. */
+  readonly after?: () => Promise<object>;
+}
+
+/** Runs an action on each node of a list and prints the results, continuing after a node that fails. */
 export async function forEachNode(
   line: CommandLine,
   words: readonly string[],
-  { schema, label }: LabelOption & { readonly schema?: string },
+  { schema, label, before, after }: BatchOptions,
   act: (node: string, index: number, nodes: readonly string[]) => Promise<Answer>,
 ): Promise<void> {
   const nodes = await targetNodes(line, words, label);
+  await before?.(nodes);
   const isCollected =
     line.asJson && (schema !== undefined || label !== undefined || !isPlainName(words.join(" ")));
   const answers: unknown[] = [];
@@ -29,7 +35,9 @@ export async function forEachNode(
       notice(`${node}  ${error.message}`);
       process.exitCode = exitCodes.failed;
     }
-  if (isCollected) line.print({ json: { schema: schema ?? "ringrift.node-answers/1", answers }, screen: "" });
+  const more = await after?.();
+  if (isCollected)
+    line.print({ json: { schema: schema ?? "ringrift.node-answers/1", answers, ...more }, screen: "" });
 }
 
 export function isNodeError(error: unknown): error is RingRiftError {

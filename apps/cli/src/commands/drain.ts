@@ -1,163 +1,131 @@
-import { createInterface } from "node:readline";
 import { exitCodes } from "@ringrift/program";
 import {
   type DrainAnswer,
   drainAnswerSchema,
   drainAnswerText,
-  drainListSchema,
   RingRiftError,
-  type SchedulerAccess,
+  type SilenceList,
+  silenceListSchema,
 } from "@ringrift/protocol";
+import { isManagedDrain, problemText } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
-import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
+import { postJson } from "../ask/client.ts";
+import { confirmAnyway } from "../ask/confirmation.ts";
 import { type LabelOption, labelOption } from "../ask/node-label.ts";
 import { byOption } from "../ask/operator-name.ts";
-import { type CommandLine, examples } from "../command-line.ts";
+import { schedulerRequests } from "../ask/scheduler-requests.ts";
+import { type CommandLine, examples, notice } from "../command-line.ts";
 import { forEachNode } from "../each-node.ts";
+import { badValue, readDuration } from "../option-value.ts";
+import { newSilenceText } from "../screens/silences-screen.ts";
 import { dateTime } from "../screens/table.ts";
 
 interface Options extends LabelOption {
   readonly by: string;
+  readonly reason?: string;
+  /** In seconds. */
+  readonly silence?: number;
+  readonly yes?: boolean;
 }
 
-/** The commands of a busy job scheduler take seconds, and a server needs several of them. */
-const longestAnswerMs = 30_000;
+const plannedReason = "Planned maintenance";
+const maxSilenceSeconds = 30 * 86_400;
 
 export function addDrain(program: Command, line: CommandLine): void {
   program
     .command("drain [nodes...]")
-    .addOption(labelOption())
     .description("Drain nodes in Slurm or Kubernetes; running jobs continue")
-    .requiredOption("--reason <text>", "Reason shown with the node (one line, up to 200 characters)")
+    .addOption(labelOption())
+    .option(
+      "--reason <text>",
+      "Reason shown with the node (one line, up to 200 characters); required without --silence",
+    )
+    .option(
+      "--silence <duration>",
+      "Also mute the nodes' notifications for this long, or until they are undrained",
+      readSilence,
+    )
     .addOption(byOption())
     .option("--yes", "Skip confirmation when more than 10% of nodes would be drained")
     .addHelpText(
       "after",
       `
-Nodes that are already drained are left unchanged. In non-interactive use,
+Nodes that are already drained keep their drain. In non-interactive use,
 draining more than 10% of nodes requires --yes.
-Exits with code 0 only if all specified nodes are drained.
-${examples('ringrift drain gpu-7 --reason "new fans"', "ringrift drain 'gpu-[07-10]' --reason \"rack r12\"")}`,
+Exits with code 0 only if all specified nodes are drained, and silenced if requested.
+${examples('ringrift drain gpu-7 --reason "new fans"', "ringrift drain 'gpu-[07-10]' --reason \"rack r12\"", "ringrift drain --label rack=r2 --silence 4h")}`,
     )
-    .action(
-      async (
-        nodes: readonly string[],
-        { reason, by, label, yes = false }: Options & { readonly reason: string; readonly yes?: boolean },
-      ) => {
-        let confirmed = yes;
-        const send = orders(line, "drain");
-        await changeAll(line, nodes, label, "drain", async (node, others) => {
-          try {
-            return await send(node, { reason, by, confirmed, others });
-          } catch (error) {
-            if (!(error instanceof RingRiftError) || error.cause !== "MANY_DRAINED") throw error;
-            await assertWanted(error.message);
-            confirmed = true;
-            return await send(node, { reason, by, confirmed });
-          }
-        });
-      },
-    );
-}
-
-export function addUndrain(program: Command, line: CommandLine): void {
-  program
-    .command("undrain [nodes...]")
-    .addOption(labelOption())
-    .description("Return drained nodes to service")
-    .addHelpText("after", examples("ringrift undrain gpu-7"))
-    .action(async (nodes: readonly string[], { label }: LabelOption) => {
-      const send = orders(line, "undrain");
-      await changeAll(line, nodes, label, "undrain", (node) => send(node, {}));
+    .action(async (words: readonly string[], options: Options, command: Command) => {
+      if (options.reason === undefined && options.silence === undefined)
+        command.error("error: required option '--reason <text>' not specified");
+      await drainNodes(line, words, options);
     });
 }
 
-type Order = "drain" | "undrain";
-
-/** Goes on after a node that is refused, and says what became of each. */
-async function changeAll(
-  line: CommandLine,
-  named: readonly string[],
-  label: string | undefined,
-  order: Order,
-  change: (node: string, others: readonly string[]) => Promise<DrainAnswer>,
-): Promise<void> {
-  await forEachNode(
-    line,
-    named,
-    { schema: "ringrift.drain-answers/1", label },
-    async (node, index, nodes) => {
-      const answer = await change(node, nodes.slice(index + 1));
-      if ((answer.drain === null) === (order === "drain")) process.exitCode = exitCodes.failed;
-      return { json: answer, screen: answerText(answer, order) };
-    },
-  );
+/** The server would reject the duration only after the nodes were drained. */
+function readSilence(text: string): number {
+  const seconds = readDuration("silence")(text);
+  if (seconds < 1 || seconds > maxSilenceSeconds)
+    throw badValue("silence", text, "a duration from 1s to 30d");
+  return seconds;
 }
 
-function answerText(answer: DrainAnswer, order: Order): string {
-  return `${answer.node}  ${drainAnswerText(answer, order, dateTime)}`;
-}
-
-/** Sends orders to one server. A second one that is asked meanwhile would find the node half changed, and refuse it. */
-function orders(line: CommandLine, order: Order): (node: string, body: object) => Promise<DrainAnswer> {
-  let found: Promise<string> | null = null;
-  return async (node, body) => {
-    found ??= findServer(line);
-    const only = { server: await found, timeoutMs: longestAnswerMs };
-    const path = `/v1/nodes/${encodeURIComponent(node)}/${order}`;
-    const answer = await line.change((server) => postJson(path, server, body), only);
-    return drainAnswerSchema.parse(answer);
+/** The silence comes last, so that it never covers a node that still accepts jobs. */
+async function drainNodes(line: CommandLine, words: readonly string[], options: Options): Promise<void> {
+  const { reason = plannedReason, by, label, silence } = options;
+  const post = schedulerRequests(line, "drain");
+  let confirmed = options.yes === true;
+  const drain = async (node: string, others: readonly string[]): Promise<DrainAnswer> => {
+    try {
+      return drainAnswerSchema.parse(await post(node, { reason, by, confirmed, others }));
+    } catch (error) {
+      if (confirmed || !(error instanceof RingRiftError) || error.cause !== "MANY_DRAINED") throw error;
+      await confirmAnyway(error.message, "Drain");
+      confirmed = true;
+      return await drain(node, []);
+    }
   };
-}
-
-/** The address of a server that can drain nodes. @throws RingRiftError that says why none can */
-async function findServer(line: CommandLine): Promise<string> {
-  let why: Pick<SchedulerAccess, "problem" | "nextStep"> = noScheduler;
-  const ask = async (server: ClientOptions): Promise<void> => {
-    const { schedulers } = await getAnswer("/v1/drains", drainListSchema, server);
-    if (schedulers.some(({ problem }) => problem === null)) return;
-    // A job scheduler with a problem says more than none.
-    [why = why] = schedulers;
-    throw new RingRiftError("This server cannot drain nodes.", { code: "NOT_NOW" });
+  const drained: DrainAnswer[] = [];
+  let isSilenceDue = silence !== undefined;
+  const after = async (): Promise<object> => {
+    if (!isSilenceDue || drained.length === 0) return {};
+    const node = drained.map((each) => each.node).join(",");
+    const list = await createSilence(line, { node, by, reason, durationSeconds: silence });
+    if (list === null) return { silences: [] };
+    isSilenceDue = false;
+    // Until the silence existed, the leader was free to end its own drains.
+    for (const each of drained) if (each.drain && isManagedDrain(each.drain)) await drain(each.node, []);
+    if (!line.asJson) line.print({ json: null, screen: `\n${newSilenceText(list)}` });
+    return { silences: list.silences };
   };
   try {
-    return (await line.ask(ask)).server;
-  } catch (error) {
-    if (!(error instanceof RingRiftError) || error.code !== "NOT_NOW") throw error;
-    const { problem, nextStep } = why;
-    throw new RingRiftError(problem ?? "", {
-      code: "NO_SCHEDULER",
-      ...(nextStep === null ? {} : { nextStep }),
-    });
+    await forEachNode(
+      line,
+      words,
+      { schema: "ringrift.drain-answers/1", label, after },
+      async (node, index, nodes) => {
+        const answer = await drain(node, nodes.slice(index + 1));
+        if (answer.drain === null) process.exitCode = exitCodes.failed;
+        else drained.push(answer);
+        return { json: answer, screen: `${answer.node}  ${drainAnswerText(answer, "drain", dateTime)}` };
+      },
+    );
+  } finally {
+    if (isSilenceDue && drained.length > 0)
+      notice(
+        "warning: The drained nodes are not silenced. Run the command again, or use `ringrift silence`.",
+      );
   }
 }
 
-const noScheduler = {
-  problem: "Draining is unavailable: no reachable server has access to Slurm or Kubernetes.",
-  nextStep: "Drain the node directly in the scheduler. With the Helm chart, set servers.drain=true.",
-};
-
-/** Asks the person at the terminal. @throws RingRiftError where that is not wanted, or nobody is there */
-async function assertWanted(what: string): Promise<void> {
-  if (!process.stdin.isTTY)
-    throw new RingRiftError(`${what} No changes were made.`, {
-      code: "NOT_CONFIRMED",
-      nextStep: "To drain anyway, add --yes.",
-    });
-  const reader = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await new Promise<string>((resolve) => {
-    // Ctrl-C and Ctrl-D leave the line unfinished.
-    const stop = (): void => {
-      process.stderr.write("\n");
-      resolve("");
-    };
-    reader.once("close", stop);
-    reader.question(`${what} Drain anyway? (y/N) `, (said) => {
-      reader.off("close", stop);
-      resolve(said);
-    });
-  });
-  reader.close();
-  if (!/^y(es)?$/i.test(answer.trim()))
-    throw new RingRiftError("No changes were made.", { code: "NOT_CONFIRMED" });
+/** Null after a failure, so that the results of the drains are still printed. */
+async function createSilence(line: CommandLine, fields: object): Promise<SilenceList | null> {
+  const body = { ...fields, id: crypto.randomUUID().slice(0, 8), endsWithDrain: true };
+  try {
+    return silenceListSchema.parse(await line.change((server) => postJson("/v1/silences", server, body)));
+  } catch (error) {
+    notice(`Failed to create the silence: ${problemText(error)}`);
+    process.exitCode = exitCodes.failed;
+    return null;
+  }
 }

@@ -1,0 +1,27 @@
+import { createInterface } from "node:readline";
+import { RingRiftError } from "@ringrift/protocol";
+
+/** Asks on the terminal whether to proceed. @throws RingRiftError if the operator declines, or there is no terminal */
+export async function confirmAnyway(what: string, verb: string): Promise<void> {
+  if (!process.stdin.isTTY)
+    throw new RingRiftError(`${what} No changes were made.`, {
+      code: "NOT_CONFIRMED",
+      nextStep: `To ${verb.toLowerCase()} anyway, add --yes.`,
+    });
+  const reader = createInterface({ input: process.stdin, output: process.stderr });
+  const answer = await new Promise<string>((resolve) => {
+    // Ctrl-C and Ctrl-D leave the line unfinished.
+    const stop = (): void => {
+      process.stderr.write("\n");
+      resolve("");
+    };
+    reader.once("close", stop);
+    reader.question(`${what} ${verb} anyway? (y/N) `.trimStart(), (said) => {
+      reader.off("close", stop);
+      resolve(said);
+    });
+  });
+  reader.close();
+  if (!/^y(es)?$/i.test(answer.trim()))
+    throw new RingRiftError("No changes were made.", { code: "NOT_CONFIRMED" });
+}

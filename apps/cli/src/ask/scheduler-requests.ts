@@ -1,0 +1,46 @@
+import { drainListSchema, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
+import type { CommandLine } from "../command-line.ts";
+import { type ClientOptions, getAnswer, postJson } from "./client.ts";
+
+/** The commands of a busy scheduler take seconds, and a server needs several of them. */
+const timeoutMs = 30_000;
+
+/** Posts `/v1/nodes/ID/ACTION` to one server with scheduler access. A second one would find the node half changed. */
+export function schedulerRequests(
+  line: CommandLine,
+  action: string,
+): (node: string, body: object) => Promise<unknown> {
+  let found: Promise<string> | null = null;
+  return async (node, body) => {
+    found ??= findServer(line);
+    const path = `/v1/nodes/${encodeURIComponent(node)}/${action}`;
+    return await line.change((server) => postJson(path, server, body), { server: await found, timeoutMs });
+  };
+}
+
+/** The address of a server that can drain nodes. @throws RingRiftError that says why none can */
+async function findServer(line: CommandLine): Promise<string> {
+  let why: Pick<SchedulerAccess, "problem" | "nextStep"> = noScheduler;
+  const ask = async (server: ClientOptions): Promise<void> => {
+    const { schedulers } = await getAnswer("/v1/drains", drainListSchema, server);
+    if (schedulers.some(({ problem }) => problem === null)) return;
+    // A job scheduler with a problem says more than none.
+    [why = why] = schedulers;
+    throw new RingRiftError("This server cannot drain nodes.", { code: "NOT_NOW" });
+  };
+  try {
+    return (await line.ask(ask)).server;
+  } catch (error) {
+    if (!(error instanceof RingRiftError) || error.code !== "NOT_NOW") throw error;
+    const { problem, nextStep } = why;
+    throw new RingRiftError(problem ?? "", {
+      code: "NO_SCHEDULER",
+      ...(nextStep === null ? {} : { nextStep }),
+    });
+  }
+}
+
+const noScheduler = {
+  problem: "Draining is unavailable: no reachable server has access to Slurm or Kubernetes.",
+  nextStep: "Drain the node directly in the scheduler. With the Helm chart, set servers.drain=true.",
+};

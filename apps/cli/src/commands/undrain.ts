@@ -1,0 +1,66 @@
+import { exitCodes } from "@ringrift/program";
+import {
+  alertListSchema,
+  drainAnswerSchema,
+  drainAnswerText,
+  errorText,
+  nodeListSchema,
+} from "@ringrift/protocol";
+import { undrainWarnings } from "@ringrift/protocol/internal";
+import type { Command } from "commander";
+import { getAnswer } from "../ask/client.ts";
+import { confirmAnyway } from "../ask/confirmation.ts";
+import { type LabelOption, labelOption } from "../ask/node-label.ts";
+import { schedulerRequests } from "../ask/scheduler-requests.ts";
+import { type CommandLine, examples, notice } from "../command-line.ts";
+import { forEachNode } from "../each-node.ts";
+import { dateTime } from "../screens/table.ts";
+
+interface Options extends LabelOption {
+  readonly yes?: boolean;
+}
+
+export function addUndrain(program: Command, line: CommandLine): void {
+  program
+    .command("undrain [nodes...]")
+    .description("Return drained nodes to service")
+    .addOption(labelOption())
+    .option("--yes", "Skip confirmation")
+    .addHelpText(
+      "after",
+      `
+Warns about open critical faults, offline nodes and drains with a different reason.
+On a terminal, it then asks for confirmation. With redirected input or output, it proceeds.
+A silence from \`ringrift drain --silence\` ends for these nodes.
+${examples("ringrift undrain gpu-7", "ringrift undrain --label rack=r2")}`,
+    )
+    .action(async (words: readonly string[], { label, yes = false }: Options) => {
+      const post = schedulerRequests(line, "undrain");
+      const before = async (nodes: readonly string[]): Promise<void> => {
+        const warnings = await warningsFor(line, nodes);
+        for (const warning of warnings) notice(`warning: ${warning}`);
+        const isInteractive = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY;
+        if (warnings.length > 0 && isInteractive && !yes) await confirmAnyway("", "Undrain");
+      };
+      await forEachNode(line, words, { schema: "ringrift.drain-answers/1", label, before }, async (node) => {
+        const answer = drainAnswerSchema.parse(await post(node, {}));
+        if (answer.drain !== null) process.exitCode = exitCodes.failed;
+        return { json: answer, screen: `${answer.node}  ${drainAnswerText(answer, "undrain", dateTime)}` };
+      });
+    });
+}
+
+async function warningsFor(line: CommandLine, nodes: readonly string[]): Promise<readonly string[]> {
+  try {
+    const { value } = await line.ask((server) =>
+      Promise.all([
+        getAnswer("/v1/nodes", nodeListSchema, server),
+        getAnswer("/v1/alerts", alertListSchema, server),
+      ]),
+    );
+    const [list, { alerts }] = value;
+    return undrainWarnings(nodes, { ...list, alerts });
+  } catch (error) {
+    return [`Failed to check for open faults: ${errorText(error)}`];
+  }
+}
