@@ -77,6 +77,19 @@ export const scenes: readonly Scene[] = [
     },
   },
   {
+    title: "Rack r2: an InfiniBand leaf switch fails",
+    watch: "one alert reports that mlx5_0 is down on 4 of 4 nodes in rack r2",
+    seconds: 60,
+    over: "leaf switch restored",
+    begin: (stage) => {
+      const hosts = [5, 6, 7, 8].map((number) => actor(stage, number).host);
+      for (const host of hosts) host.setFirstPort(false);
+      return () => {
+        for (const host of hosts) host.setFirstPort(true);
+      };
+    },
+  },
+  {
     title: "gpu-04: nvidia-smi hangs",
     watch: "GPU metrics on gpu-04 are shown as unknown, not 0%",
     seconds: 45,

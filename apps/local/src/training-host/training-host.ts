@@ -191,6 +191,11 @@ export class TrainingHost {
     this.#answer();
   }
 
+  /** The link of mlx5_0. */
+  setFirstPort(isUp: boolean): void {
+    setInfinibandPorts(this.#tree, 1, isUp);
+  }
+
   /** All jobs exit, which leaves the host empty. `repair()` starts them again. */
   endJobs(): void {
     for (const gpu of this.gpus) {
