@@ -138,7 +138,9 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
         (one) => endsWithDrain && !isNew(one) && one.until <= Math.round(silence.until),
       );
       for (const proposal of releaseProposals(superseded, silencedNodes(silence.node ?? "")))
-        await parts.propose(proposal);
+        await parts
+          .propose(proposal)
+          .catch(() => warnings.push("An earlier silence of these nodes remains."));
       const created = listOf(current().filter(isNew));
       return warnings.length === 0 ? created : { ...created, warnings };
     },

@@ -9,6 +9,10 @@ import { type ProposalParts, propose } from "../decisions/proposals.ts";
 type Parts = ProposalParts & { readonly overview: Overview };
 export type SilenceOutcome = Pick<DrainAnswer, "unsilenced" | "silence">;
 
+/** Undraining a rack can exceed the limit of 10 changes per second. */
+const retryMs = 200;
+const maxRetries = 10;
+
 /** The nodes that an operator has drained with a silence. */
 export class PlannedWork {
   readonly #parts: Parts;
@@ -44,7 +48,7 @@ export class PlannedWork {
     return isReleased ? { unsilenced: true } : {};
   }
 
-  async #release(node: string): Promise<boolean> {
+  async #release(node: string, retries: number = maxRetries): Promise<boolean> {
     // An outdated copy could restore a silence that has been expired.
     if (!this.#parts.overview.areDecisionsCurrent()) return false;
     const proposals = releaseProposals(this.#silences(), [node]);
@@ -52,9 +56,11 @@ export class PlannedWork {
       for (const proposal of proposals) await propose(this.#parts, proposal);
       return proposals.length > 0;
     } catch (error) {
+      if (!(error instanceof RingRiftError)) throw error;
       // The undrain has succeeded, and its response names the remaining silence.
-      if (error instanceof RingRiftError) return false;
-      throw error;
+      if (retries === 0 || !["PROPOSALS_FULL", "AGREED_MOVED"].includes(error.code)) return false;
+      await new Promise((resolve) => setTimeout(resolve, retryMs));
+      return await this.#release(node, retries - 1);
     }
   }
 
