@@ -90,7 +90,7 @@ export function NameField(): JSX.Element {
 const hour = 3600;
 const reasons = ["Investigating", "Replacement ordered", "Low priority"].map((text) => [text, text] as const);
 
-function durations(): readonly (readonly [string, number])[] {
+export function silenceDurations(): readonly (readonly [string, number])[] {
   const morning = new Date(now.peek() * 1000);
   morning.setHours(morning.getHours() < 9 ? 9 : 33, 0, 0, 0);
   return [
@@ -135,7 +135,7 @@ function RespondDialog({ to, silences }: { to: Answerable; silences: boolean }):
       setProblem(error.message);
     });
   };
-  const picks = silences ? durations() : isWriting ? [] : reasons;
+  const picks = silences ? silenceDurations() : isWriting ? [] : reasons;
   return (
     <Dialog title={silences ? "Create silence" : "Acknowledge alert"}>
       <p>

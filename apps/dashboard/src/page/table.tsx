@@ -17,6 +17,14 @@ export interface Column<Row> {
   readonly isText?: boolean;
 }
 
+/** A drop-down list that keeps the rows with the chosen value. */
+export interface Filter<Row> {
+  readonly name: string;
+  values(row: Row): readonly string[];
+  /** Offered even if no row has them. */
+  readonly options?: readonly string[];
+}
+
 const rowsAtOnce = 200;
 const order = new Intl.Collator("en", { numeric: true });
 
@@ -32,6 +40,10 @@ export function Table<Row>(props: {
   isPart?: boolean;
   /** Rows shown at first. */
   pageSize?: number;
+  /** In addition to those of the columns. */
+  filters?: readonly Filter<Row>[];
+  /** Receives all matching rows, including those that are not shown yet. */
+  toolbar?: (rows: readonly Row[]) => ComponentChildren;
 }): JSX.Element {
   const { label, rows } = props;
   const columns = props.columns.filter(
@@ -39,8 +51,11 @@ export function Table<Row>(props: {
   );
   const query: View["query"] = props.isPart ? {} : view.value.query;
   const [shown, setShown] = useState(props.pageSize ?? rowsAtOnce);
-  const found = sorted(filtered(rows, columns, query), columns, query.sort ?? "");
-  const choices = columns.filter((column) => column.choice);
+  const filters = columns
+    .filter((column) => column.choice)
+    .map(({ name, value }): Filter<Row> => ({ name, values: (row) => [String(value(row) ?? "unknown")] }))
+    .concat(props.filters ?? []);
+  const found = sorted(filtered(rows, columns, filters, query), columns, query.sort ?? "");
   return (
     <>
       {!props.isPart && (
@@ -52,8 +67,8 @@ export function Table<Row>(props: {
             value={query.q ?? ""}
             onInput={(event) => setQuery({ q: event.currentTarget.value })}
           />
-          {choices.map((column) => (
-            <Choice key={column.name} column={column} rows={rows} />
+          {filters.map((filter) => (
+            <Choice key={filter.name} filter={filter} rows={rows} />
           ))}
           <span class="dim" role="status">
             {found.length === rows.length
@@ -62,6 +77,7 @@ export function Table<Row>(props: {
           </span>
         </div>
       )}
+      {rows.length > 0 && props.toolbar?.(found)}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: who has no mouse scrolls it with the arrow keys. */}
       <section class="scroll" tabIndex={0} aria-label={`Table of ${label}`}>
         <table role="table">
@@ -114,17 +130,17 @@ function Heading({ name }: { name: string }): JSX.Element {
   );
 }
 
-function Choice<Row>({ column, rows }: { column: Column<Row>; rows: readonly Row[] }): JSX.Element {
-  const key = queryKey(column);
-  const values = [...new Set(rows.map((row) => String(column.value(row) ?? "unknown")))].sort(order.compare);
+function Choice<Row>({ filter, rows }: { filter: Filter<Row>; rows: readonly Row[] }): JSX.Element {
+  const key = queryKey(filter);
+  const values = filter.options ?? [...new Set(rows.flatMap(filter.values))].sort(order.compare);
   const chosen = view.value.query[key] ?? "";
   return (
     <select
-      aria-label={column.name}
+      aria-label={filter.name}
       value={chosen}
       onChange={(event) => setQuery({ [key]: event.currentTarget.value })}
     >
-      <option value="">{column.name}: all</option>
+      <option value="">{filter.name}: all</option>
       {(values.includes(chosen) || chosen === "" ? values : [chosen, ...values]).map((value) => (
         <option key={value} value={value}>
           {value}
@@ -141,14 +157,14 @@ function queryKey({ name }: { readonly name: string }): string {
 function filtered<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],
+  filters: readonly Filter<Row>[],
   query: View["query"],
 ): readonly Row[] {
   const words = (query.q ?? "").toLowerCase().split(/\s+/).filter(Boolean);
-  const chosen = columns.filter((column) => column.choice && (query[queryKey(column)] ?? "") !== "");
+  const chosen = filters.filter((filter) => (query[queryKey(filter)] ?? "") !== "");
   if (words.length === 0 && chosen.length === 0) return rows;
   return rows.filter((row) => {
-    if (chosen.some((column) => String(column.value(row) ?? "unknown") !== query[queryKey(column)]))
-      return false;
+    if (chosen.some((filter) => !filter.values(row).includes(query[queryKey(filter)] ?? ""))) return false;
     const text = columns
       .map((column) => column.value(row) ?? "")
       .join(" ")

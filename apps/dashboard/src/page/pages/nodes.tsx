@@ -5,8 +5,9 @@ import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { useTitle } from "../frame/tab.ts";
 import { fleet, fleetChange, summary } from "../live.ts";
+import { BulkActions, NodeCheckbox } from "../node-actions/selection.tsx";
 import { Sign, State } from "../sign.tsx";
-import { type Column, Table } from "../table.tsx";
+import { type Column, type Filter, Table } from "../table.tsx";
 
 const values = (node: LiveNode, index: 0 | 1 | 3): readonly number[] =>
   (node.gpus ?? []).map((gpu) => gpu[index]).filter((value) => value !== null);
@@ -19,7 +20,16 @@ const drained = computed(() => new Set(summary.value?.drained));
 const schedulable = computed(() => new Set(summary.value?.schedulable?.map(({ node }) => node)));
 
 const columns: readonly Column<LiveNode>[] = [
-  { name: "Node", value: ({ id }) => id, show: ({ id }) => <a href={nodeLink(id)}>{id}</a> },
+  {
+    name: "Node",
+    value: ({ id }) => id,
+    show: ({ id }) => (
+      <>
+        <NodeCheckbox id={id} />
+        <a href={nodeLink(id)}>{id}</a>
+      </>
+    ),
+  },
   {
     name: "State",
     value: ({ id, state }) => (state === "healthy" && drained.value.has(id) ? "drained" : stateText(state)),
@@ -71,12 +81,22 @@ const columns: readonly Column<LiveNode>[] = [
   {
     name: "Labels",
     isText: true,
-    value: ({ labels }) =>
-      Object.entries(labels)
-        .map((label) => label.join("="))
-        .join(" "),
+    value: (node) => labelTexts(node).join(" "),
   },
 ];
+
+const filters: readonly Filter<LiveNode>[] = [
+  {
+    name: "Scheduling",
+    options: ["drained", "not drained"],
+    values: ({ id }) => [drained.value.has(id) ? "drained" : "not drained"],
+  },
+  { name: "Label", values: labelTexts },
+];
+
+function labelTexts({ labels }: LiveNode): readonly string[] {
+  return Object.entries(labels).map((label) => label.join("="));
+}
 
 export function NodesPage(): JSX.Element {
   fleetChange.value;
@@ -88,6 +108,8 @@ export function NodesPage(): JSX.Element {
         label="nodes"
         columns={columns}
         rows={[...fleet.values()].sort(byNodeSeverity)}
+        filters={filters}
+        toolbar={(rows) => <BulkActions ids={rows.map(({ id }) => id)} />}
         keyOf={({ id }) => id}
         empty="No agents have connected yet."
       />

@@ -1,0 +1,129 @@
+import { signal } from "@preact/signals";
+import { type Drain, type DrainAnswer, drainAnswerText, type SilenceList } from "@ringrift/protocol";
+import { isManagedDrain } from "@ringrift/protocol/internal";
+import { change, Refusal } from "../ask.ts";
+import { counted, timeText } from "../words.ts";
+
+export const actionVerbs = {
+  drain: "Drain",
+  undrain: "Undrain",
+  silence: "Silence",
+  repair: "Repair",
+} as const;
+export type NodeAction = keyof typeof actionVerbs;
+
+export interface NodeRequest {
+  readonly action: NodeAction;
+  readonly nodes: readonly string[];
+  readonly by: string;
+  readonly reason: string;
+  /** 0 for no silence. */
+  readonly silenceSeconds: number;
+  readonly confirmed: boolean;
+}
+
+export interface Results {
+  readonly done: readonly string[];
+  readonly problems: readonly string[];
+  /** Why the server requires confirmation; empty if it does not. */
+  readonly question: string;
+}
+
+export const noResults: Results = { done: [], problems: [], question: "" };
+
+/** The results of this page's requests, until the leader reports the same. */
+export const recentDrains = signal(new Map<string, Drain | null>());
+
+const recentMs = 60_000;
+const transientCodes = ["PROPOSALS_FULL", "AGREED_MOVED"];
+const retryMs = 1000;
+const maxRetries = 5;
+
+/** Applies an action to one node at a time, and yields each addition to the results. */
+export async function* runAction(request: NodeRequest): AsyncGenerator<Partial<Results>> {
+  const { action, nodes } = request;
+  if (action === "silence") return yield await silence(request, []);
+  const drained: Drain[] = [];
+  for (const [index, node] of nodes.entries()) {
+    const name = nodes.length === 1 ? "" : `${node}: `;
+    const others = nodes.slice(index + 1);
+    try {
+      const answer = await postAction(request, node, others);
+      if (answer.drain !== null) drained.push(answer.drain);
+      yield resultOf(action, answer, name);
+    } catch (error) {
+      const { status = 0, code = "" } = error instanceof Refusal ? error : {};
+      if (code === "MANY_DRAINED") return yield { question: messageOf(error) };
+      yield { problems: [name + messageOf(error)] };
+      if ([404, 409].includes(status) || others.length === 0) continue;
+      yield { problems: [`Not attempted: ${others.join(", ")}.`] };
+      break;
+    }
+  }
+  if (request.silenceSeconds > 0 && drained.length > 0)
+    yield await silence({ ...request, nodes: drained.map(({ node }) => node) }, drained);
+}
+
+async function postAction(
+  { action, by, reason, confirmed }: NodeRequest,
+  node: string,
+  others: readonly string[],
+): Promise<DrainAnswer> {
+  const body = action === "undrain" ? {} : { by, reason, confirmed, others };
+  const answer = await post<DrainAnswer>(`v1/nodes/${encodeURIComponent(node)}/${action}`, body);
+  recentDrains.value = new Map(recentDrains.value).set(node, answer.drain);
+  // Later changes by others must not stay hidden.
+  setTimeout(
+    () => recentDrains.value.get(node) === answer.drain && recentDrains.value.delete(node),
+    recentMs,
+  );
+  return answer;
+}
+
+function resultOf(
+  action: Exclude<NodeAction, "silence">,
+  answer: DrainAnswer,
+  name: string,
+): Partial<Results> {
+  if (action === "repair")
+    return { done: [name + (answer.changed ? "Repair started." : "A repair is already in progress.")] };
+  const texts = [name + drainAnswerText(answer, action, timeText)];
+  return (answer.drain === null) === (action === "undrain") ? { done: texts } : { problems: texts };
+}
+
+async function silence(request: NodeRequest, drains: readonly Drain[]): Promise<Partial<Results>> {
+  const { nodes, by, reason, silenceSeconds: durationSeconds } = request;
+  const endsWithDrain = drains.length > 0;
+  const done: string[] = [];
+  try {
+    const body = { node: nodes.join(","), by, reason, durationSeconds, endsWithDrain };
+    const { timestamp, warnings = [] } = await post<SilenceList>("v1/silences", body);
+    const end = `${timeText(timestamp + durationSeconds)}${endsWithDrain ? ", or until undrained" : ""}`;
+    done.push(`Silenced ${counted(nodes.length, "node")} until ${end}.`);
+    // Until the silence existed, the leader was free to end its own drains.
+    for (const { node } of drains.filter(isManagedDrain)) await postAction(request, node, []);
+    return { done, problems: warnings };
+  } catch (error) {
+    return {
+      done,
+      problems: [
+        `Failed to ${done.length === 0 ? "create the silence" : "confirm the drains"}: ${messageOf(error)}`,
+      ],
+    };
+  }
+}
+
+/** A large batch exceeds the server's rate limit. */
+async function post<T>(path: string, body: object, retries: number = maxRetries): Promise<T> {
+  try {
+    return await change<T>("POST", path, body);
+  } catch (error) {
+    if (!(error instanceof Refusal) || !transientCodes.includes(error.code) || retries === 0) throw error;
+    await new Promise((resolve) => setTimeout(resolve, retryMs));
+    return await post(path, body, retries - 1);
+  }
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
