@@ -93,7 +93,9 @@ describe("draining nodes in a real Slurm", () => {
     await page.getByText(told).waitFor();
     expect(await focused(page)).toBe("Undrain…");
     await page.keyboard.press("Enter");
-    await tabTo(page, "Undrain");
+    await dialog.getByText(`gpu-1 has an open critical fault: ${lost.summary}.`).waitFor();
+    expect(await focused(page)).toBe("Cancel");
+    await page.keyboard.press("Shift+Tab");
     await page.keyboard.press("Enter");
     await dialog.getByText("Returned to service.").waitFor();
     expect(await stateOf("gpu-1")).toBe("allocated");
@@ -156,7 +158,33 @@ describe("draining nodes in a real Slurm", () => {
     expect(await stateOf("gpu-1")).toBe("draining");
     const undone = startProgram("cli", ["undrain", ...nodes], env);
     expect(await undone.exited).toBe(0);
-    expect(undone.output()).toBe("gpu-1  Returned to service.\ngpu-2  Returned to service.\n");
+    expect(undone.output()).toContain("warning: gpu-1 has an open critical fault");
+    expect(undone.output()).toContain("gpu-1  Returned to service.\ngpu-2  Returned to service.\n");
+  });
+
+  it("drains and silences by label, asks before undraining, and ends the silence from the node table", async () => {
+    const env = { RINGRIFT_SERVERS: `${urls[1]?.replace("http", "ws")}/mesh` };
+    const drain = startProgram("cli", ["drain", "--label", "version=*", "--silence", "4h", "--yes"], env);
+    expect([await drain.exited, drain.output()]).toEqual([0, expect.stringContaining("Silenced for 4 h")]);
+    const command = `"${process.execPath}" "${mainOf("cli")}" undrain gpu-2`;
+    const declined = startCommand("sh", ["-c", `echo n | script -qec '${command}' /dev/null`], env);
+    expect([await declined.exited, declined.output()]).toEqual([
+      1,
+      expect.stringContaining("Undrain anyway?"),
+    ]);
+    expect([await stateOf("gpu-1"), await stateOf("gpu-2")]).toEqual(["draining", "drained"]);
+    const { page } = await openPage(browser, `${urls[1]}/#/nodes`);
+    for (const node of nodes) {
+      await page.getByLabel("Search nodes", { exact: true }).fill("");
+      await page.getByLabel("Select all 2").check();
+      // The other node stays selected, but is hidden.
+      await page.getByLabel("Search nodes", { exact: true }).fill(node);
+      await page.getByRole("button", { name: "Undrain…" }).click();
+      await page.getByRole("button", { name: "Undrain anyway" }).click();
+      await page.getByText("Returned to service. Its silence has ended.", { exact: true }).waitFor();
+      await page.getByRole("button", { name: "Done" }).click();
+    }
+    expect([await stateOf("gpu-1"), await stateOf("gpu-2")]).toEqual(["allocated", "idle"]);
   });
 
   it.each(looks)("has dialogs without a fault that axe finds, %s and %i pixels wide", async (...look) => {

@@ -7,6 +7,8 @@ import { drainOf } from "../status.test.kit.ts";
 const slurm: SchedulerAccess = { scheduler: "slurm", problem: null, nextStep: null };
 const told = drainOf("gpu-1", { by: "bob" });
 
+const rack = { label: "rack=r2", nodes: [{ id: "gpu-2" }, { id: "gpu-9" }] };
+
 let servers: SmallServer[];
 let urls: readonly string[];
 /** The orders that came, with the number of the server. */
@@ -17,6 +19,8 @@ function serverWith(at: number, schedulers: readonly SchedulerAccess[]): SmallSe
   return new SmallServer(async (request, response) => {
     if (request.url === "/v1/nodes") return void response.end(nodesResponse);
     const { url = "", method } = request;
+    // Server 0 is older, and ignores the label.
+    if (url.includes("?label=")) return response.end(at === 0 ? nodesResponse : JSON.stringify(rack));
     const refuse = (status: number, code: string, detail: string): unknown =>
       response.writeHead(status).end(JSON.stringify({ code, detail }));
     if (method === "GET")
@@ -25,6 +29,7 @@ function serverWith(at: number, schedulers: readonly SchedulerAccess[]): SmallSe
       );
     const body = JSON.parse(await text(request));
     orders.push({ at, call: url.replace("/v1/nodes/", ""), body });
+    if (url === "/v1/silences") return refuse(409, "TOO_MANY_SILENCES", "The limit has been reached.");
     const [, node = "", order] = /nodes\/(.*)\/(.*)$/.exec(url) ?? [];
     const answer = { schema: "ringrift.drain/1", node };
     if (node === "gpu-9") return refuse(409, "NODE_NOT_SCHEDULED", "Node gpu-9 was not found in Slurm.");
@@ -78,7 +83,9 @@ it("drains many nodes only with --yes where nobody is there to be asked", async 
 
 it("goes on after a node that is refused, and fails in the end", async () => {
   const { code, stdout, stderr } = await ringrift(urls, "undrain", "gpu-9", "gpu-2");
-  expect(stderr).toBe("gpu-9  Node gpu-9 was not found in Slurm.\n");
+  expect(stderr).toMatch(
+    /^warning: Failed to check for open faults.*\ngpu-9 {2}Node gpu-9 was not found in Slurm.\n$/s,
+  );
   expect(stdout).toBe("gpu-2  Returned to service.\n");
   expect(code).toBe(1);
 });
@@ -91,4 +98,17 @@ it("says why no server can drain nodes, and what to do about it", async () => {
   const unable = await drain("gpu-2");
   expect(unable.stderr).toBe(`${problem}\nRun sacctmgr.\n`);
   expect([unable.code, orders]).toEqual([1, []]);
+});
+
+it("silences only the nodes that were drained, and reports a failed silence beside valid JSON", async () => {
+  const { code, stdout, stderr } = await drain("--label", "rack=r2", "--silence", "4h", "--yes", "--json");
+  expect(orders.at(-1)?.body).toMatchObject({ node: "gpu-2", durationSeconds: 14_400, endsWithDrain: true });
+  expect(stderr).toMatch(/^rack=r2 matches 2 nodes: gpu-2, gpu-9\n.*The drained nodes are not silenced/s);
+  expect([code, JSON.parse(stdout)]).toMatchObject([1, { answers: [{ node: "gpu-2" }], silences: [] }]);
+});
+
+it("changes nothing if the server ignores the label, or the silence is too long", async () => {
+  const older = await ringrift(urls.slice(0, 1), "retire", "--label", "rack=r2");
+  expect(older.stderr).toContain("does not support selecting nodes by label");
+  expect([(await drain("gpu-2", "--silence", "31d")).code, orders]).toEqual([64, []]);
 });

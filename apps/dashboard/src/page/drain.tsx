@@ -2,21 +2,8 @@ import type { Drain, LiveNeed } from "@ringrift/protocol";
 import { schedulingText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { openActionDialog } from "./node-actions/action-dialog.tsx";
-import { actionVerbs, recentDrains } from "./node-actions/requests.ts";
+import { actionVerbs, drainedOf } from "./node-actions/requests.ts";
 import { timeText } from "./words.ts";
-
-/** The drained ones of these nodes. */
-function drainedOf(nodes: readonly string[], told: readonly Drain[]): readonly Drain[] {
-  const own = recentDrains.value;
-  return nodes.flatMap((node) => {
-    const drain = told.find((each) => each.node === node) ?? null;
-    const mine = own.get(node);
-    if (mine === undefined) return drain ?? [];
-    // From now on others may have changed it.
-    if ((mine === null) === (drain === null)) own.delete(node);
-    return mine ?? [];
-  });
-}
 
 interface Props {
   readonly nodes: readonly string[];
@@ -49,7 +36,7 @@ export function DrainButtons({ nodes, drains, canDrain }: Props & { canDrain: bo
         .filter(([, of]) => of.length > 0)
         .map(([order, of], index) => (
           // By its place: a button that changes its word keeps the focus.
-          <button key={index} type="button" onClick={() => openActionDialog(order, of, drained)}>
+          <button key={index} type="button" onClick={() => openActionDialog(order, of)}>
             {actionVerbs[order]}
             {nodes.length > 1 && ` ${of.length === nodes.length ? "all" : `${of.length} of`} ${nodes.length}`}
             …

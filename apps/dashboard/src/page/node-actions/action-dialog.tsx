@@ -8,7 +8,7 @@ import { type Entered, Form, focus } from "../form.tsx";
 import { keepName, myName, NameField, silenceDurations } from "../respond.tsx";
 import { showToOperator } from "../sign-in.tsx";
 import { counted, timeText } from "../words.ts";
-import { actionVerbs, type NodeAction, noResults, type Results, runAction } from "./requests.ts";
+import { actionVerbs, drainedOf, type NodeAction, noResults, type Results, runAction } from "./requests.ts";
 
 interface Progress extends Results {
   readonly entered: Entered;
@@ -33,18 +33,13 @@ const explanations = {
     "Drains each node, waits for its jobs to finish, saves a support bundle, reboots it once and validates it. A pass returns it to service, unless it was already drained manually.",
 } as const;
 
-/** @param drains Those of the nodes, if the caller has them. */
-export function openActionDialog(
-  action: NodeAction,
-  nodes: readonly string[],
-  drains: readonly Drain[] = [],
-): void {
+export function openActionDialog(action: NodeAction, nodes: readonly string[]): void {
   // Kept outside of the dialog, which closes during a sign-in.
   const progress = signal<Progress>({
     ...noResults,
     entered: {},
     isBusy: false,
-    drains,
+    drains: [],
     warnings: action === "undrain" ? null : [],
   });
   const props = { action, nodes, progress, durations: silenceDurations() };
@@ -56,7 +51,7 @@ async function loadWarnings({ nodes, progress }: Props): Promise<void> {
   try {
     const list = await getAsOperator<NodeList>("v1/nodes");
     const { alerts } = await getAsOperator<AlertList>("v1/alerts");
-    const drains = progress.value.drains.length > 0 ? progress.value.drains : list.drains;
+    const drains = drainedOf(nodes, list.drains);
     progress.value = {
       ...progress.value,
       drains,

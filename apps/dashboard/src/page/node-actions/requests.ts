@@ -32,7 +32,20 @@ export interface Results {
 export const noResults: Results = { done: [], problems: [], question: "" };
 
 /** The results of this page's requests, until the leader reports the same. */
-export const recentDrains = signal(new Map<string, Drain | null>());
+const recentDrains = signal(new Map<string, Drain | null>());
+
+/** The drained ones of these nodes. */
+export function drainedOf(nodes: readonly string[], reported: readonly Drain[]): readonly Drain[] {
+  const own = recentDrains.value;
+  return nodes.flatMap((node) => {
+    const drain = reported.find((each) => each.node === node) ?? null;
+    const mine = own.get(node);
+    if (mine === undefined) return drain ?? [];
+    // From now on others may have changed it.
+    if ((mine === null) === (drain === null)) own.delete(node);
+    return mine ?? [];
+  });
+}
 
 const recentMs = 60_000;
 const transientCodes = ["PROPOSALS_FULL", "AGREED_MOVED"];

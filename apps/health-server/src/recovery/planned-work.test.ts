@@ -1,0 +1,78 @@
+import { expect, it } from "vitest";
+import { type RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
+
+const silence = (server: RecoveryServer, fields: object = {}): Promise<unknown> =>
+  server.request("POST", "silences", {
+    node: "gpu-1,gpu-2",
+    durationSeconds: 3600,
+    endsWithDrain: true,
+    ...fields,
+  });
+const silenced = ({ overview }: RecoveryServer): unknown =>
+  overview.operatorDecisions().silences.map(({ node }) => node);
+
+async function start(rules: string = ""): Promise<RecoveryServer> {
+  const server = await serverWithFault(rules);
+  await server.tick(10, 3);
+  return server;
+}
+
+it("ends a drain silence node by node, and names a silence that remains", async () => {
+  const server = await start();
+  server.slurm.set("gpu-1", "new fans");
+  await silence(server);
+  expect(await server.request("POST", "nodes/gpu-1/undrain")).toMatchObject({
+    changed: true,
+    unsilenced: true,
+  });
+  expect(silenced(server)).toEqual(["gpu-2"]);
+  await silence(server, { id: "other", endsWithDrain: false });
+  expect(await server.request("POST", "nodes/gpu-2/undrain")).toMatchObject({ silence: { id: "other" } });
+  expect(silenced(server)).toEqual(["gpu-1,gpu-2"]);
+});
+
+it("replaces a repeated drain silence, but never shortens one", async () => {
+  const server = await start();
+  await silence(server, { node: "gpu-2", durationSeconds: 86_400 });
+  await silence(server);
+  await silence(server);
+  expect(silenced(server)).toEqual(["gpu-2", "gpu-1,gpu-2"]);
+  expect(await silence(server, { node: "gpu-*" })).toMatchObject({ status: 400 });
+});
+
+it.each([true, false])(
+  "keeps a recovered node drained only during planned work: %s",
+  async (endsWithDrain) => {
+    const server = await start("gpu_lost: { recovery: act }");
+    await silence(server, { endsWithDrain, durationSeconds: 300 });
+    server.node.boot();
+    await server.tick(20, 10);
+    expect(server.slurm.isDrained("gpu-1")).toBe(endsWithDrain);
+    await server.tick(20, 12);
+    expect(server.slurm.isDrained("gpu-1")).toBe(false);
+  },
+);
+
+it("records the start of a scheduled silence in its event", async () => {
+  const server = await start();
+  await silence(server);
+  await silence(server, { endsWithDrain: false, from: server.overview.wallSeconds() + 7200 });
+  await server.tick(2);
+  expect(
+    JSON.stringify(await server.request("GET", "events")).match(/"what":"[^"]*scheduled from/g),
+  ).toHaveLength(1);
+});
+
+it("selects nodes by label, and lists the existing values if none matches", async () => {
+  const server = await start();
+  server.node.report({ labels: { rack: "r2" } });
+  await server.tick(2);
+  expect(await server.request("GET", "nodes?label=rack=r*")).toMatchObject({
+    label: "rack=r*",
+    nodes: [{ id: "gpu-1" }],
+  });
+  expect(await server.request("GET", "nodes?label=rack=r9")).toMatchObject({
+    status: 404,
+    detail: expect.stringContaining("Existing labels: rack=r2"),
+  });
+});
