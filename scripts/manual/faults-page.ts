@@ -5,7 +5,7 @@ import {
   durationText,
   faultsByPart,
 } from "@ringrift/protocol";
-import { directReportText } from "@ringrift/protocol/internal";
+import { directReportText, procedureOf } from "@ringrift/protocol/internal";
 import { type GeneratedPage, manualPage } from "../generated-page.ts";
 
 const introduction = [
@@ -39,6 +39,7 @@ function faultEntry(kind: string, fault: CatalogedFault): string {
     ...directReportText(kind, fault),
     `**Diagnosis:** ${howToTell}`,
     `**Remediation:** ${action}`,
+    ...procedureOf(fault).map(({ heading, text }) => `**${heading}:** ${text}`),
   ].join("\n\n");
 }
 

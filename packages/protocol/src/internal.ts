@@ -67,9 +67,9 @@ export {
   validationAnswerSchema,
   validationListSchema,
 } from "./api/validations.ts";
-export { blocksUndrain, drainAdviceOf, needsInspection } from "./faults/drain-advice.ts";
+export { blocksUndrain, drainAdviceOf, isRepairable, needsInspection } from "./faults/drain-advice.ts";
 export { clip, maxTextLength } from "./faults/fault.ts";
-export { directReportText } from "./faults/runbook.ts";
+export { directReportText, procedureOf } from "./faults/runbook.ts";
 export {
   domainLabels,
   isGroupAlert,
@@ -145,7 +145,7 @@ export {
   ownerProblemKinds,
 } from "./messages/owner-queue.ts";
 export { encodeTimes, type ReadingTimes, timeDecoder } from "./messages/reading-times.ts";
-export { type SchedulableNode, schedulers } from "./messages/recovery.ts";
+export { maxRepairable, type SchedulableNode, schedulers } from "./messages/recovery.ts";
 export {
   isRebooting,
   type ManualRepair,
@@ -228,11 +228,12 @@ export {
   validationText,
 } from "./words/maintenance-text.ts";
 export { namedAction } from "./words/named-action.ts";
+export { drainTool } from "./words/next-command.ts";
 export { byNodeSeverity } from "./words/node-order.ts";
 export { podJobId, podJobName, rendezvousName } from "./words/pod-job.ts";
 export { logSourceText, slowdownText, stepText } from "./words/progress-text.ts";
 export { isOwnerReceiver } from "./words/receiver-text.ts";
-export { repairAdvice } from "./words/repair-advice.ts";
+export { evidenceAdvice, repairAdvice, repairSuggestion } from "./words/repair-advice.ts";
 export { repairCause, repairTimeline, repairTitle } from "./words/repair-timeline.ts";
 export { schedulingText } from "./words/scheduling-text.ts";
 export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } from "./words/setup-note.ts";

@@ -1,4 +1,5 @@
 import {
+  asksForDrain,
   type Drain,
   durationText,
   jobText,
@@ -10,9 +11,11 @@ import {
   shownFault,
 } from "@ringrift/protocol";
 import {
+  evidenceAdvice,
   gpuNumbers,
   jobUser,
   repairAdvice,
+  repairSuggestion,
   schedulingText,
   shellWord,
   unmonitoredSources,
@@ -31,7 +34,13 @@ import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "
  * @param runbooks Addresses. They are not wrapped, so that a terminal can open them.
  */
 export function nodeScreen(
-  { node, drain, repair, schedulable }: Pick<NodeDetail, "node" | "drain" | "repair" | "schedulable">,
+  {
+    remedies,
+    node,
+    drain,
+    repair,
+    schedulable,
+  }: Pick<NodeDetail, "remedies" | "node" | "drain" | "repair" | "schedulable">,
   all: boolean,
   runbooks: readonly string[] = [],
 ): string {
@@ -51,6 +60,7 @@ export function nodeScreen(
     joinGpuFaults(node.faults, node.gpus?.length ?? null)
       .map((fault) => faultText({ ...fault, action: repairAdvice(fault, repair) ?? fault.action }))
       .join("\n"),
+    repair?.state === "running" || isAway ? "" : remedyText(node, remedies),
     runbooks.map((address) => `Runbook: ${address}`).join("\n"),
     repair === undefined ? "" : repairScreen(repair),
     latestValidationScreen(node, all),
@@ -65,6 +75,12 @@ export function nodeScreen(
       : `${others.length} ${others.length === 1 ? "check" : "checks"} with no ${isAway ? "recent results" : "findings"} hidden (use --all to show)`,
   ];
   return blocks.filter((text) => text !== "").join("\n\n");
+}
+
+function remedyText({ id, faults }: NodeHealth, remedies: NodeDetail["remedies"]): string {
+  const [repair] = faults.flatMap((fault) => repairSuggestion(fault, [id], remedies) ?? []);
+  if (repair !== undefined) return `${wrap(repair.text, 0)}\n  ${repair.command}`;
+  return faults.some(asksForDrain) ? wrap(evidenceAdvice, 0) : "";
 }
 
 function isDisconnected({ link }: NodeHealth): boolean {

@@ -10,7 +10,14 @@ import {
   type StatusDocument,
   type StatusNode,
 } from "@ringrift/protocol";
-import { describeElection, repairAdvice, schedulingText, shellWord } from "@ringrift/protocol/internal";
+import {
+  describeElection,
+  drainTool,
+  repairAdvice,
+  repairSuggestion,
+  schedulingText,
+  shellWord,
+} from "@ringrift/protocol/internal";
 import { pauseBlock, policyLines } from "./automation-screen.ts";
 import { causeName, clusterName, concernText, isOfConcern } from "./concern-text.ts";
 import { leaderText, problemText } from "./election-text.ts";
@@ -106,7 +113,12 @@ function rowOf(
   const { nodes, fault, handled, alerts } = cause;
   const name = causeName(cause);
   const [alert] = alerts;
-  const drain = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, status.drains, alerts);
+  const drain =
+    nodes.length === 0
+      ? null
+      : nextCommand(fault, nodes, drainTool({ ...status, scheduler }, nodes), status.drains, alerts);
+  const repair = repairSuggestion(fault, nodes, status.remedies);
+  const command = repair?.command ?? drain;
   const advice = nodes.map((id) =>
     repairAdvice(
       fault,
@@ -124,9 +136,10 @@ function rowOf(
       name === clusterName ? (fault.evidence ?? "") : namesText(nodes),
       advice.includes(null) ? fault.action : (advice[0] ?? fault.action),
       schedulingText(nodes, status, dateTime),
+      repair?.text ?? "",
     ],
     commands: [
-      ...(drain === null || fault.action.includes(drain) ? [] : [drain]),
+      ...(command === null || fault.action.includes(command) ? [] : [command]),
       ...(nodes.length < 2 || alert === undefined ? [] : [`ringrift ack ${shellWord(alert.id)} --same`]),
     ],
     handled: handledText(handled),

@@ -15,6 +15,7 @@ import {
 import type { SchedulerConnection } from "@ringrift/scheduler/internal";
 import { sendAgentRequest } from "../nodes/daemon-routes.ts";
 import type { Task, TaskRunner } from "../tasks/task-runner.ts";
+import { AvailableRemedies } from "./available-remedies.ts";
 import { addDrainRoutes } from "./drain-routes.ts";
 import { type ManualRepairParts, removeEndedRequests } from "./manual-repairs.ts";
 import { PlannedWork } from "./planned-work.ts";
@@ -202,6 +203,8 @@ export class ServerRecovery {
       requestCleanupMs,
       (task) => this.#repairs && removeEndedRequests(this.#manual).catch(task.reportFailure),
     );
+    const remedies = new AvailableRemedies(this.#manual);
+    add("remedies", () => this.#repairs && remedies.update());
     add("validations", () => this.#validations?.tick());
     add("node_conditions", () => this.#publisher?.tick());
   }

@@ -92,8 +92,9 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
       const node = overview.node(id);
       const drain = overview.recovery().drains.find((each) => each.node === id) ?? null;
       const schedulable = overview.recovery().schedulable?.filter((each) => each.node === id);
+      const { remedies } = overview.recovery();
       const repair = overview.recovery().repairs?.find((each) => each.node === id);
-      if (node !== null) return { schema: nodeDetailSchemaName, node, drain, repair, schedulable };
+      if (node !== null) return { schema: nodeDetailSchemaName, node, drain, repair, schedulable, remedies };
       throw unknownNode(id, overview.identity);
     },
   });

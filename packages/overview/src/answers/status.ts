@@ -73,6 +73,7 @@ export function composeStatus(parts: StatusParts): StatusDocument {
     drains: [...(parts.view.recovery?.drains ?? [])],
     repairs: parts.view.recovery?.repairs?.filter(({ state }) => state === "running"),
     automation: parts.automation,
+    remedies: parts.view.recovery?.remedies,
     schedulable: parts.view.recovery?.schedulable,
     ...(parts.firstRun === undefined ? {} : { firstRun: parts.firstRun }),
     ...(parts.refusedNote === undefined ? {} : { refusedNote: parts.refusedNote }),

@@ -1,4 +1,5 @@
 import type { Alert, Notification } from "@ringrift/protocol";
+import { evidenceAdvice } from "@ringrift/protocol/internal";
 import { node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
 import { lostGpu } from "../overview.test.kit.ts";
@@ -20,7 +21,11 @@ it("What a message adds is true of all nodes that it is about, and its command d
   ];
   const others = [alertOf("c", { state: "resolved" }), alertOf("d", { kind: "disk_full" })];
   expect(adviseOn(notification, [alertOf("a"), alertOf("b"), ...others], nodes, gate)).toEqual({
-    effects: ["1 of them is unhealthy.", "Training is paused: 50% of nodes are unhealthy or offline."],
+    effects: [
+      "1 of them is unhealthy.",
+      "Training is paused: 50% of nodes are unhealthy or offline.",
+      evidenceAdvice,
+    ],
     command: `scontrol update nodename=a,b state=drain reason='GPU 5 fell off the bus'`,
   });
   expect(adviseOn(notification, [alertOf("b")], nodes, gate).effects[0]).toBe("The node is unhealthy.");
@@ -51,6 +56,7 @@ it("A message says whether its nodes are drained, and offers no command to drain
     effects: [
       "The node is unhealthy.",
       "Drained by RingRift Health in Slurm at 02:04 UTC. Job 88121 is still running.",
+      evidenceAdvice,
     ],
     command: null,
   });
@@ -59,7 +65,7 @@ it("A message says whether its nodes are drained, and offers no command to drain
     "at 1970-01-01 02:04 UTC.",
   );
   expect(advise([alertOf("a"), alertOf("b")], { drains, undrained: [] })).toMatchObject({
-    effects: ["1 of them is unhealthy.", "1 of them is drained. 1 job is still running."],
+    effects: ["1 of them is unhealthy.", "1 of them is drained. 1 job is still running.", evidenceAdvice],
     command: expect.stringContaining("nodename=a state=drain"),
   });
   const undrained = [
@@ -75,7 +81,7 @@ it("warns that an undrained node can still get jobs, and offers the command even
   expect(
     adviseOn(notification, [alertOf("b")], nodes, running, { drains: [], undrained: [], schedulable }),
   ).toEqual({
-    effects: ["Unhealthy, not drained: Kubernetes can still schedule jobs here."],
+    effects: ["Unhealthy, not drained: Kubernetes can still schedule jobs here.", evidenceAdvice],
     command: "kubectl cordon b",
   });
 });
@@ -90,4 +96,14 @@ it.each([
   const alerts = [...ids].map((id, index) => alertOf(id, { summary: `GPU ${index} is lost` }));
   const nodes = [...ids].map((id) => node({ id, jobs: [{ ...job, memoryBytes: null } as never] }));
   expect(adviseOn(notification, alerts, nodes, gate).command).toBe(command);
+});
+
+it("offers `ringrift drain` where the servers can drain, and a repair only for a single node", () => {
+  const nodes = ["a", "b"].map((id) => node({ id, state: "unhealthy", faults: [drain] }));
+  const schedulable = nodes.map(({ id, state }) => ({ node: id, state, scheduler: "slurm" as const }));
+  const recovery = { drains: [], undrained: [], schedulable, remedies: { repairable: ["a", "b"] } };
+  const one = adviseOn(notification, [alertOf("b")], nodes, gate, recovery);
+  expect(one.command).toBe("ringrift drain b --reason 'GPU 5 fell off the bus'");
+  expect(one.effects.at(-1)).toContain("ringrift repair b");
+  expect(adviseOn(notification, [alertOf("a")], nodes, gate, recovery).effects.at(-1)).toBe(evidenceAdvice);
 });

@@ -5,6 +5,7 @@ import { hitJobs, mostHitJobs } from "@ringrift/jobs/internal";
 import { inertText } from "@ringrift/notify/internal";
 import {
   type Alert,
+  asksForDrain,
   type GateDecision,
   type NodeHealth,
   type Notification,
@@ -14,10 +15,17 @@ import {
   type RecoveryMemory,
   stateText,
 } from "@ringrift/protocol";
-import { type GroupMember, isSharedFault, schedulingText } from "@ringrift/protocol/internal";
+import {
+  drainTool,
+  evidenceAdvice,
+  type GroupMember,
+  isSharedFault,
+  repairSuggestion,
+  schedulingText,
+} from "@ringrift/protocol/internal";
 import { holdsTraining } from "../memory/gate-questions.ts";
 
-type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable" | "repairs">;
+type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable" | "repairs" | "remedies">;
 
 /** What a message adds to the fault: what has happened because of it, and what to type next. */
 export interface MessageAdvice {
@@ -47,6 +55,8 @@ export function adviseOn(
   const causes = gate.reasons.map((reason) => pauseReasonText(reason, null)).join(", ");
   const pause = holdsTraining(gate) ? [`Training is paused: ${causes}.`] : [];
   const jobs = [...new Set(hit.flatMap(hitJobs))].slice(0, mostHitJobs);
+  const names = hit.map((node) => node.id);
+  const scheduler = recovery.schedulable?.find(({ node }) => ids.has(node))?.scheduler ?? schedulerOf(nodes);
   return {
     effects: [
       ...healthText(hit, recovery),
@@ -54,18 +64,31 @@ export function adviseOn(
       ...repairTexts(hit, recovery),
       ...jobs.map((job) => `${job.charAt(0).toUpperCase()}${job.slice(1)}.`),
       ...pause,
+      ...remedyTexts(notification, names, recovery),
     ],
     command:
       hit.length === 0
         ? null
         : nextCommand(
             { ...notification, summary: ids.size > 1 ? kind : inertText(notification.summary) },
-            hit.map((node) => node.id),
-            recovery.schedulable?.find(({ node }) => ids.has(node))?.scheduler ?? schedulerOf(nodes),
+            names,
+            drainTool({ ...recovery, scheduler }, names),
             recovery.drains,
             own,
           ),
   };
+}
+
+/** The command of a notification is always the drain, which is safe to run without investigating. */
+function remedyTexts(
+  fault: Notification,
+  nodes: readonly string[],
+  { remedies, repairs = [] }: Scheduling,
+): readonly string[] {
+  const isRepairing = repairs.some(({ node, state }) => state === "running" && nodes.includes(node));
+  if (nodes.length === 0 || isRepairing || !asksForDrain(fault)) return [];
+  const repair = repairSuggestion(fault, nodes, remedies);
+  return [repair === null ? evidenceAdvice : `${repair.text} \`${repair.command}\`.`];
 }
 
 function healthText(nodes: readonly NodeHealth[], { schedulable = [] }: Scheduling): readonly string[] {

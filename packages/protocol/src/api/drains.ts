@@ -13,7 +13,7 @@ const schedulerAccessSchema = z
       .describe("Why this server cannot drain nodes in the scheduler. Null if it can."),
     nextStep: z.string().nullable(),
     rebootWarnings: z
-      .array(z.object({ problem: z.string(), nextStep: z.string() }))
+      .array(z.object({ problem: z.string(), nextStep: z.string(), preventsReboot: z.boolean().optional() }))
       .optional()
       .describe("Scheduler settings that affect automatic repairs. Absent unless repairs are enabled."),
   })

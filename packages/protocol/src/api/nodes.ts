@@ -2,7 +2,7 @@ import { z } from "zod";
 import { healthStatuses, linkStates, nodeRoles, nodeStates } from "../health/health.ts";
 import { checkReportSchema } from "../messages/check-report.ts";
 import { nodeFactsSchema } from "../messages/node-report.ts";
-import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
+import { drainSchema, remediesSchema, schedulableSchema } from "../messages/recovery.ts";
 import { repairSchema } from "../messages/repair.ts";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
@@ -100,6 +100,7 @@ export const nodeDetailSchema = answer("NodeDetail", nodeDetailSchemaName, {
     .default(null)
     .describe("Null if the node is not drained, or no scheduler is connected."),
   repair: repairSchema.optional(),
+  remedies: remediesSchema,
   schedulable: schedulableSchema,
 });
 /** The answer of `GET /v1/nodes/{id}`. */

@@ -3,7 +3,7 @@ import { openFaultSchema } from "../faults/fault.ts";
 import { nodeRoles } from "../health/health.ts";
 import { automationSchema } from "../messages/automation.ts";
 import { clusterScoreSchema, nodeCountsSchema } from "../messages/leader-view.ts";
-import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
+import { drainSchema, remediesSchema, schedulableSchema } from "../messages/recovery.ts";
 import { repairSchema } from "../messages/repair.ts";
 import type { Shape } from "../shape.ts";
 import { setupNoteSchema } from "../words/setup-note.ts";
@@ -55,6 +55,7 @@ export const statusDocumentSchema = clusterScoreSchema
     repairs: z.array(repairSchema).optional().describe("Repairs in progress."),
     automation: automationSchema.optional(),
     schedulable: schedulableSchema,
+    remedies: remediesSchema,
     /** Of a server, only while no node has a GPU. */
     firstRun: firstRunSchema.optional(),
     refusedNote: setupNoteSchema

@@ -14,6 +14,8 @@ export interface CatalogedFault {
   readonly action: string;
   /** Belongs to `action`: a check that replaces the action also states its own drain advice. */
   readonly drainAdvice?: "drain" | "keep_drained";
+  /** The remedy is a reboot or a GPU reset, so `ringrift repair` is recommended. */
+  readonly rebootMayFix?: boolean;
   /** A reboot can clear the evidence, but only an inspection, a replacement or fsck fixes the cause. */
   readonly needsInspection?: boolean;
   /** The node takes no work at once; other critical faults must last for three checks. */

@@ -40,6 +40,7 @@ export const daemonFaults = faultsOfPart({
     howToTell: "`ps -eo state,pid,cmd | grep ^D` on the node lists the process.",
     action: "Drain the node, then reboot it.",
     drainAdvice: "drain",
+    rebootMayFix: true,
   },
   stage_overdue: {
     severity: "warning",

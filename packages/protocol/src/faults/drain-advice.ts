@@ -30,3 +30,14 @@ export function blocksUndrain(fault: Fault): boolean {
 export function needsInspection(fault: Pick<Fault, "kind" | "needsInspection">): boolean {
   return fault.needsInspection ?? faultCatalog[fault.kind as FaultKind]?.needsInspection ?? false;
 }
+
+export type AdvisedFault = Pick<Fault, "kind" | "action" | "drainAdvice" | "needsInspection">;
+
+/** True for a fault that a drain and a reboot may fix. */
+export function isRepairable(fault: AdvisedFault): boolean {
+  return (
+    faultCatalog[fault.kind as FaultKind]?.rebootMayFix === true &&
+    asksForDrain(fault) &&
+    !needsInspection(fault)
+  );
+}

@@ -11,6 +11,7 @@ export const gpuFaults = faultsOfPart({
     action:
       "Drain the node, then reboot it. If the GPU is still missing, have it inspected. If it was removed intentionally, run `ringrift accept NODE`.",
     drainAdvice: "drain",
+    rebootMayFix: true,
     stopsWork: true,
     lookAgainSeconds: 5,
     alertAfterSeconds: 60,
@@ -32,6 +33,7 @@ export const gpuFaults = faultsOfPart({
       "`dmesg -T | grep Xid` on the node shows the error. With recent drivers, `nvidia-smi -q | grep 'Recovery Action'` shows the required recovery action.",
     action: "Drain the node, then reset the GPU (nvidia-smi --gpu-reset -i BUS_ID) or reboot.",
     drainAdvice: "drain",
+    rebootMayFix: true,
     stopsWork: true,
     looks: 1,
   },
@@ -53,6 +55,7 @@ export const gpuFaults = faultsOfPart({
     howToTell: "`nvidia-smi -q -d ECC` on the node shows uncorrectable errors under Volatile.",
     action: "Drain the node, then reset the GPU. Notify the job owners: their results may be corrupted.",
     drainAdvice: "drain",
+    rebootMayFix: true,
     looks: 1,
   },
   gpu_repair_pending: {
@@ -62,6 +65,7 @@ export const gpuFaults = faultsOfPart({
     howToTell: "`nvidia-smi -q -d ROW_REMAPPER,PAGE_RETIREMENT` on the node shows `Pending: Yes`.",
     action: "Drain the node when convenient, then reset the GPU.",
     drainAdvice: "drain",
+    rebootMayFix: true,
     looks: 1,
   },
   gpu_overheating: {
@@ -132,6 +136,7 @@ export const gpuFaults = faultsOfPart({
     action:
       "Drain the node when convenient, then reset the GPU. If the fault recurs, have the GPU inspected.",
     drainAdvice: "drain",
+    rebootMayFix: true,
     looks: 11,
     lookAgainSeconds: 30,
     looksToEnd: 3,
@@ -165,6 +170,7 @@ export const gpuFaults = faultsOfPart({
     action:
       "Check the kernel log for Xid 74 and SXid errors. Drain the node, then reset all its GPUs together.",
     drainAdvice: "drain",
+    rebootMayFix: true,
     lookAgainSeconds: 30,
   },
   nvlink_errors: {
@@ -176,6 +182,7 @@ export const gpuFaults = faultsOfPart({
     action:
       "Drain the node when convenient, then reset all its GPUs together. If the errors recur, have the GPU inspected.",
     drainAdvice: "drain",
+    rebootMayFix: true,
     looks: 3,
     lookAgainSeconds: 60,
     looksToEnd: 3,
@@ -188,6 +195,7 @@ export const gpuFaults = faultsOfPart({
       "`nvidia-smi -q | grep -A 3 Fabric` on the node shows a state other than `Completed` and `Success`, or `dmesg -T | grep SXid` shows an error.",
     action: "Check Fabric Manager (systemctl status nvidia-fabricmanager). Drain the node, then reboot it.",
     drainAdvice: "drain",
+    rebootMayFix: true,
     lookAgainSeconds: 15,
     alertAfterSeconds: 60,
   },
@@ -240,6 +248,7 @@ export const gpuFaults = faultsOfPart({
       "`nvidia-smi` on the node fails or omits the GPU, and `dmesg -T | grep -E 'NVRM|nvidia|amdgpu'` shows the cause.",
     action: "Drain the node, then reboot it. If the fault recurs, reinstall the driver.",
     drainAdvice: "drain",
+    rebootMayFix: true,
     looks: 1,
   },
   gpu_driver_hung: {
@@ -250,6 +259,7 @@ export const gpuFaults = faultsOfPart({
     action:
       "Drain the node, then reboot it. Check the kernel log for NVRM messages, which often identify the GPU.",
     drainAdvice: "drain",
+    rebootMayFix: true,
     stopsWork: true,
     looks: 1,
   },

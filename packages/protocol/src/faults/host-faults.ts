@@ -106,6 +106,7 @@ export const hostFaults = faultsOfPart({
     howToTell: "`dmesg -T --level=emerg,alert,crit,err,warn` on the node shows the error.",
     action: "Save the output of dmesg. Drain the node, then reboot it.",
     drainAdvice: "drain",
+    rebootMayFix: true,
     looks: 1,
   },
   kernel_crashed: {

@@ -24,9 +24,16 @@ describe("a runbook", () => {
   });
 
   it("says how to drain a node without an end to running work, and never tells people to end a job", () => {
-    const advice = kinds.map((kind) => runbookOf(kind).parts[2]?.text ?? "");
-    for (const text of advice)
-      expect(/\bdrain\b/i.test(text), text).toBe(text.includes("kubectl cordon NODE"));
+    const advice = kinds.map((kind) => {
+      const text = runbookOf(kind)
+        .parts.slice(2)
+        .map((part) => part.text)
+        .join(" ");
+      const { drainAdvice, needsInspection } = faultCatalog[kind];
+      if (drainAdvice === "drain") expect(text).toMatch(/ringrift drain.*kubectl cordon.*ringrift bundle/);
+      if (needsInspection) expect(text).not.toContain("ringrift repair");
+      return text;
+    });
     expect(advice.filter((text) => /kubectl drain|scancel|\bkill\b|restart the jobs?\b/i.test(text))).toEqual(
       [],
     );

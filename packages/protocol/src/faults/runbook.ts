@@ -27,7 +27,8 @@ export function runbookOf(kind: FaultKind): Runbook {
     parts: [
       { heading: "Meaning", text: meaning },
       { heading: "Diagnosis", text: howToTell },
-      { heading: "Remediation", text: /\bdrain\b/i.test(action) ? `${action} ${howToDrain}` : action },
+      { heading: "Remediation", text: action },
+      ...procedureOf(fault),
       { heading: "Severity", text: urgencyText(kind, fault) },
       ...follows,
     ],
@@ -55,8 +56,25 @@ const followText = {
   nodes: "This alert inhibits the alerts for the individual nodes.",
 } as const;
 
-const howToDrain =
-  "An alert does not drain the node unless you enabled automatic draining. Draining stops new jobs and lets running jobs finish: `scontrol update nodename=NODE state=drain reason=TEXT` in Slurm, `kubectl cordon NODE` in Kubernetes.";
+/** The commands for a fault that takes its node out of service. */
+export function procedureOf({
+  drainAdvice,
+  rebootMayFix,
+  needsInspection,
+}: CatalogedFault): Runbook["parts"] {
+  if (drainAdvice !== "drain") return [];
+  const steps = rebootMayFix
+    ? "Unless the alert is part of a shared incident or asks for an inspection, run `ringrift repair NODE`. It drains the node, waits for its jobs, saves a support bundle, then reboots and validates it. To only stop new jobs, run `ringrift drain NODE --reason TEXT`."
+    : "Run `ringrift drain NODE --reason TEXT`, and save the evidence with `sudo ringrift bundle` on the node before any reboot. After the fix, run `ringrift validate NODE`, then `ringrift undrain NODE`.";
+  const caution = needsInspection ? " A reboot can hide this fault, but does not fix it." : "";
+  return [
+    { heading: "Procedure", text: steps + caution },
+    {
+      heading: "Without scheduler access",
+      text: "Drain with `scontrol update nodename=NODE state=drain reason=TEXT` or `kubectl cordon NODE`. On the node, run `sudo ringrift bundle` before any reboot, and `sudo ringrift validate --local` after the fix.",
+    },
+  ];
+}
 
 const needs = {
   critical: "Critical: needs immediate attention.",

@@ -75,6 +75,14 @@ export const schedulableSchema = z
     "Faulty nodes that the scheduler reports as in service, so it can still start jobs on them. Absent or empty if none is known.",
   );
 
+export const maxRepairable = 100;
+export const remediesSchema = z
+  .object({
+    repairable: z.array(id).max(maxRepairable).describe("Up to 100 nodes for which a repair is recommended."),
+  })
+  .optional()
+  .describe("Present if the leader is permitted to drain nodes.");
+
 const pastRecovery = z.object({
   node: id,
   /** When the programs drained it by themselves, in the last 28 days. */
@@ -109,6 +117,8 @@ export const recoveryMemorySchema = z.object({
   repairs: z.array(repairSchema).max(1200).optional(),
   /** Valid only while the leader refreshes it, so it is never stored. */
   schedulable: schedulableSchema,
+  /** Not stored. */
+  remedies: remediesSchema,
   /** From the leader's rules file, so it is not stored either. */
   policies: z.array(recoveryPolicySchema).optional(),
 });

@@ -1,9 +1,9 @@
 // core: pure
 import { asksForDrain } from "../faults/drain-advice.ts";
-import type { Fault } from "../faults/fault.ts";
+import { clip, type Fault } from "../faults/fault.ts";
 import type { Alert } from "../messages/alert.ts";
 import type { JobKind } from "../messages/node-job.ts";
-import type { Drain, Scheduler } from "../messages/recovery.ts";
+import type { Drain, RecoveryMemory, Scheduler } from "../messages/recovery.ts";
 import { shellWord } from "../untrusted/shell-word.ts";
 
 /** Who started these jobs; null while there are none of a known scheduler. */
@@ -12,11 +12,23 @@ export function schedulerOfJobs(jobs: Iterable<{ readonly kind: JobKind }>): Sch
   return null;
 }
 
+type Scheduling = Pick<RecoveryMemory, "drains" | "schedulable" | "remedies">;
+
+/** `ringrift` if the servers may drain nodes, and their scheduler knows these; otherwise the scheduler. */
+export function drainTool(
+  { remedies, drains, schedulable = [], scheduler }: Scheduling & { readonly scheduler: Scheduler | null },
+  nodes: readonly string[],
+): Scheduler | "ringrift" | null {
+  const ids = new Set(nodes);
+  return remedies && [...schedulable, ...drains].some(({ node }) => ids.has(node)) ? "ringrift" : scheduler;
+}
+
 /** For a part, node or server that is gone for good: nobody should type it before that is certain. */
 const endsTheFault = /^ringrift (?:accept|retire|forget|servers (?:replace|remove|reset))\b/;
 
 /** One for each GPU of a typical node. */
 const maxDrainReasons = 8;
+const maxReasonLength = 200;
 
 type NodeSummary = Pick<Alert, "node" | "summary">;
 
@@ -24,12 +36,13 @@ type NodeSummary = Pick<Alert, "node" | "summary">;
  * The command line for the first step of the fault's action; null if there is none, or if all nodes are already drained.
  * It never kills running jobs.
  *
+ * @param scheduler Whose command drains the nodes. Use `ringrift` if the servers have scheduler access.
  * @param alerts Give each node its own drain reason. The fault's summary is the fallback, so it must hold for all nodes.
  */
 export function nextCommand(
   { action, drainAdvice, summary }: Pick<Fault, "action" | "drainAdvice" | "summary">,
   nodes: readonly string[],
-  scheduler: Scheduler | null,
+  scheduler: Scheduler | "ringrift" | null,
   drains: readonly Pick<Drain, "node" | "state">[] = [],
   alerts: readonly NodeSummary[] = [],
 ): string | null {
@@ -38,7 +51,7 @@ export function nextCommand(
       (node) => !drains.some((drain) => drain.node === node && drain.state === undefined),
     );
     if (working.length === 0) return null;
-    if (scheduler === "slurm") return slurmDrainCommand(working, summary, alerts);
+    if (scheduler !== "kubernetes") return drainCommand(scheduler, working, summary, alerts);
     // Not "kubectl drain", which ends the pods that run.
     return `kubectl cordon ${working.map((node) => shellWord(node.toLowerCase())).join(" ")}`;
   }
@@ -50,11 +63,18 @@ export function nextCommand(
   return nodes.length === 1 ? command.replace(/\bNODE\b/, () => shellWord(node)) : null;
 }
 
-function slurmDrainCommand(nodes: readonly string[], common: string, alerts: readonly NodeSummary[]): string {
+function drainCommand(
+  tool: "slurm" | "ringrift",
+  nodes: readonly string[],
+  common: string,
+  alerts: readonly NodeSummary[],
+): string {
   const summaries = new Map(alerts.toReversed().map(({ node, summary }) => [node, summary]));
   const byReason = Map.groupBy(nodes, (node) => summaries.get(node) ?? common);
   const drain = (reason: string, names: readonly string[]): string =>
-    `scontrol update nodename=${shellWord(names.join())} state=drain reason=${shellWord(reason)}`;
+    tool === "ringrift"
+      ? `ringrift drain ${shellWord(names.join())} --reason ${shellWord(clip(reason, maxReasonLength))}`
+      : `scontrol update nodename=${shellWord(names.join())} state=drain reason=${shellWord(reason)}`;
   if (byReason.size > maxDrainReasons) return drain(common, nodes);
   return [...byReason].map(([reason, names]) => drain(reason, names)).join("; ");
 }

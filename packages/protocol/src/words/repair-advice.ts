@@ -1,7 +1,10 @@
 // core: pure
-import { asksForDrain, needsInspection } from "../faults/drain-advice.ts";
+
+import { type AdvisedFault, asksForDrain, isRepairable, needsInspection } from "../faults/drain-advice.ts";
 import type { Fault } from "../faults/fault.ts";
+import type { RecoveryMemory } from "../messages/recovery.ts";
 import type { Repair } from "../messages/repair.ts";
+import { shellWord } from "../untrusted/shell-word.ts";
 import { repairStepLabels } from "./maintenance-text.ts";
 
 /** What to show instead of a fault's advice to drain and reboot, while a repair does both. Otherwise null. */
@@ -14,3 +17,20 @@ export function repairAdvice(fault: Fault, repair: Repair | undefined): string |
   if (fault.kind !== repair.kind && !asksForDrain(fault)) return null;
   return `${repair.manual ? "Manual" : "Automatic"} repair is in progress. Current step: ${repairStepLabels[current.step].toLowerCase()}. No manual drain or reboot is needed.`;
 }
+
+/** Recommends `ringrift repair`. Never for several nodes, whose fault may have a common cause. */
+export function repairSuggestion(
+  fault: AdvisedFault,
+  [node, ...others]: readonly string[],
+  remedies: RecoveryMemory["remedies"],
+): { readonly text: string; readonly command: string } | null {
+  if (node === undefined || others.length > 0 || !remedies?.repairable.includes(node) || !isRepairable(fault))
+    return null;
+  return {
+    text: "A repair drains the node, waits for its jobs, saves a support bundle, then reboots and validates it:",
+    command: `ringrift repair ${shellWord(node)}`,
+  };
+}
+
+export const evidenceAdvice =
+  "Before any reboot, run `sudo ringrift bundle` on the node to save the evidence.";

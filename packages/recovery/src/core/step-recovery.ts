@@ -118,7 +118,11 @@ export function stepRecovery(
   const back = ready.filter(({ node }) => !staysOut(node));
   const isPaused = ({ manualRepair }: Drain): boolean =>
     facts.isPaused === true && manualRepair === undefined;
-  const sick = judgeNodes({ ...facts, drains: current, past }, shared, limits);
+  const sick = judgeNodes(
+    { ...facts, drains: current, past, remedies: before.memory.remedies },
+    shared,
+    limits,
+  );
   const undrained = [
     ...back.flatMap((drain) => {
       const { node } = drain;
@@ -182,11 +186,12 @@ interface Judged {
 
 /** What to do about each node that should get no new jobs and still does. */
 function judgeNodes(
-  facts: Omit<RecoveryFacts, "drains"> & Pick<RecoveryMemory, "drains" | "past">,
+  facts: Omit<RecoveryFacts, "drains"> & Pick<RecoveryMemory, "drains" | "past" | "remedies">,
   shared: SharedFaults,
   limits: RecoveryLimits,
 ): readonly Judged[] {
   const { nodes, drains, alerts, scheduler, refusal, failed } = facts;
+  const tool = facts.remedies && refusal === null ? "ringrift" : scheduler;
   const drained = new Set(drains.map(({ node }) => node));
   const refused = refusal === null ? null : { why: "refused", reason: `Not drained. ${refusal}` };
   const clusterBrake = facts.isPaused ? pausedDrain : refused;
@@ -206,7 +211,7 @@ function judgeNodes(
       faults.find(mayAct) ??
       faults.find((each) => each.severity === "critical" && asksForDrain(each));
     if (fault === undefined) return [];
-    const command = nextCommand({ ...fault, drainAdvice: "drain" }, [node.id], scheduler);
+    const command = nextCommand({ ...fault, drainAdvice: "drain" }, [node.id], tool);
     const advise = ({ why, reason }: Brake): Judged[] => [
       { order: null, advice: { node: node.id, why, reason, command } },
     ];

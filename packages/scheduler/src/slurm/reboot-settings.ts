@@ -11,6 +11,7 @@ export function rebootWarnings(config: string): NonNullable<SchedulerAccess["reb
         problem:
           "Slurm has no RebootProgram, so automatic repairs can reboot only nodes that have a rebootCommand.",
         nextStep: "Set RebootProgram=/usr/sbin/reboot in slurm.conf.",
+        preventsReboot: true,
       },
     ];
   const seconds = Number(/^ResumeTimeout\s*=\s*(\d+)/m.exec(config)?.[1] ?? minResumeSeconds);

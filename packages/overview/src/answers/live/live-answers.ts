@@ -39,6 +39,7 @@ export function createLiveAnswers(options: OverviewOptions, known: KnownCluster)
   const needParts = (scheduler: Scheduler | null, jobs: readonly JobRow[]): Omit<NeedParts, "node"> => ({
     alerts: known.alertRows(),
     drains: known.memory.recovery.drains,
+    remedies: known.memory.recovery.remedies,
     schedulable: known.memory.recovery.schedulable,
     repairs: known.memory.recovery.repairs,
     scheduler,

@@ -15,10 +15,17 @@ import {
   type NodeHealth,
   nextCommand,
   type OpenFault,
+  type RecoveryMemory,
   type Scheduler,
   shownFault,
 } from "@ringrift/protocol";
-import { isGroupAlert, type Repair, repairAdvice } from "@ringrift/protocol/internal";
+import {
+  drainTool,
+  isGroupAlert,
+  type Repair,
+  repairAdvice,
+  repairSuggestion,
+} from "@ringrift/protocol/internal";
 import { costOf, messagesOf, type Receivers } from "./need-effects.ts";
 import { stepsOf } from "./need-steps.ts";
 
@@ -28,6 +35,7 @@ const mostJobs = 8;
 export interface NeedParts {
   readonly alerts: readonly AlertRow[];
   readonly drains: readonly Drain[];
+  readonly remedies?: RecoveryMemory["remedies"];
   readonly schedulable?: LiveNeed["schedulable"];
   readonly repairs?: readonly Repair[] | undefined;
   readonly scheduler: Scheduler | null;
@@ -56,7 +64,10 @@ export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
       alert.node === id && alert.state !== "resolved" && others.some((other) => isSameFault(other, alert)),
   );
   const { kind, subject, severity, summary, action, drainAdvice, evidence, user } = fault;
-  const command = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, drains, cause.alerts);
+  const command =
+    nodes.length === 0
+      ? null
+      : nextCommand(fault, nodes, drainTool({ ...parts, scheduler }, nodes), drains, cause.alerts);
   const otherCount = id === null ? Math.max(0, faults.length - nodes.length) : others.length;
   const affected = faults.reduce((sum, one) => sum + (one.kind === kind ? (one.parts ?? 1) : 0), 0);
   const repairs = parts.repairs?.filter(({ node }) => ids.has(node)) ?? [];
@@ -109,7 +120,7 @@ function effectsOf(
   { id, nodes, fault, handled, alerts }: Cause,
   hit: readonly NodeHealth[],
   command: string | null,
-  { drains, scheduler, isAlone, jobs, receivers, wallSeconds }: NeedParts,
+  { drains, remedies, schedulable, scheduler, isAlone, jobs, receivers, wallSeconds }: NeedParts,
 ): Pick<LiveNeed, "steps" | "canDrain" | "cost" | "told" | "untold"> {
   const isThere = fault.backSeconds === undefined;
   const isDrained = drains.some(({ node, state }) => node === id && state === undefined);
@@ -120,6 +131,9 @@ function effectsOf(
       command: nodes.length === 0 ? nextCommand(fault, [], null) : command,
       node: nodes.length === 1 ? hit[0] : undefined,
       canDrain,
+      isKubernetes: (scheduler ?? drains[0]?.scheduler) === "kubernetes",
+      repair: repairSuggestion(fault, nodes, remedies),
+      canValidate: drainTool({ drains, remedies, schedulable, scheduler }, nodes) === "ringrift",
     }),
     canDrain: canDrain && asksForDrain(fault),
     cost: costOf(fault, hit, isThere ? jobs : []),

@@ -39,9 +39,9 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
   const rows = joinIncidents(concerns, wallSeconds);
   const { held, have, need, voters } = parts.quorum;
   const { state, known, text, unasked } = parts.pipeline;
-  const { drains = [], schedulable, repairs } = view.recovery ?? {};
+  const { drains = [], schedulable, remedies, repairs } = view.recovery ?? {};
   const down = drains.flatMap(({ node, state }) => (state === undefined ? [] : node));
-  const ofNeeds = { ...parts, drains, schedulable, repairs, isAlone: view.counts.total === 1 };
+  const ofNeeds = { ...parts, drains, schedulable, remedies, repairs, isAlone: view.counts.total === 1 };
   return {
     ...view.score,
     clusterId: identity.clusterId,
