@@ -16,11 +16,12 @@ let orders: { readonly at: number; readonly call: string; readonly body: unknown
 
 /** A server with these job schedulers, in which bob drained gpu-1; gpu-9 is unknown to it, and two drained nodes are many. */
 function serverWith(at: number, schedulers: readonly SchedulerAccess[]): SmallServer {
+  // Server 0 is older, and ignores the label.
+  const labeled = at === 0 ? nodesResponse : JSON.stringify(rack);
   return new SmallServer(async (request, response) => {
     if (request.url === "/v1/nodes") return void response.end(nodesResponse);
     const { url = "", method } = request;
-    // Server 0 is older, and ignores the label.
-    if (url.includes("?label=")) return response.end(at === 0 ? nodesResponse : JSON.stringify(rack));
+    if (url.includes("?label=")) return response.end(labeled);
     const refuse = (status: number, code: string, detail: string): unknown =>
       response.writeHead(status).end(JSON.stringify({ code, detail }));
     if (method === "GET")
