@@ -40,7 +40,7 @@ servers:
   listed: null # Size of the server list after changing it with `ringrift servers`. If null, the list follows count
   storage: 1Gi # Volume size per server. If empty, no volume is created and history is lost with the pod
   storageClass: null # If null, uses the default StorageClass
-  readNodes: true # Allow the servers to get, list and watch nodes, so that they recognize nodes that are scaled down or deleted
+  readNodes: true # Allow the servers to get, list and watch nodes, so that they discover topology labels and recognize nodes that are scaled down or deleted
   readPods: true # Allow the servers to list and watch pods, so that GPU usage includes idle allocations. Requires readNodes
   drain: false # Allow the servers to cordon nodes
   nodeConditions: false # Publish the node condition RingRiftDrainRecommended and an Event per alert

@@ -17,6 +17,7 @@ import { startHistory } from "./history/server-history.ts";
 import { hostSetup } from "./join/host-setup.ts";
 import { BaselineRequests } from "./nodes/baseline-requests.ts";
 import { HostReachability } from "./nodes/host-reachability.ts";
+import { addTopologyTask } from "./nodes/topology-discovery.ts";
 import { ServerNotifications } from "./notifications/server-notifications.ts";
 import { manualRepairOf } from "./recovery/manual-repairs.ts";
 import { ServerRecovery } from "./recovery/server-recovery.ts";
@@ -241,6 +242,14 @@ export async function composeServer(
   notifications.addOwnerTasks(overview, tasks);
   tasks.every("slurm_detection", slurmDetectionMs, () => schedulers.detectSlurm());
   departures.addTasks(tasks);
+  addTopologyTask(tasks, {
+    ...clock,
+    nodeId,
+    mesh,
+    overview,
+    inventory: schedulers.inventory,
+    warn: (text) => log.warn(text),
+  });
   usage.addTasks(tasks);
   // Before the repairs, which count as running for the rest of their tick.
   handover.addTasks(tasks);

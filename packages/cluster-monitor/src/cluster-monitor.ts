@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   type CheckReport,
   HealthThresholds,
@@ -12,6 +13,7 @@ import {
 import { type Refusal, RefusedNodes } from "./refused-nodes.ts";
 import { aged, agedStages, inOwnTime, withOlderAge } from "./report-times.ts";
 import { SharedReports, shared } from "./shared-reports.ts";
+import { Topology } from "./topology.ts";
 
 /** What the mesh says of one member. */
 export interface MemberSighting {
@@ -53,6 +55,8 @@ export interface NodeRecord extends NodeFacts {
   readonly hasFullReport: boolean;
   /** How many GPUs it had or should have had when it last listed them. */
   readonly lastGpuCount?: number | undefined;
+  /** The source of each discovered label in `labels`. */
+  readonly labelSources?: Readonly<Record<string, string>> | undefined;
   readonly checks: readonly CheckReport[];
   /** @internal The states of those checks that are not healthy. */
   readonly otherStates?: readonly CheckReport["state"][];
@@ -94,6 +98,8 @@ export interface ClusterMonitor {
   /** Takes over that a node was refused, unless it is unknown or a stranger used its name. */
   applyRefusal(refusal: Refusal, nowSeconds: number): void;
   readonly refused: Pick<RefusedNodes, "block" | "forget">;
+  /** @internal */
+  readonly topology: Topology;
   readonly agents: {
     ids(): readonly string[];
     has(id: string): boolean;
@@ -165,13 +171,17 @@ interface Entry {
 export function createClusterMonitor({
   maxNodes = 10_000,
   reportStaleSeconds = HealthThresholds.REPORT_STALE_SECONDS,
+  onTopologyChange,
 }: {
   readonly maxNodes?: number;
   readonly reportStaleSeconds?: number;
+  /** @internal */
+  readonly onTopologyChange?: () => void;
 } = {}): ClusterMonitor {
   const entries = new Map<string, Entry>();
   const pool = new SharedReports();
   const refused = new RefusedNodes();
+  const topology = new Topology(onTopologyChange);
   const dropped = { staleReports: 0, nodesPastBound: 0, nodesReplaced: 0, checksPastBound: 0 };
 
   const isAgent = (id: string): boolean => entries.get(id)?.role === "agent";
@@ -258,6 +268,7 @@ export function createClusterMonitor({
     if (report.stages !== undefined) entry.stagesAt = nowSeconds;
     if (entry.facts.pendingChecks.length === 0) entry.earlierFaults = [];
     entry.hasFullReport = report.full || (entry.hasFullReport && !isNewStart);
+    topology.applyReport(nodeId, entry.hasFullReport ? entry.facts.labels : null, report);
     entry.report = { seq: report.seq, startedAt: report.startedAt, version: report.version };
     entry.reportedAt = nowSeconds;
     entry.hasReadings = true;
@@ -340,13 +351,14 @@ export function createClusterMonitor({
       if (entry !== undefined) refused.add(refusal, entry.address, nowSeconds);
     },
     refused,
+    topology,
     agents: {
       ids: () => [...entries.keys()].filter(isAgent),
       has: isAgent,
       disconnected: (nowSeconds) =>
         [...entries]
           .filter(([, { role, sighting }]) => role === "agent" && sighting?.link !== "alive")
-          .map(([id, entry]) => withRefusal(record(id, entry, nowSeconds), nowSeconds)),
+          .map(([id, entry]) => withRefusal(record(id, entry, nowSeconds, topology), nowSeconds)),
     },
     forget: (id) => {
       entries.delete(id);
@@ -355,10 +367,11 @@ export function createClusterMonitor({
     has: (id) => entries.has(id),
     node: (id, nowSeconds) => {
       const entry = entries.get(id);
-      return entry === undefined ? null : withRefusal(record(id, entry, nowSeconds), nowSeconds);
+      return entry === undefined ? null : withRefusal(record(id, entry, nowSeconds, topology), nowSeconds);
     },
     *nodes(nowSeconds) {
-      for (const [id, entry] of entries) yield withRefusal(record(id, entry, nowSeconds), nowSeconds);
+      for (const [id, entry] of entries)
+        yield withRefusal(record(id, entry, nowSeconds, topology), nowSeconds);
     },
     dropped,
   };
@@ -438,12 +451,15 @@ function emptyEntry(nowSeconds: number): Entry {
   };
 }
 
-function record(id: string, entry: Entry, nowSeconds: number): NodeRecord {
+function record(id: string, entry: Entry, nowSeconds: number, topology?: Topology): NodeRecord {
   const { sighting, report, facts, lastSeenAt } = entry;
   entry.checkList ??= [...entry.checks.values()];
   entry.otherStates ??= entry.checkList.map(({ state }) => state).filter((state) => state !== "healthy");
+  const effective = topology?.labelsOf(id, facts.labels, entry.hasFullReport);
   return {
     ...facts,
+    labels: effective?.labels ?? facts.labels,
+    labelSources: effective?.labelSources,
     faults: aged(facts.faults, nowSeconds - entry.faultsAt),
     stages: agedStages(facts.stages, Math.max(0, nowSeconds - entry.stagesAt)),
     id,

@@ -103,6 +103,7 @@ function parseChoice(entry: Setting, text: string): Parsed {
 
 function parseList(entry: Setting, text: string): Parsed {
   const parts = text.split(",").map((part) => part.trim());
+  if (parts.some((part) => entry.items?.pattern.test(part) === false)) return refuse(entry);
   return parts.length > mostServers || parts.includes("") ? refuse(entry) : accept(parts);
 }
 

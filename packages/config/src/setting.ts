@@ -72,6 +72,8 @@ export interface Setting {
   /** Set for a length of time, which also accepts a duration: the seconds in one unit of the value. */
   readonly unitSeconds?: number | undefined;
   readonly choices?: readonly string[];
+  /** Restricts the items of a list. */
+  readonly items?: { readonly pattern: RegExp; readonly text: string };
   /** Its value is never shown in a message, and its file should be readable by its owner alone. */
   readonly secret?: boolean;
   readonly threshold?: ThresholdName;
@@ -111,7 +113,7 @@ export function acceptedText(entry: Setting): string {
     case "root":
       return "the absolute path to a host root file system that contains proc";
     case "list":
-      return "a comma-separated list of 1 to 99 strings";
+      return `a comma-separated list of ${entry.items?.text ?? "1 to 99 strings"}`;
     case "log":
       return "the path to a device (such as /dev/kmsg) or regular file, or journald";
     case "program":

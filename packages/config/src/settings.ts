@@ -317,7 +317,7 @@ const fixedSettings = [
     default: null,
     programs: ["node-agent"],
     meaning:
-      "node labels, such as rack or switch; alerts for simultaneous node failures report the shared labels; `provider` identifies the owner or cloud provider",
+      "node labels, such as rack or switch, which override discovered ones; alerts for simultaneous node failures report the shared labels; `provider` identifies the owner or cloud provider",
   }),
   setting("EPHEMERAL", {
     kind: "flag",
@@ -394,6 +394,17 @@ const fixedSettings = [
     programs: ["health-server"],
     meaning:
       "pod labels, as key or key=value, any of which identifies a pod that runs slurmd; Slinky's worker pods are always recognized",
+  }),
+  setting("KUBERNETES_TOPOLOGY_LABELS", {
+    kind: "list",
+    items: {
+      pattern: /^(?:zone|rack|switch|nvlink_domain)=(?:[\w./-]+(?:\+[\w./-]+)*)?$/,
+      text: "NAME=KEY, NAME=PARENT_KEY+KEY or NAME=, where NAME is zone, rack, switch or nvlink_domain",
+    },
+    default: null,
+    programs: ["health-server"],
+    meaning:
+      "Kubernetes Node labels from which a topology label is read instead of its defaults, such as rack=example.com/rack; must match on all servers",
   }),
   setting("KUBERNETES_CONDITIONS", {
     kind: "flag",

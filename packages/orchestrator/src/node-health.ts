@@ -73,6 +73,7 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
     role: record.role,
     link: record.link,
     version: record.version,
+    labelSources: record.labelSources,
     lastSeenSeconds: record.lastSeenSeconds,
     reportAgeSeconds: record.reportAgeSeconds,
     checks,

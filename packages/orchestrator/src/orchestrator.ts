@@ -116,6 +116,7 @@ export class HealthCheckOrchestrator {
     this.#heldFaultsOf = options.heldFaultsOf ?? (() => []);
     this.#wasRebootOrdered = options.wasRebootOrdered ?? (() => false);
     this.#monitor = createClusterMonitor({
+      onTopologyChange: () => this.#changed(),
       reportStaleSeconds: this.#thresholds.REPORT_STALE_SECONDS,
       ...(options.maxNodes === undefined ? {} : { maxNodes: options.maxNodes }),
     });
@@ -174,6 +175,11 @@ export class HealthCheckOrchestrator {
   /** The known agents. A retirement alone does not make a node known. */
   get agents(): ClusterMonitor["agents"] {
     return this.#monitor.agents;
+  }
+
+  /** @internal */
+  get topology(): ClusterMonitor["topology"] {
+    return this.#monitor.topology;
   }
 
   /** Drops everything about these nodes except their retirements. A node that returns is treated as new. */

@@ -100,6 +100,6 @@ export function createOverview(options: OverviewOptions): Overview {
       boots: orchestrator.boots.save(),
     }),
     urgentPart: () =>
-      `${agents.revision().number} ${orchestrator.boots.revision} ${urgentPart(decision.last)}`,
+      `${agents.revision().number} ${orchestrator.boots.revision} ${orchestrator.topology.revision} ${urgentPart(decision.last)}`,
   };
 }

@@ -172,6 +172,14 @@ export {
   type Resolution,
 } from "./messages/resolution.ts";
 export {
+  type LabelSource,
+  labelSources,
+  type TopologyGroup,
+  type TopologyLabelName,
+  type TopologyLabels,
+  topologyLabelNames,
+} from "./messages/topology.ts";
+export {
   type BlockVersion,
   blockVersionSchema,
   firstVersionWithUsage,
@@ -219,6 +227,7 @@ export { describeElection } from "./words/election-text.ts";
 export { rankEnds } from "./words/end-text.ts";
 export { gpuNumbers } from "./words/gpu-numbers.ts";
 export { jobAliases, jobOwnerOf, jobUser, partialExitText, trainingTone } from "./words/job-text.ts";
+export { labelTexts } from "./words/label-text.ts";
 export {
   bandwidthText,
   gpuSpeedText,

@@ -1,4 +1,5 @@
 import type { Drain, Scheduler, SchedulerAccess } from "@ringrift/protocol";
+import type { TopologyLabels } from "@ringrift/protocol/internal";
 import type { AllocationSource } from "./allocations/allocation-source.ts";
 
 /** The state of a node in its scheduler. */
@@ -56,6 +57,8 @@ export interface SchedulerAdapter extends WorkScheduler {
   /** The credentials are not meant for draining. */
   readonly isReadOnly?: boolean;
   readonly allocations?: AllocationSource;
+  /** By node name, with values of any length. Null if this server has no access. @throws SchedulerError */
+  topology?(): Promise<ReadonlyMap<string, TopologyLabels> | null>;
   /** A cheaper `drains` for frequent polling: only the named nodes are up to date. @throws SchedulerError */
   recheckDrains?(names: readonly string[]): Promise<readonly Drain[]>;
 }

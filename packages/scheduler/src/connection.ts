@@ -15,6 +15,8 @@ export interface ConnectionOptions extends PollOptions, PodRules, Pick<Inventory
   /** Disables the detection of schedulers, and uses these instead. */
   readonly adapters?: readonly SchedulerAdapter[] | undefined;
   readonly readsAllocations: boolean;
+  /** The `kubernetesTopologyLabels` setting. */
+  readonly topologyLabels?: readonly string[];
   /** All agents, including retired ones. */
   readonly agentIds: () => readonly string[];
   /** The Slurm jobs that have processes on an agent's host. Null if the agent cannot tell. */

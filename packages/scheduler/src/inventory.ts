@@ -1,7 +1,8 @@
 import type { Drain, Scheduler } from "@ringrift/protocol";
-import type { ManualRepair } from "@ringrift/protocol/internal";
+import type { ManualRepair, TopologyLabels } from "@ringrift/protocol/internal";
 import { type DrainOrder, type ScheduledNode, type SchedulerAdapter, uncached } from "./adapter.ts";
 import { isSameDrain, nodeChanged } from "./drain-mark.ts";
+import { labelValue } from "./label-value.ts";
 import { withManualRepair } from "./manual-repair.ts";
 import { matchNodes } from "./node-matches.ts";
 
@@ -145,6 +146,19 @@ export class SchedulerInventory {
       for (const id of accepting.flatMap((name) => matches.get(name) ?? [])) found.set(id, from.scheduler);
     }
     return found;
+  }
+
+  /** A scheduler's topology labels, by node ID. Null if this server has no access. @throws SchedulerError */
+  async topology(from: SchedulerReader): Promise<ReadonlyMap<string, TopologyLabels> | null> {
+    const found = await from.topology?.();
+    if (found == null) return null;
+    let matches = matchNodes(found.keys(), this.agentIds());
+    // A node outside the topology can be the better match.
+    if ([...matches].some(([name, id]) => name !== id))
+      matches = matchNodes([...found.keys(), ...(await this.#namesIn(from))], this.agentIds());
+    const valid = (labels: TopologyLabels = {}): TopologyLabels =>
+      Object.fromEntries(Object.entries(labels).map(([name, value]) => [name, labelValue(String(value))]));
+    return new Map(Array.from(matches, ([name, id]) => [id, valid(found.get(name))]));
   }
 
   /** The ID of the agent on a scheduler's node. */

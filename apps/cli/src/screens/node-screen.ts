@@ -14,6 +14,7 @@ import {
   evidenceAdvice,
   gpuNumbers,
   jobUser,
+  labelTexts,
   repairAdvice,
   repairSuggestion,
   schedulingText,
@@ -93,8 +94,17 @@ function backText({ node, state }: Drain): string {
     : ` No jobs can be scheduled on it. To return it to service: ringrift undrain ${shellWord(node)}`;
 }
 
-function headText({ id, state, link, reportAgeSeconds, labels, reasons, faults }: NodeHealth): string {
-  const named = Object.entries(labels).map(([name, value]) => `${name}=${value}`);
+function headText({
+  id,
+  state,
+  link,
+  reportAgeSeconds,
+  labels,
+  labelSources,
+  reasons,
+  faults,
+}: NodeHealth): string {
+  const named = labelTexts({ labels, labelSources }, "=");
   const lines = [
     wrap(`${id}  ${stateWord(state)}  connection ${stateWord(link)}  reported ${age(reportAgeSeconds)}`, 0),
   ];

@@ -26,6 +26,7 @@ export async function connectSchedulers(
     readsAllocations: config.schedulerAllocations,
     jobLabels: config.jobLabels ?? [],
     workerLabels: config.slurmWorkerLabels ?? [],
+    topologyLabels: config.kubernetesTopologyLabels ?? [],
     agentIds: () => [...new Set([...agentIds(parts.overview().orchestrator), ...parts.reservedIds()])],
     agentJobs: (id) => slurmJobsOn(parts, id),
   });

@@ -32,6 +32,7 @@ const itemSchemas = [
   shape.recovery.unwrap().shape.drains.element,
   shape.returned.unwrap().element,
   shape.owners.unwrap().unwrap().shape.queues.element,
+  shape.topology.unwrap().element,
 ] as const;
 type List = readonly unknown[];
 type ItemOf<Schema> = Schema extends { parse(value: unknown): infer Item } ? Item : never;
@@ -39,13 +40,14 @@ type ListsOf<Schemas> = { readonly [Place in keyof Schemas]: readonly ItemOf<Sch
 type Lists = ListsOf<typeof itemSchemas>;
 
 function listsOf(view: LeaderView): readonly List[] {
-  const { faults, nodes, alerts, notifications, recovery, returned, owners } = view;
+  const { faults, nodes, alerts, notifications, recovery, returned, owners, topology } = view;
   const head: LeaderView = {
     ...view,
     ...{ faults: [], nodes: [], alerts: [], notifications: [] },
     recovery: recovery && { ...recovery, drains: [] },
     returned: returned && [],
     owners: owners && { ...owners, queues: [] },
+    topology: topology && [],
   };
   return [
     [head],
@@ -56,6 +58,7 @@ function listsOf(view: LeaderView): readonly List[] {
     recovery?.drains ?? [],
     returned ?? [],
     owners?.queues ?? [],
+    topology ?? [],
   ];
 }
 
@@ -147,7 +150,8 @@ export function* inflating(bytes: Buffer, before: LeaderView | null): Work<Infla
     lists.push(list);
     unread.push(piecesOfLists.get(list)?.unread ?? 0);
   }
-  const [[head], faults, nodes, alerts, notifications, drains, returned, queues] = lists as unknown as Lists;
+  const [[head], faults, nodes, alerts, notifications, drains, returned, queues, topology] =
+    lists as unknown as Lists;
   if (head === undefined) return null;
   const [, , unreadNodes = 0] = unread;
   const view: LeaderView = {
@@ -156,6 +160,7 @@ export function* inflating(bytes: Buffer, before: LeaderView | null): Work<Infla
     ...(head.recovery && { recovery: { ...head.recovery, drains } }),
     ...(head.returned && { returned }),
     ...(head.owners && { owners: { ...head.owners, queues } }),
+    ...(head.topology && { topology }),
     // Else they would count as healthy.
     omitted: head.omitted + unreadNodes,
   };

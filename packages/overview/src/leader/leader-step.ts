@@ -59,6 +59,7 @@ export function createLeaderStep(
 ): LeaderStep {
   const { identity, nowSeconds } = options;
   const { isServer, leadership, orchestrator, decision, memory, operators, settling, wallSeconds } = known;
+  const { topology } = orchestrator;
   const meshEvents = new MeshEvents(identity.elector === "etcd");
   const hangs = new HangRecorder(known, options.eventLog, (event) => events.add(event));
   const listeners: (() => void)[] = [];
@@ -112,13 +113,21 @@ export function createLeaderStep(
     if (newerBy > 0) known.agents.remove([], revision);
     if (decided === null) return;
     if (decision.last === null) hearLeader(decided);
-    else memory.merge(maskView(decided.view, options.jobErrors));
+    else {
+      memory.merge(maskView(decided.view, options.jobErrors));
+      topology.adopt([...(decided.view.topology ?? []), ...topology.groups()]);
+    }
   }
 
   // Hear.
 
   function hearLeader(heard: DatedView): void {
-    const view = { ...heard, view: maskView(heard.view, options.jobErrors) };
+    // An older leader sends no topology. The last known one is then saved with its view.
+    if (heard.view.topology !== undefined) topology.adopt(heard.view.topology);
+    const view = {
+      ...heard,
+      view: { ...maskView(heard.view, options.jobErrors), topology: topology.groups() },
+    };
     decision.adopt(view);
     memory.adopt(view);
     known.jobSpeeds.adopt(view.view.slowdowns ?? [], wallSeconds() - nowSeconds());
@@ -265,6 +274,7 @@ export function createLeaderStep(
       ...view,
       ...(slowdowns.length > 0 && { slowdowns }),
       ...(memory.owners && { owners: memory.owners }),
+      topology: topology.groups(),
       nodeListRevision: known.agents.revision().number,
     };
   }
@@ -307,6 +317,7 @@ export function createLeaderStep(
       settling.note(mesh.refused.too_many ?? 0, nowSeconds());
       hearMembers(mesh);
       known.agents.tick();
+      if (mesh.isLeader && known.isSettled()) topology.keepOnly(orchestrator.agents.has);
       known.recordJobs();
       step(mesh);
       if (!isServer) return;

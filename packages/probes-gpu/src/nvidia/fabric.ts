@@ -39,6 +39,17 @@ export function parseFabric(gpu: SmiElement): Fabric | null {
   };
 }
 
+/** The cluster UUID that all registered GPUs share. A clique is only a partition of this domain. */
+export function nvlinkDomain(fabrics: readonly (Fabric | null)[]): string | undefined {
+  const registered = fabrics.filter((fabric) => /^completed$/i.test(fabric?.state ?? ""));
+  const uuids = new Set(
+    registered.flatMap(
+      (fabric) => /^(?![0-]+\.)[\da-f-]{32,36}(?=\.)/.exec(fabric?.clique?.toLowerCase() ?? "")?.[0] ?? [],
+    ),
+  );
+  return uuids.size === 1 ? [...uuids][0] : undefined;
+}
+
 /** Lines of the fabric's health that show a fault. Some drivers have no summary of them. */
 const badLines: Readonly<Record<string, RegExp>> = {
   bandwidth: /(?<!not )\bdegraded/i,

@@ -8,6 +8,7 @@ import {
   withWholeText,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type GpuStatus, type OpenFault } from "@ringrift/protocol";
+import { nvlinkDomain } from "./fabric.ts";
 import { formatNotes, judgeGpu } from "./gpu.ts";
 import { hasFreeDriver, hasOtherDriver } from "./gpu-absence.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
@@ -114,6 +115,7 @@ function judgeListed(observation: GpuObservation, report: SmiReport): GpuJudgeme
   const calledLost = [...lostBusIds(report.notices), ...gpusCalledLost(observation.run)];
   const { lost, faults } = findLostGpus({ ...observation, calledLost }, present);
   const lostIds = new Set(lost.map(({ status }) => status.busId));
+  const domain = nvlinkDomain(report.gpus.map(({ fabric }) => fabric));
   const counted = `${listed.length} ${listed.length === 1 ? "GPU" : "GPUs"}`;
   const [unchecked] = formatNotes(judged.flatMap(({ verdict }) => verdict.unchecked));
   const ratios = report.gpus.flatMap(({ utilization }) => utilization.value ?? []);
@@ -130,6 +132,7 @@ function judgeListed(observation: GpuObservation, report: SmiReport): GpuJudgeme
         : { reason: unchecked === undefined ? `${counted} healthy` : `${counted} found; ${unchecked}` }),
       details: {
         driverVersion: report.driverVersion,
+        ...(domain && { nvlinkDomain: domain }),
         ...(unchecked && { unchecked }),
         expected: expectedGpus,
         listed: listed.length,

@@ -22,6 +22,12 @@ const nodeHealth = nodeFactsSchema
     lastSeenSeconds: maybeNumber.describe("Time since its last heartbeat."),
     reportAgeSeconds: maybeNumber.describe("Age of its last report."),
     version: z.string(),
+    labelSources: z
+      .record(z.string(), z.string())
+      .optional()
+      .describe(
+        "The source of each discovered label: `slurm`, `kubernetes` or `nvidia-smi`. Other labels are manual.",
+      ),
     retired: statusRetirementSchema.nullable().describe("Null if the node is not retired."),
     // Older servers do not tell them.
     runs: nodeFactsSchema.shape.runs.default([]),

@@ -7,6 +7,7 @@ import type { JobSlowdown } from "./job-slowdown.ts";
 import type { Notification } from "./notification.ts";
 import type { OwnerState } from "./owner-queue.ts";
 import type { RecoveryMemory } from "./recovery.ts";
+import type { TopologyGroup } from "./topology.ts";
 
 const text = z.string().max(1000);
 const count = z.int().min(0);
@@ -92,6 +93,8 @@ export interface LeaderView {
   readonly owners?: OwnerState | undefined;
   /** @internal Only in a whole view, and only if there are any. */
   readonly slowdowns?: readonly JobSlowdown[] | undefined;
+  /** @internal Undefined from an older leader. */
+  readonly topology?: readonly TopologyGroup[] | undefined;
   /** Nodes that are left out of `nodes` because the view came in the cut form of older servers. */
   readonly omitted: number;
   /** False while agents may still be connecting for the first time since the leader started. */

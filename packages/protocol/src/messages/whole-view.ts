@@ -7,6 +7,7 @@ import { clusterScoreSchema, gateDecisionSchema, nodeCountsSchema } from "./lead
 import { notificationSchema } from "./notification.ts";
 import { ownerStateSchema } from "./owner-queue.ts";
 import { drainSchema, recoveryMemorySchema } from "./recovery.ts";
+import { topologyGroupSchema } from "./topology.ts";
 
 const id = z.string().max(200);
 const seconds = z.number().min(0);
@@ -32,6 +33,7 @@ export const leaderViewSchema = z.object({
   returned: z.array(z.tuple([id, seconds])).optional(),
   owners: ownerStateSchema.optional().catch(undefined),
   slowdowns: z.array(jobSlowdownSchema).optional().catch(undefined),
+  topology: z.array(topologyGroupSchema).optional(),
   omitted: z.int().min(0),
   isSettled: z.boolean(),
   nodeListRevision: z.int().min(0).optional(),

@@ -1,6 +1,7 @@
 import type { KubernetesEnv } from "@ringrift/kubernetes-client";
 import { roleStep } from "@ringrift/kubernetes-client/internal";
 import { type Drain, errorText, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
+import type { TopologyLabels } from "@ringrift/protocol/internal";
 import { type ScheduledNode, type SchedulerAdapter, uncached } from "../adapter.ts";
 import type { SchedulerAllocations } from "../allocations/allocation-source.ts";
 import { isSameDrain, nodeChanged } from "../drain-mark.ts";
@@ -8,7 +9,7 @@ import { countJobs, type JobCount, sumJobs, unknownJobs } from "../job-count.ts"
 import { unlessSlow } from "../query-pacing.ts";
 import { missingPermissions, readNode, withApi } from "./api.ts";
 import { cordon, type NodeChange, type NodeVersion, uncordon } from "./cordon.ts";
-import { nodeSchema } from "./node.ts";
+import { nodeSchema, nodeSchemaWith } from "./node.ts";
 import { allocationsOf } from "./node-allocations.ts";
 import { createNodeApi, type NodeApi } from "./node-conditions.ts";
 import { type CacheOptions, ObjectCache } from "./object-cache.ts";
@@ -21,6 +22,7 @@ import {
   listPodsOn,
   readPresence,
 } from "./queries.ts";
+import { topologyReader } from "./topology.ts";
 
 const drainPermissions = ["get nodes", "list nodes", "patch nodes", "list pods"];
 /** The number of drained nodes per poll whose job counts need queries of their own. */
@@ -35,6 +37,7 @@ type CountWorkerJobs = (worker: SlurmWorker, freshness: Freshness) => Promise<Jo
 
 interface KubernetesOptions extends Omit<CacheOptions, "env">, PodRules {
   readonly countWorkerJobs: CountWorkerJobs;
+  readonly topologyLabels?: readonly string[];
 }
 
 export interface KubernetesAdapter extends SchedulerAdapter {
@@ -56,7 +59,14 @@ export function createKubernetes(
 ): KubernetesAdapter {
   const options = { ...defaults, ...given, env };
   const schema = podSchema(options);
-  const nodes = new ObjectCache({ resource: "nodes", fieldSelector: "", schema: nodeSchema }, options);
+  const nodes = new ObjectCache(
+    {
+      resource: "nodes",
+      fieldSelector: "",
+      schema: nodeSchemaWith(topologyReader(options.topologyLabels ?? [])),
+    },
+    options,
+  );
   const pods = new ObjectCache(
     { resource: "pods", fieldSelector: `spec.nodeName!=,${activePods}`, schema },
     options,
@@ -157,6 +167,11 @@ export function createKubernetes(
     };
   }
 
+  async function topology(): Promise<ReadonlyMap<string, TopologyLabels> | null> {
+    if (nodes.watched() === null && (await missingPermissions(env, ["list nodes"])).length > 0) return null;
+    return new Map((await nodes.all()).map((node) => [node.name, node.topology]));
+  }
+
   const nodeNames = async (): Promise<string[]> => [...(await availability()).keys()];
   return {
     scheduler: "kubernetes",
@@ -169,6 +184,7 @@ export function createKubernetes(
     nodeNames,
     presence: (names) => readPresence(env, names),
     allocations,
+    topology,
     look,
     drain: ({ name }, order) => {
       const now = new Date().toISOString().replace(/\.\d+/, "");

@@ -1,4 +1,5 @@
 // core: pure
+import type { TopologyLabels } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import type { ScheduledNode } from "../adapter.ts";
 import { metadataSchema, type NodeVersion, readCordon } from "./cordon.ts";
@@ -29,6 +30,7 @@ export interface KubernetesNode extends ScheduledNode, NodeVersion {
   readonly isLeaving: boolean;
   /** From GPU Feature Discovery. */
   readonly gpuLabels: Readonly<Record<string, string>>;
+  readonly topology: TopologyLabels;
   readonly condition: Condition | null;
 }
 
@@ -46,16 +48,22 @@ const conditionSchema = z.object({
   lastHeartbeatTime: seconds,
 });
 
-export const nodeSchema: z.ZodType<KubernetesNode> = z
-  .object({
-    metadata: metadataSchema,
-    spec: z.object({
-      unschedulable: z.boolean().optional(),
-      taints: z.array(z.object({ key: text })).nullish(),
-    }),
-    status: z.object({ conditions: z.array(conditionSchema).nullish() }),
-  })
-  .transform(({ metadata, spec, status }): KubernetesNode => {
+const nodeObject = z.object({
+  metadata: metadataSchema,
+  spec: z.object({
+    unschedulable: z.boolean().optional(),
+    taints: z.array(z.object({ key: text })).nullish(),
+  }),
+  status: z.object({ conditions: z.array(conditionSchema).nullish() }),
+});
+
+/** For reads that need no topology. */
+export const nodeSchema: z.ZodType<KubernetesNode> = nodeSchemaWith(() => ({}));
+
+export function nodeSchemaWith(
+  topologyOf: (labels: Readonly<Record<string, string>>) => TopologyLabels,
+): z.ZodType<KubernetesNode> {
+  return nodeObject.transform(({ metadata, spec, status }): KubernetesNode => {
     const { name, uid, resourceVersion, labels, deletionTimestamp } = metadata;
     const [ready, own] = ["Ready", conditionType].map((type) =>
       status.conditions?.find((each) => each.type === type),
@@ -74,9 +82,11 @@ export const nodeSchema: z.ZodType<KubernetesNode> = z
       isNotReady,
       isLeaving: deletionTimestamp != null || (spec.taints ?? []).some(({ key }) => removalTaints.has(key)),
       gpuLabels: Object.fromEntries(Object.entries(labels).filter(([key]) => gpuLabel.test(key))),
+      topology: topologyOf(labels),
       condition: own === undefined ? null : conditionOf(own),
     };
   });
+}
 
 function conditionOf(condition: z.infer<typeof conditionSchema>): Condition {
   const { status, reason, message, lastTransitionTime, lastHeartbeatTime } = condition;

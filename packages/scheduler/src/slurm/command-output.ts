@@ -21,13 +21,14 @@ export class CommandFailure extends Error {
 interface CommandOptions {
   readonly env: NodeJS.ProcessEnv;
   readonly signal: AbortSignal;
+  readonly failsOn?: RegExp | undefined;
 }
 
 /** Yields a command's output. Throws if it fails, and as soon as the signal aborts, even if it cannot be killed. */
 export async function* commandOutput(
   command: string,
   args: readonly string[],
-  { env, signal }: CommandOptions,
+  { env, signal, failsOn }: CommandOptions,
 ): AsyncGenerator<Buffer> {
   if (stuck.size >= maxStuck)
     throw new Error(`${stuck.size} earlier commands timed out and cannot be killed`);
@@ -57,6 +58,7 @@ export async function* commandOutput(
     }
     const reason = await failure;
     signal.throwIfAborted();
+    if (failsOn?.test(stderr)) throw new CommandFailure(stderr.trim());
     if (reason !== null)
       throw new CommandFailure(stderr.trim() || (child.exitCode === 1 && stdout) || reason);
   } finally {

@@ -5,8 +5,8 @@ import { CommandFailure, commandOutput } from "./command-output.ts";
 
 const defaultTimeoutMs = 10_000;
 const maxRecordBytes = 16 * 1024 * 1024;
-/** Such as SINFO_PARTITION and SQUEUE_USERS, which hide nodes and jobs. */
-const personalFilter = /^(?:SINFO|SQUEUE)_/;
+/** Such as SINFO_PARTITION and SQUEUE_USERS, which hide nodes and jobs. SLURM_TOPO_LEN truncates lines. */
+const personalFilter = /^(?:SINFO|SQUEUE|SLURM_TOPO)_/;
 
 export interface SlurmCall {
   readonly env: NodeJS.ProcessEnv;
@@ -14,6 +14,8 @@ export interface SlurmCall {
   readonly timeFormat?: string;
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
+  /** Output on stderr that means failure, even with exit code 0. */
+  readonly failsOn?: RegExp;
   /** A command prefix, for example to enter the host's mount namespace. */
   readonly launcher?: readonly string[];
 }
@@ -36,13 +38,13 @@ export async function* slurmRecords(
   commandLine: readonly string[],
   separator: string | null,
 ): AsyncGenerator<string> {
-  const { timeoutMs = defaultTimeoutMs, launcher = [] } = call;
+  const { timeoutMs = defaultTimeoutMs, launcher = [], failsOn } = call;
   const timeout = AbortSignal.timeout(timeoutMs);
   const signal = call.signal === undefined ? timeout : AbortSignal.any([timeout, call.signal]);
   const [command = "", ...args] = [...launcher, ...commandLine];
   try {
     let rest = Buffer.alloc(0);
-    for await (const chunk of commandOutput(command, args, { env: environmentOf(call), signal })) {
+    for await (const chunk of commandOutput(command, args, { env: environmentOf(call), signal, failsOn })) {
       rest = Buffer.concat([rest, chunk]);
       if (separator !== null)
         for (let end = rest.indexOf(separator); end >= 0; end = rest.indexOf(separator)) {

@@ -25,6 +25,7 @@ import {
 import { allocationsOf } from "./node-allocations.ts";
 import { NodeList } from "./node-list.ts";
 import { rebootWarnings } from "./reboot-settings.ts";
+import { readTopology } from "./topology.ts";
 
 /** A resumed node must register again, which takes a second or two. */
 const registration = { attempts: 10, delayMs: 500 } as const;
@@ -146,6 +147,7 @@ export function createSlurm(
     nodeNames: async () => [...(await nodeList.recent(2)).keys()],
     presence,
     allocations,
+    topology: () => readTopology(call),
     look,
     drain: ({ name }, order) =>
       change("update", `nodename=${name}`, "state=drain", `reason=${markedReason(order)}`),

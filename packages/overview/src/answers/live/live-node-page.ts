@@ -9,7 +9,7 @@ import {
   liveNodePageSchemaName,
   type NodeHealth,
 } from "@ringrift/protocol";
-import { setupNote, unmonitoredSources } from "@ringrift/protocol/internal";
+import { labelTexts, setupNote, unmonitoredSources } from "@ringrift/protocol/internal";
 import { namedChecks } from "../first-run/named-checks.ts";
 import { type JobFacts, liveJob } from "./live-home.ts";
 import { liveHost, readingsOf } from "./live-host.ts";
@@ -17,7 +17,7 @@ import { type NeedParts, needOf } from "./live-need.ts";
 
 /** What the page of one node shows of now. */
 export function composeLiveNodePage(node: NodeHealth, parts: NeedParts & JobFacts): LiveNodePage {
-  const { id, role, daemons, labels, version } = node;
+  const { id, role, daemons, version } = node;
   const { alerts, drains, wallSeconds } = parts;
   const faults = joinGpuFaults(node.faults, node.gpus?.length ?? null);
   const counting = faults.filter((fault) => fault.severity !== "info" && !isDrill(fault));
@@ -41,7 +41,7 @@ export function composeLiveNodePage(node: NodeHealth, parts: NeedParts & JobFact
     reasons: faults.length === 0 ? [...node.reasons] : remarks,
     jobs: parts.jobs.filter(isOwn).map((job) => liveJob(job, parts)),
     facts: [
-      ...Object.entries(labels).map((label) => label.join(" ")),
+      ...labelTexts(node, " "),
       ...(typeof driver === "string" ? [`driver ${driver}`] : []),
       ...(version === "" ? [] : [`${role} ${version}`]),
     ],
