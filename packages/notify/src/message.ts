@@ -302,5 +302,6 @@ export function clockTime(seconds: number, now: number, timeZone: string | null)
 }
 
 export function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
+  // A name such as mlx5_4 keeps its case.
+  return /^[a-z]+\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }

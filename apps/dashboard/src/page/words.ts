@@ -35,7 +35,8 @@ export function timeText(seconds: number, now: number = Date.now() / 1000): stri
 }
 
 export function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
+  // A name such as mlx5_4 keeps its case.
+  return /^[a-z]+\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** A number as it is shown, and its unit. */

@@ -1,6 +1,7 @@
 import { alertRowSchema, notificationSchema, type Silence } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { applyProposal, type Proposal, proposalText } from "../decisions/proposal.ts";
+import { readDecisions } from "../decisions/value.ts";
 import { alertRows } from "./alert-rows.ts";
 import { openAlert } from "./alert-step.ts";
 import { down, fault, heard, timeline } from "./alerts.test.kit.ts";
@@ -136,4 +137,20 @@ it("an alert lists only the deliveries that included it", () => {
     [{ receiver: "slack", at: now - 40, state: "told" }],
     [],
   ]);
+});
+
+it.each([
+  [true, { label: "rack=r12" }],
+  [true, { kind: "port_down" }],
+  [true, { node: "a,b,c" }],
+  [false, { node: "a,b" }],
+  [false, { label: "rack=r12", kind: "gpu_lost" }],
+])("a shared incident is silenced only with all firing members: %s for %j", (isSilenced, fields) => {
+  const nodes = ["a", "b", "c", "pending"].map((id) =>
+    heard(id, [fault("port_down", { ageSeconds: id === "pending" ? 0 : 30 })], { labels }),
+  );
+  const time = timeline();
+  time.run(1, () => nodes);
+  const [parent] = alertRows(time.alerts, { ...readDecisions(""), silences: [silence(fields)] }, nodes, now);
+  expect([parent?.kind, parent?.silenced !== null]).toEqual(["shared_fault", isSilenced]);
 });

@@ -107,3 +107,13 @@ it("offers `ringrift drain` where the servers can drain, and a repair only for a
   expect(one.effects.at(-1)).toContain("ringrift repair b");
   expect(adviseOn(notification, [alertOf("a")], nodes, gate, recovery).effects.at(-1)).toBe(evidenceAdvice);
 });
+
+it("describes the members of a shared incident", () => {
+  const parent = alertOf("", { id: "n", node: null, kind: "shared_fault", action: "" });
+  const members = ["a", "b"].map((id) =>
+    alertOf(id, { notification: null, explainedBy: "n", goneSeconds: null }),
+  );
+  const nodes = ["a", "b", "c"].map((id) => node({ id, state: "unhealthy" }));
+  const { effects } = adviseOn({ ...notification, ...parent }, [parent, ...members], nodes, gate);
+  expect(effects[0]).toBe("2 of them are unhealthy.");
+});

@@ -35,7 +35,7 @@ export function isGroupAlert(alert: { readonly kind: string }): boolean {
   return alert.kind === "nodes_down_together" || isSharedFault(alert);
 }
 
-/** The fault kind of a shared incident's members, from a subject such as `port_down:mlx5_4/1@rack=r3`. */
+/** The fault kind of a shared incident's members, from a subject such as `port_down:mlx5_4@rack=r3`. */
 export function memberKindOf(subject: string): string {
   return subject.split(/[:@]/, 1)[0] ?? "";
 }

@@ -145,3 +145,12 @@ it("A list names the worst fault of a node, and says how many more there are", (
     "gpu_lost and 1 more",
   ]);
 });
+
+it("lists a shared incident despite acknowledged members, and a member's own fault beside it", () => {
+  const [port, disk] = [fault("port_down", 900), fault("disk_full")];
+  const members = ["a", "b", "c"].map((id) => alert(id, id, port, { explainedBy: "0", acknowledged }));
+  const nodes = [node("a", port, disk), node("b", port), node("c", port)];
+  const concerns = listConcerns({ nodes, faults: [] }, [alert("0", null, fault("shared_fault")), ...members]);
+  const open = joinIncidents(concerns, now).filter(({ handled }) => handled === null);
+  expect(open.map((cause) => cause.fault.kind).sort()).toEqual(["disk_full", "shared_fault"]);
+});

@@ -1,8 +1,10 @@
 // core: pure
+
 import type { AlertRow } from "../api/alerts.ts";
 import { isDrill } from "../faults/drill.ts";
 import { alertDelaySeconds, type Fault, type OpenFault } from "../faults/fault.ts";
 import { byUrgency } from "../faults/fault-severity.ts";
+import { isSharedFault } from "../faults/shared-fault.ts";
 import type { LinkState, NodeRole, NodeState } from "../health/health.ts";
 import { commonSummary, summaryPattern } from "./common-summary.ts";
 import { isSameFault, joinGpuFaults } from "./joined-faults.ts";
@@ -73,7 +75,8 @@ export function listConcerns({ nodes, faults }: Faulty, alerts: readonly AlertRo
       fault: { ...fault, ...text },
       isNew: id !== null && !hasLasted(fault, alert),
       alert,
-      handled: ifHandled(alert) ?? ifHandled(cause),
+      // Acknowledging its members leaves a shared incident unacknowledged.
+      handled: (isShared({ incident }) && !alert?.silenced ? null : ifHandled(alert)) ?? ifHandled(cause),
       incident,
     };
   };
@@ -83,7 +86,7 @@ export function listConcerns({ nodes, faults }: Faulty, alerts: readonly AlertRo
     const found = own
       .map((fault) => concern(node.id, node.role, fault))
       .filter(({ isNew, fault }) => !isNew || isCountedOutFor(node, fault, own))
-      .sort(byNeed);
+      .sort((a, b) => ownFirst(a, b) || byNeed(a, b));
     const silence = areManySilent ? null : silenceOf(node);
     // An old warning does not explain why nothing is heard of the node.
     if (silence === null || found[0]?.fault.severity === "critical") return found.slice(0, 1);
@@ -191,6 +194,19 @@ function actionPattern({ action, subject }: Fault): string {
 
 function ifHandled(row: AlertRow | null | undefined): AlertRow | null {
   return row == null || (row.acknowledged === null && row.silenced === null) ? null : row;
+}
+
+function isShared({ incident }: Pick<Concern, "incident">): boolean {
+  return incident !== null && isSharedFault(incident);
+}
+
+/** A shared incident is listed through its other nodes, so it must not hide an equally urgent fault of this one. */
+function ownFirst(a: Concern, b: Concern): number {
+  const areEqual =
+    a.fault.severity === b.fault.severity &&
+    a.isNew === b.isNew &&
+    (a.handled === null) === (b.handled === null);
+  return areEqual ? Number(isShared(a)) - Number(isShared(b)) : 0;
 }
 
 function byNeed(a: Concern, b: Concern): number {

@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   isDrill,
   type JobRow,
@@ -9,7 +10,7 @@ import {
   liveNodePageSchemaName,
   type NodeHealth,
 } from "@ringrift/protocol";
-import { labelTexts, setupNote, unmonitoredSources } from "@ringrift/protocol/internal";
+import { isSharedFault, labelTexts, setupNote, unmonitoredSources } from "@ringrift/protocol/internal";
 import { namedChecks } from "../first-run/named-checks.ts";
 import { type JobFacts, liveJob } from "./live-home.ts";
 import { liveHost, readingsOf } from "./live-host.ts";
@@ -29,7 +30,11 @@ export function composeLiveNodePage(node: NodeHealth, parts: NeedParts & JobFact
       own,
     );
     const causes = joinIncidents(concerns, wallSeconds);
-    return causes.map((cause) => needOf(cause, { ...parts, node: () => ({ ...node, faults: [fault] }) }));
+    return causes.map((cause) => ({
+      ...needOf(cause, { ...parts, node: () => ({ ...node, faults: [fault] }) }),
+      // A silence that is created on this page must not match other nodes.
+      ...(isSharedFault(cause.fault) && { node: id }),
+    }));
   });
   const remarks = faults.filter((fault) => !counting.includes(fault)).map(({ summary }) => summary);
   const driver = node.checks.find(({ check }) => check === "gpu")?.details.driverVersion;
