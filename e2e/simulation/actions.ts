@@ -39,6 +39,21 @@ export const actions: Readonly<Record<string, Action>> = {
     for (const [index, host] of hostsFrom(world, step).entries())
       host.inject(faultTypes[step.fault], (step.component + index) % 3);
   }),
+  failSwitch: action(
+    { node, component, gap: fc.constantFrom(0, 0, 10, 70, 130), seconds, broken: fc.constantFrom(0, 0, 1) },
+    (world, { node, component, gap, seconds, broken }) => {
+      const [subject] = faultTypes.portDown.component(component);
+      for (const [index, host] of world.hosts
+        .filter(({ rack }) => rack === world.host(node).rack)
+        .entries()) {
+        after(index * gap, () => host.inject(faultTypes.portDown, component));
+        if (index < broken) continue;
+        after(2 * gap + seconds + 5 * index, () => {
+          for (const fault of host.activeFaults) if (fault.subject === subject) host.clear(fault);
+        });
+      }
+    },
+  ),
   hardwareError: action({ node }, (world, { node }) => world.host(node).inject(faultTypes.memoryError, 0)),
   failUnderLoad: action({ node }, (world, { node }) =>
     Object.assign(world.host(node), { failsUnderLoad: true }),

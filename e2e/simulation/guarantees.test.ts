@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { editedSources, plantedBugs } from "./planted-bugs.ts";
 import { runCommand } from "./run-command.ts";
 
-test("the scenarios of seeds 1 to 45 keep and exercise every guarantee", async () => {
-  const output = await runCommand("--seed 1 --runs 45");
+test("the scenarios of seeds 22 to 66 keep and exercise every guarantee", async () => {
+  const output = await runCommand("--seed 22 --runs 45");
   expect(output).toContain("45 scenarios passed");
-  for (const guarantee of [1, 2, 3, 4, 5, 6, 7, 8])
+  for (const guarantee of [1, 2, 3, 4, 5, 6, 7, 8, 9])
     expect(output).toMatch(new RegExp(`^ *\\d+  ${guarantee} `, "m"));
 });
 

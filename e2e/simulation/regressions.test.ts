@@ -194,3 +194,38 @@ test("jobs that wait for data together share one notification", async () => {
   expect(text.match(/webhook \(new\)/g), text).toHaveLength(1);
   expect(text).toContain("to user1: SLOW");
 });
+
+const failSwitch = (fields: object = {}): Step =>
+  step(0, "failSwitch", { gap: 0, seconds: 500, broken: 0, ...fields });
+const [incident, port] = ["shared_fault", "port_down"];
+const [drain, reboot, undrain] = ["drain of gpu-a", "reboot of gpu-a", "undrain of gpu-a"];
+
+test.each<[string, Step[], string[]]>([
+  ["at once", [failSwitch()], [incident]],
+  ["during planned work", [step(0, "silence", { by: "rack", seconds: 1200 }), failSwitch()], []],
+  ["with one silenced node", [step(0, "silence", { by: "node", seconds: 1200 }), failSwitch()], [incident]],
+  [
+    "before a leader crash",
+    [failSwitch(), step(90, "crashLeader", { how: "killed", seconds: 20 })],
+    [incident],
+  ],
+  ["and one node stays broken", [failSwitch({ broken: 1 })], [incident, port, drain, reboot]],
+  [
+    "port by port",
+    [failSwitch({ gap: 130 })],
+    [port, drain, port, "drain of gpu-b", incident, undrain, "undrain of gpu-b"],
+  ],
+  [
+    "and a node loses a GPU",
+    [failSwitch({ seconds: 1800 }), step(90, "loseGpu")],
+    [incident, "gpu_lost", drain, reboot, undrain],
+  ],
+])("a rack's switch fails %s", async (_, steps, expected) => {
+  const setup = { nodes: 20, recovery: { port_down: "repair", gpu_lost: "repair" } } as const;
+  const tailSeconds = expected.includes("gpu_lost") ? 2100 : 950;
+  const { violation, timeline } = await runScenario({ ...scenario(steps, setup), tailSeconds });
+  const text = timeline.join("\n");
+  expect(violation, text).toBeNull();
+  const effects = text.match(/(?<=webhook \((?:new|grown)\): \w+ )\w+|(?:\w*drain|reboot) of \S+/g) ?? [];
+  expect(effects.toSorted(), text).toEqual(expected.toSorted());
+});

@@ -11,6 +11,7 @@ import { jobOutcomes } from "./guarantees/job-outcomes.ts";
 import { quiet } from "./guarantees/quiet.ts";
 import { resolution } from "./guarantees/resolution.ts";
 import { safeReturn } from "./guarantees/safe-return.ts";
+import { sharedIncidents } from "./guarantees/shared-incidents.ts";
 import { status } from "./guarantees/status.ts";
 import type { Scenario } from "./scenario.ts";
 import { World } from "./world/world.ts";
@@ -25,6 +26,7 @@ export const guarantees: Readonly<Record<string, Guarantee>> = {
   "6 Quiet": quiet,
   "7 Storage handover": handover,
   "8 True job outcomes": jobOutcomes,
+  "9 Shared incidents": sharedIncidents,
 };
 
 const sampleSeconds = 9;

@@ -142,6 +142,16 @@ export const scenarios: fc.Arbitrary<Scenario> = fc.oneof(
     [1, 3],
     [550, 900],
   ),
+  profile(
+    fc
+      .tuple(
+        steps("failSwitch", soon, 1, 1),
+        steps(`failSwitch loseGpu recover startJob cutPower ${muting} ${failovers}`, anyTime, 5),
+      )
+      .map((parts) => parts.flat()),
+    [1, 3],
+    [700, 1100],
+  ),
   profile(repair(all), [1, 1, 3], [450]),
   profile(repair(`pause pause pause pause resume resume repair ${failovers}`), [1, 3], [200, 800]),
   profile(

@@ -65,11 +65,21 @@ export function mentions(text: string, { id }: Host): boolean {
   return new RegExp(`${id}(?![.]\\w)`).test(text);
 }
 
-function faultProblem({ operator }: World, host: Host, fault: Fault): Problem {
+function faultProblem({ operator, hosts }: World, host: Host, fault: Fault): Problem {
   const { type, component } = fault;
+  // An incident outlasts the recovery of its other members by 2 minutes, and longer without a leader.
+  const isShared =
+    hosts.filter((peer) =>
+      peer.faults.some(
+        ({ subject, clearedAt }) =>
+          subject === fault.subject && now() - (clearedAt ?? now()) < bounds.flapping,
+      ),
+    ).length >= 3;
+  const isOfGroup = (kind: string): boolean =>
+    kind === "shared_fault" ? isShared && type.kind === "port_down" : type === outage;
   const isAcknowledged = operator.acknowledgements.some(
     ({ node, kind, at }) =>
-      (node === null ? type === outage : node === host.id && kind === type.kind) &&
+      (node === null ? isOfGroup(kind) : node === host.id && kind === type.kind) &&
       host.faults.some(
         (earlier) =>
           earlier.type.kind === type.kind && earlier.subject === fault.subject && earlier.since <= at,
@@ -85,6 +95,11 @@ function faultProblem({ operator }: World, host: Host, fault: Fault): Problem {
       const isParent =
         text.includes("nodes_down_together") || (text.includes("node_down") && mentions(text, host));
       if (host.absence !== undefined && isParent) return true;
+      if (
+        isShared &&
+        new RegExp(`${component} ${type.text} on .* in (rack ${host.rack}|the cluster)`).test(text)
+      )
+        return true;
       if (!text.includes(type.text.replace(/^needs | \(.*/g, ""))) return false;
       const isCounted = text.includes(" of 8 GPUs");
       return / \d+ more/.test(text) || (mentions(text, host) && (text.includes(component) || isCounted));

@@ -131,6 +131,12 @@ function hasCause(world: World, { node, kind, subject }: NotifiedAlert): boolean
       return hosts.some((host) => wasAway(host, "silent", 4));
     case "nodes_down_together":
       return hosts.filter((host) => wasAway(host, "silent", 4) || wasAway(host, "left", 240)).length >= 2;
+    case "shared_fault":
+      return (
+        hosts.filter(({ faults }) =>
+          faults.some(({ type, component }) => subject.startsWith(`${type.kind}:${component}`)),
+        ).length >= 3
+      );
     case "node_not_back":
       return hosts.some((host) => wasAway(host, "left", 180));
     case "agent_stopped":

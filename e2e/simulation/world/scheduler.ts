@@ -34,6 +34,9 @@ export class SimulatedScheduler {
   operatorTarget: Host | null = null;
   /** The latest one of each host. */
   readonly repairRequests: Map<Host, RepairRequest> = new Map();
+  /** When each host last approved a reboot or started a validation. */
+  readonly repairBegunAt: Map<Host, number> = new Map();
+  readonly #allHosts: readonly Host[];
   readonly #hosts: ReadonlyMap<string, Host>;
   readonly #reasons = new Map<Host, { readonly text: string; readonly since: number }>();
   readonly #changedAt = new Map<Host, number>();
@@ -43,6 +46,7 @@ export class SimulatedScheduler {
     this.#hosts = new Map(
       hosts.flatMap((host) => (host.schedulerName === null ? [] : [[host.schedulerName, host]])),
     );
+    this.#allHosts = hosts;
     this.#environment = environment;
   }
 
@@ -59,7 +63,23 @@ export class SimulatedScheduler {
   }
 
   isInRepair(host: Host): boolean {
-    return this.drainOf(host)?.repairBoot !== undefined || this.manualRepairOf(host) !== undefined;
+    if (this.manualRepairOf(host) !== undefined) return true;
+    return this.drainOf(host)?.repairBoot !== undefined && !this.#isRepairExempt(host);
+  }
+
+  /** A shared incident cancels a repair that has not reached its reboot, but leaves the mark on the drain. */
+  #isRepairExempt(host: Host): boolean {
+    const since = this.changedAt(host);
+    if ((this.repairBegunAt.get(host) ?? 0) >= since) return false;
+    const rack = this.#allHosts.filter(({ rack }) => rack === host.rack);
+    const hadFault = ({ faults }: Host, port: string): boolean =>
+      faults.some(({ subject, clearedAt }) => subject === port && (clearedAt ?? now()) >= since);
+    return (
+      rack.length >= 3 &&
+      host.faults.some(
+        ({ type, subject }) => type.kind === "port_down" && rack.every((peer) => hadFault(peer, subject)),
+      )
+    );
   }
 
   /** Whether the servers may remove the node's drain by themselves. */

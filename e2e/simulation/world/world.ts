@@ -57,6 +57,10 @@ export class World {
     this.ownerReceiver = new SimulatedReceiver("owners", environment);
     this.servers = new Servers({ ...environment, ids, rules, scheduler: this.scheduler, onError });
     this.operator = new Operator(this.servers);
+    this.onEffect((effect) => {
+      if (effect.type === "approval" || effect.type === "validation")
+        this.scheduler.repairBegunAt.set(this.host(effect.node), now());
+    });
     this.onEffect(
       (effect) => effect.type === "boot" && this.scheduler.leaving.delete(this.host(effect.node)),
     );
