@@ -6,7 +6,7 @@ import { type Command, CommanderError, Option } from "commander";
 import { alertTargets } from "../ask/alert-targets.ts";
 import { deleteJson, getAnswer, postJson } from "../ask/client.ts";
 import { findById } from "../ask/id-prefix.ts";
-import { knownNodes } from "../ask/node-names.ts";
+import { filteredNodes, knownNodes } from "../ask/node-names.ts";
 import { byOption } from "../ask/operator-name.ts";
 import { type CommandLine, examples, notice } from "../command-line.ts";
 import { readDuration, readStart, startText } from "../option-value.ts";
@@ -66,6 +66,8 @@ export function addSilence(program: Command, line: CommandLine): void {
         const answer = await line.change(async (server) =>
           silenceListSchema.parse(await postJson("/v1/silences", server, body)),
         );
+        // Only informative: older servers accept the label, but cannot list its nodes.
+        if (label !== undefined) await filteredNodes(line, { node, label }, []).catch(() => undefined);
         for (const warning of answer.warnings ?? []) notice(`warning: ${warning}`);
         line.print({ json: answer, screen: newSilenceText(answer) });
       },
