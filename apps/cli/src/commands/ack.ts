@@ -1,5 +1,5 @@
 import { type AlertRow, alertListSchema, causeOf, RingRiftError } from "@ringrift/protocol";
-import { selectNodes, shellWord } from "@ringrift/protocol/internal";
+import { isSharedFault, selectNodes, shellWord } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { alertTargets } from "../ask/alert-targets.ts";
 import { postJson } from "../ask/client.ts";
@@ -55,7 +55,7 @@ async function acknowledge(
   const names = label === undefined ? words : await targetNodes(line, words, label);
   const { open: alerts, byId, nodeNames, known } = await alertTargets(line, names);
   const nodes = new Set<string | null>(selectNodes(nodeNames, known));
-  const named = [...byId, ...alerts.filter(({ node }) => nodes.has(node))];
+  const named = [...byId, ...alerts.filter(({ node }) => nodes.has(node)), ...incidentsOn(nodes, alerts)];
   if (named.length === 0)
     throw new RingRiftError(`No open alerts on ${label ?? names.join(" ")}.`, { code: "ID_UNKNOWN" });
   const others = same === true ? sameElsewhere(alerts, named, undo) : [];
@@ -67,6 +67,14 @@ async function acknowledge(
   const again =
     same === true ? `--same ${names.map(shellWord).join(" ")}` : [...ids].map(shellWord).join(" ");
   line.print({ json: answer, screen: undo ? undoneText(answer.alerts) : doneText(answer.alerts, again) });
+}
+
+/** The shared incidents whose members are all among these nodes. */
+function incidentsOn(nodes: ReadonlySet<string | null>, alerts: readonly AlertRow[]): readonly AlertRow[] {
+  const byParent = Map.groupBy(alerts, ({ explainedBy }) => explainedBy);
+  return alerts.filter(
+    (alert) => isSharedFault(alert) && byParent.get(alert.id)?.every(({ node }) => nodes.has(node)),
+  );
 }
 
 /** Alerts of other nodes with the same cause that nobody has answered; to undo it, those that were answered together. */

@@ -265,3 +265,17 @@ describe("ringrift silence", () => {
     expect((await run("unsilence", "4f")).stdout).toBe("Silence expired: gpu_slowed on gpu-2.\n");
   });
 });
+
+it.each([
+  ["ack gpu-1", { call: "POST /v1/alerts/port000001/ack" }],
+  ["ack gpu-1 gpu-2", { call: "POST /v1/alerts/port000001,port000002,rack000001/ack" }],
+  ["silence rack000001 --for 1h", { body: { node: "gpu-1,gpu-2", kind: "port_down" } }],
+])("%s during a shared incident covers no other nodes", async (command, request) => {
+  const members = [1, 2].map((n) =>
+    alert(`port00000${n}`, { node: `gpu-${n}`, kind: "port_down", explainedBy: rack.id }),
+  );
+  const alerts = [{ ...rack, kind: "shared_fault", subject: "port_down:mlx5_4@rack=r3" }, ...members];
+  answers["GET /v1/alerts"] = { schema: "ringrift.alerts/1", alerts, timestamp: now };
+  await run(...command.split(" "));
+  expect(asked.at(-1)).toMatchObject(request);
+});
