@@ -22,6 +22,7 @@ import type { ServerConnection } from "./connect-server.ts";
 import { addDashboardRoute } from "./dashboard/dashboard-route.ts";
 import { addOperatorDecisions } from "./decisions/operator-decisions.ts";
 import { addForgetRoute } from "./departures/forget-route.ts";
+import { addFaultHistoryRoute } from "./history/fault-history-route.ts";
 import { addHistoryRoute } from "./history/history-route.ts";
 import { addJoinRoutes } from "./join/join-routes.ts";
 import { addManualRoutes } from "./manual/manual-route.ts";
@@ -153,6 +154,7 @@ export function createServerApp(
     wallSeconds,
   });
   addHistoryRoute(app, { store, lastHour, wallSeconds, budget });
+  addFaultHistoryRoute(app, overview, storage.usage);
   addDaemonRoutes(app, decisionParts);
   addStacksRoute(app, decisionParts);
   startStackSampling(tasks, decisionParts);

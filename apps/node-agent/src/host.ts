@@ -24,6 +24,7 @@ import type { AgentMemory } from "./agent-memory.ts";
 import { createDrills, type Drills } from "./drills.ts";
 import { createHostReport, type HostReport } from "./host-report.ts";
 import { createHostRuns, type HostRuns } from "./host-runs.ts";
+import { InventoryRecorder } from "./inventory-recorder.ts";
 import { OwnDelay } from "./own-delay.ts";
 import { createStageSources, type StageSources } from "./stage-sources.ts";
 
@@ -45,6 +46,8 @@ export class Host extends EventEmitter<HostSignals> {
   readonly delay: OwnDelay;
   readonly #memory: AgentMemory;
   readonly #circuits: Circuits;
+  readonly #nodeId: string;
+  readonly #inventory = new InventoryRecorder();
   readonly #nowSeconds: () => number;
   readonly #stageSources: StageSources;
   /** Whether training pauses while the circuit breaker of a stage is open. */
@@ -57,6 +60,7 @@ export class Host extends EventEmitter<HostSignals> {
     const { log, clock, version, startedAtSeconds } = context;
     const { nowSeconds, wallSeconds } = clock;
     this.#memory = memory;
+    this.#nodeId = nodeId;
     this.#nowSeconds = nowSeconds;
     this.#circuits = new Circuits(thresholds, nodeId, memory.stages.memory());
     this.delay = new OwnDelay(nowSeconds());
@@ -165,6 +169,7 @@ export class Host extends EventEmitter<HostSignals> {
     this.#record(this.#circuits.tick(this.#nowSeconds()));
     this.drills.tick();
     this.runs.findLaunches();
+    this.#recordInventory();
   }
 
   /** Takes what daemons, stages and the agent itself say now into the report. */
@@ -186,6 +191,14 @@ export class Host extends EventEmitter<HostSignals> {
     const done = (): void => answered(this.#nowSeconds());
     stat("/proc").then(done, done);
   };
+
+  #recordInventory(): void {
+    const { report } = this;
+    const driver = report.checks().find(({ check }) => check === "gpu")?.details.driverVersion;
+    const inventory = this.#inventory.next(report.gpus(), driver, report.faults(), this.#nowSeconds());
+    if (inventory !== null)
+      this.emit("event", { name: "GPU_INVENTORY", data: { nodeId: this.#nodeId, ...inventory } });
+  }
 
   #record(events: readonly EventOccurrence[]): void {
     for (const event of events) this.emit("event", event);

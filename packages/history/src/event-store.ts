@@ -5,7 +5,7 @@ export interface EventFilter {
   /** Only those that speak of this node. */
   readonly node?: string | undefined;
   readonly names?: readonly string[] | undefined;
-  readonly exceptName?: string | undefined;
+  readonly exceptName?: string | readonly string[] | undefined;
   /** Only those about alerts of this fault kind. */
   readonly kind?: string | undefined;
   readonly since?: number | undefined;

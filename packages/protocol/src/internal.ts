@@ -28,6 +28,13 @@ export {
   repairAnswerSchema,
 } from "./api/automation.ts";
 export type { ElectionStatus } from "./api/election.ts";
+export {
+  type FaultHistory,
+  faultHistorySchema,
+  faultHistorySchemaName,
+  type GpuHistory,
+  type PastFault,
+} from "./api/fault-history.ts";
 export { type ForgetAnswer, forgetAnswerSchema, forgetSchemaName } from "./api/forget.ts";
 export type { JobArray } from "./api/job-array.ts";
 export type { JobDiagnosis } from "./api/past-jobs.ts";
@@ -102,6 +109,7 @@ export {
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
 export { decodeLabelSets } from "./messages/frame-codec.ts";
+export type { GpuInventory, InventoryGpu } from "./messages/gpu-inventory.ts";
 export type { HistoryState, StoredStart } from "./messages/history-message.ts";
 export type { JobHang } from "./messages/job-hang.ts";
 export {
@@ -225,6 +233,13 @@ export { pendingFaultText } from "./words/concerns.ts";
 export { runOnText } from "./words/drain-text.ts";
 export { describeElection } from "./words/election-text.ts";
 export { rankEnds } from "./words/end-text.ts";
+export {
+  type FaultSection,
+  faultHistoryNotes,
+  faultSections,
+  pastFaultCells,
+} from "./words/fault-history-text.ts";
+export { gpuIdentities } from "./words/gpu-identities.ts";
 export { gpuNumbers } from "./words/gpu-numbers.ts";
 export { jobAliases, jobOwnerOf, jobUser, partialExitText, trainingTone } from "./words/job-text.ts";
 export { labelTexts } from "./words/label-text.ts";

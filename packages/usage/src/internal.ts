@@ -5,7 +5,7 @@ export { hourOf, hourSeconds } from "./ledger/periods.ts";
 export { type BlockStore, UsageRecorder } from "./recorder.ts";
 export type { UsageQuery } from "./report/selection.ts";
 export { usageCsv } from "./report/usage-csv.ts";
-export { usageReport } from "./report/usage-report.ts";
+export { offenderEvidence, usageReport } from "./report/usage-report.ts";
 export type { NodeSample, Sample } from "./sample/sample.ts";
 export { sampleNodes } from "./sample/sample-nodes.ts";
 export { BufferedBlocks } from "./store/buffered-blocks.ts";

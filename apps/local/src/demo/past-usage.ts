@@ -6,9 +6,14 @@ import { outcomesOf, pastJobPlans, runningJobPlan } from "./past-jobs.ts";
 const weekHours = 7 * 24 + 1;
 const stepHours = 1 / 6;
 const xid = { name: "Xid 79", isDiagnosed: true };
+/** The event history has the same ones. */
+export const gpuLosses: readonly { nodes: string[]; hoursAgo: number; hours: number }[] = [
+  { nodes: ["gpu-11"], hoursAgo: 140, hours: 29 },
+  { nodes: ["gpu-11"], hoursAgo: 70, hours: 20 },
+  { nodes: ["gpu-11"], hoursAgo: 3, hours: 7 / 6 },
+];
 const outages = [
-  { nodes: ["gpu-11"], hoursAgo: 140, hours: 29, cause: xid },
-  { nodes: ["gpu-11"], hoursAgo: 70, hours: 20, cause: xid },
+  ...gpuLosses.map((loss) => ({ ...loss, cause: xid })),
   {
     nodes: ["gpu-05", "gpu-06", "gpu-07", "gpu-08"],
     hoursAgo: 19,
@@ -16,7 +21,6 @@ const outages = [
     cause: { name: "Node down", isDiagnosed: false },
   },
   { nodes: ["gpu-09"], hoursAgo: 7.5, hours: 0.4, cause: { name: "Disk full", isDiagnosed: true } },
-  { nodes: ["gpu-11"], hoursAgo: 3, hours: 1.2, cause: xid },
 ];
 const salloc = { kind: "slurm", id: "87990", name: "interactive", user: "research" } as const;
 

@@ -2,13 +2,14 @@ import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createSqliteStore, EventLog, type HistoryMinute, type SqliteStore } from "@ringrift/history";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { createGpus, inventoryOf } from "../training-host/gpus.ts";
 import { outcomesOf, pastJobPlans } from "./past-jobs.ts";
-import { writePastUsage } from "./past-usage.ts";
+import { gpuLosses, writePastUsage } from "./past-usage.ts";
 import { type Doing, pastValues } from "./past-values.ts";
 
 const minutes = 24 * 60;
 
-/** Something that went wrong yesterday. */
+/** Something that went wrong in the last week. */
 interface Outage {
   readonly hoursAgo: number;
   readonly minutes: number;
@@ -18,7 +19,18 @@ interface Outage {
   readonly fault: Fault;
 }
 
+const lostBusId = "0000:12:00.0";
+
 const outages: readonly Outage[] = [
+  ...gpuLosses.map(
+    ({ nodes, hoursAgo, hours }): Outage => ({
+      hoursAgo,
+      minutes: hours * 60,
+      nodes,
+      doing: "rests",
+      fault: createFault("gpu_lost", `gpu:${lostBusId}`, "GPU 2 fell off the bus (Xid 79)"),
+    }),
+  ),
   {
     hoursAgo: 19,
     minutes: 42,
@@ -33,13 +45,6 @@ const outages: readonly Outage[] = [
     doing: "rests",
     fault: createFault("disk_full", "mount:/scratch", "/scratch is full: 0 of 7.0 TiB free"),
   },
-  {
-    hoursAgo: 3,
-    minutes: 70,
-    nodes: ["gpu-11"],
-    doing: "rests",
-    fault: createFault("gpu_lost", "gpu:0000:12:00.0", "GPU 2 fell off the bus (Xid 79)"),
-  },
 ];
 
 /** Writes a month's history into the file of a server that has not started yet, so that the page has something to show. */
@@ -51,7 +56,7 @@ export async function writeYesterday(
   mkdirSync(dirname(path), { recursive: true });
   const store = createSqliteStore({ path, onProblem: (problem) => console.error(problem) });
   const now = Math.floor(Date.now() / 60_000) * 60;
-  await writeEvents(store, now);
+  await writeEvents(store, now, gpusPerNode);
   for (let ago = 30 * minutes, count = 1; ago > 0; ago -= gapAt(ago), count += 1) {
     store.addMinute(minuteOf(now, ago, nodes, gpusPerNode));
     // The store holds only a few minutes that are not written yet. It answers this once all are.
@@ -90,11 +95,12 @@ function minuteOf(now: number, ago: number, nodes: readonly string[], gpusPerNod
   return { time, cluster, nodes, nodeValues };
 }
 
-async function writeEvents(store: SqliteStore, now: number): Promise<void> {
-  let time = now - minutes * 60;
+async function writeEvents(store: SqliteStore, now: number, gpusPerNode: number): Promise<void> {
+  let time = now - 7 * minutes * 60;
   const log = new EventLog({ emitter: "server-1", start: time * 1000, store, wallSeconds: () => time });
   await log.open();
-  for (const [index, { hoursAgo, minutes: long, nodes, fault }] of outages.entries()) {
+  const oldestFirst = outages.toSorted((a, b) => b.hoursAgo - a.hoursAgo);
+  for (const [index, { hoursAgo, minutes: long, nodes, fault }] of oldestFirst.entries()) {
     const { kind, subject, severity, summary, action } = fault;
     const [nodeId = ""] = nodes;
     const alert = {
@@ -103,6 +109,18 @@ async function writeEvents(store: SqliteStore, now: number): Promise<void> {
       ...{ kind, subject, severity, summary, action, returns: 0 },
     };
     time = now - hoursAgo * 3600;
+    if (kind === "gpu_lost") {
+      log.record(
+        { name: "GPU_INVENTORY", data: { nodeId, ...inventoryOf(createGpus(nodeId, gpusPerNode)) } },
+        time,
+        "0.1",
+      );
+      log.record(
+        { name: "GPU_ERROR", data: { nodeId, gpu: lostBusId, xid: 79, severity, reason: summary, action } },
+        time,
+        "0.1",
+      );
+    }
     log.record({ name: "ALERT_FIRING", data: { ...alert, durationSeconds: 10 } }, time, "0.1");
     time += long * 60;
     log.record({ name: "ALERT_RESOLVED", data: { ...alert, durationSeconds: long * 60 } }, time, "0.1");

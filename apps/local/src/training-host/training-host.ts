@@ -191,6 +191,12 @@ export class TrainingHost {
     this.#answer();
   }
 
+  /** A new UUID simulates a replacement, which also has a new serial number. */
+  changeGpu(index: number, change: Partial<Pick<Gpu, "uuid" | "values">>): void {
+    Object.assign(this.gpus[index] ?? {}, change);
+    this.#answer();
+  }
+
   /** The link of mlx5_0. */
   setFirstPort(isUp: boolean): void {
     setInfinibandPorts(this.#tree, 1, isUp);

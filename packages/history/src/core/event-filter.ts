@@ -8,7 +8,7 @@ export function fitsFilter({ name, time, data }: RecordedEvent, filter: EventFil
   return (
     (node === undefined || data.nodeId === node) &&
     (names === undefined || names.includes(name)) &&
-    name !== filter.exceptName &&
+    ![filter.exceptName].flat().includes(name) &&
     (filter.kind === undefined || data.kind === filter.kind) &&
     (since === undefined || time >= since) &&
     (until === undefined || time <= until)

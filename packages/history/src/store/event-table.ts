@@ -163,7 +163,7 @@ export function queryStep(
   const isForward = after !== undefined;
   const common: Conditions = [
     [`node = ${wordId}`, node],
-    [`name is not ${wordId}`, exceptName],
+    ...[exceptName].flat().map((name) => [`name is not ${wordId}`, name] as const),
     ["data ->> 'kind' = ?", kind],
     ["time >= ?", since],
     ["time <= ?", until],

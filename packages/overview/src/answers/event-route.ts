@@ -50,8 +50,8 @@ export function addEventRoute(app: EndpointsApp, { events, identity, withCauses 
       // Before that it is not known which event was the last one.
       await events.opened;
       const names = name?.split(",").filter((one) => one !== "");
-      // `JOB_ENDED` reports the same end.
-      const ofNames = names?.length ? { names } : { exceptName: "JOB_OUTCOME" };
+      // `JOB_ENDED` reports the same end, and an inventory is no incident.
+      const ofNames = names?.length ? { names } : { exceptName: ["JOB_OUTCOME", "GPU_INVENTORY"] };
       const asked = { after, since, until, node, ...ofNames, limit };
       if (context.req.header("accept")?.includes("text/event-stream") !== true) {
         const list = await listEvents(events, { ...asked, signal: context.req.raw.signal });

@@ -3,6 +3,7 @@ import { faultSeverities } from "../faults/fault-severity.ts";
 import { RingRiftError } from "../health/errors.ts";
 import { circuitStates, nodeStates } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
+import { gpuInventorySchema } from "./gpu-inventory.ts";
 import type { RecordedEvent } from "./history-message.ts";
 import { jobHangSchema } from "./job-hang.ts";
 import { jobEndedSchema, jobOutcomeSchema } from "./job-outcome.ts";
@@ -138,6 +139,8 @@ export const eventSchemas = {
     /** When the kernel wrote it, seconds since 1970. */
     at: z.number().optional(),
   }),
+  /** Which GPU is in which slot. Event lists omit it unless it is requested by name. */
+  GPU_INVENTORY: gpuInventorySchema.extend({ nodeId: id }),
   /** All ranks of a job on this node have ended. */
   JOB_ENDED: jobEndedSchema,
   /** The full record from which `JOB_ENDED` is derived. Event lists omit it unless it is requested by name. */

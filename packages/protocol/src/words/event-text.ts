@@ -103,6 +103,8 @@ export function occurrenceText(
       return `${data.daemon}: ${data.reason}`;
     case "GPU_ERROR":
       return data.reason.includes(data.gpu) ? data.reason : `${data.reason} (GPU ${data.gpu})`;
+    case "GPU_INVENTORY":
+      return `GPU serial numbers: ${data.gpus.map(({ serial }) => serial ?? "unknown").join(", ")}`;
     case "JOB_ENDED":
     case "JOB_OUTCOME":
       // The job may still be running on other nodes.

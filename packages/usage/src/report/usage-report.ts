@@ -5,7 +5,7 @@ import {
   usageSchemaName,
   type Verdict,
 } from "@ringrift/protocol/internal";
-import { isDay } from "../ledger/periods.ts";
+import { isDay, roundBoundary } from "../ledger/periods.ts";
 import { overflowKey, sumOf } from "../ledger/rows.ts";
 import { overflowGuard } from "../store/overflow-guard.ts";
 import { rankKeys, readRanked } from "../store/ranking.ts";
@@ -55,6 +55,20 @@ export function usageReport(store: UsageStore, query: UsageQuery): Promise<Usage
       timestamp: now,
     };
   }, query.signal);
+}
+
+/** Why a report that ends now lists this node as a repeat offender; otherwise null. @throws RingRiftError */
+export async function offenderEvidence(
+  store: UsageStore,
+  node: string,
+  now: number,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const nodes = await store.query(
+    (reader) => nodeFailures(store, reader, roundBoundary(now, now), now),
+    signal,
+  );
+  return findRepeatOffenders(nodes).find((offender) => offender.node === node)?.evidence ?? null;
 }
 
 async function tableOf(

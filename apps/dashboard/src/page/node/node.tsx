@@ -27,7 +27,7 @@ import { Page } from "../pages/page.tsx";
 import { SilenceNodeButton } from "../respond.tsx";
 import { SetupNoteBanner } from "../setup-note.tsx";
 import { Curves } from "./curves.tsx";
-import { GpuInventory } from "./gpu-inventory.tsx";
+import { FaultHistoryCards } from "./fault-history.tsx";
 import { RepairCard } from "./repair.tsx";
 import { RepairButton } from "./repair-button.tsx";
 import { ValidateButton } from "./validate-button.tsx";
@@ -112,7 +112,9 @@ function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.E
           <GpuRows host={host} jobs={jobs} recent={recent} />
         </section>
       )}
-      <GpuInventory page={page} />
+      {page.isAgent && (
+        <FaultHistoryCards page={page} revision={alerts.map((alert) => alert.id + alert.state).join()} />
+      )}
       {page.isAgent && <Curves page={page} recent={recent} alerts={alerts} problem={past.problem} />}
       {!isCurrent && maintenanceCards}
       {daemons.length > 0 && (

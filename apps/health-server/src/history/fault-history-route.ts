@@ -1,0 +1,88 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import type { Overview } from "@ringrift/overview";
+import { unknownNode } from "@ringrift/overview/internal";
+import type { AlertRow } from "@ringrift/protocol";
+import {
+  faultHistorySchema,
+  faultHistorySchemaName,
+  gpuIdentities,
+  isShareable,
+} from "@ringrift/protocol/internal";
+import { offenderEvidence, type UsageStore } from "@ringrift/usage/internal";
+import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";
+import { groupFaults, type HistoryAlert } from "./fault-history.ts";
+
+const periodSeconds = 365 * 86_400;
+const maxEvents = 2000;
+/** A slow usage database must not hide the faults. */
+const usageTimeoutMs = 2000;
+const noUsage = "Job failures are not included: the usage database is busy or unavailable.";
+
+export function addFaultHistoryRoute(app: EndpointsApp, overview: Overview, usage: UsageStore): void {
+  const { events } = overview;
+  const addRoute = routeAdder(app, "cluster", {
+    NODE_UNKNOWN: { status: 404, title: "Node not found" },
+    default: { status: 503, title: "History unavailable" },
+  });
+  addRoute("GET /v1/nodes/:id/faults", {
+    does: "Returns a node's faults of the last year by GPU serial number, also if it is offline or forgotten.",
+    role: "viewer",
+    parameters: { id: "Node ID." },
+    answers: {
+      200: faultHistorySchema,
+      404: "Node not found.",
+      503: "The history is currently unavailable.",
+    },
+    handle: async (
+      { id },
+      {
+        req: {
+          raw: { signal },
+        },
+      },
+    ) => {
+      await events.opened;
+      const now = overview.wallSeconds();
+      const start = now - periodSeconds;
+      const node = overview.node(id);
+      const firing = (overview.alerts() ?? []).filter(
+        (alert) => alert.node === id && alert.state === "firing",
+      );
+      const [resolved, evidence, ...lists] = await Promise.all([
+        readResolvedAlerts(events, start, { node: id }),
+        node?.retired === null
+          ? Promise.race([
+              offenderEvidence(usage, id, now, signal).catch(() => undefined),
+              sleep(usageTimeoutMs, undefined, { ref: false }),
+            ])
+          : null,
+        ...["GPU_INVENTORY", "GPU_ERROR"].map((name) =>
+          events.query({ node: id, names: [name], since: start, limit: maxEvents + 1, signal }),
+        ),
+      ]);
+      const alerts = historyAlerts([...firing, ...resolved.rows]);
+      const records = lists.flat();
+      if (node === null && alerts.length + records.length === 0) throw unknownNode(id, overview.identity);
+      const times = [...alerts.map(({ since }) => since), ...records.map(({ time }) => time)];
+      const incomplete = [resolved.incomplete, evidence === undefined && noUsage].filter(Boolean).join(" ");
+      return {
+        schema: faultHistorySchemaName,
+        since: Math.max(start, Math.min(events.coverage.recordedSince(), ...times)),
+        ...groupFaults(alerts, records, gpuIdentities(node?.gpus ?? [])),
+        repeatOffender: evidence ?? null,
+        truncated: resolved.truncated || lists.some(({ length }) => length > maxEvents),
+        ...(incomplete !== "" && { incomplete }),
+      };
+    },
+  });
+}
+
+/** An alert that another one of the same node explains is not part of a shared incident. */
+function historyAlerts(rows: readonly AlertRow[]): HistoryAlert[] {
+  const byId = new Map(rows.map((row) => [row.id, row]));
+  return Array.from(byId.values(), (row) => ({
+    ...row,
+    isShared: isShareable(row.kind) && row.explainedBy !== null && !byId.has(row.explainedBy),
+  }));
+}
