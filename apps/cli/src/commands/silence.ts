@@ -60,14 +60,14 @@ export function addSilence(program: Command, line: CommandLine): void {
         const what = isGiven
           ? { node: await nodeMatcher(line, node), kind, label }
           : await named(line, words);
+        // Only informative: older servers accept the label, but cannot list its nodes.
+        if (label !== undefined) await filteredNodes(line, { node, label }, []).catch(() => undefined);
         // With an id of ours, a second server that is asked makes no second silence.
         const id = crypto.randomUUID().slice(0, 8);
         const body = { id, ...what, by, reason, from, durationSeconds: options.for };
         const answer = await line.change(async (server) =>
           silenceListSchema.parse(await postJson("/v1/silences", server, body)),
         );
-        // Only informative: older servers accept the label, but cannot list its nodes.
-        if (label !== undefined) await filteredNodes(line, { node, label }, []).catch(() => undefined);
         for (const warning of answer.warnings ?? []) notice(`warning: ${warning}`);
         line.print({ json: answer, screen: newSilenceText(answer) });
       },
