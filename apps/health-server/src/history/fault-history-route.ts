@@ -49,7 +49,8 @@ export function addFaultHistoryRoute(app: EndpointsApp, overview: Overview, usag
       const firing = (overview.alerts() ?? []).filter(
         (alert) => alert.node === id && alert.state === "firing",
       );
-      const [resolved, evidence, ...lists] = await Promise.all([
+      const [oldest, resolved, evidence, ...lists] = await Promise.all([
+        events.query({ node: id, after: 0, limit: 1, signal }),
         readResolvedAlerts(events, start, { node: id }),
         node?.retired === null
           ? Promise.race([
@@ -64,11 +65,11 @@ export function addFaultHistoryRoute(app: EndpointsApp, overview: Overview, usag
       const alerts = historyAlerts([...firing, ...resolved.rows]);
       const records = lists.flat();
       if (node === null && alerts.length + records.length === 0) throw unknownNode(id, overview.identity);
-      const times = [...alerts.map(({ since }) => since), ...records.map(({ time }) => time)];
+      const times = [...alerts.map(({ since }) => since), ...[...oldest, ...records].map(({ time }) => time)];
       const incomplete = [resolved.incomplete, evidence === undefined && noUsage].filter(Boolean).join(" ");
       return {
         schema: faultHistorySchemaName,
-        since: Math.max(start, Math.min(events.coverage.recordedSince(), ...times)),
+        since: Math.max(start, Math.min(now, ...times)),
         ...groupFaults(alerts, records, gpuIdentities(node?.gpus ?? [])),
         repeatOffender: evidence ?? null,
         truncated: resolved.truncated || lists.some(({ length }) => length > maxEvents),

@@ -32,7 +32,7 @@ export interface GpuHistory extends Shape<typeof gpuHistory> {}
 
 export const faultHistorySchemaName = "ringrift.fault-history/1";
 export const faultHistorySchema = answer("FaultHistory", faultHistorySchemaName, {
-  since: z.number().describe("Start of the period covered."),
+  since: z.number().describe("Start of the period covered: the node's oldest stored event."),
   driver: z.string().nullable().describe("The last known driver version."),
   gpus: z.array(gpuHistory).describe("The installed GPUs, and earlier ones that had faults."),
   other: z.object(faults).describe("Faults that belong to no single GPU."),
