@@ -219,6 +219,23 @@ export const suites: readonly Suite[] = [
     needs: ["root", "munged", "slurmctld", "slurmd", "srun", "Kubernetes", "etcd", "openssl"],
   },
   {
+    name: "topology",
+    tier: "full",
+    include: platform("topology-*"),
+    needs: [
+      "root",
+      "munged",
+      "slurmctld",
+      "slurmd",
+      "patchelf",
+      "Slurm 24.11",
+      "Kubernetes",
+      "etcd",
+      "openssl",
+    ],
+  },
+  { name: "fault-history", tier: "full", include: platform("fault-history"), needs: [] },
+  {
     name: "pods",
     tier: "full",
     include: platform("pods pods-*"),
