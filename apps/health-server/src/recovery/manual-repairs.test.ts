@@ -64,6 +64,17 @@ it("restores an earlier drain that Slurm dropped at its reboot timeout", async (
   ]);
 });
 
+it("waits for planned maintenance to end before it returns the node", async () => {
+  const server = await serverWithFault("");
+  await repair(server);
+  await server.request("POST", "silences", { node: "gpu-1", durationSeconds: 3600, endsWithDrain: true });
+  await finish(server);
+  await server.tick(600, 4);
+  expect([latest(server)?.state, server.slurm.isDrained("gpu-1")]).toEqual(["running", true]);
+  await server.tick(600, 4);
+  expect(latest(server)?.state).toBe("completed");
+});
+
 it("does not reboot again when it continues an automatic repair", async () => {
   const server = await serverWithFault();
   await server.tick(10, 8);

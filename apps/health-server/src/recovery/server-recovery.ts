@@ -76,6 +76,7 @@ export class ServerRecovery {
       recoveryOf(rules(), kind, () => overview.orchestrator.getNodeHealth(node));
     const options: LeaderRepairsOptions = {
       ...links,
+      cluster: this.#plannedWork.cluster(),
       limits,
       nowSeconds: context.clock.nowSeconds,
       wallSeconds: context.clock.wallSeconds,
@@ -99,11 +100,7 @@ export class ServerRecovery {
       ...options,
       onFailure: () => this.#tasks.get(task)?.reportFailure(),
     });
-    this.#recovery = new LeaderRecovery({
-      ...optionsFor("drains"),
-      cluster: this.#plannedWork.cluster(),
-      pollSeconds: parts.pollSeconds,
-    });
+    this.#recovery = new LeaderRecovery({ ...optionsFor("drains"), pollSeconds: parts.pollSeconds });
     overview.setUnknownDrains((node) => this.#recovery.mayHaveDrained(node));
     this.#manual = { ...options, mesh, overview, onChange: () => this.#recovery.lookSoon() };
     let requests = "";

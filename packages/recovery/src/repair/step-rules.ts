@@ -64,6 +64,7 @@ export const stepRules: Readonly<Record<RepairStepName, (facts: StepFacts) => St
   validate: judgeValidation,
   undrain: (facts) =>
     inspectionHold(facts) ??
+    plannedWork(facts) ??
     lostContact(facts) ??
     waitFor(
       facts,
@@ -170,6 +171,12 @@ function healthProblem(node: RecoveryNode): string | null {
   return fault === undefined
     ? "The node's checks have not passed yet."
     : `The node has a fault: ${fault.summary}.`;
+}
+
+/** Not `waiting`, which would time out. */
+function plannedWork({ node }: StepFacts): StepVerdict | null {
+  const detail = "The node stays drained until the silence for its planned maintenance ends.";
+  return node.hasPlannedWork ? { state: "running", detail } : null;
 }
 
 function inspectionHold({ node }: StepFacts): StepVerdict | null {
