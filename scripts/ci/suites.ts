@@ -188,7 +188,7 @@ export const suites: readonly Suite[] = [
     name: "slurm",
     tier: "full",
     include: platform(
-      "recovery repair inspection-hold slurm-site slurm-departures drain-page whose-work local-validation-slurm usage-slurm",
+      "recovery repair manual-repair inspection-hold slurm-site slurm-departures drain-page whose-work local-validation-slurm usage-slurm",
     ),
     needs: [
       "root",

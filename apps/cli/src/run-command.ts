@@ -33,6 +33,7 @@ import { addNodes } from "./commands/nodes.ts";
 import { addNotify } from "./commands/notify.ts";
 import { addPipeline } from "./commands/pipeline.ts";
 import { addDemo, addServices, addStart } from "./commands/programs.ts";
+import { addRepair } from "./commands/repair.ts";
 import { addResources } from "./commands/resources.ts";
 import { addRetire, addUnretire } from "./commands/retire.ts";
 import { addRevoke } from "./commands/revoke.ts";
@@ -70,6 +71,7 @@ const commandGroups = {
     addDrain,
     addUndrain,
     addValidate,
+    addRepair,
     addAutomation,
     addRetire,
     addUnretire,

@@ -164,7 +164,7 @@ export {
   repairStallSeconds,
   repairSteps,
 } from "./messages/repair.ts";
-export { asRepairDrain, isManagedDrain } from "./messages/repair-drain.ts";
+export { asRepairDrain, isManagedDrain, manualRepairMark } from "./messages/repair-drain.ts";
 export {
   firstVersionWithUpdates,
   nextReportChain,

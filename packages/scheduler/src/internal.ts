@@ -6,5 +6,5 @@ export { markedReason, readReason } from "./drain-mark.ts";
 export { type NodeRef, SchedulerInventory, type SchedulerReader } from "./inventory.ts";
 export type { Condition } from "./kubernetes/node.ts";
 export type { NodeApi, NodeEvent, NodeRequests } from "./kubernetes/node-conditions.ts";
-export { drainFingerprint, isForeignDrain, manualRepairMark } from "./manual-repair.ts";
+export { drainFingerprint, isForeignDrain } from "./manual-repair.ts";
 export { isSlurmReason } from "./slurm/node.ts";

@@ -1,10 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Drain } from "@ringrift/protocol";
-import type { ManualRepair } from "@ringrift/protocol/internal";
+import { type ManualRepair, manualRepairMark } from "@ringrift/protocol/internal";
 import { isSlurmReason } from "./slurm/node.ts";
-
-/** Starts the reason of a drain that a manual repair has created. Released servers read it as a manual drain. */
-export const manualRepairMark = "ringrift-manual-repair";
 
 /** Whether an operator, the scheduler or another tool drained the node, for a purpose that a repair does not end. */
 export function isForeignDrain({ alert, reason }: Drain): boolean {

@@ -206,7 +206,8 @@ function refusal(url: URL, status: number, body: string): RingRiftError {
       },
     );
   }
-  if (status === 404) return new RingRiftError(detail ?? `${url.href} was not found.`, { code: "NOT_FOUND" });
+  if (status === 404)
+    return new RingRiftError(detail ?? `${url.href} was not found.`, { code: "NOT_FOUND", cause: code });
   // Another server may be able to answer.
   if (detail !== null)
     return new RingRiftError(detail, { code: status === 503 ? "NOT_NOW" : "REFUSED", cause: code });

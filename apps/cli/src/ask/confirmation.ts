@@ -25,3 +25,20 @@ export async function confirmAnyway(what: string, verb: string): Promise<void> {
   if (!/^y(es)?$/i.test(answer.trim()))
     throw new RingRiftError("No changes were made.", { code: "NOT_CONFIRMED" });
 }
+
+type NodeRequest = (node: string, body: object) => Promise<unknown>;
+
+/** Asks when the server requires confirmation, and applies the answer to the rest of the batch. */
+export function confirmingOnce(post: NodeRequest, verb: string, isConfirmed: boolean = false): NodeRequest {
+  let confirmed = isConfirmed;
+  return async (node, body) => {
+    try {
+      return await post(node, { ...body, confirmed });
+    } catch (error) {
+      if (confirmed || !(error instanceof RingRiftError) || error.cause !== "MANY_DRAINED") throw error;
+      await confirmAnyway(error.message, verb);
+      confirmed = true;
+      return await post(node, { ...body, confirmed });
+    }
+  };
+}

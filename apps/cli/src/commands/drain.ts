@@ -3,14 +3,13 @@ import {
   type DrainAnswer,
   drainAnswerSchema,
   drainAnswerText,
-  RingRiftError,
   type SilenceList,
   silenceListSchema,
 } from "@ringrift/protocol";
 import { isManagedDrain, problemText } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
-import { confirmAnyway } from "../ask/confirmation.ts";
+import { confirmingOnce } from "../ask/confirmation.ts";
 import { type LabelOption, labelOption } from "../ask/node-label.ts";
 import { byOption } from "../ask/operator-name.ts";
 import { schedulerRequests } from "../ask/scheduler-requests.ts";
@@ -73,18 +72,9 @@ function readSilence(text: string): number {
 /** The silence comes last, so that it never covers a node that still accepts jobs. */
 async function drainNodes(line: CommandLine, words: readonly string[], options: Options): Promise<void> {
   const { reason = plannedReason, by, label, silence } = options;
-  const post = schedulerRequests(line, "drain");
-  let confirmed = options.yes === true;
-  const drain = async (node: string, others: readonly string[]): Promise<DrainAnswer> => {
-    try {
-      return drainAnswerSchema.parse(await post(node, { reason, by, confirmed, others }));
-    } catch (error) {
-      if (confirmed || !(error instanceof RingRiftError) || error.cause !== "MANY_DRAINED") throw error;
-      await confirmAnyway(error.message, "Drain");
-      confirmed = true;
-      return await drain(node, []);
-    }
-  };
+  const post = confirmingOnce(schedulerRequests(line, "drain"), "Drain", options.yes);
+  const drain = async (node: string, others: readonly string[]): Promise<DrainAnswer> =>
+    drainAnswerSchema.parse(await post(node, { reason, by, others }));
   const drained: DrainAnswer[] = [];
   let isSilenceDue = silence !== undefined;
   const after = async (): Promise<object> => {

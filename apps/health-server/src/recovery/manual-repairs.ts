@@ -3,10 +3,16 @@ import type { ServerMesh } from "@ringrift/mesh/internal";
 import { applyProposal, type Proposal, proposalText } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
 import { type Drain, type NodeHealth, RingRiftError } from "@ringrift/protocol";
-import { type ManualRepair, problemText, type RepairAnswer, shellWord } from "@ringrift/protocol/internal";
+import {
+  type ManualRepair,
+  manualRepairMark,
+  problemText,
+  type RepairAnswer,
+  shellWord,
+} from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "@ringrift/recovery";
 import { planManualRepair } from "@ringrift/recovery/internal";
-import { drainFingerprint, manualRepairMark, type NodeRef } from "@ringrift/scheduler/internal";
+import { drainFingerprint, type NodeRef } from "@ringrift/scheduler/internal";
 import { assertAgent, propose } from "../decisions/proposals.ts";
 import { type DrainRouteParts, nodeToChange } from "./drain-routes.ts";
 

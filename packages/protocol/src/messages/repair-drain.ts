@@ -1,6 +1,9 @@
 // core: pure
 import type { Drain } from "./recovery.ts";
 
+/** Starts the reason of a drain that a manual repair has created. Released servers read it as a manual drain. */
+export const manualRepairMark = "ringrift-manual-repair";
+
 /** The drain as the repair steps see it: a manual repair's ID and boot take the place of the scheduler's mark. */
 export function asRepairDrain(drain: Drain): Drain {
   const { manualRepair } = drain;

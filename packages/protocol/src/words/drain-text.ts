@@ -2,6 +2,7 @@
 
 import type { DrainAnswer } from "../api/drains.ts";
 import type { Drain, Scheduler } from "../messages/recovery.ts";
+import { manualRepairMark } from "../messages/repair-drain.ts";
 import { shellWord } from "../untrusted/shell-word.ts";
 
 export const schedulerNames: Readonly<Record<Scheduler, string>> = {
@@ -15,12 +16,16 @@ export const schedulerNames: Readonly<Record<Scheduler, string>> = {
  * @param timeText Writes a time, in seconds since 1970, as the reader has it.
  */
 export function drainText(drain: Drain, timeText: (seconds: number) => string): string {
-  const { scheduler, by, reason, since, alert } = drain;
+  const { scheduler, by, since, alert } = drain;
+  const isForRepair = drain.reason.startsWith(manualRepairMark);
+  const reason = isForRepair
+    ? drain.reason.slice(manualRepairMark.length).replace(/^[ :]+/, "")
+    : drain.reason;
   if (drain.state !== undefined) return downText(drain, drain.state, timeText);
   const who = alert !== null ? " by RingRift Health" : by === "" ? "" : ` by ${by}`;
   const when = since === null ? "" : ` at ${timeText(since)}`;
   const why = alert !== null || reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
-  const purpose = drain.repairBoot === undefined ? "" : " for an automatic repair";
+  const purpose = isForRepair ? " for a manual repair" : drain.repairBoot ? " for an automatic repair" : "";
   return `Drained${who} in ${schedulerNames[scheduler]}${when}${purpose}${why}. ${runOnText(drain)}`;
 }
 
