@@ -68,7 +68,10 @@ export function procedureOf({
     : "Run `ringrift drain NODE --reason TEXT`, and save the evidence with `sudo ringrift bundle` on the node before any reboot. After the fix, run `ringrift validate NODE`, then `ringrift undrain NODE`.";
   const caution = needsInspection ? " A reboot can hide this fault, but does not fix it." : "";
   return [
-    { heading: "Procedure", text: steps + caution },
+    {
+      heading: "Procedure",
+      text: `${steps}${caution} For a vendor ticket, see \`ringrift manual incident-guide\`.`,
+    },
     {
       heading: "Without scheduler access",
       text: "Drain with `scontrol update nodename=NODE state=drain reason=TEXT` or `kubectl cordon NODE`. On the node, run `sudo ringrift bundle` before any reboot, and `sudo ringrift validate --local` after the fix.",
