@@ -92,7 +92,9 @@ export class FailureDomains {
   #supersedes(domain: string, inner: readonly DomainFailure<NodeFailure>[], ungrouped: number): boolean {
     if (inner.length >= (labelOfDomain(domain) === "rack" ? 2 : minSubdomains)) return true;
     const remaining = inner.reduce((rest, group) => rest - this.size(group.domain), this.size(domain));
-    return domain !== wholeCluster && ungrouped > 0 && ungrouped >= remaining * minShare;
+    // In a small zone, one unrelated fault can be half of the remaining nodes.
+    const needed = labelOfDomain(domain) === "zone" ? minNodes : 1;
+    return domain !== wholeCluster && ungrouped >= needed && ungrouped >= remaining * minShare;
   }
 
   #agents(): ReadonlyMap<string, AlertNode> {

@@ -69,6 +69,12 @@ it.each<[string, Faults, number, Labels?]>([
     (rack, place) => (rack === 3 || (rack === 2 && place === 0)) && port(),
     2,
   ],
+  [
+    "a rack and one of two other nodes in its zone",
+    (rack, place) => (rack === 3 || (rack === 2 && place === 0)) && port(),
+    2,
+    (rack, place) => ({ rack: `r${rack}`, zone: rack === 3 || (rack === 2 && place < 2) ? "a" : "b" }),
+  ],
   ["different adapters in a rack", (rack, place) => rack === 3 && port(place % 3), 18],
   ["less than half of a rack", (rack, place) => rack === 3 && place < 8 && port(), 8],
   ["half of a rack", (rack, place) => rack === 3 && place < 9 && port(), 1],
