@@ -89,6 +89,7 @@ it("leaves a node drained after a failed validation, and can be started again", 
   await finish(server, "failed");
   expect([latest(server)?.state, server.slurm.isDrained("gpu-1")]).toEqual(["failed", true]);
   await repair(server);
+  expect(await server.request("GET", "nodes/gpu-1")).toMatchObject({ repair: { state: "running" } });
   await finish(server);
   expect([server.node.reboots, server.slurm.isDrained("gpu-1")]).toEqual([2, false]);
 });

@@ -4,6 +4,7 @@ import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
 import { type AlertRules, operatorSchema, reasonSchema } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
+import { shownRepairs } from "@ringrift/overview/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import {
   type Automation,
@@ -79,7 +80,9 @@ export class ServerAutomation {
     const response = (): AutomationAnswer => ({
       schema: "ringrift.automation/1",
       ...this.current(),
-      repairs: overview.recovery().repairs?.filter(({ state }) => state === "running") ?? [],
+      repairs: shownRepairs(overview.recovery(), overview.operatorDecisions(), overview.wallSeconds()).filter(
+        ({ state }) => state === "running",
+      ),
     });
     const change = {
       role: "operator",

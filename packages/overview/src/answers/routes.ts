@@ -26,6 +26,7 @@ import { maxPastJobs } from "../job-history/job-history.ts";
 import type { Overview } from "../overview.ts";
 import { addEventRoute } from "./event-route.ts";
 import { selectByLabel } from "./label-selection.ts";
+import { shownRepairs } from "./shown-repairs.ts";
 
 const userParameter = z
   .string()
@@ -93,7 +94,11 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
       const drain = overview.recovery().drains.find((each) => each.node === id) ?? null;
       const schedulable = overview.recovery().schedulable?.filter((each) => each.node === id);
       const { remedies } = overview.recovery();
-      const repair = overview.recovery().repairs?.find((each) => each.node === id);
+      const repair = shownRepairs(
+        overview.recovery(),
+        overview.operatorDecisions(),
+        overview.wallSeconds(),
+      ).find((each) => each.node === id);
       if (node !== null) return { schema: nodeDetailSchemaName, node, drain, repair, schedulable, remedies };
       throw unknownNode(id, overview.identity);
     },

@@ -3,6 +3,7 @@ import type { KnownCluster } from "../../memory/known-cluster.ts";
 import type { OverviewOptions } from "../../options.ts";
 import { AlertedFaults } from "../alerted-faults.ts";
 import { refusedNote } from "../refused-note.ts";
+import { shownRepairs } from "../shown-repairs.ts";
 import { composeLiveAlerts } from "./live-alerts.ts";
 import { composeLiveHome, type JobFacts } from "./live-home.ts";
 import type { NeedParts } from "./live-need.ts";
@@ -41,7 +42,7 @@ export function createLiveAnswers(options: OverviewOptions, known: KnownCluster)
     drains: known.memory.recovery.drains,
     remedies: known.memory.recovery.remedies,
     schedulable: known.memory.recovery.schedulable,
-    repairs: known.memory.recovery.repairs,
+    repairs: shownRepairs(known.memory.recovery, known.operators.decisions, wallSeconds()),
     scheduler,
     isAlone: fleet().length === 1,
     jobs,
