@@ -65,7 +65,7 @@ function refusalOf(node: NodeHealth | undefined, { found, hostsServer }: Request
 function questionOf({ found, others, nodes, memory, limits }: RequestFacts): string {
   const drained = memory.drains.map(({ node }) => node);
   const { size } = new Set([...drained, found.id, ...others]);
-  const isOverLimit = size > drained.length && size > Math.max(1, nodes.length * limits.drainedShare);
+  const isOverLimit = size > drained.length && size > Math.max(1, nodes.length / 10);
   const outage = clusterOutage(nodes, limits);
   const reasons = [
     isOverLimit && `${size} of ${nodes.length} nodes would be out of service.`,
