@@ -50,7 +50,11 @@ function startCluster() {
       ...clock,
       orchestrator: { getNodes: () => state.nodes, getNodeHealth: () => null },
       recovery: () => ({ drains: state.drains }),
-      events: { query: async () => state.events },
+      alerts: () => [],
+      events: {
+        query: async ({ names }: { readonly names?: unknown }) => (names ? [] : state.events),
+        coverage: { incomplete: () => undefined },
+      },
       scanPastJobs: async ({ since }: { readonly since: number }, visit: (job: object) => void) => {
         if (since !== start) return true;
         state.jobsRead += state.pastJobs.jobs.map(visit).length;
