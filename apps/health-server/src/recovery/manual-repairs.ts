@@ -51,10 +51,12 @@ export async function startManualRepair(
   const found = await nodeToChange(parts, node);
   if (overview.decided() === null)
     throw new RingRiftError("A repair needs a leader. No changes were made.", { code: "NO_LEADER" });
+  const drains = request.confirmed ? [] : await parts.inventory.drains(found.in);
   const plan = planManualRepair({
     ...parts,
     ...request,
     found,
+    drains,
     nodes: overview.fleet(),
     memory: overview.recovery(),
     newId: randomBytes(5).toString("hex"),

@@ -11,6 +11,8 @@ interface RequestFacts {
   readonly found: Pick<NodeRef, "id" | "drain" | "down">;
   readonly nodes: readonly NodeHealth[];
   readonly memory: RecoveryMemory;
+  /** From the scheduler, because `memory` can miss the last few seconds. */
+  readonly drains: RecoveryMemory["drains"];
   readonly limits: RecoveryLimits;
   readonly hostsServer: (node: NodeHealth) => boolean;
   readonly by: string;
@@ -62,8 +64,9 @@ function refusalOf(node: NodeHealth | undefined, { found, hostsServer }: Request
 }
 
 /** The cluster-wide limits of automatic repairs defer to an operator, so here they ask for confirmation. */
-function questionOf({ found, others, nodes, memory, limits }: RequestFacts): string {
-  const drained = memory.drains.map(({ node }) => node);
+function questionOf({ found, others, nodes, drains, limits }: RequestFacts): string {
+  const active = new Set(nodes.map(({ id }) => id));
+  const drained = drains.map(({ node }) => node).filter((id) => active.has(id));
   const { size } = new Set([...drained, found.id, ...others]);
   const isOverLimit = size > drained.length && size > Math.max(1, nodes.length / 10);
   const outage = clusterOutage(nodes, limits);
