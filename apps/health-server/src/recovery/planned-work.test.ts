@@ -31,6 +31,16 @@ it("ends a drain silence node by node, and names a silence that remains", async 
   expect(silenced(server)).toEqual(["gpu-1,gpu-2"]);
 });
 
+it("ends the drain silence of a node that was undrained in the scheduler", async () => {
+  const server = await start();
+  for (const node of ["gpu-1", "gpu-2"]) server.slurm.set(node, "new PDU");
+  await silence(server);
+  await server.tick(30, 3);
+  server.slurm.set("gpu-1", null);
+  await server.tick(10, 3);
+  expect(silenced(server)).toEqual(["gpu-2"]);
+});
+
 it("replaces a repeated drain silence, but never shortens one", async () => {
   const server = await start();
   await silence(server, { node: "gpu-2", durationSeconds: 86_400 });

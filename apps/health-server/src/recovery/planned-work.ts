@@ -3,6 +3,7 @@ import type { Overview } from "@ringrift/overview";
 import { type DrainAnswer, RingRiftError, type Silence, silencedNodes } from "@ringrift/protocol";
 import { isDrainSilence } from "@ringrift/protocol/internal";
 import type { RecoveryCluster } from "@ringrift/recovery";
+import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { releaseProposals } from "../alerts/drain-silences.ts";
 import { type ProposalParts, propose } from "../decisions/proposals.ts";
 
@@ -12,6 +13,8 @@ export type SilenceOutcome = Pick<DrainAnswer, "unsilenced" | "silence">;
 /** Undraining a rack can exceed the limit of 10 changes per second. */
 const retryMs = 200;
 const maxRetries = 10;
+/** `drain --silence` repeats some drains after it has created the silence. */
+const minSilenceSeconds = 60;
 
 /** The nodes that an operator has drained with a silence. */
 export class PlannedWork {
@@ -46,6 +49,25 @@ export class PlannedWork {
     const silence = silenceOf({ node, kind: "" }, labels, this.#silences(), overview.wallSeconds());
     if (silence !== null) return { silence };
     return isReleased ? { unsilenced: true } : {};
+  }
+
+  /** On the leader: a node that was undrained directly in its scheduler runs jobs again, so it must not stay silenced. */
+  async endForNodesInService(inventory: SchedulerInventory): Promise<void> {
+    const { overview } = this.#parts;
+    const { isKnown, drains } = overview.recovery();
+    const drained = new Set(drains.map(({ node }) => node));
+    const unlisted = (): string[] =>
+      this.#silences()
+        .filter(
+          (silence) => isDrainSilence(silence) && overview.wallSeconds() - silence.at >= minSilenceSeconds,
+        )
+        .flatMap(({ node = "" }) => silencedNodes(node))
+        .filter((node) => !drained.has(node));
+    if (!isKnown || unlisted().length === 0) return;
+    for (const node of (await inventory.inService(unlisted(), inventory.schedulers)).keys()) {
+      // Both listings can predate a new drain.
+      if ((await inventory.read(node))?.drain === null && unlisted().includes(node)) await this.end(node);
+    }
   }
 
   async #release(node: string, retries: number = maxRetries): Promise<boolean> {

@@ -27,7 +27,7 @@ import { hostsServer } from "./server-hosts.ts";
 import { addValidationRoutes, stopTestsForUndrain, type ValidationParts } from "./validation-routes.ts";
 
 const intervalMs = 2000;
-const requestCleanupMs = 10_000;
+const cleanupMs = 10_000;
 
 export interface RecoveryParts {
   readonly nodeId: string;
@@ -197,8 +197,15 @@ export class ServerRecovery {
     // The drain listing reports scheduler outages, and the next run repeats a failed proposal.
     tasks.every(
       "repair_requests",
-      requestCleanupMs,
+      cleanupMs,
       (task) => this.#repairs && removeEndedRequests(this.#manual).catch(task.reportFailure),
+    );
+    tasks.every(
+      "drain_silences",
+      cleanupMs,
+      (task) =>
+        this.#repairs &&
+        this.#plannedWork.endForNodesInService(this.#links.inventory).catch(task.reportFailure),
     );
     const remedies = new AvailableRemedies(this.#manual);
     add("remedies", () => this.#repairs && remedies.update());
