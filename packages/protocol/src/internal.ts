@@ -164,7 +164,12 @@ export {
   repairStallSeconds,
   repairSteps,
 } from "./messages/repair.ts";
-export { asRepairDrain, isManagedDrain, manualRepairMark } from "./messages/repair-drain.ts";
+export {
+  asRepairDrain,
+  holdsHiddenFaults,
+  isManagedDrain,
+  manualRepairMark,
+} from "./messages/repair-drain.ts";
 export {
   firstVersionWithUpdates,
   nextReportChain,

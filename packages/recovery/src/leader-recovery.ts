@@ -11,7 +11,13 @@ import {
   schedulerNames,
   type ViewNode,
 } from "@ringrift/protocol";
-import { asRepairDrain, isManagedDrain, isRebooting, SchedulerError } from "@ringrift/protocol/internal";
+import {
+  asRepairDrain,
+  holdsHiddenFaults,
+  isManagedDrain,
+  isRebooting,
+  SchedulerError,
+} from "@ringrift/protocol/internal";
 import type { WorkScheduler } from "@ringrift/scheduler/internal";
 import {
   markedReason,
@@ -127,7 +133,7 @@ export class LeaderRecovery {
   /** @internal True if the latest listing has an automatic drain of the node, or if a scheduler in use has not provided one. */
   mayHaveDrained(node: string): boolean {
     if (this.#drains !== null)
-      return this.#drains.some((drain) => drain.node === node && isManagedDrain(drain));
+      return this.#drains.some((drain) => drain.node === node && holdsHiddenFaults(drain));
     return this.#options.inventory.schedulers.length > 0 && this.#options.cluster.recovery().isKnown;
   }
 

@@ -2,7 +2,12 @@ import type { MemberView, Mesh, MeshStatus } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
 import type { StateFile } from "@ringrift/program";
 import { errorText, RingRiftError, type Scheduler } from "@ringrift/protocol";
-import { type Departures, isManagedDrain, isRebooting, needsInspection } from "@ringrift/protocol/internal";
+import {
+  type Departures,
+  holdsHiddenFaults,
+  isRebooting,
+  needsInspection,
+} from "@ringrift/protocol/internal";
 import { type SavedScheduledNodes, ScheduledNodes } from "@ringrift/recovery/internal";
 import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { type Task, type TaskRunner, tickMs } from "../tasks/task-runner.ts";
@@ -127,7 +132,7 @@ export class NodeDepartures {
   #keptNodes(): ReadonlySet<string | null> {
     const overview = this.#options.overview();
     const { repairs = [], drains } = overview.recovery();
-    const drained = new Set<string | null>(drains.filter(isManagedDrain).map(({ node }) => node));
+    const drained = new Set<string | null>(drains.filter(holdsHiddenFaults).map(({ node }) => node));
     const alerts = drained.size === 0 ? [] : (overview.alerts() ?? []);
     const held = alerts.filter(
       (alert) => drained.has(alert.node) && alert.state !== "resolved" && needsInspection(alert),

@@ -94,18 +94,22 @@ it("leaves a node drained after a failed validation, and can be started again", 
   expect([server.node.reboots, server.slurm.isDrained("gpu-1")]).toEqual([2, false]);
 });
 
-it("holds a node whose hardware error the reboot only hid", async () => {
-  const server = await serverWithFault("");
-  server.node.report({
-    faults: [{ ...createFault("hardware_error", "memory", "uncorrectable error"), ageSeconds: 100 }],
-  });
-  await repair(server);
-  await server.tick(10, 7);
-  server.node.boot();
-  await server.tick(20, 7);
-  expect([latest(server)?.state, server.slurm.isDrained("gpu-1")]).toEqual(["failed", true]);
-  expect(server.overview.alerts()?.map(({ kind }) => kind)).toContain("inspection_required");
-});
+it.each([null, "new fans"])(
+  "holds a node whose hardware error the reboot only hid (earlier drain: %s)",
+  async (drain) => {
+    const server = await serverWithFault("");
+    server.slurm.set("gpu-1", drain);
+    server.node.report({
+      faults: [{ ...createFault("hardware_error", "memory", "uncorrectable error"), ageSeconds: 100 }],
+    });
+    await repair(server);
+    await server.tick(10, 7);
+    server.node.boot();
+    await server.tick(20, 7);
+    expect([latest(server)?.state, server.slurm.isDrained("gpu-1")]).toEqual(["failed", true]);
+    expect(server.overview.alerts()?.map(({ kind }) => kind)).toContain("inspection_required");
+  },
+);
 
 it.each<[string, Change, number?]>([
   ["nothing changes", () => undefined, 1],

@@ -20,7 +20,7 @@ import {
 import {
   asRepairDrain,
   blocksUndrain,
-  isManagedDrain,
+  holdsHiddenFaults,
   needsInspection,
   type OwnerState,
   type Repair,
@@ -84,7 +84,7 @@ export class ClusterMemory {
   isDrainedAutomatically(node: string): boolean {
     const { isKnown, drains, past } = this.recovery;
     if (isKnown || drains.length > 0)
-      return drains.some((drain) => drain.node === node && isManagedDrain(drain));
+      return drains.some((drain) => drain.node === node && holdsHiddenFaults(drain));
     // A leader without scheduler access lists no drains.
     return past.some((each) => each.node === node && (each.drainedAt.at(-1) ?? 0) > (each.backAt ?? 0));
   }

@@ -16,3 +16,8 @@ export function asRepairDrain(drain: Drain): Drain {
 export function isManagedDrain({ alert, manualRepair }: Drain): boolean {
   return manualRepair === undefined ? alert !== null : !manualRepair.keepsDrain;
 }
+
+/** Whether a fault that a reboot only hides stays open during this drain. */
+export function holdsHiddenFaults({ alert, manualRepair }: Drain): boolean {
+  return alert !== null || manualRepair !== undefined;
+}
