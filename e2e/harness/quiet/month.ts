@@ -277,7 +277,8 @@ class RunningMonth {
       this.#faults.begin({
         name,
         nodes: nodes.map(({ id }) => id),
-        kinds,
+        // An alert for a single node of the rack counts as a false one.
+        kinds: nodes.length > 1 ? /^shared_fault$/ : kinds,
         withinSeconds,
         from: now(),
         until,
