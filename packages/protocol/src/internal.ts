@@ -37,6 +37,7 @@ export {
 } from "./api/fault-history.ts";
 export { type ForgetAnswer, forgetAnswerSchema, forgetSchemaName } from "./api/forget.ts";
 export type { JobArray } from "./api/job-array.ts";
+export { type JobRequeueAnswer, jobRequeueAnswerSchema, type RequeueCoverage } from "./api/job-requeue.ts";
 export type { JobDiagnosis } from "./api/past-jobs.ts";
 export {
   credentialTypes,
@@ -119,6 +120,13 @@ export {
   type OutputStatus,
   type SchedulerEnd,
 } from "./messages/job-outcome.ts";
+export {
+  firstVersionWithRequeue,
+  type RequeueIntent,
+  type RequeuePolicy,
+  type RequeueRecord,
+  requeueIntentSchema,
+} from "./messages/job-requeue.ts";
 export type { JobSlowdown, SlowdownCause } from "./messages/job-slowdown.ts";
 export {
   type LogFinding,

@@ -1,6 +1,7 @@
 import type { Drain, Scheduler, SchedulerAccess } from "@ringrift/protocol";
 import type { TopologyLabels } from "@ringrift/protocol/internal";
 import type { AllocationSource } from "./allocations/allocation-source.ts";
+import type { JobControl } from "./job-control.ts";
 
 /** The state of a node in its scheduler. */
 export interface ScheduledNode {
@@ -56,6 +57,7 @@ export interface WorkScheduler {
 export interface SchedulerAdapter extends WorkScheduler {
   /** The credentials are not meant for draining. */
   readonly isReadOnly?: boolean;
+  readonly jobControl?: JobControl;
   readonly allocations?: AllocationSource;
   /** By node name, with values of any length. Null if this server has no access. @throws SchedulerError */
   topology?(): Promise<ReadonlyMap<string, TopologyLabels> | null>;

@@ -4,6 +4,7 @@ export type { DrainOrder, Presence, ScheduledNode, WorkScheduler } from "./adapt
 export { type ConnectionOptions, findSchedulers, SchedulerConnection } from "./connection.ts";
 export { markedReason, readReason } from "./drain-mark.ts";
 export { type NodeRef, SchedulerInventory, type SchedulerReader } from "./inventory.ts";
+export type { JobControl, QueuedJob, RequeueConflict } from "./job-control.ts";
 export type { Condition } from "./kubernetes/node.ts";
 export type { NodeApi, NodeEvent, NodeRequests } from "./kubernetes/node-conditions.ts";
 export { drainFingerprint, isForeignDrain } from "./manual-repair.ts";

@@ -17,7 +17,7 @@ export function savedOverview(nodes: readonly KnownNode[], decided: DatedView | 
 /** After a restart, only a new query can say where the scheduler starts jobs. */
 function lasting(view: LeaderView): LeaderView {
   if (view.recovery === undefined) return view;
-  const { schedulable: _, policies: __, remedies: ___, ...recovery } = view.recovery;
+  const { schedulable: _, policies: __, remedies: ___, requeue: ____, ...recovery } = view.recovery;
   return { ...view, recovery };
 }
 

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
+import { requeuePolicySchema } from "./job-requeue.ts";
 
 /** The first mesh protocol version with the automation pause and manual repairs. */
 export const firstVersionWithPause = 7;
@@ -23,6 +24,7 @@ export const automationSchema = z
   .object({
     pause: automationPauseSchema.nullable().describe("Null unless automatic actions are paused."),
     policies: z.array(recoveryPolicySchema).describe("The actions that the leader's rules file enables."),
+    requeue: requeuePolicySchema.optional(),
     warnings: z.array(z.string()).describe("Why the pause or the policies may not apply as shown."),
   })
   .meta({ id: "Automation" });

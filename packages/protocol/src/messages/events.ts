@@ -7,6 +7,7 @@ import { gpuInventorySchema } from "./gpu-inventory.ts";
 import type { RecordedEvent } from "./history-message.ts";
 import { jobHangSchema } from "./job-hang.ts";
 import { jobEndedSchema, jobOutcomeSchema } from "./job-outcome.ts";
+import { requeueRecordSchema } from "./job-requeue.ts";
 import { gpuErrorSeverities } from "./node-report.ts";
 import { schedulers } from "./recovery.ts";
 import { repairStepSchema } from "./repair.ts";
@@ -149,6 +150,8 @@ export const eventSchemas = {
   JOB_HUNG: jobHangSchema,
   /** The same processes continued after this hang. */
   JOB_RESUMED: jobHangSchema,
+  /** A decision or step concerning the automatic restart of a Slurm job. */
+  JOB_REQUEUE: requeueRecordSchema,
   CIRCUIT_OPENED: circuitEvent,
   CIRCUIT_CLOSED: circuitEvent,
   PIPELINE_PAUSED: pipelineEvent,

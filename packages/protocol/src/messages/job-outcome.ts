@@ -91,6 +91,8 @@ export const jobOutcomeSchema = z.object({
   rankIds: z.array(count).max(maxRanksPerRun),
   /** Without the namespace. */
   pods: z.array(short).max(8).optional(),
+  /** As last reported in `NodeRun.requeue`. */
+  requeue: z.object({ appends: z.boolean(), uid: z.number().optional() }).optional(),
   scheduler: schedulerEnd.nullable(),
   /** `scheduler` is null because Slurm's `PrivateData=jobs` hides the job from the agent. */
   isHidden: z.boolean().optional(),

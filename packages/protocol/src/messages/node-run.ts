@@ -193,6 +193,8 @@ export const nodeRunSchema = jobOwnerSchema.extend({
       target: text.nullable(),
       /** Whether the next attempt is known to keep the output. */
       appends: z.boolean(),
+      /** The UID of all its ranks. Missing if they differ. */
+      uid: z.number().optional(),
     })
     .optional(),
   /** Only from the nodes that read the job's output. */

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { nodeStates } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
 import { recoveryPolicySchema } from "./automation.ts";
+import { requeuePolicySchema } from "./job-requeue.ts";
 import { manualRepairSchema, repairSchema } from "./repair.ts";
 
 export const schedulers = ["slurm", "kubernetes"] as const;
@@ -121,6 +122,7 @@ export const recoveryMemorySchema = z.object({
   remedies: remediesSchema,
   /** From the leader's rules file, so it is not stored either. */
   policies: z.array(recoveryPolicySchema).optional(),
+  requeue: requeuePolicySchema.optional(),
 });
 /** What the leader knows of drained nodes. It sends it with its view, so that the next one can go on. */
 export interface RecoveryMemory extends Shape<typeof recoveryMemorySchema> {}

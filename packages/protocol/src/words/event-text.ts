@@ -112,6 +112,8 @@ export function occurrenceText(
         `${data.ranks} ${data.ranks === 1 ? "rank" : "ranks"} of ${jobText(data.job)} ${data.failed === true || cause !== undefined ? "failed" : "exited"}`,
         cause ?? jobEndText(data),
       );
+    case "JOB_REQUEUE":
+      return `${jobText(data.job)}: ${data.text}`;
     case "JOB_HUNG":
       return `${jobText(data.job)} hung: ${hangText(data)}`;
     case "JOB_RESUMED":

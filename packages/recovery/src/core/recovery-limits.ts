@@ -19,6 +19,8 @@ export interface RecoveryLimits {
   /** The drain from which on a node stays drained, counted over `memorySeconds`. */
   readonly lastReturn: number;
   readonly memorySeconds: number;
+  /** @internal How long a job must be stuck before it is restarted. The default is 5 minutes. */
+  readonly hangGraceSeconds?: number;
 }
 
 /** The limits that servers use when they drain nodes without a person. */

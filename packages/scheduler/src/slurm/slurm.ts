@@ -35,7 +35,7 @@ const recountSeconds = 60;
 const freshJobsWaitMs = 10_000;
 const outOfService = ["DRAIN", "DOWN", "FAIL"];
 
-export type SlurmAdapter = Required<Omit<SchedulerAdapter, "isReadOnly">>;
+export type SlurmAdapter = Required<Omit<SchedulerAdapter, "isReadOnly" | "jobControl">>;
 
 /** Slurm through its commands, as the user of this process. */
 export function createSlurm(

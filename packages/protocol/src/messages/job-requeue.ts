@@ -1,0 +1,69 @@
+// Automatic restarts of Slurm jobs. Times are Unix timestamps. No schema is strict, so that later versions can add fields.
+import { z } from "zod";
+import type { Shape } from "../shape.ts";
+import { jobOwnerSchema } from "./node-job.ts";
+
+/** The first mesh protocol version whose servers finish a restart that another leader began. */
+export const firstVersionWithRequeue = 7;
+
+export const requeuePolicySchema = z
+  .object({
+    mode: z.enum(["off", "advise", "act"]).catch("off"),
+    problem: z.string().optional().describe("Why the leader cannot restart jobs."),
+  })
+  .meta({ id: "RequeuePolicy", description: "The `requeue` setting in the leader's rules file." });
+export interface RequeuePolicy extends Shape<typeof requeuePolicySchema> {}
+
+const interruptedAttempt = z.object({
+  job: jobOwnerSchema,
+  attempt: z.int().describe("Slurm's restart count during the attempt."),
+  startedAt: z.number().describe("When the attempt's ranks started."),
+  since: z.number().describe("When progress stopped. Equal to `startedAt` in the state `not_covered`."),
+  cause: z.string().describe("The hang or the node fault. Empty in the state `not_covered`."),
+  exclude: z.string().nullable().describe("Slurm's name for the faulty node, if there is one."),
+  checkpointAt: z.number().nullable(),
+  at: z.number(),
+});
+
+export const requeueRecordSchema = interruptedAttempt
+  .extend({
+    state: z
+      .enum([
+        "not_covered",
+        "scheduled",
+        "waiting",
+        "advised",
+        "refused",
+        "held",
+        "stalled",
+        "released",
+        "abandoned",
+      ])
+      .catch("waiting")
+      .describe(
+        "`not_covered`: a healthy job's consent has no effect. `held`, `stalled`: requeued, and not yet released. `released`: the restart is complete, and Slurm can start the job. `abandoned`: it was canceled, released or held by someone else after the requeue.",
+      ),
+    reason: z.string().describe("Identifies the obstacle, such as `truncates`. Empty if there is none."),
+    text: z.string().describe("The decision in full sentences, without the job's name or the cause."),
+    advice: z.array(z.object({ text: z.string(), command: z.string().nullable() })),
+  })
+  .meta({
+    id: "RequeueRecord",
+    description: "A decision or step concerning the automatic restart of a job.",
+  });
+export interface RequeueRecord extends Shape<typeof requeueRecordSchema> {}
+
+export const requeueIntentSchema = interruptedAttempt.extend({
+  uid: z.number(),
+  /** Slurm resets it at each requeue. */
+  submittedAt: z.number(),
+  /** This is restart `number` of at most `limit`. */
+  number: z.int(),
+  limit: z.int(),
+  /** `planned`: Slurm may or may not have received the requeue. */
+  stage: z.enum(["planned", "held", "released", "abandoned"]),
+  /** Slurm rejected the exclusion. */
+  keepsNode: z.boolean().optional(),
+});
+/** A restart in the replicated state, from which any leader can finish it. */
+export interface RequeueIntent extends Shape<typeof requeueIntentSchema> {}
