@@ -5,15 +5,15 @@ import { type GresByNode, JobDetails, parseJob, queueFormat, type SlurmJob } fro
 import { parseNode, type SlurmNode, type SlurmNodes } from "./node.ts";
 
 /** Includes hidden partitions, and excludes the other clusters of a federation. */
-const scope = ["--all", "--local"];
+export const scope: readonly string[] = ["--all", "--local"];
 const show = ["scontrol", ...scope, "--details", "--oneliner", "show"];
 /** A suspended job releases its CPUs, but keeps its processes and GPUs. */
 const activeStates = "--states=RUNNING,SUSPENDED,CONFIGURING,STOPPED,SIGNALING,RESIZING,COMPLETING";
 /** Also for one job: the task that has the ID of its array selects the whole array. */
-const jobTimeoutMs = 30_000;
+export const jobTimeoutMs = 30_000;
 const unknownOption = /only-job-state/;
 /** The job has been purged, or PrivateData hides it. */
-const unknownJob = /Invalid job id|Job \S+ not found/i;
+export const unknownJob: RegExp = /Invalid job id|Job \S+ not found/i;
 
 /** @throws SchedulerError also for unrecognized output, which would otherwise look like deleted nodes */
 export async function readNodes(call: SlurmCall): Promise<SlurmNodes> {
@@ -94,7 +94,7 @@ export async function readGres(call: SlurmCall, jobs: readonly SlurmJob[]): Prom
 }
 
 /** Slurm prints the marker in each timestamp, and user text cannot predict it. A timestamp is limited to 31 characters. */
-function withMarker(call: SlurmCall): readonly [SlurmCall, string] {
+export function withMarker(call: SlurmCall): readonly [SlurmCall, string] {
   const marker = randomBytes(8).toString("hex");
   return [{ ...call, timeFormat: `${marker}%s` }, marker];
 }

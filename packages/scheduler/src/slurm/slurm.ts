@@ -25,6 +25,7 @@ import {
 import { allocationsOf } from "./node-allocations.ts";
 import { NodeList } from "./node-list.ts";
 import { rebootWarnings } from "./reboot-settings.ts";
+import { createJobControl } from "./requeue/job-control.ts";
 import { readTopology } from "./topology.ts";
 
 /** A resumed node must register again, which takes a second or two. */
@@ -35,7 +36,7 @@ const recountSeconds = 60;
 const freshJobsWaitMs = 10_000;
 const outOfService = ["DRAIN", "DOWN", "FAIL"];
 
-export type SlurmAdapter = Required<Omit<SchedulerAdapter, "isReadOnly" | "jobControl">>;
+export type SlurmAdapter = Required<Omit<SchedulerAdapter, "isReadOnly">>;
 
 /** Slurm through its commands, as the user of this process. */
 export function createSlurm(
@@ -148,6 +149,7 @@ export function createSlurm(
     presence,
     allocations,
     topology: () => readTopology(call),
+    jobControl: createJobControl(call),
     look,
     drain: ({ name }, order) =>
       change("update", `nodename=${name}`, "state=drain", `reason=${markedReason(order)}`),
