@@ -11,6 +11,7 @@ import {
 } from "@ringrift/protocol/internal";
 import { isRank, type KnownRank, killedForMemory } from "../ranks/known-rank.ts";
 import { describeRunEnd, type EndReason, type RunEnd } from "../ranks/run-end.ts";
+import { requeueEvidence } from "../ranks/run-requeue.ts";
 
 /** The record of an attempt on this node, without the node's name. */
 export type Outcome = Omit<JobOutcome, "nodeId">;
@@ -70,6 +71,7 @@ export function composeOutcome({
     ...(meeting !== undefined && { meeting }),
     rankIds: [...new Set(group.flatMap(({ rank }) => rank ?? []))].sort((a, b) => a - b).slice(0, 128),
     ...(pods.size > 0 && { pods: [...pods].slice(0, 8) }),
+    ...(main?.owner.kind === "slurm" && { requeue: requeueEvidence(group) }),
     scheduler: said?.scheduler ?? null,
     ...(isHidden && { isHidden }),
     ...(hasRestarted && { nodeLoss: "restarted" }),

@@ -1,5 +1,6 @@
 // core: pure
 import type { NodeRun } from "@ringrift/protocol";
+import type { JobOutcome } from "@ringrift/protocol/internal";
 import type { RequeueTarget } from "@ringrift/scheduler/internal/job-ends";
 import type { KnownRank } from "./known-rank.ts";
 
@@ -8,6 +9,15 @@ export function requeueOf(ranks: readonly KnownRank[], ofSlurm: RequeueTarget): 
   const readable = ranks.filter(({ appendsOutput }) => appendsOutput !== undefined);
   const ofEnvironment = readable.find(({ owner }) => owner.arrayId)?.owner.arrayId ?? readable[0]?.owner.id;
   const target = ofSlurm === undefined ? ofEnvironment : ofSlurm;
-  const appends = readable.length > 0 && readable.every(({ appendsOutput }) => appendsOutput);
-  return target === undefined ? undefined : { target, appends };
+  return target === undefined ? undefined : { target, ...requeueEvidence(ranks) };
+}
+
+/** What the leader needs to know about a job's processes before it restarts the job. */
+export function requeueEvidence(ranks: readonly KnownRank[]): NonNullable<JobOutcome["requeue"]> {
+  const modes = ranks.flatMap(({ appendsOutput }) => appendsOutput ?? []);
+  const [uid, ...others] = new Set(ranks.map((rank) => rank.uid));
+  return {
+    appends: modes.length > 0 && modes.every(Boolean),
+    ...(uid !== undefined && others.length === 0 && { uid }),
+  };
 }

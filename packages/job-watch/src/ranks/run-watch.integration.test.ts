@@ -231,5 +231,8 @@ it.skipIf(!hasPython).each([
   ],
 ])("reports how to requeue a job with the environment %o", async (env, requeue) => {
   train(0, "pass", env);
-  expect((await until(watch(), (run) => run?.kind === "slurm"))?.requeue).toEqual(requeue);
+  expect((await until(watch(), (run) => run?.kind === "slurm"))?.requeue).toEqual({
+    ...requeue,
+    uid: process.getuid?.(),
+  });
 });
