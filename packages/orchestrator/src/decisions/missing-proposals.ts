@@ -19,6 +19,9 @@ export function missingProposals(own: string, agreed: string): readonly string[]
       .filter(({ id }) => !to.silences.some((other) => other.id === id))
       .map((silence) => ({ type: "silence" as const, ...silence })),
     ...missingRevocations(from.revocations ?? new Map(), to.revocations ?? new Map()),
+    ...(from.requeues ?? [])
+      .filter(({ job }) => !to.requeues?.some((other) => other.job.id === job.id))
+      .map((intent) => ({ type: "requeue" as const, intent })),
     ...missingAcknowledgements(from, to),
     ...(from.tokens ?? [])
       .filter(({ name }) => !to.tokens?.some((other) => other.name === name))

@@ -1,13 +1,14 @@
 // core: pure
 
 import { maxSilencedLength, RingRiftError, receiverSettingsSchema } from "@ringrift/protocol";
-import { manualRepairSchema } from "@ringrift/protocol/internal";
+import { manualRepairSchema, requeueIntentSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { type AcceptProposal, applyAccept } from "./accept-orders.ts";
 import { type AcknowledgeProposal, applyAcknowledgement, maxAcknowledged } from "./acknowledgements.ts";
 import { applyPause, applyRepair, type PauseProposal, type RepairProposal } from "./automation.ts";
 import { operatorSchema, reasonSchema } from "./operator-text.ts";
 import { applyReceiver, type ReceiverProposal } from "./receivers.ts";
+import { applyRequeue, type RequeueProposal } from "./requeues.ts";
 import { applyRetirement, type RetireProposal } from "./retirements.ts";
 import { applyRevocation, type RevocationProposal, revocationProposals } from "./revocations.ts";
 import { applySilence, type SilenceProposal } from "./silences.ts";
@@ -27,6 +28,7 @@ export type Proposal =
   | ReceiverProposal
   | PauseProposal
   | RepairProposal
+  | RequeueProposal
   | TidyProposal;
 
 // JSON and zod both treat `__proto__` as no ordinary key.
@@ -82,6 +84,7 @@ const proposalSchema = z.discriminatedUnion("type", [
     replaces: z.string().optional(),
   }),
   z.strictObject({ type: z.literal("end_repair"), node, id: z.string() }),
+  z.strictObject({ type: z.enum(["requeue", "end_requeue"]), intent: requeueIntentSchema }),
   z.strictObject({ type: z.literal("tidy"), alerts, at }),
 ]);
 
@@ -99,8 +102,10 @@ export function proposalText(proposal: Proposal): string {
  */
 export function applyProposal(value: string, proposal: string): string {
   const before = readStored(value);
-  const after = decide(before, readProposal(proposal));
-  const isUrgent = after.revoked !== before.revoked || after.pause !== before.pause;
+  const change = readProposal(proposal);
+  const after = decide(before, change);
+  const finishesRestart = change.type === "requeue" && change.intent.stage !== "planned";
+  const isUrgent = finishesRestart || after.revoked !== before.revoked || after.pause !== before.pause;
   return after === before ? value : writeStored(after, value, isUrgent);
 }
 
@@ -139,6 +144,9 @@ function decide(decisions: StoredDecisions, proposal: Proposal): StoredDecisions
     case "repair":
     case "end_repair":
       return applyRepair(decisions, proposal);
+    case "requeue":
+    case "end_requeue":
+      return applyRequeue(decisions, proposal);
     case "tidy":
       return applyTidy(decisions, proposal);
   }

@@ -1,7 +1,7 @@
 // core: pure
 
 import { maxAgreedLength, RingRiftError, type Shape } from "@ringrift/protocol";
-import { automationPauseSchema, manualRepairSchema } from "@ringrift/protocol/internal";
+import { automationPauseSchema, manualRepairSchema, requeueIntentSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 // Reads more than it writes: a newer server may store further fields. Unknown fields stay.
@@ -15,6 +15,7 @@ const decisionsSchema = z.looseObject({
   accepts: z.record(z.string(), z.string()).optional(),
   pause: automationPauseSchema.loose().optional(),
   repairs: z.record(z.string(), manualRepairSchema.loose()).optional(),
+  requeues: z.array(requeueIntentSchema.loose()).optional(),
   tokens: z.array(z.unknown()).optional(),
   acks: z.array(z.unknown()).optional(),
   silences: z.array(z.unknown()).optional(),

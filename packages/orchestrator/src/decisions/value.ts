@@ -1,7 +1,7 @@
 // core: pure
 
 import type { Acknowledgement, ReceiverSettings, Silence } from "@ringrift/protocol";
-import type { AutomationPause, ManualRepair, Revocations } from "@ringrift/protocol/internal";
+import type { AutomationPause, ManualRepair, RequeueIntent, Revocations } from "@ringrift/protocol/internal";
 import { readAcknowledgements } from "./acknowledgements.ts";
 import { readReceivers } from "./receivers.ts";
 import type { Retirement } from "./retirements.ts";
@@ -21,6 +21,8 @@ export interface OperatorDecisions {
   readonly pause?: AutomationPause | undefined;
   /** @internal Open manual repairs, by node. */
   readonly repairs?: ReadonlyMap<string, ManualRepair> | undefined;
+  /** @internal Job restarts that are open, or began in the last 10 minutes. */
+  readonly requeues?: readonly RequeueIntent[] | undefined;
   /** Named API tokens, including expired ones. */
   readonly tokens?: readonly StoredToken[];
   /** By alert. */
@@ -44,6 +46,7 @@ export function readDecisions(value: OperatorDecisions | string): OperatorDecisi
     accepts: new Map(Object.entries(stored.accepts ?? {})),
     pause: stored.pause,
     repairs: stored.repairs && new Map(Object.entries(stored.repairs)),
+    requeues: stored.requeues,
     tokens: readTokens(stored),
     acknowledged: readAcknowledgements(stored),
     silences: readSilences(stored),
