@@ -10,4 +10,5 @@ export { restartPhrases } from "./core/scan/progress.ts";
 export { hasInvalidLoss, showsFailure } from "./job/failure.ts";
 export { canFailLaterJobs } from "./job/fault-fit.ts";
 export { faultRole, faultWindowSeconds, isFresh, kernelDelaySeconds } from "./job/fault-role.ts";
+export { findInterruption, type Interruption } from "./job/interruption.ts";
 export { decidingFault, diagnoseJob } from "./job/job-diagnosis.ts";

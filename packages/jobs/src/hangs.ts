@@ -2,6 +2,7 @@
 
 import { type RecordedEvent, readOccurrence } from "@ringrift/protocol";
 import type { JobHang, JobOutcome } from "@ringrift/protocol/internal";
+import { hangDoubt, isObservedHang } from "./confirmed-hang.ts";
 import type { RunningJob } from "./running-jobs.ts";
 import { reportedStep } from "./runs/logged-progress.ts";
 import { isLost, type PlacedRank } from "./runs/placed-rank.ts";
@@ -23,11 +24,8 @@ export function readHang({ name, data }: RecordedEvent): RecordedHang | null {
 }
 
 /** The diagnosis of a hung job. Null if low GPU power is the only evidence. */
-export function describeHang(
-  { owner, nodes, run, judged }: RunningJob,
-  now: number,
-  aheadSeconds: number,
-): JobHang | null {
+export function describeHang(job: RunningJob, now: number, aheadSeconds: number): JobHang | null {
+  const { owner, nodes, run, judged } = job;
   const { heldUpBy, since, motion } = judged;
   if (owner.kind === "unknown" || (motion !== "stuck" && heldUpBy === null)) return null;
   const rank = run.ranks.find(
@@ -41,6 +39,7 @@ export function describeHang(
     since: (since ?? now) + aheadSeconds,
     detectedAt: now + aheadSeconds,
     step: rank?.progress?.step ?? reportedStep(judged),
+    ...(isObservedHang(job) && hangDoubt(job, now) === null && { isConfirmed: true }),
     stalled: heldUpBy && {
       rank: heldUpBy.rank,
       pid: heldUpBy.pid,

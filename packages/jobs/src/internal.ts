@@ -10,6 +10,7 @@ export {
   readPart,
   startOf,
 } from "./attempts.ts";
+export { hangDoubt, isObservedHang } from "./confirmed-hang.ts";
 export { findJob } from "./find-job.ts";
 export {
   describeHang,
@@ -21,10 +22,8 @@ export {
   readHang,
 } from "./hangs.ts";
 export { JobCurves } from "./job-curves.ts";
-
 export { causingFault, jobProblem } from "./job-faults.ts";
 export { concernsJob, hitJobs, liveParts, mostHitJobs, progressOf, silentNodeSeconds } from "./jobs.ts";
-
 export { lostParts } from "./lost-parts.ts";
 export { composePastJob, hasFailed } from "./past-jobs.ts";
 export { requeuedRuns } from "./requeued-runs.ts";
@@ -41,8 +40,10 @@ export {
 } from "./restarts.ts";
 export { jobsAtRisk } from "./running-jobs.ts";
 export { jobAdvice } from "./runs/job-advice.ts";
+export { requeueSafety } from "./runs/job-requeue.ts";
 export { joinRuns } from "./runs/join-runs.ts";
 export { gpusShowHang } from "./runs/motion-by-gpus.ts";
+export { isLost } from "./runs/placed-rank.ts";
 export { ReportedRuns } from "./runs/reported-runs.ts";
 export { waitingBetweenBatches } from "./runs/waiting-ranks.ts";
 export { sharedCauses } from "./shared-causes.ts";

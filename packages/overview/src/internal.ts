@@ -1,5 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
+export { faultRole } from "@ringrift/diagnosis/internal";
 export { unknownNode } from "./answers/routes.ts";
 export { shownRepairs } from "./answers/shown-repairs.ts";
 export { jobProjection, type StoredJob } from "./job-history/job-records.ts";

@@ -24,6 +24,8 @@ export interface Cause {
   readonly fault?: LinkedFault;
   /** Whether the job would probably succeed on another node, although the verdict is not `node`. */
   readonly isLocal?: boolean;
+  /** Nothing but the hang explains the failure. */
+  readonly isHang?: boolean;
 }
 
 /** The evidence from all nodes of one attempt. */
@@ -126,6 +128,7 @@ function ofHang(hang: JobHang, node: string | null): Cause {
   const { state = null, rank = null } = hang.stalled ?? {};
   return {
     verdict: state === "running" ? "job" : state === "unreachable" ? "node" : "unknown",
+    isHang: true,
     summary: `The job hung: ${hangText(hang)}`,
     rank,
     node,

@@ -14,6 +14,18 @@ export function jobRequeue(runs: readonly NodeRun[]): JobRequeue {
   const target = targets.find((each) => each?.includes("_")) ?? reports[0]?.target ?? null;
   return {
     target: targets.includes(null) ? null : target,
+    ...requeueSafety(runs),
+  };
+}
+
+type Safety = Omit<JobRequeue, "target">;
+
+/** The UID is known only if every node reports the same one. */
+export function requeueSafety(parts: readonly { readonly requeue?: Safety | undefined }[]): Safety {
+  const reports = parts.flatMap(({ requeue }) => requeue ?? []);
+  const [uid, ...others] = new Set(parts.map(({ requeue }) => requeue?.uid));
+  return {
     appends: reports.length > 0 && reports.every(({ appends }) => appends),
+    ...(uid !== undefined && others.length === 0 && { uid }),
   };
 }

@@ -1,5 +1,10 @@
 // core: pure
-import { diagnoseJob, hasInvalidLoss } from "@ringrift/diagnosis/internal";
+import {
+  diagnoseJob,
+  findInterruption,
+  hasInvalidLoss,
+  type Interruption,
+} from "@ringrift/diagnosis/internal";
 import {
   type JobFilter,
   type JobProjection,
@@ -24,6 +29,7 @@ import {
   type RecordedHang,
   readHang,
   readPart,
+  requeueSafety,
   startOf,
   withRestarts,
 } from "@ringrift/jobs/internal";
@@ -41,7 +47,7 @@ import {
 
 const stoppedStates = ["preempted", "cancelled"] as const;
 /** Raise it when the records change between releases. */
-const recordRevision = 3;
+const recordRevision = 4;
 
 export interface StoredJob extends Attempt {
   /** When any of its ranks was last seen running. */
@@ -54,6 +60,8 @@ export interface StoredJob extends Attempt {
   readonly isRequeued?: true;
   /** The scheduler's final state is missing, and may still change the verdict. */
   readonly awaitsScheduler?: true;
+  /** Set if it is a Slurm job whose failure may justify a restart. */
+  readonly interruption?: Interruption & NonNullable<JobOutcome["requeue"]>;
 }
 
 /** Derives one record per attempt from the events, which every server has. */
@@ -138,7 +146,9 @@ function describeAttempt(parts: readonly JobOutcome[], lastHang: JobHang | undef
 function toRecord(attempt: readonly AttemptPart[], hangsOfJob: readonly ListedHang[]): JobRecord<StoredJob> {
   const parts = finalParts(attempt);
   const hangs = hangsOfJob.filter((hang) => isHangOf(parts, hang));
-  const job = describeAttempt(parts, finalHang(parts, hangs));
+  const hang = finalHang(parts, hangs);
+  const job = describeAttempt(parts, hang);
+  const interruption = job.kind === "slurm" && job.failed && findInterruption(parts, hang);
   const isRequeued = parts.some(({ logs }) => logs.flat().some(({ rule }) => rule === "requeued"));
   const namespace = job.id.split("/")[0];
   const pods = parts.flatMap((part) => part.pods ?? []).flatMap((pod) => [pod, `${namespace}/${pod}`]);
@@ -160,6 +170,7 @@ function toRecord(attempt: readonly AttemptPart[], hangsOfJob: readonly ListedHa
       ...(isRequeued && { isRequeued }),
       ...((job.kind === "slurm" || job.kind === "kubernetes") &&
         parts.every(({ scheduler }) => scheduler === null) && { awaitsScheduler: true }),
+      ...(interruption && { interruption: { ...interruption, ...requeueSafety(parts) } }),
       command: parts.find(({ command }) => command)?.command,
       leftAllocation: isRequeued || parts.some(({ scheduler }) => scheduler !== null),
       isLost: parts.every(({ nodeLoss }) => nodeLoss === "down"),

@@ -15,6 +15,8 @@ export const jobHangSchema = z.object({
   detectedAt: z.number(),
   /** The last completed step. */
   step: z.number().nullable(),
+  /** The job's steps proved it, all nodes were reporting, and no rank was stopped or had exited. */
+  isConfirmed: z.boolean().optional(),
   stalled: z
     .object({
       rank: z.number().nullable(),

@@ -1,0 +1,21 @@
+// core: pure
+import type { RunningJob } from "./running-jobs.ts";
+import { isProgressing } from "./runs/motion-by-steps.ts";
+import { isLost } from "./runs/placed-rank.ts";
+
+type Doubt = "stale" | "rank_stopped" | "invalid_loss" | "progressing" | "rank_failed";
+
+/** Ranks that report over HTTP have no PID, and any client can claim their job. */
+export function isObservedHang({ judged, run }: RunningJob): boolean {
+  return judged.motion === "stuck" && run.ranks.every(({ pid }) => pid > 0);
+}
+
+/** Why restarting a stuck job could destroy work or repeat an error. Null for a plain hang. */
+export function hangDoubt({ run: { ranks } }: RunningJob, now: number): Doubt | null {
+  if (ranks.some(({ isHeard }) => !isHeard)) return "stale";
+  if (ranks.some(({ process }) => process === "stopped")) return "rank_stopped";
+  if (ranks.some(({ progress }) => typeof progress?.loss === "string")) return "invalid_loss";
+  // One allocation can hold several runs. The ranks of one run stall a few seconds apart.
+  if (ranks.some((rank) => rank.process !== "ended" && isProgressing(rank, now + 30))) return "progressing";
+  return ranks.some(isLost) ? "rank_failed" : null;
+}
