@@ -22,6 +22,7 @@ import { ServerNotifications } from "./notifications/server-notifications.ts";
 import { manualRepairOf } from "./recovery/manual-repairs.ts";
 import { ServerRecovery } from "./recovery/server-recovery.ts";
 import { connectSchedulers } from "./recovery/server-schedulers.ts";
+import { ServerRequeues } from "./requeue/server-requeues.ts";
 import { ServerRules } from "./rules/server-rules.ts";
 import { createServerApp } from "./server-app.ts";
 import { ServerReport } from "./servers/server-report.ts";
@@ -147,7 +148,7 @@ export async function composeServer(
     hasAlertmanager: notifications.hasAlertmanager,
     ownHost: () => hostSetup({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
     automation: () => recovery.automation.current(),
-    moreFaults: () => [...notifications.faults(), ...recovery.faults()],
+    moreFaults: () => [...notifications.faults(), ...recovery.faults(), ...requeues.faults()],
   });
   mesh.syncNodes(overview.nodeTable);
   const baselines = new BaselineRequests({ mesh, overview });
@@ -175,6 +176,17 @@ export async function composeServer(
     isStateUnreadable: () => cluster.readProblem() !== null,
     pollSeconds: config.schedulerPollSeconds,
     kubernetesConditions: config.kubernetesConditions,
+  });
+  const requeues: ServerRequeues = new ServerRequeues({
+    nodeId,
+    mesh,
+    overview,
+    rules: () => rules.current,
+    context,
+    limits,
+    schedulers,
+    audit: (record) => access.policy.audit?.(record),
+    canSaveHistory: () => store.problem() === null,
   });
   const notifier = notifications.start(overview, () => rules.current);
   // These two come first, because the other tasks read their results.
@@ -210,6 +222,7 @@ export async function composeServer(
     notifier,
     baselines,
     recovery,
+    requeues,
     lastHour,
     tasks,
     usage,
@@ -239,7 +252,7 @@ export async function composeServer(
     rules.checkHistory();
   });
   baselines.addTasks(tasks);
-  notifications.addOwnerTasks(overview, tasks);
+  notifications.addOwnerTasks(overview, requeues, tasks);
   tasks.every("slurm_detection", slurmDetectionMs, () => schedulers.detectSlurm());
   departures.addTasks(tasks);
   addTopologyTask(tasks, {
@@ -254,6 +267,7 @@ export async function composeServer(
   // Before the repairs, which count as running for the rest of their tick.
   handover.addTasks(tasks);
   recovery.addTasks(tasks);
+  requeues.addTasks(tasks);
   // The databases report their own problems.
   tasks.every("disk_budget", diskBudgetMs, async (task) => {
     await budget.enforce().catch(task.reportFailure);

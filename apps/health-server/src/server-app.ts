@@ -32,6 +32,7 @@ import type { BaselineRequests } from "./nodes/baseline-requests.ts";
 import { addDaemonRoutes } from "./nodes/daemon-routes.ts";
 import { addRetireRoutes } from "./nodes/retire-routes.ts";
 import type { ServerRecovery } from "./recovery/server-recovery.ts";
+import type { ServerRequeues } from "./requeue/server-requeues.ts";
 import { NodeRevocations } from "./revocation/node-revocations.ts";
 import { addRevocationRoutes } from "./revocation/revocation-routes.ts";
 import { addRuleTest } from "./rules/rule-test-route.ts";
@@ -58,6 +59,7 @@ interface AppParts {
   readonly rules: ServerRules;
   readonly notifier: AlertMessages;
   readonly baselines: BaselineRequests;
+  readonly requeues: ServerRequeues;
   readonly recovery: ServerRecovery;
   readonly lastHour: LastHour;
   readonly usage: ServerUsage;
@@ -84,6 +86,7 @@ export function createServerApp(
     notifier,
     baselines,
     recovery,
+    requeues,
     lastHour,
     usage,
     budget,
@@ -183,6 +186,7 @@ export function createServerApp(
   });
   baselines.addRoute(app);
   recovery.addRoutes(app);
+  requeues.addRoutes(app);
   usage.addRoutes(app);
 
   return { app, watchdog: beat, stop: () => processMetrics.stop() };

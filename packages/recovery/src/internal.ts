@@ -3,6 +3,13 @@
 export { ProblemPublisher } from "./node-problems/problem-publisher.ts";
 export { LeaderRepairs, type LeaderRepairsOptions } from "./repair/leader-repairs.ts";
 export { planManualRepair } from "./repair/plan-manual-repair.ts";
+export { type Candidate, clusterObstacle, failureWindowSeconds } from "./requeue/decide-requeue.ts";
+export { describeCoverage, type JobFacts, type ObservedAttempt } from "./requeue/eligibility.ts";
+export { isRestart, stalledFaults } from "./requeue/intent-steps.ts";
+export { LeaderRequeues } from "./requeue/leader-requeues.ts";
+export { OpenRequeues } from "./requeue/open-requeues.ts";
+export type { RequeueLinks } from "./requeue/requeue-links.ts";
+export { isSameTime } from "./requeue/watched-jobs.ts";
 export { type SavedScheduledNodes, ScheduledNodes, savedScheduledNodesSchema } from "./scheduled-nodes.ts";
 export { LeaderValidations } from "./validation/leader-validations.ts";
 export { findEmptyNode, type MaintenanceLinks, startValidation } from "./validation/start-validation.ts";

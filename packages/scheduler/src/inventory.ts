@@ -166,6 +166,18 @@ export class SchedulerInventory {
     return matchNodes([name, ...(await this.#namesIn(from))], this.agentIds()).get(name);
   }
 
+  /** The scheduler's names by node ID, for nodes that it has listed as `listed`. */
+  async namesAmong(
+    from: SchedulerReader,
+    listed: readonly string[],
+    ids: readonly string[],
+  ): Promise<ReadonlyMap<string, string>> {
+    const known = new Set(listed);
+    if (ids.every((id) => known.has(id))) return new Map(ids.map((id) => [id, id]));
+    const matches = matchNodes([...listed, ...(await this.#namesIn(from))], this.agentIds());
+    return new Map(Array.from(matches, ([name, id]) => [id, name]));
+  }
+
   async #change(
     node: NodeRef,
     apply: (adapter: SchedulerAdapter, now: ScheduledNode) => Promise<void>,

@@ -4,7 +4,7 @@ import { crashLoopRestarts, jobAdvice } from "@ringrift/jobs/internal";
 import type { OwnerFailure, OwnerProblem } from "@ringrift/notify/internal";
 import type { StoredJob } from "@ringrift/overview/internal";
 import { type JobAdvice, type JobOwner, jobText, type OpenFault, type PastJob } from "@ringrift/protocol";
-import { arrayIdOf, type OwnerEvent, shellWord } from "@ringrift/protocol/internal";
+import { arrayIdOf, type OwnerEvent, type RequeueRecord, shellWord } from "@ringrift/protocol/internal";
 
 /** The other nodes' records and the scheduler's final state usually arrive within this time. */
 const settleSeconds = { complete: 20, withoutScheduler: 60 } as const;
@@ -27,15 +27,20 @@ function identify(job: JobOwner): Pick<OwnerEvent, "job" | "name" | "array"> {
 function ownerAdvice(
   advice: readonly JobAdvice[],
   job: JobOwner,
-  { mayRead }: Recipient,
+  recipient: Recipient,
 ): readonly JobAdvice[] {
   const allowed = advice.filter(({ command }) => command === null || unprivilegedCommands.test(command));
   const fallback = {
     text: "Check the job's output, then restart the job. If it recurs, contact an administrator.",
     command: null,
   };
-  const details = { text: "Show the details.", command: `ringrift job ${shellWord(identify(job).job)}` };
-  return [...(allowed.length > 0 ? allowed : [fallback]), ...(mayRead ? [details] : [])];
+  return [...(allowed.length > 0 ? allowed : [fallback]), ...detailsAdvice(job, recipient)];
+}
+
+function detailsAdvice(job: JobOwner, { mayRead }: Recipient): readonly JobAdvice[] {
+  return mayRead
+    ? [{ text: "Show the details.", command: `ringrift job ${shellWord(identify(job).job)}` }]
+    : [];
 }
 
 /** @param nodeFault The node fault that explains the problem. */
@@ -99,6 +104,36 @@ export function ownerFailure(
       settleSeconds[awaitsScheduler && !isRestarted ? "withoutScheduler" : "complete"],
     event,
   };
+}
+
+/** A hold usually ends within seconds, so only its outcome is notified. */
+const requeueTypes: Readonly<Record<RequeueRecord["state"], OwnerEvent["type"] | null>> = {
+  not_covered: "not_requeued",
+  scheduled: "requeue_scheduled",
+  waiting: "requeue_postponed",
+  advised: "not_requeued",
+  refused: "not_requeued",
+  held: null,
+  stalled: "requeued",
+  released: "requeued",
+  abandoned: "requeued",
+};
+
+export function ownerRequeue(record: RequeueRecord, recipient: Recipient): OwnerFailure | null {
+  const { job, state, reason, cause, text, at } = record;
+  const type = requeueTypes[state];
+  if (type === null) return null;
+  const event: OwnerEvent = {
+    ...identify(job),
+    type,
+    at,
+    summary: `${jobText(job)}: ${text}`,
+    cause: `${state} ${reason}`,
+    details: cause === "" ? [] : [`Cause: ${cause}`],
+    advice: [...record.advice, ...detailsAdvice(job, recipient)],
+  };
+  const identity = { subject: `requeue:${job.id}`, run: event.cause, startedAt: record.since };
+  return { ...identity, user: recipient.user, isDistributed: false, isSettled: true, event };
 }
 
 /** Replaces the advice to cordon the node. */

@@ -11,8 +11,9 @@ import type { Overview } from "@ringrift/overview";
 import type { Clock } from "@ringrift/program";
 import { alertDelaySeconds, type JobOwner, type OpenFault } from "@ringrift/protocol";
 import { firstVersionWithOwners, jobUser, ownerProblemKinds } from "@ringrift/protocol/internal";
+import type { ServerRequeues } from "../requeue/server-requeues.ts";
 import type { TaskRunner } from "../tasks/task-runner.ts";
-import { ownerFailure, ownerProblem, type Recipient } from "./owner-events.ts";
+import { ownerFailure, ownerProblem, ownerRequeue, type Recipient } from "./owner-events.ts";
 
 const stepMs = 5000;
 const scanMs = 10_000;
@@ -24,6 +25,7 @@ export interface OwnerParts {
   readonly overview: Overview;
   readonly mesh: Pick<ServerMesh, "statusOfServers" | "isWaking" | "protocolOf">;
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
+  readonly requeues: Pick<ServerRequeues, "recordsSince" | "outcomeOf">;
   readonly tokenToRead: boolean;
   hasReceiver(): boolean;
   warn(text: string): void;
@@ -64,7 +66,7 @@ export class OwnerNotifications {
       before,
       {
         problems: this.#problems(),
-        failures: this.#failures,
+        failures: [...this.#failures, ...this.#requeues()],
         resolutionOf: ({ type, subject, since }) =>
           overview.jobResolution({ kind: ownerProblemKinds[type] ?? "job_stuck", subject, since }),
       },
@@ -120,9 +122,25 @@ export class OwnerNotifications {
       const recipient = isOnlyCanceled ? null : this.#recipient(job);
       const isTrusted = this.#isTrusted(job, job.nodes);
       if (recipient === null || isTrusted === null) return [];
-      return { ...ownerFailure(attempt, hasLaterAttempt, recipient, wallSeconds), isUntrusted: !isTrusted };
+      const failure = ownerFailure(attempt, hasLaterAttempt, recipient, wallSeconds);
+      // The notification of an automatic restart replaces this one, whose advice is to resubmit the job.
+      const requeue = this.#parts.requeues.outcomeOf(attempt);
+      const isUndecided = requeue === "undecided" && !hasLaterAttempt;
+      return {
+        ...failure,
+        isSettled: failure.isSettled && !isUndecided,
+        isMuted: !isTrusted || requeue === "restarted",
+      };
     });
     this.#step();
+  }
+
+  #requeues(): readonly OwnerFailure[] {
+    const { requeues, clock } = this.#parts;
+    return requeues.recordsSince(clock.wallSeconds() - ownerWindowSeconds).flatMap((record) => {
+      const recipient = this.#recipient(record.job);
+      return (recipient && ownerRequeue(record, recipient)) ?? [];
+    });
   }
 
   /** A container outside Kubernetes has none, because it chooses its UID. */

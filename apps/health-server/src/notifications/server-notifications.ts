@@ -8,7 +8,7 @@ import type { Clock, StateFile } from "@ringrift/program";
 import { isLoopbackAddress, type OpenFault, type ReceiverSettings } from "@ringrift/protocol";
 import { isOwnerReceiver } from "@ringrift/protocol/internal";
 import type { TaskRunner } from "../tasks/task-runner.ts";
-import { OwnerNotifications } from "./owner-notifications.ts";
+import { OwnerNotifications, type OwnerParts } from "./owner-notifications.ts";
 
 export interface NotificationParts {
   readonly config: Pick<HealthServerConfig, "clusterId" | "nodeId" | "publicUrl" | "tokenToRead">;
@@ -60,10 +60,10 @@ export class ServerNotifications {
     return notifier;
   }
 
-  addOwnerTasks(overview: Overview, tasks: TaskRunner): void {
+  addOwnerTasks(overview: Overview, requeues: OwnerParts["requeues"], tasks: TaskRunner): void {
     const { tokenToRead } = this.#parts.config;
     const hasReceiver = (): boolean => this.#settings().some(isOwnerReceiver);
-    new OwnerNotifications({ ...this.#parts, overview, tokenToRead, hasReceiver }).addTasks(tasks);
+    new OwnerNotifications({ ...this.#parts, overview, requeues, tokenToRead, hasReceiver }).addTasks(tasks);
   }
 }
 

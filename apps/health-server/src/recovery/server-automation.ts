@@ -30,6 +30,11 @@ const pauseBody = z
 /** Counting the nodes in a scope reads the whole fleet. */
 const recountSeconds = 10;
 
+export function automationState(overview: Overview): "running" | "paused" | "unknown" {
+  if (overview.operatorDecisions().pause !== undefined) return "paused";
+  return overview.areDecisionsCurrent() ? "running" : "unknown";
+}
+
 /** Shows which automatic actions are enabled, and lets operators pause them. */
 export class ServerAutomation {
   readonly #parts: AutomationParts;
@@ -44,17 +49,24 @@ export class ServerAutomation {
   current(): Automation {
     const { overview } = this.#parts;
     const { pause = null } = overview.operatorDecisions();
-    const { isKnown, policies: shared } = overview.recovery();
+    const {
+      isKnown,
+      policies: shared,
+      requeue = { mode: this.#parts.rules().requeue ?? "off" },
+    } = overview.recovery();
     const policies = shared ?? this.#ownPolicies();
     const upgrade = pause && this.#missingUpgrade();
     const isEnabled = policies.length > 0;
     const warnings = [
       upgrade && `An older server ignores the pause while it leads. ${upgrade.nextStep} ${pauseAlternative}`,
       isEnabled && !isKnown && "The leader has no data from a scheduler, so it cannot drain nodes.",
+      requeue.mode === "act" &&
+        overview.ownerState()?.since == null &&
+        "No owner receiver is configured, so job owners are not notified of restarts.",
       shared === undefined &&
         "The leader has not reported its policies. These are from this server's rules file.",
     ];
-    return { pause, policies, warnings: warnings.filter((text) => typeof text === "string") };
+    return { pause, policies, requeue, warnings: warnings.filter((text) => typeof text === "string") };
   }
 
   /** Only the leader's rules file has an effect, so the leader sends its policies to the other servers. */
@@ -96,7 +108,7 @@ export class ServerAutomation {
     });
     addRoute("POST /v1/automation/pause", {
       ...change,
-      does: "Pauses automatic drains, repairs and undrains. None starts after the response. An existing pause is left unchanged.",
+      does: "Pauses automatic drains, repairs, undrains and job restarts. None starts after the response. An existing pause is left unchanged.",
       audit: () => "Pause automation",
       body: pauseBody,
       handle: async ({ body: { reason, by } }, context) => {

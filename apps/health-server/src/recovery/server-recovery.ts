@@ -22,7 +22,7 @@ import { PlannedWork } from "./planned-work.ts";
 import { rebootPostponement } from "./reboot-postponement.ts";
 import { recoveryOf } from "./recovery-policies.ts";
 import { addRepairRoutes } from "./repair-routes.ts";
-import { ServerAutomation } from "./server-automation.ts";
+import { automationState, ServerAutomation } from "./server-automation.ts";
 import { hostsServer } from "./server-hosts.ts";
 import { addValidationRoutes, stopTestsForUndrain, type ValidationParts } from "./validation-routes.ts";
 
@@ -82,10 +82,7 @@ export class ServerRecovery {
       wallSeconds: context.clock.wallSeconds,
       mayDrain: (kind, node) => policyOf(kind, node) !== "advise",
       mayRepair: (kind, node) => policyOf(kind, node) === "repair",
-      automation: () => {
-        if (overview.operatorDecisions().pause !== undefined) return "paused";
-        return overview.areDecisionsCurrent() ? "running" : "unknown";
-      },
+      automation: () => automationState(overview),
       hostsServer: (node) =>
         hostsServer(
           node,

@@ -3,6 +3,7 @@ import { MeshError } from "@ringrift/mesh-link";
 import {
   firstVersionWithOwners,
   firstVersionWithPause,
+  firstVersionWithRequeue,
   firstVersionWithUsage,
 } from "@ringrift/protocol/internal";
 
@@ -23,6 +24,7 @@ export type ClusterFeature =
   | "repair"
   | "manualRepair"
   | "pause"
+  | "requeue"
   | "owners"
   | "usage";
 
@@ -37,6 +39,7 @@ export const clusterFeatures: Readonly<Record<ClusterFeature, Feature>> = {
   repair: { title: "Automatic repair", minProtocol: 6 },
   manualRepair: { title: "Manual repair", minProtocol: firstVersionWithPause },
   pause: { title: "The automation pause", minProtocol: firstVersionWithPause },
+  requeue: { title: "Restarting jobs", minProtocol: firstVersionWithRequeue },
   owners: { title: "Notifying job owners", minProtocol: firstVersionWithOwners },
   usage: { title: "Uninterrupted usage accounting", minProtocol: firstVersionWithUsage },
 };

@@ -38,6 +38,11 @@ function isRecurring({ type, array }: OwnerEvent): boolean {
   return array !== undefined || type === "restarted" || type === "crash_loop";
 }
 
+/** The owner must learn promptly what we do to a job. */
+function isOwnAction({ type }: OwnerEvent): boolean {
+  return type === "requeue_scheduled" || type === "requeued";
+}
+
 function seriesOf({ latest: { type, array, cause, name } }: OwnerEventGroup): string {
   // A hang keeps its GPUs, so earlier hangs of other jobs must not delay it.
   return `${type} ${array ?? (type === "hang" || type === "resumed" ? name : cause)}`;
@@ -57,7 +62,10 @@ export function isDue(
   );
   if (loops.some(({ firstAt }) => now - firstAt >= groupWaitSeconds.several)) return true;
   // A job's failure and its earlier restarts belong together, but a hang does not wait for a failing array.
-  const byUrgency = Map.groupBy(ready, ({ latest }) => latest.type in ownerProblemKinds);
+  const byUrgency = Map.groupBy(
+    ready,
+    ({ latest }) => latest.type in ownerProblemKinds || isOwnAction(latest),
+  );
   return [...byUrgency].some(([isUrgent, own]) => {
     const isSingle =
       own.length === 1 && own.every(({ count, latest }) => count === 1 && !isRecurring(latest));
@@ -78,7 +86,9 @@ export function withOutgoing(queue: OwnerQueue, groups: readonly OwnerEventGroup
   for (const [key, own] of Map.groupBy(groups, seriesOf)) {
     const before = series.get(key);
     const events = own.reduce((sum, { count }) => sum + count, before?.events ?? 0);
-    const isHeld = events >= sweepEvents || own.some(({ latest }) => isRecurring(latest));
+    const isHeld = own.some(
+      ({ latest }) => !isOwnAction(latest) && (events >= sweepEvents || isRecurring(latest)),
+    );
     const holdSeconds = isHeld ? Math.min(maxHoldSeconds, 2 * (before?.holdSeconds ?? 0) || hour) : 0;
     // It was only included in another series' notification.
     const isEarly = before !== undefined && now < before.at + before.holdSeconds;

@@ -28,10 +28,19 @@ const words: Readonly<Record<OwnerEvent["type"], readonly [status: string, one: 
   slow: ["SLOW", "is slow", "are slow"],
   crash_loop: ["CRASH LOOP", "failed in a crash loop", "failed in a crash loop"],
   failed: ["FAILED", "failed", "failed"],
+  requeue_scheduled: ["RESTART SCHEDULED", "will be restarted", "will be restarted"],
+  requeue_postponed: ["RESTART POSTPONED", "is waiting for a restart", "are waiting for a restart"],
+  not_requeued: ["NO RESTART", "will not be restarted", "will not be restarted"],
+  requeued: ["REQUEUED", "was requeued", "were requeued"],
   restarted: ["RESTARTED", "was restarted", "were restarted"],
   ended: ["ENDED", "ended", "ended"],
   resumed: ["RESUMED", "resumed", "resumed"],
 };
+
+/** Such an event adds to a hang or a failure, and does not supersede it. */
+function isRemark({ latest: { type } }: OwnerEventGroup): boolean {
+  return type === "requeue_scheduled" || type === "requeue_postponed" || type === "not_requeued";
+}
 
 export function ownerMessage(
   user: string,
@@ -43,7 +52,9 @@ export function ownerMessage(
   const order = ({ latest }: OwnerEventGroup): number =>
     isOneJob ? -latest.at : ownerEventTypes.indexOf(latest.type);
   const groups = outgoing.groups.map(withInertEvent).sort((a, b) => order(a) - order(b) || b.count - a.count);
-  const { latest: first } = groups[0] as OwnerEventGroup;
+  const [newest] = groups as [OwnerEventGroup];
+  const main = (isOneJob && groups.find((group) => !isRemark(group))) || newest;
+  const first = main.latest;
   const isOneArray = groups.every(({ latest, isMixed }) => latest.array === first.array && !isMixed);
   const array = isOneArray ? first.array : undefined;
   const target = isOneJob ? first.job : array;
@@ -62,7 +73,10 @@ export function ownerMessage(
       "",
     ),
     lines: [
-      ...groups.flatMap((group, index) => [...groupLines(group, context, isOneJob && index > 0), ""]),
+      ...[...new Set([main, ...groups])].flatMap((group) => [
+        ...groupLines(group, context, isOneJob && group !== main && group !== newest),
+        "",
+      ]),
       ...(isRepeat ? [duplicateNote] : []),
     ],
     command: null,

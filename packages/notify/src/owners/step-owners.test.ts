@@ -142,7 +142,7 @@ it("reports a crash loop once, without waiting for it to pause", () => {
 });
 
 it("does not release an untrusted failure after its agent is upgraded", () => {
-  expect(
-    run(300, (second) => ({ failures: [{ ...failure("5", 1), isUntrusted: second < 100 }] })).sent,
-  ).toEqual([]);
+  expect(run(300, (second) => ({ failures: [{ ...failure("5", 1), isMuted: second < 100 }] })).sent).toEqual(
+    [],
+  );
 });

@@ -27,8 +27,8 @@ export interface OwnerFailure extends OwnerProblem {
   readonly isDistributed: boolean;
   /** Its verdict is not expected to change. */
   readonly isSettled: boolean;
-  /** The job may have chosen its user. It is only marked as seen, so that upgrading its agent does not release it. */
-  readonly isUntrusted?: boolean;
+  /** It is only marked as seen: the job may have chosen its user, or another event replaces it. */
+  readonly isMuted?: boolean;
 }
 
 type OpenProblem = OwnerQueue["open"][number];
@@ -89,15 +89,15 @@ function withFailures(queue: OwnerQueue, { failures }: OwnerFacts, room: number,
   const byJob = Map.groupBy(seen, ([hash]) => hash);
   let { pending } = queue;
   let waitingSince = now;
-  for (const { subject, run, startedAt, isDistributed, isSettled, isUntrusted, event } of failures) {
+  for (const { subject, run, startedAt, isDistributed, isSettled, isMuted, event } of failures) {
     if (event.at <= queue.seenUntil) continue;
     const hash = checksum(`${subject} ${run}`);
     const latestStart = Math.max(startedAt + sameStartSeconds, isDistributed ? event.at : 0);
     if (byJob.get(hash)?.some(([, start]) => start >= startedAt - sameStartSeconds && start <= latestStart))
       continue;
-    if (isSettled || isUntrusted) seen.push([hash, Math.round(startedAt), Math.ceil(event.at)]);
+    if (isSettled || isMuted) seen.push([hash, Math.round(startedAt), Math.ceil(event.at)]);
     if (!isSettled) waitingSince = Math.min(waitingSince, event.at);
-    else if (!isUntrusted) pending = withEvent(pending, event, now);
+    else if (!isMuted) pending = withEvent(pending, event, now);
   }
   const excess = seen
     .sort((a, b) => a[2] - b[2])

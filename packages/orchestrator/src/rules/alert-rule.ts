@@ -75,6 +75,8 @@ export interface AlertRules {
   readonly rules: readonly AlertRule[];
   /** Who gets messages, beside those that the servers agreed on. */
   readonly receivers: readonly ReceiverSettings[];
+  /** @internal Whether interrupted Slurm jobs are restarted. The default is `off`. */
+  readonly requeue?: "off" | "advise" | "act";
 }
 
 export const noRules: AlertRules = { faults: new Map(), rules: [], receivers: [] };

@@ -71,7 +71,9 @@ export function parseRulesFile(
 ): AlertRules {
   const places = new YamlPlaces(text, file);
   const parts = new Map(
-    places.entries(places.root, ["faults", "rules", "receivers"]).map((entry) => [entry.key, entry]),
+    places
+      .entries(places.root, ["faults", "rules", "receivers", "requeue"])
+      .map((entry) => [entry.key, entry]),
   );
   const faults = entriesOf(places, parts.get("faults")).map(
     (entry) => [entry.key, readChange(places, entry)] as const,
@@ -82,9 +84,17 @@ export function parseRulesFile(
     places.mistake(excess, `is rule number ${maxRules + 1}; the limit is ${maxRules}`);
   const rules = entries.flatMap((entry) => readRule(places, entry) ?? []);
   const receivers = readReceivers(places, entriesOf(places, parts.get("receivers")), complete);
+  const requeue = readRequeue(places, parts.get("requeue"));
   if (places.mistakes.length > 0) throw new RulesError([...places.mistakes, ...places.warnings]);
   for (const warning of places.warnings) warn?.(warning);
-  return { faults: new Map(faults), rules, receivers };
+  return { faults: new Map(faults), rules, receivers, ...(requeue && { requeue }) };
+}
+
+function readRequeue(places: YamlPlaces, entry: YamlEntry | undefined): AlertRules["requeue"] {
+  const mode = (["off", "advise", "act"] as const).find((each) => each === entry?.text);
+  if (entry !== undefined && mode === undefined)
+    places.mistake(entry, `${said(entry)}; expected off, advise or act`);
+  return mode;
 }
 
 function entriesOf(places: YamlPlaces, part: YamlEntry | undefined): readonly YamlEntry[] {

@@ -11,7 +11,9 @@ export const actorSchema = z
     via: z
       .string()
       .max(20)
-      .describe("Authentication method: `token`, `token_file`, `proxy`, `local` or `node_key`."),
+      .describe(
+        "Authentication method: `token`, `token_file`, `proxy`, `local` or `node_key`. `policy` marks an automatic action.",
+      ),
     role: z.enum(roles).nullable().describe("Null for a proxy user who is not mapped to a role."),
   })
   .meta({ id: "Actor", description: "An authenticated caller." });

@@ -6,7 +6,7 @@ export const jobFaults = faultsOfPart({
   job_stuck: {
     severity: "critical",
     meaning:
-      "A job has completed no steps and shown no GPU, CPU or file activity for 1 minute inside its training loop, or for 3.5 minutes outside it. The timeout is extended for jobs with slow steps or earlier pauses. The job is never killed or restarted, so it resumes if the cause clears.",
+      "A job has completed no steps and shown no GPU, CPU or file activity for 1 minute inside its training loop, or for 3.5 minutes outside it. The timeout is extended for jobs with slow steps or earlier pauses. The job resumes if the cause clears. It is restarted only if the operator and its owner have opted in; see `ringrift manual requeue`.",
     howToTell:
       "`ringrift job ID` lists all ranks and identifies the stalled rank. If py-spy is installed on the nodes, `ringrift job ID --stacks` shows the stack traces of all ranks; see `ringrift manual stacks`.",
     action: "Inspect the job's ranks: `ringrift job ID`",
@@ -27,6 +27,15 @@ export const jobFaults = faultsOfPart({
       "A job was restarted 3 times in a row, and failed each time without reaching a later step or saving a new checkpoint. For a job that does not report steps, each attempt failed within 10 minutes. Preemptions do not count. The job is never killed, and no node is drained.",
     howToTell: "`ringrift job ID` shows the restart count and the cause of each failed attempt.",
     action: "Stop the job, and fix the cause of its failures: `ringrift job ID`",
+    alertAfterSeconds: 2,
+  },
+  requeue_stalled: {
+    severity: "warning",
+    meaning:
+      "The automatic restart of a Slurm job has not finished after 5 minutes, so the job may still be held. Usually a process cannot be killed or an epilog hangs, and the job remains COMPLETING. Otherwise, the leader cannot use Slurm. The leader keeps trying to release the job.",
+    howToTell:
+      "`squeue --states=COMPLETING` lists the nodes that have not finished. The leader logs errors from Slurm.",
+    action: "Check the job in Slurm, and whether its processes can exit: `scontrol show job ID`",
     alertAfterSeconds: 2,
   },
   job_slow: {

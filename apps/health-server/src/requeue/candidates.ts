@@ -1,0 +1,112 @@
+// core: pure
+
+import type { RunningJob } from "@ringrift/jobs";
+import { causingFault, describeHang, hangDoubt, isLost } from "@ringrift/jobs/internal";
+import type { StoredJob } from "@ringrift/overview/internal";
+import { faultRole } from "@ringrift/overview/internal";
+import type { AlertRow, OpenFault } from "@ringrift/protocol";
+import { hangText, isGroupAlert, jobOwnerOf, memberKindOf } from "@ringrift/protocol/internal";
+import type { Candidate, ObservedAttempt } from "@ringrift/recovery/internal";
+
+export interface ClusterFacts {
+  readonly faultsOf: (node: string) => readonly OpenFault[];
+  /** See `incidentNodes`. */
+  readonly inIncident: ReadonlySet<string>;
+  readonly now: number;
+  /** The wall clock minus `now`. */
+  readonly aheadSeconds: number;
+}
+
+/** The nodes of open network incidents. */
+export function incidentNodes(alerts: readonly AlertRow[]): ReadonlySet<string> {
+  const open = alerts.filter(({ state }) => state !== "resolved");
+  const isNetwork = ({ kind, subject }: AlertRow): boolean =>
+    kind === "nodes_down_together" || /^(?:port|nvlink)_/.test(memberKindOf(subject));
+  const incidents = new Set(
+    open.filter((alert) => isGroupAlert(alert) && isNetwork(alert)).map(({ id }) => id),
+  );
+  return new Set(
+    open.flatMap(({ node, explainedBy }) => (node !== null && incidents.has(explainedBy ?? "") ? node : [])),
+  );
+}
+
+/** The next attempt would meet the same fault, and a hung job can resume when it clears. */
+function hasSharedFault(nodes: readonly string[], { faultsOf, inIncident }: ClusterFacts): boolean {
+  const withFault = (test: (fault: OpenFault) => boolean): number =>
+    nodes.filter((node) => faultsOf(node).some((fault) => fault.severity !== "info" && test(fault))).length;
+  return (
+    nodes.some((node) => inIncident.has(node)) ||
+    withFault(({ kind }) => kind === "network_mount_down") > 0 ||
+    withFault((fault) => faultRole(fault) === "network" || fault.kind === "volume_disconnected") > 1
+  );
+}
+
+export function runningAttempt(
+  { owner, nodes, run, judged, requeue }: RunningJob,
+  aheadSeconds: number,
+): ObservedAttempt {
+  return {
+    job: owner,
+    nodes,
+    startedAt: run.startedAt === null ? 0 : run.startedAt + aheadSeconds,
+    checkpointAt: judged.checkpoint && judged.checkpoint.at + aheadSeconds,
+    appends: requeue?.appends ?? false,
+    uid: requeue?.uid,
+  };
+}
+
+export function startCandidate(job: RunningJob, aheadSeconds: number): Candidate {
+  const attempt = runningAttempt(job, aheadSeconds);
+  return { ...attempt, kind: "start", since: attempt.startedAt, cause: "", faultyNode: null, obstacle: null };
+}
+
+export function hangCandidate(job: RunningJob, cluster: ClusterFacts): Candidate {
+  const { now, aheadSeconds } = cluster;
+  const since = job.judged.since ?? now;
+  const nodeFaults = (node: string): readonly OpenFault[] =>
+    cluster
+      .faultsOf(node)
+      .filter((fault) => ["hardware", "network", "storage"].includes(faultRole(fault) ?? ""));
+  const cause = causingFault(job, since, nodeFaults, now);
+  const doubt = hangDoubt(job, now);
+  const ownDoubt = doubt === "rank_failed" && cause !== null && hitsLostRank(job, cause) ? null : doubt;
+  const hang = describeHang(job, now, aheadSeconds);
+  return {
+    ...runningAttempt(job, aheadSeconds),
+    kind: "hang",
+    since: since + aheadSeconds,
+    cause:
+      cause === null
+        ? `The job hung${hang ? `: ${hangText(hang)}` : ""}`
+        : `${cause.node}: ${cause.fault.summary}`,
+    faultyNode: cause?.node ?? null,
+    obstacle: hasSharedFault(job.nodes, cluster) ? "shared_fault" : ownDoubt,
+  };
+}
+
+/** A fault of another job's GPU does not explain why a rank exited. */
+function hitsLostRank(
+  { run }: RunningJob,
+  { node, fault }: { readonly node: string; readonly fault: OpenFault },
+): boolean {
+  return run.ranks.some((rank) => rank.node === node && isLost(rank) && fault.subject === `gpu:${rank.gpu}`);
+}
+
+export function failureCandidate({ job, interruption }: StoredJob, cluster: ClusterFacts): Candidate | null {
+  if (interruption === undefined) return null;
+  const { since, faultyNode, appends, uid } = interruption;
+  return {
+    kind: "failure",
+    job: jobOwnerOf(job),
+    nodes: job.nodes,
+    startedAt: job.startedAt ?? 0,
+    endedAt: job.endedAt,
+    checkpointAt: job.checkpoint?.at ?? null,
+    since,
+    faultyNode,
+    appends,
+    uid,
+    cause: `${faultyNode === null ? "" : `${faultyNode}: `}${job.diagnosis?.summary}`,
+    obstacle: hasSharedFault(job.nodes, cluster) ? "shared_fault" : null,
+  };
+}

@@ -1,0 +1,80 @@
+import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import type { RunningJob } from "@ringrift/jobs";
+import type { Overview } from "@ringrift/overview";
+import { errorText } from "@ringrift/protocol";
+import {
+  type JobRequeueAnswer,
+  jobRequeueAnswerSchema,
+  type RequeueCoverage,
+  type RequeueRecord,
+} from "@ringrift/protocol/internal";
+import {
+  clusterObstacle,
+  describeCoverage,
+  failureWindowSeconds,
+  isSameTime,
+  type JobFacts,
+  type RequeueLinks,
+} from "@ringrift/recovery/internal";
+import { findSlurmJobs } from "./candidate-scan.ts";
+import { runningAttempt } from "./candidates.ts";
+import type { RequeueRecords } from "./requeue-records.ts";
+
+/** Open job pages cost Slurm at most this many queries per period. */
+const queryLimit = { jobs: 30, seconds: 15 } as const;
+
+function unknown(why: string): RequeueCoverage {
+  return { state: "unknown", text: `Unknown. ${why}`, advice: [] };
+}
+
+export function addRequeueRoute(
+  app: EndpointsApp,
+  overview: Overview,
+  records: RequeueRecords,
+  links: RequeueLinks,
+): void {
+  const reads = new Map<string, { readonly at: number; readonly facts: Promise<JobFacts | null> }>();
+
+  async function coverageOf(job: RunningJob): Promise<RequeueCoverage> {
+    const policy = overview.recovery().requeue;
+    if (policy === undefined) return unknown("The leader has not reported its policy.");
+    if (policy.mode === "off") return { state: "off", text: "Not enabled on this cluster.", advice: [] };
+    const now = links.nowSeconds();
+    const attempt = runningAttempt(job, links.wallSeconds() - now);
+    const { id } = job.owner;
+    for (const [key, { at }] of reads) if (now - at >= queryLimit.seconds) reads.delete(key);
+    if (!reads.has(id) && reads.size >= queryLimit.jobs) return unknown("Too many jobs are being queried.");
+    if (!reads.has(id)) reads.set(id, { at: now, facts: links.readJob(attempt) });
+    const facts = await reads.get(id)?.facts;
+    if (facts?.queued.state !== "running") return unknown("Slurm does not list the job as running.");
+    const isInstrumented = job.run.ranks.some(({ progress, isStarting }) => progress !== null || isStarting);
+    const obstacle = clusterObstacle(policy, links.automation() === "paused", [], 0);
+    return describeCoverage({ ...attempt, isInstrumented }, facts, { mode: policy.mode, obstacle });
+  }
+
+  function applies({ state, at, since }: RequeueRecord, job: RunningJob | undefined): boolean {
+    if (state !== "scheduled" && state !== "waiting") return true;
+    if (overview.recovery().requeue?.mode !== "act") return false;
+    if (job === undefined) return state === "waiting" && links.wallSeconds() - at < failureWindowSeconds;
+    const stuckSince = (job.judged.since ?? 0) + links.wallSeconds() - links.nowSeconds();
+    return job.judged.motion === "stuck" && isSameTime(stuckSince, since);
+  }
+
+  routeAdder(app, "cluster")("GET /v1/jobs/:id/requeue", {
+    does: "Returns whether a Slurm job is restarted automatically, and the decisions about its interruptions.",
+    role: "viewer",
+    parameters: { id: "Numeric Slurm job ID, as in the `id` of `/v1/jobs`." },
+    answers: { 200: jobRequeueAnswerSchema },
+    handle: async ({ id }): Promise<JobRequeueAnswer> => {
+      const incomplete = await records.update().then(() => records.incomplete(), errorText);
+      const [job] = findSlurmJobs(overview, (run) => run.id === id, links.nowSeconds());
+      return {
+        schema: "ringrift.job-requeue/1",
+        coverage: job ? await coverageOf(job).catch((error: unknown) => unknown(errorText(error))) : null,
+        records: records.of(id).filter((record) => applies(record, job)),
+        incomplete,
+        timestamp: links.wallSeconds(),
+      };
+    },
+  });
+}

@@ -1,0 +1,233 @@
+import type { EndpointsApp } from "@ringrift/endpoints";
+import { hangEvents, readHang } from "@ringrift/jobs/internal";
+import type { StoredJob } from "@ringrift/overview/internal";
+import { errorText, type OpenFault, RingRiftError } from "@ringrift/protocol";
+import {
+  type AuditRecord,
+  type RequeuePolicy,
+  type RequeueRecord,
+  SchedulerError,
+  singleLine,
+} from "@ringrift/protocol/internal";
+import {
+  type Candidate,
+  isRestart,
+  type JobFacts,
+  LeaderRequeues,
+  type ObservedAttempt,
+  OpenRequeues,
+  type RequeueLinks,
+  stalledFaults,
+} from "@ringrift/recovery/internal";
+import type { JobControl, SchedulerReader } from "@ringrift/scheduler/internal";
+import { propose } from "../decisions/proposals.ts";
+import { automationState } from "../recovery/server-automation.ts";
+import type { RecoveryParts } from "../recovery/server-recovery.ts";
+import type { Task, TaskRunner } from "../tasks/task-runner.ts";
+import { CandidateScan } from "./candidate-scan.ts";
+import { RequeueRecords } from "./requeue-records.ts";
+import { addRequeueRoute } from "./requeue-route.ts";
+
+const intervalMs = 2000;
+const graceSeconds = 300;
+const accessSeconds = { granted: 600, denied: 20 } as const;
+/** A failure's notification waits at most this long for the decision. */
+const decisionSeconds = 180;
+const maxHangEvents = 20_000;
+const noSlurm = "This server has no access to Slurm.";
+
+interface RequeueParts
+  extends Pick<
+    RecoveryParts,
+    "nodeId" | "mesh" | "overview" | "rules" | "context" | "schedulers" | "limits"
+  > {
+  readonly audit: (record: AuditRecord) => void;
+  readonly canSaveHistory: () => boolean;
+}
+
+interface Term {
+  readonly scan: CandidateScan;
+  readonly decisions: LeaderRequeues;
+  readonly open: OpenRequeues;
+}
+
+/** Connects the automatic restart of Slurm jobs to a server. */
+export class ServerRequeues {
+  readonly #parts: RequeueParts;
+  readonly #records: RequeueRecords;
+  readonly #links: RequeueLinks;
+  /** Null unless this server leads. */
+  #term: Term | null = null;
+  #access: { readonly problem: string | undefined; readonly until: number } | undefined;
+  #task: Task | undefined;
+  #lastError = "";
+
+  constructor(parts: RequeueParts) {
+    const { mesh, overview, context } = parts;
+    this.#parts = parts;
+    this.#records = new RequeueRecords(overview.events, context.clock.wallSeconds);
+    this.#links = {
+      ...context.clock,
+      graceSeconds: parts.limits?.hangGraceSeconds ?? graceSeconds,
+      slurm: () => this.#slurm().jobControl,
+      policy: () => this.#policy(),
+      automation: () => automationState(overview),
+      assertLeader: () => mesh.assertLeader(),
+      candidates: () =>
+        this.#mode() === "off" || !overview.isSettled() ? [] : (this.#term?.scan.candidates() ?? []),
+      readJob: (attempt) => this.#readJob(attempt),
+      isDiagnosisSaved: (candidate) => this.#isDiagnosisSaved(candidate),
+      intents: () => overview.operatorDecisions().requeues ?? [],
+      propose: (type, intent) => propose(parts, { type, intent }),
+      records: (job) => this.#records.of(job),
+      record: (record) =>
+        overview.setRecovery(overview.recovery(), [{ name: "JOB_REQUEUE", data: this.#records.add(record) }]),
+      audit: (summary, outcome) =>
+        parts.audit({
+          category: "change",
+          actor: { name: "automation", via: "policy", role: null },
+          address: "",
+          route: "",
+          summary: singleLine(summary),
+          outcome,
+        }),
+      onError: (job, error) => this.#onError(`Automatic restart of job ${job}`, error),
+    };
+    mesh.onEvent((event) => {
+      if (event.type === "leader") this.#term = event.leaderId === parts.nodeId ? this.#createTerm() : null;
+    });
+  }
+
+  addRoutes(app: EndpointsApp): void {
+    addRequeueRoute(app, this.#parts.overview, this.#records, this.#links);
+  }
+
+  addTasks(tasks: TaskRunner): void {
+    this.#task = tasks.every("requeues", intervalMs, () =>
+      this.#tick().catch((error: unknown) => this.#onError("Automatic restarts", error)),
+    );
+  }
+
+  faults(): readonly OpenFault[] {
+    return stalledFaults(this.#links.intents(), this.#links.wallSeconds());
+  }
+
+  recordsSince(time: number): readonly RequeueRecord[] {
+    return this.#records.since(time);
+  }
+
+  /** Null if the attempt is not restarted. */
+  outcomeOf({ job, interruption }: StoredJob): "restarted" | "undecided" | null {
+    if (job.kind !== "slurm") return null;
+    const isOwn = ({ startedAt, since }: Pick<RequeueRecord, "startedAt" | "since">): boolean =>
+      since >= (job.startedAt ?? job.endedAt) && startedAt <= job.endedAt;
+    if (this.#records.of(job.id).some((record) => isOwn(record) && isRestart(record))) return "restarted";
+    const isOpen =
+      interruption !== undefined && this.#mode() !== "off" && !this.#term?.decisions.hasDeclined(job.id);
+    return isOpen && this.#links.wallSeconds() - job.endedAt < decisionSeconds ? "undecided" : null;
+  }
+
+  #createTerm(): Term {
+    const { overview, context, mesh } = this.#parts;
+    const assertLeader = (): void => {
+      mesh.assertLeader();
+      if (this.#term !== term || mesh.isWaking())
+        throw new RingRiftError("The leader has changed.", { code: "NOT_LEADER" });
+    };
+    const links = { ...this.#links, assertLeader };
+    const term: Term = {
+      scan: new CandidateScan(overview, context.clock),
+      decisions: new LeaderRequeues(links),
+      open: new OpenRequeues(links),
+    };
+    return term;
+  }
+
+  async #tick(): Promise<void> {
+    const { overview, mesh } = this.#parts;
+    const term = this.#term;
+    if (term === null || mesh.isWaking()) return;
+    if (this.#mode() !== "off") await this.#checkAccess();
+    const requeue = this.#policy();
+    if (JSON.stringify(requeue) !== JSON.stringify(overview.recovery().requeue))
+      overview.setRecovery({ ...overview.recovery(), requeue }, []);
+    // First, so that an unreadable history leaves no job held.
+    if (overview.areDecisionsCurrent()) await term.open.advance();
+    if (requeue.mode !== "off" || this.#links.intents().length > 0) await this.#records.update();
+    if (requeue.mode !== "off") await term.scan.update();
+    await term.decisions.tick();
+    if (overview.areDecisionsCurrent()) await term.open.report();
+  }
+
+  #mode(): RequeuePolicy["mode"] {
+    return this.#parts.rules().requeue ?? "off";
+  }
+
+  #policy(): RequeuePolicy {
+    const mode = this.#mode();
+    let problem = mode === "off" ? undefined : this.#access?.problem;
+    try {
+      if (mode === "act") this.#parts.mesh.assertUpgraded("requeue");
+    } catch (error) {
+      if (!(error instanceof RingRiftError)) throw error;
+      problem = `${error.message} ${error.nextStep}`;
+    }
+    return problem === undefined ? { mode } : { mode, problem };
+  }
+
+  async #checkAccess(): Promise<void> {
+    const now = this.#links.nowSeconds();
+    if (this.#access !== undefined && now < this.#access.until) return;
+    const access = await this.#findSlurm()?.access();
+    const problem = access == null ? noSlurm : (access.problem ?? undefined);
+    this.#access = { problem, until: now + accessSeconds[problem === undefined ? "granted" : "denied"] };
+  }
+
+  #findSlurm(): SchedulerReader | undefined {
+    return this.#parts.schedulers.inventory.schedulers.find(({ jobControl }) => jobControl);
+  }
+
+  #slurm(): { readonly scheduler: SchedulerReader; readonly jobControl: JobControl } {
+    const scheduler = this.#findSlurm();
+    if (scheduler?.jobControl === undefined) throw new SchedulerError(noSlurm, { code: "SCHEDULER_FAILED" });
+    return { scheduler, jobControl: scheduler.jobControl };
+  }
+
+  async #readJob({ job, nodes }: ObservedAttempt): Promise<JobFacts | null> {
+    const { scheduler, jobControl } = this.#slurm();
+    const queued = await jobControl.read(job.id);
+    if (queued === null) return null;
+    const known = [
+      ...this.#records.of(job.id).filter(isRestart),
+      ...this.#links.intents().filter((intent) => intent.job.id === job.id && intent.stage !== "planned"),
+    ];
+    // Slurm can reuse a job ID.
+    const earlier = known.filter(({ attempt }) => attempt < queued.restarts);
+    return {
+      queued,
+      names: await this.#parts.schedulers.inventory.namesAmong(scheduler, queued.nodes, nodes),
+      restarts: [...new Map(earlier.map((each) => [each.attempt, each])).values()],
+      isHistoryComplete: this.#records.incomplete() === undefined,
+    };
+  }
+
+  async #isDiagnosisSaved({ kind, job, startedAt }: Candidate): Promise<boolean> {
+    if (!this.#parts.canSaveHistory()) return false;
+    if (kind !== "hang") return true;
+    const events = await this.#parts.overview.events.query({
+      names: hangEvents,
+      since: startedAt,
+      limit: maxHangEvents,
+    });
+    const last = events
+      .map(readHang)
+      .findLast((hang) => hang?.job.kind === "slurm" && hang.job.id === job.id);
+    return last?.hasResumed === false;
+  }
+
+  #onError(subject: string, error: unknown): void {
+    this.#task?.reportFailure();
+    if (errorText(error) !== this.#lastError) this.#parts.context.log.warn(`${subject}: ${errorText(error)}`);
+    this.#lastError = errorText(error);
+  }
+}

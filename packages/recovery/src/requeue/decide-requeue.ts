@@ -1,0 +1,139 @@
+// core: pure
+import { durationText } from "@ringrift/protocol";
+import type { RequeueIntent, RequeuePolicy, RequeueRecord } from "@ringrift/protocol/internal";
+import type { QueuedJob } from "@ringrift/scheduler/internal";
+import { allowedRestarts } from "./consent.ts";
+import {
+  type JobFacts,
+  jobObstacles,
+  lacksNewCheckpoint,
+  type ObservedAttempt,
+  withdrawalAdvice,
+} from "./eligibility.ts";
+import { type Obstacle, obstacleAdvice, obstacleText } from "./obstacles.ts";
+
+export const clusterLimit = { restarts: 5, seconds: 600 } as const;
+/** They share the replicated state with silences and tokens. */
+const maxIntents = 20;
+/** Slurm forgets a failed job after 5 minutes by default, and its owner may resubmit it. */
+export const failureWindowSeconds = 120;
+const clockSkewSeconds = 30;
+
+/** A job that may need a decision. `start`: it is healthy, and only its consent is checked. */
+export interface Candidate extends ObservedAttempt {
+  readonly kind: "hang" | "failure" | "start";
+  /** When progress stopped. */
+  readonly since: number;
+  /** Failures only. */
+  readonly endedAt?: number;
+  readonly cause: string;
+  readonly faultyNode: string | null;
+  /** What the agents' reports say against a restart. It also resets the grace period. */
+  readonly obstacle: Obstacle["reason"] | null;
+}
+
+export interface DecisionFacts extends JobFacts {
+  readonly mode: RequeuePolicy["mode"];
+  readonly clusterObstacle: Obstacle | null;
+  /** What is left of a hang's grace period. */
+  readonly graceSeconds: number;
+  /** When Slurm last reported the job as running or completing. */
+  readonly activeAt: number;
+  /** Whether its owner has been notified of a coming restart. */
+  readonly isAnnounced: boolean;
+}
+
+export type Notice = Pick<RequeueRecord, "state" | "reason" | "text" | "advice">;
+
+/** `ending`: the ranks have failed, and Slurm has no final state yet. */
+export type Decision = Notice | "restart" | "ending" | "ignore";
+
+export function clusterObstacle(
+  { problem }: RequeuePolicy,
+  isPaused: boolean,
+  intents: readonly RequeueIntent[],
+  now: number,
+): Obstacle | null {
+  if (isPaused) return { reason: "paused" };
+  if (problem !== undefined) return { reason: "unavailable", detail: problem };
+  if (intents.filter(({ at }) => Math.abs(now - at) < clusterLimit.seconds).length >= clusterLimit.restarts)
+    return { reason: "cluster_limit" };
+  return intents.length >= maxIntents ? { reason: "unfinished" } : null;
+}
+
+export function decideRequeue(candidate: Candidate, facts: DecisionFacts, now: number): Decision {
+  const { queued } = facts;
+  if (facts.mode === "off" || !isCurrentAttempt(candidate, queued)) return "ignore";
+  const hasConsent = allowedRestarts(queued.comment) !== 0;
+  if (candidate.kind === "failure" && hasConsent && isActive(queued)) return "ending";
+  if (queued.state !== (candidate.kind === "failure" ? "failed" : "running")) return "ignore";
+  if (!hasConsent) return facts.isAnnounced ? notice("refused", { reason: "no_consent" }) : "ignore";
+  const [obstacle] = jobObstacles(candidate, facts);
+  if (candidate.kind === "start")
+    return obstacle === undefined || queued.restarts > 0 ? "ignore" : notice("not_covered", obstacle);
+  const refusal = obstacle ?? interruptionObstacle(candidate, facts, now);
+  return refusal === null ? decideTime(candidate, facts) : notice("refused", refusal);
+}
+
+export function isActive({ state }: QueuedJob): boolean {
+  return state === "running" || state === "completing";
+}
+
+/** Processes can outlive their attempt, and any user can claim a job's ID. */
+function isCurrentAttempt({ kind, uid, startedAt, since }: Candidate, queued: QueuedJob): boolean {
+  if (queued.startedAt === null || (uid ?? queued.uid) !== queued.uid) return false;
+  return startedAt >= queued.startedAt - clockSkewSeconds && (kind === "start" || since >= queued.startedAt);
+}
+
+export function excludedNode({ faultyNode }: Candidate, { names }: JobFacts): string | null {
+  return names.get(faultyNode ?? "") ?? null;
+}
+
+function interruptionObstacle(candidate: Candidate, facts: DecisionFacts, now: number): Obstacle | null {
+  const { kind, obstacle } = candidate;
+  const { queued, activeAt } = facts;
+  const exclude = excludedNode(candidate, facts);
+  if (obstacle === "rank_failed" || obstacle === "invalid_loss") return { reason: obstacle };
+  if (lacksNewCheckpoint(candidate, facts)) return { reason: "no_checkpoint" };
+  if (exclude !== null && queued.requiredNodes.includes(exclude))
+    return { reason: "required_node", detail: exclude };
+  if (kind !== "failure" || now - Math.max(queued.endedAt ?? 0, activeAt) <= failureWindowSeconds)
+    return null;
+  return obstacle === null ? (facts.clusterObstacle ?? { reason: "too_late" }) : { reason: obstacle };
+}
+
+function decideTime({ kind, obstacle }: Candidate, facts: DecisionFacts): Decision {
+  const { mode, queued, graceSeconds } = facts;
+  const isDue = kind === "failure" || graceSeconds <= 0;
+  if (mode === "advise") return isDue && obstacle === null ? "restart" : "ignore";
+  const delay = obstacle === null ? facts.clusterObstacle : { reason: obstacle };
+  if (delay !== null) {
+    const waiting = notice("waiting", delay);
+    return kind === "hang" ? { ...waiting, advice: [withdrawalAdvice(queued)] } : waiting;
+  }
+  if (isDue) return "restart";
+  return {
+    state: "scheduled",
+    reason: "",
+    text: `It will be restarted unless it resumes within ${durationText(graceSeconds < 60 ? Math.round(graceSeconds) : 60 * Math.round(graceSeconds / 60))}.`,
+    advice: [withdrawalAdvice(queued)],
+  };
+}
+
+const openings = {
+  not_covered: "It cannot be restarted automatically",
+  refused: "It was not restarted",
+  waiting: "Its restart is postponed",
+} as const;
+
+export function notice(state: keyof typeof openings, obstacle: Obstacle): Notice {
+  const text = `${openings[state]}: ${obstacleText(obstacle)}.`;
+  return { state, reason: obstacle.reason, text, advice: obstacleAdvice(obstacle) };
+}
+
+export const advisedNotice: Notice = {
+  state: "advised",
+  reason: "",
+  text: "It would have been restarted, but this cluster only advises restarts.",
+  advice: [],
+};

@@ -1,0 +1,106 @@
+// core: pure
+import type { JobAdvice, JobOwner } from "@ringrift/protocol";
+import type { RequeueCoverage, RequeuePolicy, RequeueRecord } from "@ringrift/protocol/internal";
+import type { QueuedJob } from "@ringrift/scheduler/internal";
+import { allowedRestarts } from "./consent.ts";
+import { type Obstacle, obstacleAdvice, obstacleText } from "./obstacles.ts";
+
+const maxRestartsPerCheckpoint = 2;
+
+/** One launch of a Slurm job's ranks, as the agents report it. Times are Unix timestamps. */
+export interface ObservedAttempt {
+  readonly job: JobOwner;
+  readonly nodes: readonly string[];
+  readonly startedAt: number;
+  readonly checkpointAt: number | null;
+  readonly appends: boolean;
+  /** Undefined unless all ranks are known to have the same one. */
+  readonly uid: number | undefined;
+}
+
+export interface JobFacts {
+  readonly queued: QueuedJob;
+  /** Slurm's names for the attempt's nodes, by node ID. */
+  readonly names: ReadonlyMap<string, string>;
+  /** The job's earlier automatic restarts. */
+  readonly restarts: readonly Pick<RequeueRecord, "since" | "checkpointAt">[];
+  readonly isHistoryComplete: boolean;
+}
+
+/** Without a complete history, every requeue in Slurm may have been ours. */
+export function usedRestarts({ queued, restarts, isHistoryComplete }: JobFacts): number {
+  return isHistoryComplete ? restarts.length : queued.restarts;
+}
+
+/** What rules out a restart of this attempt, whatever interrupts it. */
+export function jobObstacles(attempt: ObservedAttempt, facts: JobFacts): readonly Obstacle[] {
+  const { queued, names } = facts;
+  const limit = allowedRestarts(queued.comment);
+  const allocated = new Set(queued.nodes);
+  const isVerified =
+    attempt.uid === queued.uid && attempt.nodes.every((id) => allocated.has(names.get(id) ?? ""));
+  if (!queued.isBatch) return [{ reason: "interactive" }];
+  if (queued.target === null) return [{ reason: "heterogeneous" }];
+  const found: readonly (Obstacle | false)[] = [
+    limit === 0 && { reason: "no_consent" },
+    limit === null && { reason: "invalid_consent" },
+    !queued.isRequeueable && { reason: "no_requeue" },
+    !isVerified && { reason: "unverified" },
+    isVerified && !attempt.appends && { reason: "truncates" },
+    usedRestarts(facts) >= (limit || Number.POSITIVE_INFINITY) && {
+      reason: "job_limit",
+      detail: String(limit),
+    },
+  ];
+  return found.filter((each) => each !== false);
+}
+
+/** Compares times, because a resumed script can count its steps from 0. */
+export function lacksNewCheckpoint(attempt: ObservedAttempt, { restarts }: JobFacts): boolean {
+  const savedAt = Math.max(...[attempt, ...restarts].map(({ checkpointAt }) => checkpointAt ?? 0));
+  // A job can hang in the same second in which it saves.
+  return restarts.filter(({ since }) => since + 1 >= savedAt).length >= maxRestartsPerCheckpoint;
+}
+
+export function withdrawalAdvice({ target }: QueuedJob): JobAdvice {
+  return {
+    text: "To prevent restarts, clear the job's comment.",
+    command: `scontrol update job=${target} Comment=`,
+  };
+}
+
+export function describeCoverage(
+  attempt: ObservedAttempt & { readonly isInstrumented: boolean },
+  facts: JobFacts,
+  cluster: { readonly mode: RequeuePolicy["mode"]; readonly obstacle: Obstacle | null },
+): RequeueCoverage {
+  const { queued } = facts;
+  const obstacles: Obstacle[] = [...jobObstacles(attempt, facts)];
+  if (obstacles.length === 0 && lacksNewCheckpoint(attempt, facts))
+    obstacles.push({ reason: "no_checkpoint" });
+  if (cluster.obstacle !== null) obstacles.push(cluster.obstacle);
+  const reasons = [
+    ...(cluster.mode === "advise" ? ["this cluster only advises restarts"] : []),
+    ...obstacles.map(obstacleText),
+  ];
+  const consent: JobAdvice = {
+    text: "If the job resumes from its checkpoints, add `#SBATCH --comment=ringrift:requeue=3`.",
+    command:
+      obstacles.length === 1 ? `scontrol update job=${queued.target} Comment=ringrift:requeue=3` : null,
+  };
+  if (reasons.length > 0)
+    return {
+      state: "not_covered",
+      text: `Not covered: ${reasons.join("; ")}.`,
+      advice: obstacles.flatMap((each) => (each.reason === "no_consent" ? consent : obstacleAdvice(each))),
+    };
+  const instrument = {
+    text: "To cover hangs too, instrument the script.",
+    command: "ringrift manual training",
+  };
+  return {
+    state: "covered",
+    text: `Covered: the job is restarted after a ${attempt.isInstrumented ? "hang or a " : ""}node fault. Restarts used: ${usedRestarts(facts)} of ${allowedRestarts(queued.comment)}.`,
+    advice: [...(attempt.isInstrumented ? [] : [instrument]), withdrawalAdvice(queued)],
+  };
+}

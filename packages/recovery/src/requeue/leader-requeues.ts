@@ -1,0 +1,233 @@
+import { RingRiftError } from "@ringrift/protocol";
+import type { RequeueIntent, RequeueRecord } from "@ringrift/protocol/internal";
+import { allowedRestarts } from "./consent.ts";
+import {
+  advisedNotice,
+  type Candidate,
+  clusterObstacle,
+  type Decision,
+  decideRequeue,
+  excludedNode,
+  isActive,
+  type Notice,
+  notice,
+} from "./decide-requeue.ts";
+import { type JobFacts, usedRestarts } from "./eligibility.ts";
+import { isOpen, isRestart } from "./intent-steps.ts";
+import type { Obstacle } from "./obstacles.ts";
+import { auditSummary, isRejected } from "./open-requeues.ts";
+import type { RequeueLinks } from "./requeue-links.ts";
+import { dueJobs, isPending, isSameTime, type WatchedJob, watchJob, withDecision } from "./watched-jobs.ts";
+
+const jobsPerTick = 3;
+const retrySeconds = 10;
+/** The job is read again if more time has passed since the last read began. */
+const freshSeconds = 5;
+
+/** Decides which jobs to restart, and requeues them. Create one per term, so that a grace period is observed throughout. */
+export class LeaderRequeues {
+  readonly #links: RequeueLinks;
+  #watched = new Map<string, WatchedJob>();
+  #conditions = "";
+
+  constructor(links: RequeueLinks) {
+    this.#links = links;
+  }
+
+  async tick(): Promise<void> {
+    const links = this.#links;
+    this.#observe();
+    if (links.automation() === "unknown") return;
+    const due = dueJobs(this.#watched.values(), links.nowSeconds()).filter(
+      ({ candidate }) => !this.#isHandled(candidate),
+    );
+    for (const watched of due.slice(0, jobsPerTick)) {
+      const { job, kind } = watched.candidate;
+      try {
+        this.#watched.set(job.id, await this.#examine(watched));
+      } catch (error) {
+        this.#watched.set(job.id, { ...watched, readAt: links.nowSeconds() + retrySeconds });
+        return links.onError(job.id, error);
+      }
+      if (kind === "start") return;
+    }
+  }
+
+  /** Whether this leader has decided against restarting the failed job. */
+  hasDeclined(job: string): boolean {
+    const watched = this.#watched.get(job);
+    return watched?.candidate.kind === "failure" && !isPending(watched);
+  }
+
+  #observe(): void {
+    const links = this.#links;
+    const now = links.nowSeconds();
+    const conditions = `${links.policy().mode} ${this.#clusterObstacle()?.reason}`;
+    const hasChanged = conditions !== this.#conditions;
+    this.#conditions = conditions;
+    this.#watched = new Map(
+      links.candidates().map((candidate) => {
+        const watched = watchJob(this.#watched.get(candidate.job.id), candidate, now);
+        const isAffected = hasChanged && watched.decision !== undefined && isPending(watched);
+        return [
+          candidate.job.id,
+          isAffected ? { ...watched, readAt: Math.min(watched.readAt, now) } : watched,
+        ];
+      }),
+    );
+  }
+
+  #isHandled({ job, startedAt, endedAt = Number.POSITIVE_INFINITY }: Candidate): boolean {
+    const links = this.#links;
+    const isSettled = (record: RequeueRecord): boolean =>
+      isRestart(record) ||
+      (record.at >= endedAt && (record.state === "refused" || record.state === "advised"));
+    return (
+      links
+        .intents()
+        .some((intent) => intent.job.id === job.id && (isOpen(intent) || intent.since >= startedAt)) ||
+      links.records(job.id).some((record) => record.since >= startedAt && isSettled(record))
+    );
+  }
+
+  async #examine(before: WatchedJob): Promise<WatchedJob> {
+    const links = this.#links;
+    const { candidate } = before;
+    const facts = await links.readJob(candidate);
+    if (facts === null) return withDecision(before, "ignore", links.graceSeconds, links.nowSeconds());
+    let watched = isActive(facts.queued) ? { ...before, activeAt: links.wallSeconds() } : before;
+    // A job that becomes eligible during its hang still gets a notification and a full grace period.
+    const isNew = links.policy().mode === "act" && !isPending(watched);
+    if (isNew && isPending({ decision: this.#decide(watched, facts) }))
+      watched = { ...watched, steadySince: links.nowSeconds() };
+    const first = this.#decide(watched, facts);
+    const decision = first === "restart" ? await this.#restart(watched, facts) : first;
+    if (typeof decision === "object") this.#record(candidate, facts, decision);
+    return withDecision(watched, decision, links.graceSeconds, links.nowSeconds());
+  }
+
+  #clusterObstacle(own?: RequeueIntent): Obstacle | null {
+    const links = this.#links;
+    const others = links.intents().filter(({ job, at }) => job.id !== own?.job.id || at !== own.at);
+    return clusterObstacle(links.policy(), links.automation() === "paused", others, links.wallSeconds());
+  }
+
+  #decide({ candidate, steadySince, activeAt }: WatchedJob, facts: JobFacts, own?: RequeueIntent): Decision {
+    const links = this.#links;
+    const state = this.#lastRecord(candidate, facts)?.state;
+    return decideRequeue(
+      candidate,
+      {
+        ...facts,
+        mode: links.policy().mode,
+        clusterObstacle: this.#clusterObstacle(own),
+        graceSeconds: steadySince + links.graceSeconds - links.nowSeconds(),
+        activeAt,
+        isAnnounced: state === "scheduled" || state === "waiting",
+      },
+      links.wallSeconds(),
+    );
+  }
+
+  async #restart(watched: WatchedJob, facts: JobFacts): Promise<Decision> {
+    const links = this.#links;
+    const { candidate } = watched;
+    const { queued } = facts;
+    const attempt = this.#describe(candidate, facts);
+    if (!(await links.isDiagnosisSaved(candidate))) return notice("waiting", { reason: "unsaved" });
+    const conflict = await links.slurm().conflict(queued, attempt.exclude, candidate.since);
+    if (conflict !== null)
+      return notice("refused", {
+        reason: conflict.kind,
+        detail: "job" in conflict ? conflict.job : (attempt.exclude ?? ""),
+      });
+    if (links.policy().mode !== "act") return advisedNotice;
+    const intent: RequeueIntent = {
+      ...attempt,
+      at: links.wallSeconds(),
+      uid: queued.uid,
+      submittedAt: queued.submittedAt,
+      number: usedRestarts(facts) + 1,
+      limit: allowedRestarts(queued.comment) ?? 0,
+      stage: "planned",
+    };
+    links.assertLeader();
+    try {
+      await links.propose("requeue", intent);
+    } catch (error) {
+      if (!(error instanceof RingRiftError) || error.code !== "DECISIONS_FULL") throw error;
+      return notice("refused", { reason: "unavailable", detail: "Their replicated state is full." });
+    }
+    return await this.#requeue(watched, intent);
+  }
+
+  /** If it throws, the intent remains planned, and `OpenRequeues` finds out what happened. */
+  async #requeue(watched: WatchedJob, intent: RequeueIntent): Promise<Decision> {
+    const links = this.#links;
+    const readAt = links.nowSeconds();
+    const facts = await links.readJob(watched.candidate);
+    // Nothing may be awaited between these checks and the request.
+    links.assertLeader();
+    if (
+      facts === null ||
+      links.nowSeconds() - readAt > freshSeconds ||
+      !this.#isStillDue(watched, facts, intent)
+    ) {
+      await links.propose("end_requeue", intent);
+      return "restart";
+    }
+    try {
+      await links.slurm().requeueHeld(facts.queued);
+    } catch (error) {
+      if (!isRejected(error)) throw error;
+      links.onError(intent.job.id, error);
+      links.audit(auditSummary(intent), "failed");
+      await links.propose("end_requeue", intent);
+      return notice("refused", { reason: "rejected", detail: error.message });
+    }
+    await links.propose("requeue", { ...intent, stage: "held" });
+    return "restart";
+  }
+
+  #isStillDue(before: WatchedJob, facts: JobFacts, intent: RequeueIntent): boolean {
+    const links = this.#links;
+    const candidate = links.candidates().find(({ job }) => job.id === intent.job.id);
+    return (
+      candidate?.kind === before.candidate.kind &&
+      links.automation() === "running" &&
+      links.policy().mode === "act" &&
+      links.intents().some(({ job, at }) => job.id === intent.job.id && at === intent.at) &&
+      facts.queued.restarts === intent.attempt &&
+      facts.queued.submittedAt === intent.submittedAt &&
+      this.#decide(watchJob(before, candidate, links.nowSeconds()), facts, intent) === "restart"
+    );
+  }
+
+  #lastRecord({ job, since }: Candidate, { queued }: JobFacts): RequeueRecord | undefined {
+    return this.#links
+      .records(job.id)
+      .find((each) => each.attempt === queued.restarts && isSameTime(each.since, since));
+  }
+
+  #record(candidate: Candidate, facts: JobFacts, decision: Notice): void {
+    const links = this.#links;
+    const last = this.#lastRecord(candidate, facts);
+    if (last?.state === decision.state && last.reason === decision.reason) return;
+    if (candidate.kind === "start" && links.records(candidate.job.id).length > 0) return;
+    links.assertLeader();
+    links.record({ ...this.#describe(candidate, facts), ...decision, at: links.wallSeconds() });
+  }
+
+  #describe(candidate: Candidate, facts: JobFacts): Omit<RequeueRecord, keyof Notice | "at"> {
+    const { job, startedAt, since, cause, checkpointAt } = candidate;
+    return {
+      job: { ...job, name: job.name.slice(0, 60) },
+      attempt: facts.queued.restarts,
+      startedAt: Math.floor(startedAt),
+      since: Math.ceil(since),
+      cause: cause.slice(0, 200),
+      exclude: excludedNode(candidate, facts),
+      checkpointAt: checkpointAt && Math.floor(checkpointAt),
+    };
+  }
+}

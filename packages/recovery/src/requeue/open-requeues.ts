@@ -1,0 +1,107 @@
+import { jobText, RingRiftError } from "@ringrift/protocol";
+import type { RequeueIntent } from "@ringrift/protocol/internal";
+import type { QueuedJob } from "@ringrift/scheduler/internal";
+import { clusterLimit } from "./decide-requeue.ts";
+import { intentRecord, isOpen, isRestart, nextStep } from "./intent-steps.ts";
+import type { RequeueLinks } from "./requeue-links.ts";
+
+/** A request that timed out, or that a dead leader sent, has arrived once Slurm has been responding for this long. */
+const inFlightSeconds = 20;
+/** A job is read at every tick at first, and then at this interval. */
+const slowPoll = { afterSeconds: 90, seconds: 10 } as const;
+
+export function isRejected(error: unknown): error is RingRiftError {
+  return error instanceof RingRiftError && error.code === "JOB_CHANGE_REJECTED";
+}
+
+export function auditSummary({ job, cause }: RequeueIntent): string {
+  return `Requeue ${jobText(job)} of ${job.user}: ${cause}`;
+}
+
+/** Finishes the restarts that this or an earlier leader began, regardless of the policy and the pause. */
+export class OpenRequeues {
+  readonly #links: RequeueLinks;
+  #polls = new Map<string, { at?: number; unchangedSince?: number | undefined }>();
+
+  constructor(links: RequeueLinks) {
+    this.#links = links;
+  }
+
+  async advance(): Promise<void> {
+    const links = this.#links;
+    const before = this.#polls;
+    this.#polls = new Map();
+    for (const intent of links.intents().filter(isOpen)) {
+      const key = `${intent.job.id} ${intent.at}`;
+      const poll = before.get(key) ?? {};
+      this.#polls.set(key, poll);
+      const isSlow = links.wallSeconds() - intent.at > slowPoll.afterSeconds;
+      if (isSlow && links.nowSeconds() - (poll.at ?? Number.NEGATIVE_INFINITY) < slowPoll.seconds) continue;
+      poll.at = links.nowSeconds();
+      poll.unchangedSince = await this.#step(intent, poll.unchangedSince).catch(
+        (error: unknown) => void links.onError(intent.job.id, error),
+      );
+    }
+  }
+
+  /** Derives events and audit entries from the replicated stages, so that a leader's death loses none. */
+  async report(): Promise<void> {
+    const links = this.#links;
+    for (const intent of links.intents()) {
+      const record = intentRecord(intent, links.wallSeconds());
+      if (record === null) continue;
+      const last = links
+        .records(intent.job.id)
+        .find((each) => each.attempt === intent.attempt && each.since === intent.since);
+      if (last?.state !== record.state) {
+        links.assertLeader();
+        if (last === undefined || !isRestart(last)) links.audit(auditSummary(intent), "succeeded");
+        if (record.state === "released")
+          links.audit(
+            `Release ${jobText(intent.job)}${record.exclude ? `, excluding ${record.exclude}` : ""}`,
+            "succeeded",
+          );
+        links.record(record);
+      } else if (!isOpen(intent) && Math.abs(record.at - intent.at) > clusterLimit.seconds)
+        await links.propose("end_requeue", intent);
+    }
+  }
+
+  /** @returns Since when a planned job has been unchanged. */
+  async #step(intent: RequeueIntent, unchangedSince: number | undefined): Promise<number | undefined> {
+    const links = this.#links;
+    const readAt = links.nowSeconds();
+    const job = await links.slurm().read(intent.job.id);
+    const step = nextStep(intent, job);
+    links.assertLeader();
+    if (step === "unchanged" && readAt - (unchangedSince ?? readAt) < inFlightSeconds)
+      return unchangedSince ?? links.nowSeconds();
+    if (step === "unchanged" || step === "superseded") {
+      await links.propose("end_requeue", intent);
+      links.audit(auditSummary(intent), step === "unchanged" ? "failed" : "unknown");
+    } else if (step === "release") await this.#release(intent, job as QueuedJob);
+    else if (step !== "wait") await this.#setStage(intent, step, job);
+    return undefined;
+  }
+
+  async #release(intent: RequeueIntent, held: QueuedJob): Promise<void> {
+    const links = this.#links;
+    const slurm = links.slurm();
+    await slurm.prepare(held, intent.exclude).catch((error: unknown) => {
+      // A job that may return to the faulty node is better than one that never starts.
+      if (!isRejected(error)) throw error;
+      links.onError(held.id, error);
+    });
+    const job = await slurm.read(held.id);
+    if (job === null || nextStep(intent, job) !== "release") return;
+    links.assertLeader();
+    await slurm.release(job);
+    await this.#setStage(intent, "released", job);
+  }
+
+  #setStage(intent: RequeueIntent, stage: RequeueIntent["stage"], job: QueuedJob | null): Promise<unknown> {
+    const keepsNode =
+      stage !== "held" && intent.exclude !== null && !job?.excludedNodes.includes(intent.exclude);
+    return this.#links.propose("requeue", { ...intent, stage, ...(keepsNode && { keepsNode }) });
+  }
+}

@@ -1,0 +1,30 @@
+import type { AuditRecord, RequeueIntent, RequeuePolicy, RequeueRecord } from "@ringrift/protocol/internal";
+import type { JobControl } from "@ringrift/scheduler/internal";
+import type { AutomationState } from "../core/automation-hold.ts";
+import type { Candidate } from "./decide-requeue.ts";
+import type { JobFacts, ObservedAttempt } from "./eligibility.ts";
+
+/** What a leader needs to restart jobs. */
+export interface RequeueLinks {
+  readonly graceSeconds: number;
+  /** @throws SchedulerError if this server has no Slurm */
+  slurm(): JobControl;
+  policy(): RequeuePolicy;
+  automation(): AutomationState;
+  /** @throws unless this server holds the leader's lease */
+  assertLeader(): void;
+  /** At most one per job. */
+  candidates(): readonly Candidate[];
+  /** Reads the job from Slurm. Null if it does not exist. */
+  readJob(attempt: ObservedAttempt): Promise<JobFacts | null>;
+  isDiagnosisSaved(candidate: Candidate): Promise<boolean>;
+  intents(): readonly RequeueIntent[];
+  propose(type: "requeue" | "end_requeue", intent: RequeueIntent): Promise<unknown>;
+  /** The latest one of each attempt, oldest first. */
+  records(job: string): readonly RequeueRecord[];
+  record(record: RequeueRecord): void;
+  audit(summary: string, outcome: AuditRecord["outcome"]): void;
+  onError(job: string, error: unknown): void;
+  nowSeconds(): number;
+  wallSeconds(): number;
+}

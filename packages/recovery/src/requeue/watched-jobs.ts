@@ -1,0 +1,83 @@
+// core: pure
+import type { Candidate, Decision } from "./decide-requeue.ts";
+
+/** Reports shift a job's times by their latency. Two hangs are at least a minute apart. */
+const sameTimeSeconds = 10;
+/** While a job shuts down, its ranks exit one by one. That is not worth a notice. */
+const obstacleSeconds = 60;
+const pollSeconds = { ending: 4, usual: 60, most: 300 } as const;
+/** These appear only when a restart is due. Retrying would announce it again and again. */
+const lateRefusals = ["rejected", "unavailable", "no_spare_node", "dependent", "successor"];
+
+/** What one leader knows about a candidate. Times are monotonic, except for `activeAt`. */
+export interface WatchedJob {
+  readonly candidate: Candidate;
+  /** When its obstacle last changed. Without an obstacle, the grace period counts from here. */
+  readonly steadySince: number;
+  /** When to read it from Slurm again. */
+  readonly readAt: number;
+  readonly activeAt: number;
+  readonly decision: Decision | undefined;
+}
+
+export function isSameTime(a: number, b: number): boolean {
+  return Math.abs(a - b) < sameTimeSeconds;
+}
+
+export function watchJob(before: WatchedJob | undefined, candidate: Candidate, now: number): WatchedJob {
+  const { kind, since, obstacle } = candidate;
+  const isSame = before?.candidate.kind === kind && isSameTime(before.candidate.since, since);
+  if (isSame && (before.candidate.obstacle === obstacle || isFinal(before))) return { ...before, candidate };
+  return {
+    candidate,
+    steadySince: now,
+    readAt: kind === "hang" && obstacle !== null ? now + obstacleSeconds : now,
+    activeAt: isSame ? before.activeAt : 0,
+    decision: undefined,
+  };
+}
+
+function isFinal({ readAt }: WatchedJob): boolean {
+  return readAt === Number.POSITIVE_INFINITY;
+}
+
+export function isPending({ decision }: Pick<WatchedJob, "decision">): boolean {
+  return typeof decision === "object"
+    ? decision.state === "scheduled" || decision.state === "waiting"
+    : decision !== "ignore";
+}
+
+/** Schedules the next read. A hung job's owner can still change its comment. */
+export function withDecision(
+  before: WatchedJob,
+  decision: Decision,
+  graceSeconds: number,
+  now: number,
+): WatchedJob {
+  const watched = { ...before, decision };
+  const { candidate, steadySince } = watched;
+  const age = now - steadySince;
+  const hasFailed =
+    typeof decision === "object" && decision.state === "refused" && lateRefusals.includes(decision.reason);
+  if (hasFailed || (candidate.kind !== "hang" && !isPending(watched)))
+    return { ...watched, readAt: Number.POSITIVE_INFINITY };
+  if (candidate.kind === "failure" || decision === "restart")
+    return { ...watched, readAt: now + Math.min(pollSeconds.usual, Math.max(pollSeconds.ending, age / 10)) };
+  const interval = Math.min(pollSeconds.most, Math.max(pollSeconds.usual, age / 10));
+  const isScheduled = typeof decision === "object" && decision.state === "scheduled";
+  return {
+    ...watched,
+    readAt: now + (isScheduled || age < graceSeconds ? Math.min(interval, graceSeconds - age) : interval),
+  };
+}
+
+/** The jobs to read now, most urgent first. A failed job has only 2 minutes. */
+export function dueJobs(jobs: Iterable<WatchedJob>, now: number): readonly WatchedJob[] {
+  const urgency = (job: WatchedJob): number => {
+    if (job.candidate.kind !== "hang") return job.candidate.kind === "failure" ? 0 : 3;
+    return isPending(job) ? 1 : 2;
+  };
+  return [...jobs]
+    .filter(({ readAt }) => readAt <= now)
+    .sort((a, b) => urgency(a) - urgency(b) || a.readAt - b.readAt);
+}
