@@ -241,7 +241,14 @@ export {
   singleJobId,
 } from "./words/array-text.ts";
 export { hangText, restartText } from "./words/attempt-text.ts";
-export { pauseAlternative, pauseText, policyText, repairAnswerText } from "./words/automation-text.ts";
+export {
+  automationWarnings,
+  noAutomationText,
+  pauseAlternative,
+  pauseText,
+  policyTexts,
+  repairAnswerText,
+} from "./words/automation-text.ts";
 export { pendingFaultText } from "./words/concerns.ts";
 export { runOnText } from "./words/drain-text.ts";
 export { describeElection } from "./words/election-text.ts";

@@ -19,7 +19,7 @@ export function addAutomation(program: Command, line: CommandLine): void {
   };
   const automation = program
     .command("automation")
-    .description("Show, pause or resume automatic drains and repairs")
+    .description("Show, pause or resume automatic drains, repairs and job restarts")
     .addHelpText(
       "after",
       examples(
@@ -36,7 +36,7 @@ export function addAutomation(program: Command, line: CommandLine): void {
     });
   automation
     .command("pause")
-    .description("Stop automatic drains, repairs and undrains on all servers")
+    .description("Stop automatic drains, repairs, undrains and new job restarts on all servers")
     .option("--reason <text>", "Reason shown in the status (one line, up to 200 characters)")
     .addOption(byOption())
     .action(({ reason, by }: { readonly reason?: string; readonly by: string }) =>

@@ -1,8 +1,10 @@
 import {
   type Automation,
   type AutomationAnswer,
+  automationWarnings,
+  noAutomationText,
   pauseText,
-  policyText,
+  policyTexts,
   type Repair,
   repairStepLabels,
   repairTitle,
@@ -10,34 +12,45 @@ import {
 import { dateTime, signed, table, wrap } from "./table.ts";
 
 export function automationScreen(automation: AutomationAnswer): string {
-  const { pause, policies, warnings, repairs } = automation;
-  const unpaused = signed("ok", policies.length > 0 ? "Automation is active." : "Automation is not paused.");
+  const { pause, policies, requeue, repairs } = automation;
+  const isActive = policies.length > 0 || requeue?.mode === "act";
+  const unpaused = signed("ok", isActive ? "Automation is active." : "Automation is not paused.");
   return [
-    pause === null ? [unpaused, ...warnings.map(warningLine)].join("\n") : pauseBlock(automation),
+    pause === null
+      ? [
+          unpaused,
+          ...automationWarnings(automation).map(warningLine),
+          ...(isActive ? ["  To pause: ringrift automation pause"] : []),
+        ].join("\n")
+      : automationNotice(automation),
     policyLines(automation).join("\n"),
     ...(repairs.length === 0 ? [] : [table(["NODE", "REPAIR", "STEP"], repairs.map(repairRow))]),
     ...(pause === null
       ? []
       : [
           wrap(
-            "Alerts, manual repairs, daemon restarts, and reboots or validations that have already started continue.",
+            "Alerts, manual repairs, daemon restarts, and reboots, validations or job restarts that have already started continue.",
             0,
           ),
         ]),
   ].join("\n\n");
 }
 
-/** Empty unless automation is paused. */
-export function pauseBlock({ pause, warnings }: Automation): string {
-  if (pause === null) return "";
-  const lines = [pauseText(pause, dateTime), ...warnings].map(warningLine);
+/** The pause, and why job restarts are unavailable. Empty if neither applies. */
+export function automationNotice(automation: Automation): string {
+  const { pause } = automation;
+  if (pause === null)
+    return automationWarnings({ ...automation, warnings: [] })
+      .map(warningLine)
+      .join("\n");
+  const lines = [pauseText(pause, dateTime), ...automationWarnings(automation)].map(warningLine);
   return [...lines, "  To resume: ringrift automation resume"].join("\n");
 }
 
-export function policyLines({ policies }: Automation): string[] {
-  if (policies.length === 0)
-    return ["No automatic drains or repairs are enabled: ringrift manual automation"];
-  return policies.map((policy) => wrap(policyText(policy), 2).trimStart());
+export function policyLines(automation: Automation): string[] {
+  const texts = policyTexts(automation);
+  if (texts.length === 0) return [`${noAutomationText}: ringrift manual automation`];
+  return texts.map((text) => wrap(text, 2).trimStart());
 }
 
 function warningLine(text: string): string {

@@ -18,7 +18,7 @@ import {
   schedulingText,
   shellWord,
 } from "@ringrift/protocol/internal";
-import { pauseBlock, policyLines } from "./automation-screen.ts";
+import { automationNotice, policyLines } from "./automation-screen.ts";
 import { causeName, clusterName, concernText, isOfConcern } from "./concern-text.ts";
 import { leaderText, problemText } from "./election-text.ts";
 import { faultTone } from "./fault-tone.ts";
@@ -78,7 +78,7 @@ export function statusScreen(status: StatusDocument, options: StatusScreenOption
         .map(({ notMonitored = [] }) => notMonitored),
     ),
     ...(firstRun === undefined ? [] : firstRunBlocks(firstRun, options.all)),
-    ...(automation?.pause ? [pauseBlock(automation)] : []),
+    ...(automation ? [automationNotice(automation)].filter(Boolean) : []),
     [...clusterLines(status), ...(options.all && automation ? policyLines(automation) : [])].join("\n"),
     ...(options.all ? details(status) : []),
     tint(`more: ${worst}${options.all ? "ringrift events" : "ringrift status --all"}`, "dim"),

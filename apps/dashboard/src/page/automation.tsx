@@ -1,4 +1,4 @@
-import { pauseText, policyText } from "@ringrift/protocol/internal";
+import { automationWarnings, noAutomationText, pauseText, policyTexts } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { Advice } from "./advice.tsx";
 import { change } from "./ask.ts";
@@ -19,18 +19,19 @@ export function PauseBanner(): JSX.Element | null {
 export function AutomationCard(): JSX.Element | null {
   const automation = summary.value?.automation;
   if (automation === undefined) return null;
-  const { pause, policies, warnings } = automation;
+  const { pause } = automation;
+  const policies = policyTexts(automation);
   return (
     <section class="card" aria-labelledby="automation">
       <div class="head">
         <h2 id="automation">Automation{pause && " (paused)"}</h2>
         <PauseButton isPaused={pause !== null} />
       </div>
-      {policies.length === 0 && <p class="dim">No automatic drains or repairs are enabled.</p>}
-      {policies.map(policyText).map((text) => (
+      {policies.length === 0 && <p class="dim">{noAutomationText}.</p>}
+      {policies.map((text) => (
         <p key={text}>{text}</p>
       ))}
-      {warnings.map((text) => (
+      {automationWarnings(automation).map((text) => (
         <p key={text} class="warning">
           <Advice text={text} />
         </p>
@@ -46,8 +47,8 @@ function PauseButton({ isPaused }: { isPaused: boolean }): JSX.Element {
       title: `${verb} automation`,
       verb,
       explanation: isPaused
-        ? "Faulty nodes are drained according to the rules file, and paused repairs continue."
-        : "No automatic drain, reboot, validation or undrain starts until you resume. Alerts and manual repairs continue.",
+        ? "Faulty nodes are drained and jobs are restarted according to the rules file, and paused repairs continue."
+        : "No automatic drain, reboot, validation, undrain or job restart starts until you resume. A job restart that has already begun finishes. Alerts and manual repairs continue.",
       fields: isPaused ? [] : ["reason", "by"],
       send: (entered) => change("POST", `v1/automation/${verb.toLowerCase()}`, entered),
     });

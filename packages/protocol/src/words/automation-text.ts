@@ -1,10 +1,10 @@
 // core: pure
 import type { RepairAnswer } from "../api/automation.ts";
-import type { AutomationPause, RecoveryPolicy } from "../messages/automation.ts";
+import type { Automation, AutomationPause, RecoveryPolicy } from "../messages/automation.ts";
 import { runOnText } from "./drain-text.ts";
 
 export const pauseAlternative =
-  "To stop automatic drains and reboots now, set every `recovery` to `advise` in the rules file of each server, and reload them with SIGHUP.";
+  "To stop automatic drains, reboots and job restarts now, set `requeue` and every `recovery` to `advise` in the rules file of each server, and reload them with SIGHUP.";
 
 export function pauseText(
   { by, reason, at }: AutomationPause,
@@ -14,7 +14,24 @@ export function pauseText(
   return `Automation is paused${by === "" ? "" : ` by ${by}`} since ${timeText(at)}${why}.`;
 }
 
-export function policyText({ kinds, recovery, scope, matched }: RecoveryPolicy): string {
+export const noAutomationText = "No automatic drains, repairs or job restarts are enabled";
+
+const requeueTexts = {
+  off: [],
+  advise: ["Job restarts are only advised (requeue: advise)"],
+  act: ["Automatic restart of Slurm jobs whose owners opt in (requeue: act)"],
+} as const;
+
+/** One line for each enabled policy. */
+export function policyTexts({ policies, requeue }: Automation): readonly string[] {
+  return [...policies.map(policyText), ...requeueTexts[requeue?.mode ?? "off"]];
+}
+
+export function automationWarnings({ warnings, requeue }: Automation): readonly string[] {
+  return requeue?.problem ? [...warnings, `Job restarts are unavailable: ${requeue.problem}`] : warnings;
+}
+
+function policyText({ kinds, recovery, scope, matched }: RecoveryPolicy): string {
   const count = matched === undefined ? "" : ` (${matched} ${matched === 1 ? "node" : "nodes"})`;
   return `Automatic ${recovery === "act" ? "drain" : recovery} on ${scope}${count}: ${kinds.join(", ")}`;
 }

@@ -113,7 +113,7 @@ export function occurrenceText(
         cause ?? jobEndText(data),
       );
     case "JOB_REQUEUE":
-      return `${jobText(data.job)}: ${data.text}`;
+      return `${jobText(data.job)}: ${[data.cause, data.text].filter(Boolean).join(". ")}`;
     case "JOB_HUNG":
       return `${jobText(data.job)} hung: ${hangText(data)}`;
     case "JOB_RESUMED":

@@ -31,6 +31,7 @@ const names = [
   "RECOVERY_FINISHED",
   "VALIDATION_FINISHED",
   "JOB_ENDED",
+  "JOB_REQUEUE",
 ].join();
 /** They say nothing of a single server. */
 const ofServers = /^(LEADER|QUORUM)_/;
