@@ -241,6 +241,7 @@ export {
   singleJobId,
 } from "./words/array-text.ts";
 export { hangText, restartText } from "./words/attempt-text.ts";
+export { attemptTimeline, maxTimelineAttempts, type TimelineAttempt } from "./words/attempt-timeline.ts";
 export {
   automationWarnings,
   noAutomationText,
@@ -279,6 +280,7 @@ export { logSourceText, slowdownText, stepText } from "./words/progress-text.ts"
 export { isOwnerReceiver } from "./words/receiver-text.ts";
 export { evidenceAdvice, repairAdvice, repairSuggestion } from "./words/repair-advice.ts";
 export { repairCause, repairTimeline, repairTitle } from "./words/repair-timeline.ts";
+export { coverageTones, isRequeued, requeuePath, unknownCoverage } from "./words/requeue-text.ts";
 export { schedulingText } from "./words/scheduling-text.ts";
 export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } from "./words/setup-note.ts";
 export {
@@ -288,6 +290,7 @@ export {
   recordedSilenceText,
 } from "./words/silence-text.ts";
 export { createTextSearch, type SearchSection } from "./words/text-search.ts";
+export { recentTimelineEntries, remainingAdvice, timelineEntries } from "./words/timeline-text.ts";
 export { undrainWarnings } from "./words/undrain-warnings.ts";
 export {
   amountText,

@@ -35,9 +35,10 @@ afterEach(() => {
 });
 
 /** A server that has these answers, and says of all else that it does not exist. */
-async function serverWith(answers: Readonly<Record<string, object>>): Promise<string> {
+async function serverWith(answers: Readonly<Record<string, object | "hangs">>): Promise<string> {
   const server = new SmallServer(({ url = "" }, response) => {
     const answer = answers[url] ?? answers[url.split("?")[0] ?? ""];
+    if (answer === "hangs") return;
     response.statusCode = answer === undefined ? 404 : 200;
     response.end(JSON.stringify(answer ?? { detail: `${url} was not found.`, code: "NOT_FOUND" }));
   });
@@ -88,7 +89,7 @@ it("lets the server filter, and says when its list is truncated", async () => {
     "/v1/jobs": jobs,
     "/v1/past-jobs": { ...ended, jobs: [{ ...past, id: "9000", failed: false }], truncated: true },
     "/v1/past-jobs?failed=true": { ...ended, truncated: false },
-    "/v1/past-jobs?job=4700": {
+    "/v1/past-jobs?job=4700&limit=50": {
       ...ended,
       jobs: [past, { ...past, why: "an earlier error" }],
       truncated: false,
@@ -101,6 +102,39 @@ it("lets the server filter, and says when its list is truncated", async () => {
   expect(failed).toMatch(/^job 4700 /m);
   expect(failed).not.toContain("omitted");
   expect((await ringrift([server], "job", "4700")).stdout).toMatch(
-    /ended first\n[\s\S]*Earlier attempts:\n[\s\S]*an earlier error/,
+    /ended first\n[\s\S]*Attempts:\n[\s\S]*an earlier error/,
   );
+});
+
+it("drops the advice to resubmit a job that was requeued, and says if that is unknown", async () => {
+  const advice = [{ text: "Resubmit it.", command: null }];
+  const diagnosis = { verdict: "node", summary: "Xid 48", rank: 3, node: "gpu-1", evidence: [], advice };
+  const answers = { "/v1/jobs": jobs, "/v1/past-jobs": { ...ended, jobs: [{ ...past, diagnosis }] } };
+  const times = { startedAt: now - 600, since: now - 60, checkpointAt: null, at: now - 40 };
+  const record = {
+    ...times,
+    job: past,
+    attempt: 0,
+    cause: "Xid 48",
+    exclude: "gpu-1",
+    state: "released",
+    reason: "",
+    text: "Requeued.",
+    advice: [],
+  };
+  const requeue = { schema: "ringrift.job-requeue/1", coverage: null, records: [record], timestamp: now };
+  const current = await serverWith({ ...answers, "/v1/jobs/4700/requeue": requeue });
+  const hanging = await serverWith({ ...answers, "/v1/jobs/4700/requeue": "hangs" });
+  const [text, json, old, unknown] = await Promise.all([
+    ringrift([current], "job", "4700"),
+    ringrift([current], "job", "4700", "--json"),
+    ringrift([await serverWith(answers)], "job", "4700"),
+    ringrift([hanging], "job", "4700", "--timeout", "1h"),
+  ]);
+  expect(text.stdout).toMatch(/and was requeued.*Restarted: Requeued.*Attempt 2: not seen yet/s);
+  expect(text.stdout + json.stdout).not.toContain("Resubmit");
+  expect(JSON.parse(json.stdout)).toMatchObject({ attempts: [{ decision: { state: "released" } }] });
+  expect(old.stdout).toContain("Resubmit it.");
+  expect(old.stdout).not.toContain("Automatic restart");
+  expect(unknown).toMatchObject({ code: 0, stdout: expect.stringContaining("Automatic restart: Unknown") });
 });

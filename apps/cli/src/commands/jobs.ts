@@ -5,11 +5,19 @@ import {
   jobDetailSchema,
   jobListSchema,
   jobState,
+  type PastJob,
   type PastJobList,
   pastJobListSchema,
   RingRiftError,
 } from "@ringrift/protocol";
-import { arrayIdOf, expandNodeList, jobUser } from "@ringrift/protocol/internal";
+import {
+  arrayIdOf,
+  expandNodeList,
+  isRequeued,
+  jobUser,
+  maxTimelineAttempts,
+  remainingAdvice,
+} from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { filteredNodes } from "../ask/node-names.ts";
@@ -20,9 +28,10 @@ import { badValue, readOnce } from "../option-value.ts";
 import { arrayScreen } from "../screens/array-screen.ts";
 import { jobDetailScreen } from "../screens/job-screen.ts";
 import { jobNodesTable, jobScreen, jobsScreen } from "../screens/jobs-screen.ts";
-import { earlierAttemptsScreen, pastJobScreen, pastJobsScreen } from "../screens/past-job-screen.ts";
+import { pastJobScreen, pastJobsScreen } from "../screens/past-job-screen.ts";
 import { addRowFilter, filterNodes, filterRows, noneLeft, type RowFilter } from "../screens/row-filter.ts";
 import { jobUsageScreen, ledgerJobScreen } from "../screens/usage-screen.ts";
+import { jobAttempts } from "./job-attempts.ts";
 import { printJobStacks } from "./job-stacks.ts";
 
 interface JobsOptions extends RowFilter {
@@ -141,9 +150,9 @@ export function addJob(program: Command, line: CommandLine): void {
   program
     .command("job <id>")
     .description(
-      "Show a job's progress, stalled ranks and GPU usage, why it failed, or an array's tasks by outcome",
+      "Show a job's progress, stalled ranks, attempts and GPU usage, why it failed, or an array's tasks by outcome",
     )
-    .option("--all", "Show each rank separately")
+    .option("--all", "Show each rank separately, and earlier attempts")
     .option("--stacks", "Capture the Python stacks of all ranks and group equal ones (operator role)")
     .addHelpText("after", examples("ringrift job 88121", "ringrift job ml/trainer-0"))
     .action(
@@ -151,36 +160,69 @@ export function addJob(program: Command, line: CommandLine): void {
         if (stacks) return await printJobStacks(line, id, all);
         const path = `/v1/jobs/${encodeURIComponent(id)}`;
         const detail = await known(line.ask((server) => getAnswer(path, jobDetailSchema, server)));
-        if (detail === null || detail.value.job.endedAt !== null) return line.print(await otherJob(line, id));
+        if (detail === null || detail.value.job.endedAt !== null)
+          return line.print(await otherJob(line, id, all));
         const { job } = detail.value;
         const past = arrayIdOf(job) === id ? await known(fetchPastJobs(line, { job: id, limit: "1" })) : null;
+        const { json, blocks } = await runningAttempts(line, job, detail.value.timestamp, all);
+        const shown = { ...detail.value, advice: remainingAdvice(detail.value.advice, json.attempts) };
+        const screen = [jobDetailScreen(shown, all), ...blocks].join("\n\n");
         // Scripts read `jobs` of every response.
-        const json = { ...detail.value, jobs: [job], array: past?.array };
-        const screen = [jobDetailScreen(detail.value, all), ...(await earlierAttempts(line, job))].join(
-          "\n\n",
-        );
-        line.print(await withUsage(line, json, screen));
+        line.print(await withUsage(line, { ...shown, ...json, jobs: [job], array: past?.array }, screen));
       },
     );
 }
 
-async function earlierAttempts(
+const limit = String(maxTimelineAttempts);
+
+async function runningAttempts(
   line: CommandLine,
-  { kind, id, restarts }: JobRow,
-): Promise<readonly string[]> {
-  if (!restarts) return [];
-  const { jobs, timestamp } = await fetchPastJobs(line, {
-    job: `${kind}:${id}`,
-    limit: String(Math.min(restarts, 100)),
+  job: JobRow,
+  now: number,
+  all: boolean,
+): ReturnType<typeof jobAttempts> {
+  // A running job is shown even while the history is unavailable.
+  const past = await known(fetchPastJobs(line, { job: `${job.kind}:${job.id}`, limit })).catch(
+    (error: unknown) => {
+      if (!(error instanceof RingRiftError)) throw error;
+      notice(`warning: Failed to read earlier attempts: ${error.message}`);
+      return null;
+    },
+  );
+  return await jobAttempts(line, { job, running: job, past, now, all });
+}
+
+/** @param last The job's latest attempt. */
+async function endedJob(
+  line: CommandLine,
+  last: PastJob,
+  past: PastJobList,
+  all: boolean,
+): Promise<{ readonly json: PastJobList; readonly screen: string }> {
+  const { json, blocks } = await jobAttempts(line, {
+    job: last,
+    running: null,
+    past,
+    now: past.timestamp,
+    all,
   });
-  return jobs.length === 0 ? [] : [earlierAttemptsScreen(jobs, timestamp, jobs.length < restarts)];
+  const diagnosis = last.diagnosis && {
+    ...last.diagnosis,
+    advice: remainingAdvice(last.diagnosis.advice, json.attempts),
+  };
+  const job = { ...last, diagnosis };
+  const summary = pastJobScreen(job, past.timestamp, isRequeued(json.attempts.at(-1)?.decision));
+  return {
+    json: { ...past, ...json, jobs: [job], truncated: past.jobs.length > 1 || past.truncated },
+    screen: [summary, ...blocks].join("\n\n"),
+  };
 }
 
 /** A job without ranks, one that has ended, or one of an older server. @throws RingRiftError `JOB_UNKNOWN` */
-async function otherJob(line: CommandLine, id: string): Promise<Answer> {
+async function otherJob(line: CommandLine, id: string, all: boolean): Promise<Answer> {
   const { value } = await line.ask((server) => getAnswer("/v1/jobs", jobListSchema, server));
   const jobs = value.jobs.filter((job) => isJobCalled(job, id));
-  const past = await known(fetchPastJobs(line, { job: id }));
+  const past = await known(fetchPastJobs(line, { job: id, limit }));
   // A server that filters also knows the job's pods.
   const matches = past?.jobs.filter((job) => past.truncated !== undefined || isJobCalled(job, id)) ?? [];
   if (past?.array !== undefined) {
@@ -191,27 +233,21 @@ async function otherJob(line: CommandLine, id: string): Promise<Answer> {
         { ...value, jobs: running, array: past.array },
         running.map((job) => jobScreen(job, value.timestamp)).join("\n\n"),
       );
-    const own = await fetchPastJobs(line, { job: `slurm:${id}`, limit: "1" });
+    const own = await fetchPastJobs(line, { job: `slurm:${id}`, limit });
     const [task] = own.jobs;
+    const ended = task && (await endedJob(line, task, own, all));
     return await withUsage(
       line,
-      { ...own, array: past.array },
-      task?.failed ? pastJobScreen(task, own.timestamp) : "",
+      { ...own, ...ended?.json, array: past.array },
+      (task?.failed && ended?.screen) || "",
     );
   }
   const last = matches.find((job) => job.id === id) ?? matches[0];
-  if (last !== undefined && jobs.every(({ endedAt }) => endedAt !== null)) {
-    const earlier = matches.filter((job) => job !== last && job.kind === last.kind && job.id === last.id);
-    const screen = [
-      pastJobScreen(last, value.timestamp),
-      // Released agents report the faults that ended a job only here.
-      ...((last.diagnosis?.verdict ?? "unknown") === "unknown" ? jobs.map(jobNodesTable) : []),
-      ...(earlier.length === 0
-        ? []
-        : [earlierAttemptsScreen(earlier, value.timestamp, past?.truncated === true)]),
-    ];
-    const json = { ...past, jobs: [last], truncated: matches.length > 1 || past?.truncated };
-    return await withUsage(line, json, screen.join("\n\n"));
+  if (past !== null && last !== undefined && jobs.every(({ endedAt }) => endedAt !== null)) {
+    const { json, screen } = await endedJob(line, last, { ...past, jobs: matches }, all);
+    // Released agents report the faults that ended a job only here.
+    const faults = (last.diagnosis?.verdict ?? "unknown") === "unknown" ? jobs.map(jobNodesTable) : [];
+    return await withUsage(line, json, [screen, ...faults].join("\n\n"));
   }
   if (jobs.length === 0) {
     const usage = await fetchJobUsage(line, id);

@@ -47,9 +47,12 @@ export function jobDetailScreen(detail: JobDetail, all: boolean): string {
 }
 
 /** @param prompt Stands before each command. */
-export function adviceText(advice: readonly JobAdvice[], prompt: string): string {
+export function adviceText(advice: readonly JobAdvice[], prompt: string, indent: number = 0): string {
   return advice
-    .map(({ text, command }) => `${wrap(text, 0)}${command === null ? "" : `\n  ${prompt}${command}`}`)
+    .map(
+      ({ text, command }) =>
+        `${wrap(text, indent)}${command === null ? "" : `\n${" ".repeat(indent + 2)}${prompt}${command}`}`,
+    )
     .join("\n");
 }
 

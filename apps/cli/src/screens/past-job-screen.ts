@@ -3,17 +3,15 @@ import { type JobDiagnosis, jobUser, restartText } from "@ringrift/protocol/inte
 import { adviceText, counted, nameText } from "./job-screen.ts";
 import { age, columnTable, dateTime, signed, wrap } from "./table.ts";
 
-const maxEarlierAttempts = 5;
-
 /** The screen of `ringrift job ID` for a job that has ended. */
-export function pastJobScreen(job: PastJob, now: number): string {
+export function pastJobScreen(job: PastJob, now: number, wasRequeued: boolean = false): string {
   const { startedAt, endedAt, nodes, gpus, failed, why, step, loss, checkpoint, lostGpuHours } = job;
   const tone = failed === null ? "unknown" : failed ? "critical" : "ok";
   const ran = startedAt === null ? "" : `, after ${durationText(Math.max(0, endedAt - startedAt))}`;
   const lines = [
     signed(
       tone,
-      `${nameText(job)} ${pastJobWord(job)} ${age(Math.max(0, now - endedAt))} (${dateTime(endedAt)})${ran}`,
+      `${nameText(job)} ${pastJobWord(job)} ${age(Math.max(0, now - endedAt))} (${dateTime(endedAt)})${ran}${wasRequeued ? ", and was requeued" : ""}`,
     ),
     why === "" ? "Exit status unknown." : why,
     `user ${jobUser(job) ?? "unknown"}, ${counted(gpus, "GPU")} on ${nodes.join(", ")}`,
@@ -53,20 +51,6 @@ function diagnosisBlocks({
     ...(evidence.length === 0 ? [] : [["Evidence:", ...evidence.map((text) => wrap(text, 2))].join("\n")]),
     ...(advice.length === 0 ? [] : [adviceText(advice, "$ ")]),
   ];
-}
-
-/** @param isTruncated Whether there are more attempts than these. */
-export function earlierAttemptsScreen(
-  attempts: readonly PastJob[],
-  now: number,
-  isTruncated: boolean,
-): string {
-  const shown = attempts.slice(0, maxEarlierAttempts);
-  const total =
-    shown.length === attempts.length
-      ? ""
-      : ` (${shown.length} of ${isTruncated ? "at least " : ""}${attempts.length})`;
-  return `Earlier attempts${total}:\n${pastJobsScreen(shown, now)}`;
 }
 
 /** The screen of `ringrift jobs --ended`. */

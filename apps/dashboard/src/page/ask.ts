@@ -96,6 +96,7 @@ const limitMs = 30_000;
 /**
  * Reads a path, and again every so many seconds while the page is looked at.
  *
+ * @param start Nothing is requested while it is empty.
  * @param pastSeconds With it, the path ends in the name of a parameter, which gets the time so long before each question.
  * @param news The path is read again when this changes.
  */
@@ -110,6 +111,7 @@ export function useAnswer<T>(
   const server = readsFrom.value;
   const isAway = isSilent.value;
   useEffect(() => {
+    if (start === "") return;
     const end = new AbortController();
     const look = async (): Promise<void> => {
       const one = new AbortController();

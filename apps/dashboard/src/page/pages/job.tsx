@@ -14,16 +14,23 @@ import {
 import {
   arrayHeadline,
   arrayIdOf,
+  attemptTimeline,
+  isRequeued,
   type JobArray,
+  type JobRequeueAnswer,
   jobUser,
+  maxTimelineAttempts,
+  remainingAdvice,
+  requeuePath,
   restartText,
+  type TimelineAttempt,
   type Usage,
   usageHints,
 } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { link, nodeLink } from "../address.ts";
-import { useAnswer } from "../ask.ts";
+import { type Answer, useAnswer } from "../ask.ts";
 import { useTitle } from "../frame/tab.ts";
 import { Hero } from "../hero.tsx";
 import type { Headline } from "../home/headline.ts";
@@ -32,6 +39,7 @@ import { GpuRows } from "../host/gpu-rows.tsx";
 import { useRecent } from "../host/hour.ts";
 import { Incomplete } from "../incomplete.tsx";
 import { ArrayOutcomes } from "../job/array-outcomes.tsx";
+import { Attempts, Coverage } from "../job/attempts.tsx";
 import { Diagnosis } from "../job/diagnosis.tsx";
 import { PastTime } from "../job/past-time.tsx";
 import { RankMap } from "../job/rank-map.tsx";
@@ -48,7 +56,7 @@ import { Page } from "./page.tsx";
 export function JobPage({ id }: { id: string }): JSX.Element {
   const answer = useAnswer<JobDetail>(`v1/jobs/${encodeURIComponent(id)}`, 2);
   const { value: past, problem: pastProblem } = useAnswer<PastJobList>(
-    `v1/past-jobs?job=${encodeURIComponent(id)}&limit=50`,
+    `v1/past-jobs?job=${encodeURIComponent(id)}&limit=${maxTimelineAttempts}`,
     5,
   );
   const { value: detail, problem } = answer;
@@ -59,30 +67,37 @@ export function JobPage({ id }: { id: string }): JSX.Element {
   const name = owner && !array ? `${owner.kind}:${owner.id}` : id;
   const ledger = useAnswer<Usage>(`v1/usage?job=${encodeURIComponent(name)}`, 60);
   const usage = ledger.value;
-  const attempts = (title: string): JSX.Element => (
-    <section class="card" aria-labelledby="attempts">
-      <h2 id="attempts">
-        {title} {past?.truncated && !past.incomplete && <small>older ones omitted</small>}
-      </h2>
-      <Incomplete of={past} />
-      <PastJobsTable jobs={ended} />
-    </section>
+  const { attempts, namesakes, requeue } = useAttempts(array ? undefined : owner, ended, answer);
+  const restarts = (
+    <>
+      <Attempts attempts={attempts} past={past} requeue={requeue.value} />
+      <Coverage answer={requeue} />
+    </>
+  );
+  const footer = (
+    <>
+      <JobUsage usage={usage} />
+      <Namesakes jobs={namesakes} past={past} />
+    </>
   );
   if (array) return <ArrayPage array={array} past={past} problem={pastProblem} usage={usage} own={owner} />;
   if (last && (problem !== "" || detail?.job.endedAt))
     return (
       <>
-        <EndedJob job={last} detail={detail?.job.endedAt ? detail : null} />
-        <JobUsage usage={usage} />
-        {attempts("Attempts")}
+        <EndedJob job={last} detail={detail?.job.endedAt ? detail : null} attempts={attempts} />
+        {restarts}
+        {footer}
       </>
     );
   if (detail !== null)
     return (
       <>
-        <Job detail={detail} problem={problem} />
-        <JobUsage usage={usage} />
-        {last && attempts("Earlier attempts")}
+        <Job
+          detail={{ ...detail, advice: remainingAdvice(detail.advice, attempts) }}
+          problem={problem}
+          restarts={restarts}
+        />
+        {footer}
       </>
     );
   const isSearching = (past === null && pastProblem === "") || (usage === null && ledger.problem === "");
@@ -97,6 +112,41 @@ export function JobPage({ id }: { id: string }): JSX.Element {
       </Page>
       {answer.isNotFound && <Incomplete of={past} />}
     </>
+  );
+}
+
+function useAttempts(
+  owner: JobOwner | undefined,
+  ended: readonly PastJob[],
+  { value, isNotFound }: Answer<JobDetail>,
+): {
+  attempts: readonly TimelineAttempt[];
+  namesakes: readonly PastJob[];
+  requeue: Answer<JobRequeueAnswer>;
+} {
+  const requeue = useAnswer<JobRequeueAnswer>((owner && requeuePath(owner)) ?? "", 5);
+  const isOwn = (job: JobOwner): boolean => job.kind === owner?.kind && job.id === owner.id;
+  const running = value?.job.endedAt === null && !isNotFound ? value.job : null;
+  const history = { ended: ended.filter(isOwn), running, records: requeue.value?.records ?? [] };
+  return {
+    attempts: attemptTimeline(history, dataTime.value),
+    namesakes: ended.filter((job) => !isOwn(job)),
+    requeue,
+  };
+}
+
+function Namesakes({
+  jobs,
+  past,
+}: {
+  jobs: readonly PastJob[];
+  past: PastJobList | null;
+}): JSX.Element | null {
+  return jobs.length === 0 ? null : (
+    <section class="card" aria-labelledby="namesakes">
+      <h2 id="namesakes">Other jobs with this name {past?.truncated && <small>older ones omitted</small>}</h2>
+      <PastJobsTable jobs={jobs} />
+    </section>
   );
 }
 
@@ -176,7 +226,15 @@ function LedgerJob({ id, usage }: { id: string; usage: Usage }): JSX.Element {
 }
 
 /** @param detail The faults that began when it ended, which is all that released agents report. */
-function EndedJob({ job, detail }: { job: PastJob; detail: JobDetail | null }): JSX.Element {
+function EndedJob({
+  job,
+  detail,
+  attempts,
+}: {
+  job: PastJob;
+  attempts: readonly TimelineAttempt[];
+  detail: JobDetail | null;
+}): JSX.Element {
   const faults = (job.diagnosis?.verdict ?? "unknown") === "unknown" ? detail : null;
   return (
     <>
@@ -184,11 +242,15 @@ function EndedJob({ job, detail }: { job: PastJob; detail: JobDetail | null }): 
         job={job}
         headline={{
           tone: job.failed ? "critical" : (faults?.headline.tone ?? "unknown"),
-          title: `${job.name || jobText(job)} ${job.failed ? "failed" : "ended"} ${span(job.endedAt, dataTime.value)} ago`,
+          title: `${job.name || jobText(job)} ${job.failed ? "failed" : "ended"} ${span(job.endedAt, dataTime.value)} ago${isRequeued(attempts.at(-1)?.decision) ? " and was requeued" : ""}`,
           text: [job.why, restartText(job), ...(faults?.headline.more ?? [])].filter(Boolean).join(" · "),
         }}
       />
-      {job.diagnosis && <Diagnosis diagnosis={job.diagnosis} />}
+      {job.diagnosis && (
+        <Diagnosis
+          diagnosis={{ ...job.diagnosis, advice: remainingAdvice(job.diagnosis.advice, attempts) }}
+        />
+      )}
       {faults && (
         <section class="card">
           <Faults job={faults.job} />
@@ -227,7 +289,15 @@ function Top({
   );
 }
 
-function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.Element {
+function Job({
+  detail,
+  problem,
+  restarts,
+}: {
+  detail: JobDetail;
+  problem: string;
+  restarts: JSX.Element;
+}): JSX.Element {
   const { job, headline, advice, ranks, withoutSteps } = detail;
   const { kind, id, nodes, startedAt } = job;
   const { title, more } = headline;
@@ -287,6 +357,7 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
           )}
         </div>
       </div>
+      {restarts}
       {!isFromLog && <PastTime detail={detail} />}
     </>
   );

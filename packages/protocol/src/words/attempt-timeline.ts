@@ -1,0 +1,151 @@
+// core: pure
+import type { JobRow } from "../api/jobs.ts";
+import type { PastJob } from "../api/past-jobs.ts";
+import type { RequeueRecord } from "../messages/job-requeue.ts";
+import { jobState } from "./job-text.ts";
+import { type LostTime, lostByEnded, lostByRunning, unknownLoss } from "./lost-time.ts";
+import { heldUpText } from "./progress-text.ts";
+import { isRequeued } from "./requeue-text.ts";
+import type { StateTone } from "./state-text.ts";
+
+/** How many ended attempts the CLI and the dashboard request, so that both number them alike. */
+export const maxTimelineAttempts = 50;
+/** Start times are derived from process ages, so they vary between reports. */
+const sameStartSeconds = 5;
+
+/** Times are Unix timestamps. Null means unknown, unless stated otherwise. */
+export interface TimelineAttempt extends Pick<PastJob, "startedAt" | "nodes" | "step" | "checkpoint"> {
+  readonly number: number;
+  /** `interrupted`: its end is not recorded. */
+  readonly state: "running" | "stuck" | "interrupted" | "failed" | "ended";
+  readonly tone: StateTone;
+  readonly endedAt: number | null;
+  readonly cause: string;
+  readonly verdict: string | null;
+  /** Null if no automatic restart was considered. */
+  readonly decision: RequeueRecord | null;
+  /** Null if it was not interrupted. */
+  readonly lost: LostTime | null;
+}
+
+type Attempt = Omit<TimelineAttempt, "number"> & Pick<PastJob, "restarts">;
+
+/** All about the same job. */
+interface JobHistory {
+  readonly ended: readonly PastJob[];
+  readonly running: JobRow | null;
+  readonly records: readonly RequeueRecord[];
+}
+
+/** A job's attempts, oldest first. */
+export function attemptTimeline(
+  { ended, running, records }: JobHistory,
+  now: number,
+): readonly TimelineAttempt[] {
+  const attempts = ended.toReversed().map(endedAttempt);
+  // The responses are not simultaneous, so both can contain the latest attempt.
+  if (running !== null && !ended.some((job) => isSameLaunch(job, running)))
+    attempts.push(runningAttempt(running, now));
+  for (const record of records) {
+    const attempt = attemptOf(record, attempts);
+    if (attempt !== undefined) attempts[attempts.indexOf(attempt)] = withDecision(attempt, record);
+    else if (record.state !== "not_covered") attempts.push(unrecordedAttempt(record));
+  }
+  attempts.sort((a, b) => (a.startedAt ?? a.endedAt ?? now) - (b.startedAt ?? b.endedAt ?? now));
+  let number = 0;
+  return attempts.map(({ restarts = 0, ...attempt }, index) => {
+    number = Math.max(number, restarts) + 1;
+    const lost = attempt.lost && { ...attempt.lost, ...waitAfter(attempt, attempts[index + 1]) };
+    return { number, ...attempt, lost };
+  });
+}
+
+function isSameLaunch({ startedAt, endedAt, restarts }: PastJob, running: JobRow): boolean {
+  if (startedAt === null || running.startedAt === null || restarts !== running.restarts) return false;
+  return running.startedAt < endedAt && Math.abs(running.startedAt - startedAt) < sameStartSeconds;
+}
+
+function endedAttempt(job: PastJob): Attempt {
+  const { startedAt, endedAt, nodes, step, checkpoint, failed, why, diagnosis, restarts } = job;
+  return {
+    state: failed ? "failed" : "ended",
+    tone: failed === null ? "unknown" : failed ? "critical" : "ok",
+    startedAt,
+    endedAt,
+    nodes,
+    step,
+    checkpoint,
+    cause: why,
+    verdict: diagnosis?.verdict ?? null,
+    decision: null,
+    lost: failed || diagnosis ? lostByEnded(job) : null,
+    restarts,
+  };
+}
+
+function runningAttempt(job: JobRow, now: number): Attempt {
+  const { startedAt, nodes, progress, restarts } = job;
+  const isStuck = progress?.motion === "stuck";
+  return {
+    state: isStuck ? "stuck" : "running",
+    tone: jobState(job).tone,
+    startedAt,
+    endedAt: null,
+    nodes: nodes.map(({ node }) => node),
+    step: progress?.step ?? null,
+    checkpoint: progress?.checkpoint ?? null,
+    cause: isStuck && progress.heldUpBy ? heldUpText(progress.heldUpBy) : "",
+    verdict: null,
+    decision: null,
+    lost: isStuck ? lostByRunning(progress, startedAt, now) : null,
+    restarts,
+  };
+}
+
+/** An attempt enters the history some time after its ranks exit. */
+function unrecordedAttempt(decision: RequeueRecord): Attempt {
+  return {
+    state: "interrupted",
+    tone: "critical",
+    startedAt: decision.startedAt,
+    endedAt: null,
+    nodes: [],
+    step: null,
+    checkpoint: null,
+    cause: decision.cause,
+    verdict: null,
+    decision,
+    lost: unknownLoss,
+  };
+}
+
+/** Matched by time: Slurm's restart count ignores launches within one allocation. */
+function attemptOf({ startedAt, since }: RequeueRecord, attempts: readonly Attempt[]): Attempt | undefined {
+  const distance = (attempt: Attempt): number => Math.abs((attempt.startedAt ?? 0) - startedAt);
+  return attempts
+    .filter((each) => (each.startedAt ?? 0) <= Math.max(since, startedAt + sameStartSeconds))
+    .filter(({ endedAt }) => endedAt === null || endedAt > startedAt)
+    .sort((a, b) => distance(a) - distance(b))[0];
+}
+
+function withDecision(attempt: Attempt, decision: RequeueRecord): Attempt {
+  // The coverage is more recent for a running job, and irrelevant to one that completed.
+  if (decision.state === "not_covered" && attempt.state !== "failed") return attempt;
+  if (!isRequeued(decision)) return { ...attempt, decision };
+  return {
+    ...attempt,
+    state: attempt.endedAt === null ? "interrupted" : attempt.state,
+    tone: "critical",
+    cause: attempt.cause || decision.cause,
+    decision,
+    lost: attempt.lost ?? unknownLoss,
+  };
+}
+
+function waitAfter({ endedAt, decision }: Attempt, next: Attempt | undefined): Pick<LostTime, "waitSeconds"> {
+  // A later launch under the same ID need not be a restart.
+  if (next === undefined || !(next.restarts || isRequeued(decision))) return {};
+  return {
+    waitSeconds: endedAt === null || next.startedAt === null ? null : Math.max(0, next.startedAt - endedAt),
+  };
+}

@@ -1,0 +1,41 @@
+// core: pure
+import type { RequeueCoverage } from "../api/job-requeue.ts";
+import type { RequeueRecord } from "../messages/job-requeue.ts";
+import type { JobOwner } from "../messages/node-job.ts";
+import type { StateTone } from "./state-text.ts";
+
+/** Without the leading slash. Null for a job that is never restarted automatically. */
+export function requeuePath({ kind, id }: JobOwner): string | null {
+  return kind === "slurm" && /^\d+$/.test(id) ? `v1/jobs/${id}/requeue` : null;
+}
+
+/** Shown if that request fails. */
+export const unknownCoverage: RequeueCoverage = {
+  state: "unknown",
+  text: "Unknown. The request failed. Check `squeue` before you restart the job.",
+  advice: [],
+};
+
+export const coverageTones: Readonly<Record<RequeueCoverage["state"], StateTone>> = {
+  covered: "ok",
+  not_covered: "unknown",
+  off: "unknown",
+  unknown: "unknown",
+};
+
+export const decisionLabels: Readonly<Record<RequeueRecord["state"], string>> = {
+  not_covered: "Not covered",
+  scheduled: "Restart scheduled",
+  waiting: "Restart waiting",
+  advised: "Restart advised",
+  refused: "Restart refused",
+  held: "Restart in progress",
+  stalled: "Restart stalled",
+  released: "Restarted",
+  abandoned: "Restart abandoned",
+};
+
+/** Whether Slurm has accepted our requeue. */
+export function isRequeued(record: RequeueRecord | null | undefined): boolean {
+  return ["held", "stalled", "released", "abandoned"].includes(record?.state ?? "");
+}

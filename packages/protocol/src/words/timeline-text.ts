@@ -1,0 +1,106 @@
+// core: pure
+
+import type { JobAdvice } from "../api/job-detail.ts";
+import type { RequeueRecord } from "../messages/job-requeue.ts";
+import { shellWord } from "../untrusted/shell-word.ts";
+import type { TimelineAttempt } from "./attempt-timeline.ts";
+import { durationText } from "./duration.ts";
+import { lostTimeText } from "./lost-time.ts";
+import { naturalOrder } from "./natural-order.ts";
+import { decisionLabels, isRequeued } from "./requeue-text.ts";
+import type { StateTone } from "./state-text.ts";
+
+const maxNamedNodes = 8;
+/** Older entries are shown on request. */
+export const recentTimelineEntries = 6;
+
+interface TimelineEntry {
+  readonly tone: StateTone;
+  readonly title: string;
+  readonly period: string;
+  readonly facts: readonly (readonly [label: string, text: string])[];
+  readonly advice: readonly JobAdvice[];
+}
+
+/** Empty for a job that is running its first attempt, unless there is a decision about it. */
+export function timelineEntries(
+  attempts: readonly TimelineAttempt[],
+  now: number,
+  timeText: (seconds: number) => string,
+): readonly TimelineEntry[] {
+  const last = attempts.at(-1);
+  if (last === undefined || (attempts.length === 1 && last.endedAt === null && !last.decision)) return [];
+  const entries = attempts.map(
+    (attempt): TimelineEntry => ({
+      tone: attempt.tone,
+      title: `Attempt ${attempt.number}: ${attempt.state}`,
+      period: periodText(attempt, now, timeText),
+      facts: factsOf(attempt, now),
+      advice: attempt === last && attempt.state !== "running" ? (attempt.decision?.advice ?? []) : [],
+    }),
+  );
+  if (last.decision?.state !== "released") return entries;
+  // The job may since have been canceled in the queue, which leaves no record.
+  const { job, at } = last.decision;
+  const next: TimelineEntry = {
+    tone: "unknown",
+    title: `Attempt ${last.number + 1}: not seen yet`,
+    period: `requeued ${spanText(at, now)} ago`,
+    facts: [],
+    advice: [
+      { text: "Check its state in the queue.", command: `squeue --jobs=${shellWord(job.arrayId ?? job.id)}` },
+    ],
+  };
+  return [...entries, next];
+}
+
+function spanText(from: number, to: number): string {
+  return durationText(Math.max(0, Math.round(to - from)));
+}
+
+function periodText(
+  { state, startedAt, endedAt }: TimelineAttempt,
+  now: number,
+  timeText: (seconds: number) => string,
+): string {
+  const start = startedAt === null ? "unknown start" : timeText(startedAt);
+  if (state === "interrupted") return `${start}, end not recorded`;
+  const length = startedAt === null ? "" : ` (${spanText(startedAt, endedAt ?? now)})`;
+  return `${start} to ${endedAt === null ? "now" : timeText(endedAt)}${length}`;
+}
+
+/** The countdown of a scheduled restart runs from the time of its record. */
+function decisionText({ state, text, at }: RequeueRecord, now: number): string {
+  return state === "scheduled" ? `As of ${spanText(at, now)} ago: ${text}` : text;
+}
+
+function factsOf(attempt: TimelineAttempt, now: number): TimelineEntry["facts"] {
+  const { state, nodes, step, checkpoint, cause, verdict, decision, lost } = attempt;
+  const more = nodes.length > maxNamedNodes ? ` and ${nodes.length - maxNamedNodes} more` : "";
+  const progress = [
+    step !== null && `step ${step}`,
+    checkpoint && `last checkpoint at step ${checkpoint.step}`,
+  ];
+  const facts: TimelineEntry["facts"] = [
+    ["Nodes", nodes.toSorted(naturalOrder).slice(0, maxNamedNodes).join(", ") + more || "unknown"],
+    ["Progress", progress.filter(Boolean).join(", ")],
+    lost ? ["Cause", `${cause || "unknown"}${verdict ? ` (verdict: ${verdict})` : ""}`] : ["Outcome", cause],
+    [state === "stuck" ? "Time at risk" : "Time lost", lost ? lostTimeText(lost) : ""],
+    decision ? [decisionLabels[decision.state], decisionText(decision, now)] : ["", ""],
+  ];
+  return facts.filter(([, text]) => text !== "");
+}
+
+/**
+ * The advice for a job's latest attempt that still applies. After our requeue, or before a pending one of a failed job,
+ * a manual restart would kill the next attempt or run the job twice, so only the node inspection remains.
+ */
+export function remainingAdvice(
+  advice: readonly JobAdvice[],
+  attempts: readonly TimelineAttempt[],
+): readonly JobAdvice[] {
+  const { decision, endedAt } = attempts.at(-1) ?? {};
+  const isPending = endedAt !== null && (decision?.state === "scheduled" || decision?.state === "waiting");
+  if (!isRequeued(decision) && !isPending) return advice;
+  return advice.filter(({ command }) => command?.startsWith("ringrift node "));
+}
