@@ -2,20 +2,23 @@
 export interface QueuedJob {
   /** The numeric ID, as agents report it. */
   readonly id: string;
-  /** Addresses only this job or task. Null for a component of a heterogeneous job. */
+  /** Addresses only this job or task. Null for a component of a heterogeneous job, and for a range of queued tasks. */
   readonly target: string | null;
   readonly uid: number;
   /**
    * `held`: still in the hold of a requeue, with its processes gone. `pending`: queued, or under any other hold.
    * `ended`: any final state except FAILED. `other`: suspended, configuring and the like.
+   *
+   * A second hold on top of the requeue's is invisible, except for an administrator's in versions after 22.05.
    */
   readonly state: "running" | "completing" | "failed" | "held" | "pending" | "ended" | "other";
-  /** True in the state `held`, and while the job is completing on its way there. */
+  /** True in the state `held`, and while the job is completing on its way there, even if it was canceled meanwhile. */
   readonly hasRequeueHold: boolean;
   /** Includes a requeue whose processes are still exiting. */
   readonly restarts: number;
+  /** A requeue resets it once the processes are gone. */
   readonly submittedAt: number;
-  /** Of the current attempt. */
+  /** Of the current attempt. Null from a requeue until the next start. */
   readonly startedAt: number | null;
   /** Null unless it has failed or ended. */
   readonly endedAt: number | null;
@@ -50,11 +53,16 @@ export type RequeueConflict =
 export interface JobControl {
   /** Null if no such job exists. */
   read(id: string): Promise<QueuedJob | null>;
-  /** For a failed job, it downloads the whole queue. @param since When the job was interrupted. */
+  /** Downloads the whole queue. @param since When the job was interrupted. */
   conflict(job: QueuedJob, exclude: string | null, since: number): Promise<RequeueConflict | null>;
-  /** Kills the job and holds it in the queue, whatever its state. It sends the request without any prior query. */
+  /** Kills the job and holds it in the queue, unless it is already queued. It sends no prior query. */
   requeueHeld(job: QueuedJob): Promise<void>;
-  /** Adds the node to a held job's exclusions, and removes the start delay. Repeating it is harmless. */
+  /**
+   * Adds the node to the job's exclusions, and removes the start delay. It waits until the hold is 2 s old. Repeating it
+   * is harmless.
+   *
+   * @param job As read in the state `held`.
+   */
   prepare(job: QueuedJob, exclude: string | null): Promise<void>;
   release(job: QueuedJob): Promise<void>;
 }

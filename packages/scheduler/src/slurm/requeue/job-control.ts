@@ -1,7 +1,9 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { errorText } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
 import type { JobControl, QueuedJob, RequeueConflict } from "../../job-control.ts";
 import { failedWith, runSlurm, type SlurmCall } from "../commands.ts";
+import { hasAdminHold } from "./admin-hold.ts";
 import { queueRows, readExclusions, readRow, unknownField } from "./queue-rows.ts";
 import { jobFields, nodesOf, queuedJob } from "./queued-job.ts";
 import { mayBeRelated, type RelationRow, relatedJob, relationFields } from "./related-jobs.ts";
@@ -11,12 +13,14 @@ import { hasSpareNode } from "./spare-node.ts";
 const rejection =
   /invalid (?:job|user|node name|account|qos|partition|feature|generic resource)|access.* denied|already (?:finished|complet)|pending execution|operation (?:is presently disabled|not supported)|only batch jobs|configuration is not available|violates accounting/i;
 const maxJobId = 2 ** 31 - 1;
+/** An attempt that is launched in the second in which its node ended the previous one fails at once. */
+const restartDelaySeconds = 2;
 
 export function createJobControl(call: SlurmCall): JobControl {
   /** Slurm 22.05 prints exclusions only with `--format`, which has no restart count. */
   let hasExclusionField = true;
 
-  async function read(id: string): Promise<QueuedJob | null> {
+  async function readJob(id: string): Promise<QueuedJob | null> {
     if (!/^[1-9]\d*$/.test(id) || Number(id) > maxJobId) return null;
     if (hasExclusionField)
       try {
@@ -60,11 +64,22 @@ export function createJobControl(call: SlurmCall): JobControl {
   }
 
   return {
-    read,
+    async read(id) {
+      const job = await readJob(id);
+      const isOverruled = job?.state === "held" && hasExclusionField && (await hasAdminHold(call, id));
+      return isOverruled ? { ...job, state: "pending", hasRequeueHold: false } : job;
+    },
     conflict,
     requeueHeld: async (job) => await change("requeuehold", targetOf(job)),
     async prepare(job, exclude) {
-      const update = ["update", `JobId=${targetOf(job)}`, "StartTime=now"];
+      const startMs = (job.submittedAt + restartDelaySeconds) * 1000;
+      const update = [
+        "update",
+        `JobId=${targetOf(job)}`,
+        `StartTime=${new Date(startMs).toISOString().slice(0, 19)}`,
+      ];
+      // A release triggers a scheduling pass. A job that is not eligible by then waits for the periodic one.
+      await sleep(Math.max(0, Math.min(startMs - Date.now(), restartDelaySeconds * 1000)));
       await change(...update, ...(exclude === null ? [] : await exclusion(job, exclude)));
     },
     release: async (job) => await change("release", targetOf(job)),
