@@ -1,5 +1,6 @@
 import { after, now } from "@ringrift/health-server/test-kit";
 import fc from "fast-check";
+import { BatchJob, type JobScript } from "./world/batch-job.ts";
 import { type FaultName, faultTypes, outage } from "./world/faults.ts";
 import type { Host } from "./world/host.ts";
 import { receiverNames } from "./world/receivers.ts";
@@ -31,7 +32,59 @@ function hostsFrom(world: World, { node, count }: { node: number; count: number 
   return [...new Set(Array.from({ length: count }, (_, index) => world.host(node + index)))];
 }
 
+/** Only the scenarios with job restarts use these. */
+export const restartActions: Readonly<Record<string, Action>> = {
+  submit: action<JobScript & { node: number; count: number }>(
+    {
+      node,
+      count: fc.constantFrom(...Array<number>(9).fill(1), 2, 7),
+      consent: fc.constantFrom(3, 3, 3, 3, 3, 2, 1, 0),
+      obstacle: fc.constantFrom(
+        ...Array<null>(20).fill(null),
+        "truncates",
+        "noRequeue",
+        "otherUser",
+        "successor",
+      ),
+      problem: fc.oneof(
+        fc.constantFrom("hang", "gpuFault"),
+        fc.constantFrom("hang", "hang", "hangAndFail", "hangAndFail", "briefHang", "ownError", "nan"),
+      ),
+      repeats: fc.boolean(),
+      savesCheckpoints: fc.boolean(),
+      completingSeconds: fc.constantFrom(1, 1, 1, 5, 5, 35, 35, 400),
+    },
+    (world, { node, count, ...script }) => {
+      const { queue } = world.scheduler;
+      const hosts = queue.hostsFor({ excludedNodes: new Set() });
+      for (let index = 0; index < count; index += 1) {
+        const host = hosts[(node + index) % hosts.length];
+        if (host !== undefined) queue.jobs.push(new BatchJob(world.jobs.length, script, host));
+      }
+    },
+  ),
+  owner: action(
+    {
+      command: fc.constantFrom("cancel", "complete", "withdraw", "hold", "release", "requeue", "requeuehold"),
+    },
+    ({ scheduler: { queue } }, { command }) => now() > queue.stalledUntil && queue.jobs.at(-1)?.obey(command),
+  ),
+  slowSlurm: action({ seconds: fc.constantFrom(0.5, 2, 4) }, ({ scheduler: { queue } }, { seconds }) => {
+    queue.latencySeconds = Math.max(queue.latencySeconds, seconds);
+  }),
+  stallSlurm: action({ seconds: fc.constantFrom(8, 40, 200) }, ({ scheduler: { queue } }, { seconds }) => {
+    if (now() > queue.stalledUntil) queue.stalledUntil = now() + seconds;
+  }),
+  partitionLeader: action({ seconds: fc.constantFrom(8, 40, 90) }, ({ servers }, { seconds }) =>
+    servers.partitionLeader(seconds),
+  ),
+  freezeLeader: action({ seconds: fc.constantFrom(8, 40, 90) }, ({ servers }, { seconds }) =>
+    servers.freezeLeader(seconds),
+  ),
+};
+
 export const actions: Readonly<Record<string, Action>> = {
+  ...restartActions,
   loseGpu: action({ node, component }, (world, { node, component }) =>
     world.host(node).inject(faultTypes.lostGpu, component),
   ),

@@ -8,6 +8,7 @@ Check the guarantees of docs/guarantees.md on random scenarios in virtual time. 
   --minutes N    duration, default 1
   --runs N       number of scenarios, instead of a duration
   --seed N       seed of the first scenario, default random
+  --restarts     run the scenarios with job restarts instead of the others
   --no-shrink    print a failing scenario without minimizing it
   --replay JSON  run one scenario and print its timeline
   --plant BUG    inject a bug, and check only the guarantee that it breaks:
@@ -39,6 +40,7 @@ const { values } = parsed(() =>
       replay: text,
       plant: text,
       "no-shrink": flag,
+      restarts: flag,
       help: flag,
     },
   }),
@@ -65,11 +67,19 @@ const bug =
 if (bug !== null) plant(bug);
 const { guarantees, runScenario } = await import("./run-scenario.ts");
 const { search } = await import("./search.ts");
+const { restartScenarios, scenarios } = await import("./scenario.ts");
 const checked = Object.keys(guarantees).filter((_, index) => bug === null || bug.guarantee === index + 1);
 
 if (values.replay === undefined) {
   console.log(`Starting at seed ${seed}.`);
-  const result = await search({ seed, runs, seconds, checked, shrinks: !values["no-shrink"] });
+  const result = await search({
+    scenarios: values.restarts || bug?.guarantee === 10 ? restartScenarios : scenarios,
+    seed,
+    runs,
+    seconds,
+    checked,
+    shrinks: !values["no-shrink"],
+  });
   const counts = [...result.exercised]
     .sort()
     .map(([situation, count]) => `${String(count).padStart(7)}  ${situation}`);

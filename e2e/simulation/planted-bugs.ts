@@ -88,6 +88,30 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     guarantee: 6,
     edits: [["../apps/health-server/src/compose-server.ts", "notifier.isSending ||", ""]],
   },
+  "restart-without-consent": {
+    guarantee: 10,
+    edits: [["recovery/src/requeue/consent.ts", "if (requests.length === 0) return 0;", ""]],
+  },
+  "restart-during-pause": {
+    guarantee: 10,
+    edits: [
+      ["../apps/health-server/src/requeue/server-requeues.ts", "automationState(overview)", '"running"'],
+    ],
+  },
+  "duplicate-restart": {
+    guarantee: 10,
+    edits: [
+      [
+        "recovery/src/requeue/open-requeues.ts",
+        "const step =",
+        'if (job && intent.stage === "planned") await links.slurm().requeueHeld(job); const step =',
+      ],
+    ],
+  },
+  "leftover-hold": {
+    guarantee: 10,
+    edits: [["recovery/src/requeue/intent-steps.ts", 'if (isOwnHold) return "held";', ""]],
+  },
 };
 
 /** The edited files by URL. @throws if an edit no longer fits the source */

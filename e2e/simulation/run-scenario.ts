@@ -8,6 +8,7 @@ import { confirmFaults } from "./guarantees/expectations.ts";
 import type { Guarantee, Sample } from "./guarantees/guarantee.ts";
 import { handover } from "./guarantees/handover.ts";
 import { jobOutcomes } from "./guarantees/job-outcomes.ts";
+import { jobRestarts } from "./guarantees/job-restarts.ts";
 import { quiet } from "./guarantees/quiet.ts";
 import { resolution } from "./guarantees/resolution.ts";
 import { safeReturn } from "./guarantees/safe-return.ts";
@@ -27,6 +28,7 @@ export const guarantees: Readonly<Record<string, Guarantee>> = {
   "7 Storage handover": handover,
   "8 True job outcomes": jobOutcomes,
   "9 Shared incidents": sharedIncidents,
+  "10 Job restarts": jobRestarts,
 };
 
 const sampleSeconds = 9;
@@ -86,6 +88,14 @@ export async function runScenario(
   }
   const run = (seconds: number, isDone = (): boolean => false): Promise<void> =>
     advance(clock, world, seconds, () => violation !== null || isDone());
+  /** Lets time pass, because a request can wait for the scheduler. */
+  function complete(work: unknown): Promise<void> {
+    let isComplete = false;
+    void Promise.resolve(work).then(() => {
+      isComplete = true;
+    }, onError);
+    return run(maxWaitSeconds, () => isComplete);
+  }
   try {
     await world.start();
     await skipNewLeaderPause(clock);
@@ -95,14 +105,10 @@ export async function runScenario(
       await run(typeof after === "number" ? after : maxWaitSeconds, () => effects.has(after));
       if (violation !== null) break;
       world.trace(`> ${action} ${inspect(parameters, { breakLength: 200 })}`);
-      let isApplied = false;
-      void Promise.resolve(actions[action]?.apply(world, parameters)).then(() => {
-        isApplied = true;
-      }, onError);
-      await run(maxWaitSeconds, () => isApplied);
+      await complete(actions[action]?.apply(world, parameters));
     }
     await run(tailSeconds);
-    for (const checker of checkers) await checker?.onEnd?.();
+    for (const checker of checkers) await complete(checker?.onEnd?.());
   } finally {
     const stopped = world.servers.stop();
     await clock.run(10);

@@ -1,6 +1,6 @@
 import fc from "fast-check";
-import { actions } from "./actions.ts";
-import type { Effect } from "./world/environment.ts";
+import { actions, restartActions } from "./actions.ts";
+import { type Effect, jobEffects } from "./world/environment.ts";
 import type { Setup } from "./world/world.ts";
 
 export interface Step {
@@ -72,10 +72,10 @@ function steps(
   return fc.array(fc.oneof(...names.split(" ").map(step)), { minLength, maxLength, size: "max" });
 }
 
-/** The simulated scheduler does not know training jobs, so they are not combined with repairs. */
+/** The simulated scheduler does not know the jobs of `train`, so they are not combined with repairs. */
 const training = ["train", "ownerOutage"];
 const all = Object.keys(actions)
-  .filter((name) => !training.includes(name))
+  .filter((name) => !training.includes(name) && !(name in restartActions))
   .join(" ");
 const faults = "loseGpu loseGpu fault fault fault recover recover recover";
 /** The start of a repair, and further steps that nearly all hit the same node. */
@@ -171,3 +171,32 @@ export const scenarios: fc.Arbitrary<Scenario> = fc.oneof(
     [200, 1100],
   ),
 );
+
+const leaderLosses = `${failovers} partitionLeader freezeLeader freezeLeader`;
+const slurmTrouble = "schedulerOutage stallSlurm slowSlurm";
+/** A job, a disturbance at one step of its restart, and others in its wake. */
+const restart = (aimed: string, following: string): fc.Arbitrary<Step[]> =>
+  fc
+    .tuple(
+      steps("submit", soon, 1, 1),
+      steps(aimed, fc.constantFrom(...jobEffects.slice(0, -1)), 1, 1),
+      steps(following, fc.oneof(fc.nat(3), soon, fc.constantFrom(...jobEffects)), 3),
+    )
+    .map((parts) => parts.flat());
+const aroundRestarts = `submit owner owner owner pause resume cutPower disconnect ${slurmTrouble} ${leaderLosses}`;
+
+export const restartScenarios: fc.Arbitrary<Scenario> = fc
+  .tuple(
+    fc.oneof(
+      profile(restart(leaderLosses, `owner owner pause ${leaderLosses}`), [1, 3, 3], [300]),
+      profile(restart("owner owner pause", "owner submit resume"), [1], [300, 700]),
+      profile(restart(slurmTrouble, aroundRestarts), [1, 3], [450]),
+      profile(steps(`${"submit ".repeat(12)}${aroundRestarts}`, soon, 8, 3), [1, 1, 3], [700]),
+    ),
+    fc.constantFrom(...Array<"act">(12).fill("act"), "advise", "off"),
+  )
+  // A short grace period fits several restarts into a run.
+  .map(([scenario, requeue]) => ({
+    ...scenario,
+    setup: { ...scenario.setup, requeue, hangGraceSeconds: 60 },
+  }));

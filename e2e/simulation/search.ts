@@ -1,8 +1,9 @@
 import fc from "fast-check";
 import { runScenario } from "./run-scenario.ts";
-import { type Scenario, scenarios } from "./scenario.ts";
+import type { Scenario } from "./scenario.ts";
 
 export interface SearchOptions {
+  readonly scenarios: fc.Arbitrary<Scenario>;
   readonly seed: number;
   readonly runs: number;
   /** No further scenario starts after this time. */
@@ -21,6 +22,7 @@ export interface SearchResult {
 
 /** Runs one random scenario for each consecutive seed, until one violates a guarantee. */
 export async function search({
+  scenarios,
   seed,
   runs,
   seconds = Number.POSITIVE_INFINITY,

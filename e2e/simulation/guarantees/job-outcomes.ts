@@ -14,10 +14,12 @@ const slowSeconds = 390;
 export const jobOutcomes: Guarantee = (world, { exercised, violated }) => {
   const notifiedFailures = new Map<TrainingJob, number>();
   const notifiedSlow = new Set<TrainingJob>();
+  /** The notification of an automatic restart replaces that of the failure. */
+  const requeueNotifiedAt = new Map<TrainingJob, number>();
   const deliveries = new Set<string>();
   const jobOf = (id: string): TrainingJob | undefined => world.jobs.find((job) => job.id === id);
   const failuresOf = ({ history }: TrainingJob): TrainingJob["history"] =>
-    history.filter(({ state }) => state === "failed");
+    history.filter(({ state }) => state === "failed" || state === "requeued");
   /** Since when the leader has had everything that it needs. */
   const undisturbedSince = ({ node }: TrainingJob): number =>
     Math.max(
@@ -64,6 +66,7 @@ export const jobOutcomes: Guarantee = (world, { exercised, violated }) => {
   function noteEvent(job: TrainingJob, type: string, title: string): void {
     exercised(`owner events ${type}`, job);
     if (type === "resumed") checkRecovery(job, title);
+    if (type === "requeued") requeueNotifiedAt.set(job, now());
     if (type === "slow") notifiedSlow.add(job);
     if (/failed|restarted/.test(type)) notifiedFailures.set(job, (notifiedFailures.get(job) ?? 0) + 1);
   }
@@ -93,7 +96,8 @@ export const jobOutcomes: Guarantee = (world, { exercised, violated }) => {
         const isDue =
           job.current.state === "failed" &&
           now() - Math.max(job.current.at, undisturbedSince(job)) > ownerSeconds;
-        if (isDue && count === 0) violated(`The owner of job ${job.id} was not notified of its failure.`);
+        if (isDue && count === 0 && (requeueNotifiedAt.get(job) ?? 0) < job.current.at)
+          violated(`The owner of job ${job.id} was not notified of its failure.`);
       }
     },
   };

@@ -151,6 +151,12 @@ function hasCause(world: World, { node, kind, subject }: NotifiedAlert): boolean
             ({ state }) => state === { job_stuck: "hung", job_slow: "slow", loss_invalid: "diverged" }[kind],
           ),
       );
+    case "requeue_stalled":
+      return world.scheduler.queue.jobs.some(
+        ({ id, script }) =>
+          subject.endsWith(id) &&
+          (script.completingSeconds >= 300 || world.scheduler.queue.unavailableUntil > 0),
+      );
     case "server_cannot_save":
       return world.servers.fullUntil > 0;
     case "no_leader":

@@ -36,9 +36,22 @@ export interface OwnerPayload {
 /** `order`: a server requests a bundle, a reboot or a validation, which a slow node can start much later. */
 type NodeEffect = "order" | "drain" | "approval" | "reboot" | "boot" | "validation" | "undrain";
 
+/** The steps of a job's restart, in order. Only `requeueRequest` is recorded before it reaches Slurm. */
+export const jobEffects = [
+  "conflictCheck",
+  "lastRead",
+  "requeueRequest",
+  "requeue",
+  "prepare",
+  "release",
+  "jobStart",
+] as const;
+export type JobEffect = (typeof jobEffects)[number];
+
 /** Something that is about to happen in the world. Drains, undrains and reboots are those of the automation. */
 export type Effect =
   | { readonly type: NodeEffect; readonly node: string }
+  | { readonly type: JobEffect; readonly job: string; readonly sentAt: number }
   | { readonly type: "handover"; readonly from: string; readonly to: string }
   | { readonly type: "ownerNotification"; readonly payload: OwnerPayload }
   | { readonly type: "notification"; readonly payload: WebhookPayload };

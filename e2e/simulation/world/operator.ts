@@ -22,6 +22,7 @@ export class Operator {
     [];
   /** From the response to a pause until the request to resume. */
   isPaused = false;
+  resumedAt = 0;
   readonly #silences: Silence[] = [];
   readonly #servers: Servers;
   #requests = 0;
@@ -58,6 +59,7 @@ export class Operator {
   async resume(): Promise<void> {
     const { isPaused } = this;
     this.isPaused = false;
+    if (isPaused) this.resumedAt = now();
     if (!(await this.request("POST", "/v1/automation/resume"))) this.isPaused = isPaused;
   }
 

@@ -5,10 +5,11 @@ import {
   markedReason,
   readReason,
   type ScheduledNode,
-  type WorkScheduler,
+  type SchedulerAdapter,
 } from "@ringrift/scheduler/internal";
 import type { Environment } from "./environment.ts";
 import type { Host } from "./host.ts";
+import { JobQueue, type SlurmClient } from "./job-queue.ts";
 import { ServiceOutage } from "./outage.ts";
 
 const responseSeconds = 0.03;
@@ -28,6 +29,7 @@ export interface RepairRequest {
 /** A Slurm controller, as the scheduler adapter presents it. */
 export class SimulatedScheduler {
   readonly outage: ServiceOutage = new ServiceOutage();
+  readonly queue: JobQueue;
   /** Hosts that an autoscaler has powered down. */
   readonly leaving: Set<Host> = new Set();
   /** The host that an operator's request is changing. */
@@ -46,6 +48,11 @@ export class SimulatedScheduler {
     this.#hosts = new Map(
       hosts.flatMap((host) => (host.schedulerName === null ? [] : [[host.schedulerName, host]])),
     );
+    const inService = (): Host[] =>
+      [...this.#hosts.values()].filter(
+        (host) => host.isPowered && !host.isRebootPending && !this.#reasons.has(host),
+      );
+    this.queue = new JobQueue(this.outage, inService, environment);
     this.#allHosts = hosts;
     this.#environment = environment;
   }
@@ -107,12 +114,12 @@ export class SimulatedScheduler {
   }
 
   /** The adapter of one server process. */
-  adapter(isRunning: () => boolean): WorkScheduler {
+  adapter(client: SlurmClient): SchedulerAdapter {
     const call = async <Value>(action: () => Value): Promise<Value> => {
       const { mode } = this.outage;
       const failure = (): Error =>
         new SchedulerError("Slurm is not responding.", { code: "SCHEDULER_FAILED" });
-      if (!isRunning() || mode === "refuses") throw failure();
+      if (!client.isRunning() || mode === "refuses") throw failure();
       const value = action();
       await sleep(mode === null ? responseSeconds : timeoutSeconds);
       if (this.outage.mode === null && mode === null) return value;
@@ -124,6 +131,7 @@ export class SimulatedScheduler {
     const { record } = this.#environment;
     return {
       scheduler: "slurm",
+      jobControl: this.queue.control(client),
       access: async () => ({ scheduler: "slurm", problem: null, nextStep: null }),
       nodeNames: () => call(() => [...this.#hosts.keys()]),
       drains: () => call(() => nodes().flatMap(({ drain, down }) => drain ?? down ?? [])),

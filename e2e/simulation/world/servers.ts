@@ -6,7 +6,9 @@ import {
   type SimulatedServer,
   startSimulatedServer,
 } from "@ringrift/health-server/test-kit";
+import type { RecoveryLimits } from "@ringrift/recovery";
 import type { Environment } from "./environment.ts";
+import type { SlurmClient } from "./job-queue.ts";
 import type { SimulatedScheduler } from "./scheduler.ts";
 
 const electionSeconds: Readonly<Record<Disconnection, number>> = { left: 0.1, killed: 1, silent: 5 };
@@ -15,11 +17,14 @@ const startupSeconds = 60;
 
 interface ServerProcess extends SimulatedServer {
   readonly startedAt: number;
+  readonly client: SlurmClient;
+  rejoin(): Promise<unknown>;
 }
 
 interface ServersOptions extends Environment {
   readonly ids: readonly string[];
   readonly rules: string;
+  readonly limits: RecoveryLimits | undefined;
   readonly scheduler: SimulatedScheduler;
   readonly onError: (error: unknown) => void;
 }
@@ -32,9 +37,11 @@ export class Servers {
   leaderSince: number = Number.POSITIVE_INFINITY;
   /** When the latest election outage ends. */
   leaderlessUntil = 0;
+  frozenUntil = 0;
   /** Abrupt losses of leadership. */
   readonly crashes: number[] = [];
   readonly handovers: number[] = [];
+  #isolated: ServerProcess | undefined;
   readonly #diskChanges: number[] = [];
   readonly #blackouts: (readonly [number, number])[] = [];
   readonly #options: ServersOptions;
@@ -120,6 +127,34 @@ export class Servers {
     after(seconds, () => this.#elect());
   }
 
+  /** The leader loses the mesh for this time and is replaced, but it keeps running and still reaches Slurm. */
+  partitionLeader(seconds: number): void {
+    const { mesh, ids, onError } = this.#options;
+    const leader = this.running.find(({ id }) => id === mesh.leaderId);
+    if (leader === undefined || this.running.length < Math.max(2, ids.length)) return;
+    this.#isolated = leader;
+    this.running = this.running.filter((each) => each !== leader);
+    this.crashes.push(now());
+    this.leaderSince = Number.POSITIVE_INFINITY;
+    mesh.elect(null);
+    mesh.disconnectServer(leader.id, "silent");
+    after(electionSeconds.silent, () => this.#elect());
+    after(seconds, () => {
+      this.#isolated = undefined;
+      this.running = [...this.running, leader];
+      leader.rejoin().catch(onError);
+    });
+  }
+
+  /** Like a partition, and the leader's job requests return only afterward, with outdated responses. Its timers keep running. */
+  freezeLeader(seconds: number): void {
+    const leader = this.running.find(({ id }) => id === this.leaderId);
+    if (leader === undefined || now() < this.frozenUntil) return;
+    this.frozenUntil = now() + seconds;
+    leader.client.frozenUntil = this.frozenUntil;
+    this.partitionLeader(seconds);
+  }
+
   /** Whether there was a moment in this period at which no server was connected. */
   wereAllDown(from: number, until: number | null): boolean {
     return this.#blackouts.some(([start, end]) => start <= (until ?? now()) && end >= from);
@@ -128,27 +163,34 @@ export class Servers {
   /** Returns what is still stopping. */
   stop(): Promise<unknown> {
     for (const { id } of this.running) this.#options.mesh.disconnectServer(id, "killed");
-    return Promise.all([...this.#stops, ...this.running.map((server) => server.stop())]);
+    return Promise.all([
+      ...this.#stops,
+      this.#isolated?.stop(),
+      ...this.running.map((server) => server.stop()),
+    ]);
   }
 
   async #start(id: string): Promise<void> {
     const { mesh, scheduler } = this.#options;
     const disk = this.disk(id);
     let process: ServerProcess | undefined;
-    const adapter = scheduler.adapter(
-      () =>
+    const endpoint = mesh.endpoint(id);
+    const client: SlurmClient = {
+      frozenUntil: 0,
+      isRunning: () =>
         process === undefined ||
+        process === this.#isolated ||
         this.running.includes(process) ||
         (mesh.leaderId === id && !this.running.some((each) => each.id === id)),
-    );
+    };
     const server = await startSimulatedServer({
       ...this.#options,
       id,
       disk,
-      mesh: mesh.endpoint(id),
-      schedulerAdapters: [adapter],
+      mesh: endpoint,
+      schedulerAdapters: [scheduler.adapter(client)],
     });
-    process = { ...server, startedAt: now() };
+    process = { ...server, startedAt: now(), client, rejoin: () => endpoint.start() };
     this.running = [...this.running, process];
   }
 

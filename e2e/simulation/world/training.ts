@@ -1,16 +1,31 @@
 import { now } from "@ringrift/health-server/test-kit";
 import type { NodeRank, NodeRun } from "@ringrift/protocol";
 import type { JobOutcome } from "@ringrift/protocol/internal";
+import type { FaultType } from "./faults.ts";
 
-export type JobState = "training" | "hung" | "diverged" | "slow" | "largerBatch" | "failed" | "canceled";
+/** What Slurm reports after each kind of exit. */
+const finalStates = {
+  failed: "failed",
+  canceled: "cancelled",
+  completed: "completed",
+  requeued: null,
+} as const;
+type Exit = keyof typeof finalStates;
+
+export type JobState = "training" | "hung" | "diverged" | "slow" | "largerBatch" | Exit;
 
 /** An instrumented Slurm job with two ranks on one host. */
 export class TrainingJob {
   readonly id: string;
   readonly user: string;
-  readonly node: string;
+  node: string;
+  /** Only for a job in the simulated queue. */
+  requeue: JobOutcome["requeue"];
   readonly history: { readonly state: JobState; readonly at: number }[] = [{ state: "training", at: now() }];
   #startedAt = now();
+  #checkpoint: JobOutcome["checkpoint"] = null;
+  #faults: JobOutcome["faults"] = [];
+  #firstPid = 10;
   readonly #onEnd: (outcome: JobOutcome) => void;
 
   constructor(number: number, node: string, onEnd: (outcome: JobOutcome) => void) {
@@ -25,13 +40,35 @@ export class TrainingJob {
   }
 
   get isRunning(): boolean {
-    return this.current.state !== "failed" && this.current.state !== "canceled";
+    return !(this.current.state in finalStates);
   }
 
   become(state: JobState): void {
     if (!this.isRunning) return;
     this.history.push({ state, at: now() });
-    if (!this.isRunning) this.#onEnd(this.#outcome(state === "failed" ? "failed" : "cancelled"));
+    if (!this.isRunning) this.#onEnd(this.#outcome(finalStates[state as Exit]));
+  }
+
+  failFrom({ kind, component, text }: FaultType, index: number): void {
+    const [subject, name] = component(index);
+    this.#faults = [
+      { kind, subject, severity: "critical", summary: `${name} ${text}`, at: now(), link: "gpu", rank: 0 },
+    ];
+    this.become("failed");
+  }
+
+  saveCheckpoint(): void {
+    this.#checkpoint = { step: Math.floor(now() - this.#startedAt), at: now() };
+  }
+
+  /** Slurm starts the next attempt. */
+  startOn(node: string): void {
+    this.node = node;
+    this.history.push({ state: "training", at: now() });
+    this.#startedAt = now();
+    this.#checkpoint = null;
+    this.#faults = [];
+    this.#firstPid += 2;
   }
 
   /** The attempt fails, and its launcher starts the next one. */
@@ -51,6 +88,7 @@ export class TrainingJob {
       startedAt: this.#startedAt,
       world: 2,
       ranks,
+      ...(this.requeue && { requeue: { ...this.requeue, target: this.id } }),
     };
   }
 
@@ -86,7 +124,7 @@ export class TrainingJob {
         longestCheckpointSeconds: null,
         longestEvaluationSeconds: null,
         pausedUntil: null,
-        checkpoint: null,
+        checkpoint: this.#checkpoint,
       },
       loaderSeconds: 0.1 * (stepAt - this.#startedAt) + (rank === 1 ? 0.45 : -0.05) * slowSeconds,
       phase: state === "hung" && rank === 1 ? "data" : "step",
@@ -94,7 +132,7 @@ export class TrainingJob {
       invalidLossSince: state === "diverged" ? at : null,
     };
     return {
-      pid: 10 + rank,
+      pid: this.#firstPid + rank,
       rank,
       gpu: null,
       process: "running",
@@ -104,12 +142,20 @@ export class TrainingJob {
     };
   }
 
-  #outcome(state: "failed" | "cancelled" | null): JobOutcome {
+  #outcome(state: (typeof finalStates)[Exit]): JobOutcome {
     return {
       ...{ nodeId: this.node, job: this.#owner(), gpus: 2, ranks: 2, world: 2, rankIds: [0, 1] },
       ...{ startedAt: this.#startedAt, firstExitAt: now(), endedAt: now(), lastSeenAt: now() - 1 },
-      ...{ first: null, step: null, loss: null, checkpoint: null, faults: [], logs: [] },
-      failed: state === "cancelled" ? null : true,
+      ...{
+        first: null,
+        step: null,
+        loss: null,
+        checkpoint: this.#checkpoint,
+        faults: this.#faults,
+        logs: [],
+      },
+      ...(this.requeue && { requeue: this.requeue }),
+      failed: state === "cancelled" ? null : state !== "completed",
       scheduler: state && { state },
       output: "read",
     };

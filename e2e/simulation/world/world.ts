@@ -1,4 +1,5 @@
 import { now, SimulatedMesh } from "@ringrift/health-server/test-kit";
+import { recoveryLimits } from "@ringrift/recovery";
 import type { Effect, Environment } from "./environment.ts";
 import { Host } from "./host.ts";
 import { Operator } from "./operator.ts";
@@ -16,6 +17,8 @@ export interface Setup {
   readonly hasRebootCommand: boolean;
   /** Limits all policies. */
   readonly scope?: "label: rack=r0" | "nodes: gpu-b*" | "label: rack=r1, elsewhere: act" | undefined;
+  readonly requeue?: "off" | "advise" | "act";
+  readonly hangGraceSeconds?: number;
   /** By fault kind. */
   readonly recovery: Readonly<Record<string, "advise" | "act" | "repair">>;
 }
@@ -49,13 +52,15 @@ export class World {
     const policies = Object.entries(setup.recovery).map(
       ([kind, policy]) => `  ${kind}: { recovery: ${policy}${setup.scope ? `, ${setup.scope}` : ""} }\n`,
     );
-    const rules = `${receiverRules}faults:\n${policies.join("")}`;
+    const { requeue, hangGraceSeconds } = setup;
+    const limits = hangGraceSeconds === undefined ? undefined : { ...recoveryLimits, hangGraceSeconds };
+    const rules = `${receiverRules}${requeue ? `requeue: ${requeue}\n` : ""}faults:\n${policies.join("")}`;
     this.setup = setup;
     this.hosts = Array.from({ length: setup.nodes }, (_, index) => createHost(index, setup, environment));
     this.scheduler = new SimulatedScheduler(this.hosts, environment);
     this.receivers = receiverNames.map((name) => new SimulatedReceiver(name, environment));
     this.ownerReceiver = new SimulatedReceiver("owners", environment);
-    this.servers = new Servers({ ...environment, ids, rules, scheduler: this.scheduler, onError });
+    this.servers = new Servers({ ...environment, ids, rules, limits, scheduler: this.scheduler, onError });
     this.operator = new Operator(this.servers);
     this.onEffect((effect) => {
       if (effect.type === "approval" || effect.type === "validation")
@@ -70,6 +75,7 @@ export class World {
     await this.servers.start();
     for (const { agent } of this.hosts) agent.connect();
     setInterval(() => {
+      this.scheduler.queue.schedule();
       for (const host of this.hosts) {
         host.agent.tick();
         if (!host.isMember) host.removedAt = now();
@@ -107,6 +113,7 @@ function createHost(index: number, { names }: Setup, environment: Environment): 
 }
 
 function effectText(effect: Effect): string {
+  if ("job" in effect) return `${effect.type} of job ${effect.job}`;
   if (effect.type === "handover") return `${effect.from} hands over to ${effect.to}`;
   if (effect.type === "ownerNotification")
     return `to ${effect.payload.data.user}: ${effect.payload.data.title}`;

@@ -1,6 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
-export type { DrainOrder, Presence, ScheduledNode, WorkScheduler } from "./adapter.ts";
+export type { DrainOrder, Presence, ScheduledNode, SchedulerAdapter, WorkScheduler } from "./adapter.ts";
 export { type ConnectionOptions, findSchedulers, SchedulerConnection } from "./connection.ts";
 export { markedReason, readReason } from "./drain-mark.ts";
 export { type NodeRef, SchedulerInventory, type SchedulerReader } from "./inventory.ts";

@@ -1,0 +1,67 @@
+import { expect, test } from "vitest";
+import { runScenario } from "./run-scenario.ts";
+import type { Step } from "./scenario.ts";
+import type { JobScript } from "./world/batch-job.ts";
+import type { Setup } from "./world/world.ts";
+
+const cluster: Setup = {
+  ...{ nodes: 4, servers: 1, names: "qualified", replicationLagSeconds: 0.1, hasRebootCommand: false },
+  ...{ recovery: {}, requeue: "act", hangGraceSeconds: 10 },
+};
+
+const submit = (script: Partial<JobScript> = {}, count: number = 1): Step => ({
+  ...{ after: 0, action: "submit", node: 0, count, consent: 3, obstacle: null, problem: "gpuFault" },
+  ...{ repeats: false, savesCheckpoints: false, completingSeconds: 5, ...script },
+});
+const hang = submit({ problem: "hang" });
+const owner = (after: Step["after"], command: string): Step => ({ after, action: "owner", command });
+
+async function expectRestarts(
+  steps: readonly Step[],
+  expected: { readonly requeues: number; readonly starts: number },
+  tailSeconds: number = 120,
+): Promise<void> {
+  const servers = steps.some(({ action }) => action.endsWith("Leader")) ? 3 : 1;
+  const { violation, timeline } = await runScenario({ setup: { ...cluster, servers }, steps, tailSeconds });
+  const count = (effect: string): number =>
+    timeline.filter((line) => line.includes(`  ${effect} of job`)).length;
+  expect({ violation, requeues: count("requeue"), starts: count("jobStart") }, timeline.join("\n")).toEqual({
+    violation: null,
+    ...expected,
+  });
+}
+
+test.each<[string, Step["after"]]>([
+  ["crashLeader", "lastRead"],
+  ["crashLeader", "requeue"],
+  ["crashLeader", "prepare"],
+  ["crashLeader", "release"],
+  ["freezeLeader", "lastRead"],
+  ["stallSlurm", "requeueRequest"],
+  ["pause", "requeue"],
+])("a job is restarted once in spite of %s after %s", (action, after) =>
+  expectRestarts([submit(), { after, action, how: "silent", seconds: 60 }], { requeues: 1, starts: 1 }, 140),
+);
+
+test.each<[string, Step[], number]>([
+  ["a pause just before the request", [hang, { after: "lastRead", action: "pause" }], 0],
+  ["withdrawn consent", [hang, owner("conflictCheck", "withdraw")], 0],
+  ["a cancellation", [hang, owner("conflictCheck", "cancel")], 0],
+  ["the owner's own requeue and hold", [hang, owner("conflictCheck", "requeuehold")], 0],
+  ["the owner's hold after the requeue", [hang, owner("requeue", "hold")], 1],
+])("a job does not run again after %s", (_, steps, requeues) =>
+  expectRestarts(steps, { requeues, starts: 0 }),
+);
+
+test.each<[string, number, Step, number]>([
+  ["a job that always hangs", 2, submit({ problem: "hang", repeats: true }), 450],
+  [
+    "a job that saves checkpoints",
+    3,
+    submit({ problem: "hang", repeats: true, savesCheckpoints: true }),
+    600,
+  ],
+  ["a cluster with 7 hung jobs", 5, submit({ problem: "hang" }, 7), 200],
+])("%s gets %i restarts", (_, count, step, seconds) =>
+  expectRestarts([step], { requeues: count, starts: count }, seconds),
+);

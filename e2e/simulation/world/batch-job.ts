@@ -1,0 +1,205 @@
+import { after, now } from "@ringrift/health-server/test-kit";
+import type { QueuedJob } from "@ringrift/scheduler/internal";
+import { faultTypes } from "./faults.ts";
+import type { Host } from "./host.ts";
+import { TrainingJob } from "./training.ts";
+
+const uid = 1000;
+const problemSeconds = 30;
+/** Slurm delays a requeued job, unless its start time is reset. */
+const requeueDelaySeconds = 120;
+const minJobAgeSeconds = 300;
+
+export interface JobScript {
+  /** The number of restarts in the job's comment; 0 without consent. */
+  readonly consent: number;
+  /** Why it must not be restarted in spite of its consent. `otherUser`: the ranks only claim its ID. */
+  readonly obstacle: "truncates" | "noRequeue" | "otherUser" | "successor" | null;
+  readonly problem: "hang" | "hangAndFail" | "briefHang" | "gpuFault" | "ownError" | "nan";
+  /** Every attempt has the problem, instead of only the first. */
+  readonly repeats: boolean;
+  readonly savesCheckpoints: boolean;
+  /** How long its processes take to exit after a requeue. */
+  readonly completingSeconds: number;
+}
+
+export interface Attempt {
+  /** Slurm's restart count. */
+  readonly number: number;
+  readonly host: Host;
+  readonly startedAt: number;
+  endedAt: number | null;
+  /** What justifies a restart. */
+  interruption: { readonly cause: "hang" | "gpuFault"; readonly at: number } | null;
+}
+
+/** `scontrol requeuehold` looks the same whoever runs it, unlike the owner's `scontrol hold`. */
+type Hold = "serverRequeue" | "ownerRequeue" | "owner";
+export type OwnerCommand =
+  | "cancel"
+  | "complete"
+  | "withdraw"
+  | "hold"
+  | "release"
+  | "requeue"
+  | "requeuehold";
+
+/** Slurm's record of a training job. Like Slurm, it obeys any command in any state. */
+export class BatchJob {
+  readonly script: JobScript;
+  readonly training: TrainingJob;
+  readonly attempts: Attempt[] = [];
+  readonly excludedNodes: Set<string> = new Set();
+  state: "running" | "pending" | "failed" | "ended" = "pending";
+  hold: Hold | null = null;
+  consent: number;
+  eligibleAt = 0;
+  /** When the processes of the last requeued attempt are gone. */
+  completingUntil = 0;
+  /** When the owner or Slurm last intervened; 0 if neither has. */
+  changedAt = 0;
+  #restarts = 0;
+  #submittedAt = now();
+  #endedAt = 0;
+
+  constructor(number: number, script: JobScript, host: Host) {
+    this.script = script;
+    this.consent = script.consent;
+    this.training = new TrainingJob(number, host.id, (outcome) => {
+      this.attempt.host.agent.recordJobEnd(outcome);
+      this.#onExit();
+    });
+    this.training.requeue = {
+      appends: script.obstacle !== "truncates",
+      uid: script.obstacle === "otherUser" ? uid + 1 : uid,
+    };
+    this.#begin(host);
+  }
+
+  get id(): string {
+    return this.training.id;
+  }
+
+  /** The latest one. */
+  get attempt(): Attempt {
+    return this.attempts.at(-1) as Attempt;
+  }
+
+  get isPurged(): boolean {
+    return this.#hasEnded && now() - this.#endedAt > minJobAgeSeconds;
+  }
+
+  get canStart(): boolean {
+    return this.state === "pending" && !this.hold && !this.training.isRunning && now() >= this.eligibleAt;
+  }
+
+  get #hasEnded(): boolean {
+    return this.state === "failed" || this.state === "ended";
+  }
+
+  start(host: Host): void {
+    const { training } = this.attempt.host;
+    training.splice(training.indexOf(this.training), 1);
+    this.training.startOn(host.id);
+    this.#begin(host);
+  }
+
+  requeue(hold: Hold | null): void {
+    if (this.state === "running") {
+      const { attempt, script } = this;
+      this.completingUntil = now() + script.completingSeconds;
+      after(script.completingSeconds, () => attempt === this.attempt && this.training.become("requeued"));
+    }
+    if (this.state !== "pending") this.#restarts += 1;
+    this.state = "pending";
+    this.hold = hold;
+    this.#submittedAt = now();
+    this.eligibleAt = now() + requeueDelaySeconds;
+  }
+
+  obey(command: OwnerCommand): void {
+    if (this.isPurged) return;
+    this.changedAt = now();
+    if (command === "withdraw") this.consent = 0;
+    else if (command === "release") this.hold = null;
+    else if (command === "hold" && this.state === "pending") this.hold = "owner";
+    else if (command === "complete" && this.state === "running") this.training.become("completed");
+    else if (command === "cancel" && !this.#hasEnded) {
+      this.#end("ended");
+      this.training.become("canceled");
+    } else if (command.startsWith("requeue") && this.state !== "pending")
+      this.requeue(command === "requeue" ? null : "ownerRequeue");
+  }
+
+  describe(): QueuedJob {
+    const hasRequeueHold = this.hold !== null && this.hold !== "owner";
+    const isQueued = this.state === "pending";
+    return {
+      ...{ id: this.id, target: this.id, uid, isBatch: true, requiredNodes: [], hasRequeueHold },
+      state: isQueued && this.training.isRunning ? "completing" : hasRequeueHold ? "held" : this.state,
+      restarts: this.#restarts,
+      submittedAt: Math.floor(this.#submittedAt),
+      startedAt: isQueued ? null : Math.floor(this.attempt.startedAt),
+      endedAt: this.#hasEnded ? Math.floor(this.#endedAt) : null,
+      isRequeueable: this.script.obstacle !== "noRequeue",
+      comment: this.consent > 0 ? `ringrift:requeue=${this.consent}` : "",
+      nodes: isQueued ? [] : [this.attempt.host.schedulerName ?? ""],
+      excludedNodes: [...this.excludedNodes],
+    };
+  }
+
+  #begin(host: Host): void {
+    this.attempts.push({ number: this.#restarts, host, startedAt: now(), endedAt: null, interruption: null });
+    this.state = "running";
+    host.jobs += 1;
+    host.training.push(this.training);
+    if (this.script.savesCheckpoints) this.#later(problemSeconds / 2, () => this.training.saveCheckpoint());
+    if (this.script.repeats || this.attempts.length === 1)
+      this.#later(problemSeconds, () => this.#interrupt());
+  }
+
+  #interrupt(): void {
+    const { attempt, training } = this;
+    const { problem } = this.script;
+    if (problem === "ownError") training.become("failed");
+    else if (problem === "nan") training.become("diverged");
+    else if (problem === "gpuFault") {
+      attempt.interruption = { cause: "gpuFault", at: now() };
+      attempt.host.inject(faultTypes.lostGpu, 0);
+      training.failFrom(faultTypes.lostGpu, 0);
+    } else {
+      attempt.interruption = { cause: "hang", at: now() };
+      training.become("hung");
+      if (problem === "hangAndFail") this.#later(100, () => training.become("failed"));
+      if (problem === "briefHang")
+        this.#later(100, () => {
+          attempt.interruption = null;
+          training.become("training");
+        });
+    }
+  }
+
+  /** Only if the same attempt is still running. */
+  #later(seconds: number, action: () => void): void {
+    const { attempt } = this;
+    after(seconds, () => attempt === this.attempt && this.state === "running" && action());
+  }
+
+  #onExit(): void {
+    const { attempt } = this;
+    attempt.endedAt = now();
+    attempt.host.jobs -= 1;
+    if (this.state !== "running") return;
+    this.#end(this.training.current.state === "failed" && attempt.host.isPowered ? "failed" : "ended");
+    if (attempt.host.isPowered) return;
+    // Slurm itself requeues the jobs of a node that goes down.
+    this.changedAt = now();
+    if (this.script.obstacle !== "noRequeue") this.requeue(null);
+  }
+
+  #end(state: "failed" | "ended"): void {
+    this.state = state;
+    this.hold = null;
+    this.#endedAt = now();
+  }
+}

@@ -1,0 +1,122 @@
+import { after, now, sleep } from "@ringrift/health-server/test-kit";
+import { SchedulerError } from "@ringrift/protocol/internal";
+import type { JobControl } from "@ringrift/scheduler/internal";
+import type { BatchJob } from "./batch-job.ts";
+import type { Environment, JobEffect } from "./environment.ts";
+import type { Host } from "./host.ts";
+import type { ServiceOutage } from "./outage.ts";
+
+const responseSeconds = 0.03;
+const timeoutSeconds = 10;
+
+/** A server process, as Slurm's client. */
+export interface SlurmClient {
+  isRunning(): boolean;
+  /** It handles no response before this time. */
+  frozenUntil: number;
+}
+
+/** The batch jobs of the simulated Slurm. */
+export class JobQueue {
+  readonly jobs: BatchJob[] = [];
+  /** Of each request, and again of its response. */
+  latencySeconds: number = responseSeconds;
+  /** Until then, requests time out. The controller applies the changes among them shortly afterward. */
+  stalledUntil = 0;
+  readonly #outage: ServiceOutage;
+  readonly #hostsInService: () => Host[];
+  readonly #environment: Environment;
+
+  constructor(outage: ServiceOutage, hostsInService: () => Host[], environment: Environment) {
+    this.#outage = outage;
+    this.#hostsInService = hostsInService;
+    this.#environment = environment;
+  }
+
+  /** When the latest outage or stall ends. */
+  get unavailableUntil(): number {
+    return Math.max(this.#outage.until, this.stalledUntil);
+  }
+
+  job(id: string): BatchJob | undefined {
+    return this.jobs.find((job) => job.id === id);
+  }
+
+  hostsFor({ excludedNodes }: Pick<BatchJob, "excludedNodes">): Host[] {
+    return this.#hostsInService().filter(({ schedulerName }) => !excludedNodes.has(schedulerName ?? ""));
+  }
+
+  /** Starts each queued job, on its previous node if possible. */
+  schedule(): void {
+    for (const job of this.jobs.filter(({ canStart }) => canStart)) {
+      const hosts = this.hostsFor(job);
+      const host = hosts.find((each) => each === job.attempt.host) ?? hosts[0];
+      if (host === undefined) continue;
+      job.start(host);
+      this.#environment.record({ type: "jobStart", job: job.id, sentAt: now() });
+    }
+  }
+
+  control(client: SlurmClient): JobControl {
+    const checked = new Set<string>();
+    const record = (type: JobEffect, job: string, sentAt: number = now()): void =>
+      this.#environment.record({ type, job, sentAt });
+    const change = async (type: JobEffect, id: string, apply: (job: BatchJob) => void): Promise<void> => {
+      const sentAt = now();
+      const isAccepted = await this.#call(client, () => {
+        const job = this.job(id);
+        if (job === undefined || job.isPurged || (type !== "requeue" && job.state !== "pending"))
+          return false;
+        record(type, id, sentAt);
+        apply(job);
+        return true;
+      });
+      if (!isAccepted)
+        throw new SchedulerError("Slurm rejected the change.", { code: "JOB_CHANGE_REJECTED" });
+    };
+    return {
+      read: (id) =>
+        this.#call(client, () => {
+          if (checked.delete(id)) record("lastRead", id);
+          const job = this.job(id);
+          return job === undefined || job.isPurged ? null : job.describe();
+        }),
+      conflict: ({ id }) =>
+        this.#call(client, () => {
+          record("conflictCheck", id);
+          if (this.job(id)?.script.obstacle === "successor") return { kind: "successor", job: "99" } as const;
+          checked.add(id);
+          return null;
+        }),
+      requeueHeld: ({ id }) => {
+        if (client.isRunning()) record("requeueRequest", id);
+        return change("requeue", id, (job) => job.requeue("serverRequeue"));
+      },
+      prepare: ({ id }, exclude) =>
+        change("prepare", id, (job) => {
+          if (exclude !== null) job.excludedNodes.add(exclude);
+          job.eligibleAt = now();
+        }),
+      release: ({ id }) => change("release", id, (job) => Object.assign(job, { hold: null })),
+    };
+  }
+
+  /** A request that was sent takes effect even if its client has died. */
+  async #call<Value>(client: SlurmClient, action: () => Value): Promise<Value> {
+    const failure = (): Error => new SchedulerError("Slurm is not responding.", { code: "SCHEDULER_FAILED" });
+    if (!client.isRunning() || this.#outage.mode === "refuses") throw failure();
+    await sleep(this.latencySeconds);
+    if (now() < this.stalledUntil) {
+      after(this.stalledUntil + 3 - now(), action);
+      await sleep(timeoutSeconds);
+      throw failure();
+    }
+    const value = action();
+    await sleep(this.latencySeconds);
+    const isLost = this.#outage.mode !== null;
+    if (isLost) await sleep(timeoutSeconds);
+    if (now() < client.frozenUntil) await sleep(client.frozenUntil - now());
+    if (isLost) throw failure();
+    return value;
+  }
+}
