@@ -5,8 +5,9 @@ import {
   parseProcessState,
   withoutTestProcesses,
 } from "@ringrift/probe-kit/internal";
+import { createCheckedOwners } from "../output-mode/checked-owners.ts";
 import type { OwnedProcess } from "../owners/process-owner.ts";
-import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
+import { readRecord } from "../owners/process-owners.ts";
 import { endedRank, isRank, isSameProcess, type KnownRank, seenRank } from "../ranks/known-rank.ts";
 import type { Look } from "../ranks/next-ranks.ts";
 import { supersededLaunches } from "../ranks/relaunches.ts";
@@ -48,7 +49,7 @@ export interface Launches {
 export function createLaunches(hostRoot: string, jobOfPod: JobOfPod | undefined): Launches {
   const trees = hostTrees(hostRoot);
   const { procRoot } = trees;
-  const owners = createProcessOwners({ ...trees, jobOfPod });
+  const owners = createCheckedOwners({ ...trees, jobOfPod });
   const stateOf = (pid: number): ProcessState | null =>
     parseProcessState(readRecord(`${procRoot}/${pid}/stat`));
   const lastPid = (): number => Number(readRecord(`${procRoot}/loadavg`).trim().split(" ").at(-1));

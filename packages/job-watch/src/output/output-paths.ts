@@ -1,4 +1,3 @@
-import { readdirSync, readlinkSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { followLinks, hostTrees, type ProcessState, parseProcessState } from "@ringrift/probe-kit/internal";
@@ -6,6 +5,7 @@ import { trainerName } from "../ends/launches.ts";
 import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
 import { isSameRun, type KnownRank } from "../ranks/known-rank.ts";
 import { listProcesses } from "../ranks/status-files.ts";
+import { descriptorsIn } from "./descriptors.ts";
 
 /** A path that currently leads to a file with a rank's output. */
 export interface OutputPath {
@@ -20,7 +20,6 @@ export interface OutputPath {
 }
 
 const maxLaunchers = 3;
-const maxDescriptors = 16;
 /** srun forks a helper with the same name. */
 const processesPerSrun = 2;
 const verlNames = { worker: "ray::WorkerDict", trainers: ["ray::TaskRunner", "ray::main_task"] };
@@ -46,21 +45,11 @@ export function createOutputPaths(
     verl: [] as number[],
   };
 
-  const targetOf = (pid: number, fd: number | string): string => {
-    try {
-      return readlinkSync(`${procRoot}/${pid}/fd/${fd}`);
-    } catch {
-      return "";
-    }
-  };
+  const { descriptorsOf, targetOf, writeFlagsOf } = descriptorsIn(procRoot);
 
   /** The agent bypasses file permissions, so it follows only descriptors that the job can write to. */
   const filesOf = (pid: number, fds: readonly (number | string)[]): readonly string[] =>
-    fds.flatMap((fd) => {
-      const isFile = /^\/(?!dev\/(?!shm\/))/.test(targetOf(pid, fd));
-      const flags = /^flags:\s+(\d+)/m.exec(isFile ? readRecord(`${procRoot}/${pid}/fdinfo/${fd}`) : "")?.[1];
-      return (Number.parseInt(flags ?? "0", 8) & 3) === 0 ? [] : `${procRoot}/${pid}/fd/${fd}`;
-    });
+    fds.flatMap((fd) => (writeFlagsOf(pid, fd) === null ? [] : `${procRoot}/${pid}/fd/${fd}`));
 
   function launchersOf({
     pid,
@@ -97,14 +86,6 @@ export function createOutputPaths(
     if (own?.name !== verlNames.worker) return [];
     const trainers = findRelays(rank).verl.filter((pid) => stateOf(pid)?.parent === own.parent);
     return trainers.length === 1 ? trainers.flatMap((pid) => filesOf(pid, [1])) : [];
-  }
-
-  function descriptorsOf(pid: number): readonly string[] {
-    try {
-      return readdirSync(`${procRoot}/${pid}/fd`).slice(0, maxDescriptors);
-    } catch {
-      return [];
-    }
   }
 
   /** Pipes are never read, since that would take output away from the job. */

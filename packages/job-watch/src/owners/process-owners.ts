@@ -13,7 +13,7 @@ import { containerIdOfCgroup, seesHostFromContainer } from "./cgroup-owner.ts";
 import { commandName, isNotebook } from "./command-name.ts";
 import { hostSources, noSources } from "./identity-sources.ts";
 import { isInNamedPod, joinPods } from "./joined-pods.ts";
-import { createMemoryTextReader } from "./memory-text.ts";
+import { createMemoryTextReader, type MemoryTextReader } from "./memory-text.ts";
 import { type Candidate, createOwnerVerifier, type VerifyOwners } from "./owner-verifier.ts";
 import {
   type HostNames,
@@ -60,9 +60,11 @@ function isAliveIn(procRoot: string): (pid: number, startTicks: number) => boole
 }
 
 /** Finds whose work processes are. Each is read once: nobody else can own it while it runs. */
-export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwners {
+export function createProcessOwners(
+  options: ProcessOwnersOptions,
+  memory: MemoryTextReader = createMemoryTextReader(),
+): ProcessOwners {
   const { procRoot, jobOfPod } = options;
-  const memory = createMemoryTextReader();
   const verify = procRoot === "/proc" ? verifyOnHost : createOwnerVerifier(noSources, isAliveIn(procRoot));
   let known: ReadonlyMap<number, Candidate> = new Map();
 

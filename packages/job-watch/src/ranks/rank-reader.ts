@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { hostTrees, type JobOfPod } from "@ringrift/probe-kit/internal";
 import type { NodeJob } from "@ringrift/protocol";
+import { createCheckedOwners } from "../output-mode/checked-owners.ts";
 import type { OwnedProcess } from "../owners/process-owner.ts";
-import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
+import { readRecord } from "../owners/process-owners.ts";
 import { createCpuDelayReader } from "./cpu-delays.ts";
 import { createUsageReader } from "./job-usage.ts";
 import {
@@ -49,7 +50,7 @@ export function createRankReader(
 ): (known: Known, signal: AbortSignal) => Promise<Read> {
   const { procRoot, smiProcRoot, sysRoot, etcRoot, podLogsRoot } = hostTrees(hostRoot);
   const places = { procRoot, etcRoot, podLogsRoot, hostRoot };
-  const owners = createProcessOwners({ ...places, jobOfPod });
+  const owners = createCheckedOwners({ ...places, jobOfPod });
   const readUsage = createUsageReader(places);
   const readCpuDelays = createCpuDelayReader(procRoot, sysRoot);
   let launchers: readonly RankReading[] = [];

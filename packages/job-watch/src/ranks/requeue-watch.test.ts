@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { NodeRun } from "@ringrift/protocol";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { composeOutcome, toRunEnd } from "../ends/job-outcome.ts";
 import { type KnownRank, type RankReading, seenRank } from "./known-rank.ts";
 import { toNodeRuns } from "./next-ranks.ts";
 import { now, owner, readingOf } from "./rank.test.kit.ts";
@@ -20,6 +21,15 @@ it("falls back to the environment only if it was readable", () => {
   });
   expect(requeueOf([rank({})], undefined)).toBeUndefined();
   expect(requeueOf([rank({})], "4711_2")).toEqual({ target: "4711_2", appends: false });
+});
+
+it("reports a UID only if all ranks have it, also in the outcome but not in its released form", () => {
+  const group = [rank({ uid: 1000, appendsOutput: true })];
+  expect(requeueOf([...group, rank({ uid: 1001 })], "4711")).not.toHaveProperty("uid");
+  const output = { status: "disabled", logs: [] } as const;
+  const outcome = composeOutcome({ group, output, hasRestarted: false, faults: [], said: null });
+  expect(outcome.requeue).toEqual({ appends: true, uid: 1000 });
+  expect(toRunEnd(outcome)).not.toHaveProperty("requeue");
 });
 
 it("queries Slurm once per job from the node of rank 0, and reports that it refuses a requeue", async () => {
