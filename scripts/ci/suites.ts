@@ -279,7 +279,7 @@ export const suites: readonly Suite[] = [
   {
     name: "job-ends",
     tier: "full",
-    include: platform("slurm-job-ends"),
+    include: platform("slurm-job-ends slurm-job-control slurm-output-mode"),
     needs: [
       "root",
       "munged",

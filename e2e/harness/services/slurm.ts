@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
@@ -37,6 +38,8 @@ export interface SlurmOptions {
   readonly hasAccounting?: boolean;
   /** Defines cloud nodes with power saving. The suspend and resume programs do nothing. */
   readonly isCloud?: boolean;
+  /** Further lines of slurm.conf, such as nodes without a slurmd. */
+  readonly lines?: readonly string[];
   /** Overrides for slurm.conf. */
   readonly settings?: Readonly<Record<string, string | number>>;
 }
@@ -95,6 +98,7 @@ export async function startSlurm(
       (name, index) =>
         `NodeName=${name} NodeHostname=${host} NodeAddr=127.0.0.1 Port=${ports[index]} CPUs=${isShared ? 4 : 1}${isCloud ? " State=CLOUD" : ""}${gpus === 0 ? "" : ` Gres=gpu:${gpus}`}\n`,
     ),
+    ...(options.lines ?? []).map((line) => `${line}\n`),
   ];
   writeFileSync(at("slurm.conf"), lines.join(""));
   const showGpus = (count: number): void => {
@@ -114,6 +118,7 @@ export async function startSlurm(
   ];
   run("munged", "--foreground", "--force", ...files.map((file) => `--${file.replace("=", `=${folder}/`)}`));
   if (hasAccounting) await startAccounting(folder, settings, run);
+  execFileSync("chown", [settings.SlurmUser, at("state")]);
   const controller = run("slurmctld", "-D");
   const workers = names.map((name) => run("slurmd", "-D", "-N", name));
   await waitFor(
