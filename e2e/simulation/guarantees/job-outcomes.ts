@@ -19,7 +19,11 @@ export const jobOutcomes: Guarantee = (world, { exercised, violated }) => {
   const deliveries = new Set<string>();
   const jobOf = (id: string): TrainingJob | undefined => world.jobs.find((job) => job.id === id);
   const failuresOf = ({ history }: TrainingJob): TrainingJob["history"] =>
-    history.filter(({ state }) => state === "failed" || state === "requeued");
+    history.filter(
+      // A requeue kills the attempt, or revives one that has ended.
+      ({ state }, index) =>
+        /failed|requeued/.test(state) || (/canceled|completed/.test(state) && index < history.length - 1),
+    );
   /** Since when the leader has had everything that it needs. */
   const undisturbedSince = ({ node }: TrainingJob): number =>
     Math.max(

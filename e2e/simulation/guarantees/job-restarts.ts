@@ -32,6 +32,9 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
   /** Slurm has no conditional commands, so a change after the last read goes unnoticed. */
   const isRace = ({ changedAt }: BatchJob, sentAt: number): boolean =>
     changedAt > sentAt - queue.latencySeconds - raceSeconds;
+  const hasNewLeader = (since: number): boolean =>
+    [...servers.crashes, ...servers.handovers].some((at) => at >= since);
+  const wasInterrupted = (since: number): boolean => hasNewLeader(since) || queue.unavailableUntil > since;
   /** For how long a leader has been able to act, less the time that a slow Slurm takes. */
   const calmSeconds = (...since: number[]): number =>
     now() -
@@ -69,12 +72,11 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
   function checkRelease(job: BatchJob, sentAt: number): string | false {
     released.add(job.attempt);
     const planned = plannedAt.get(job) ?? now();
-    const hasNewLeader = [...servers.crashes, ...servers.handovers].some((at) => at >= planned);
-    if (hasNewLeader) exercised("restarts finished by another leader", job.attempt);
+    if (hasNewLeader(planned)) exercised("restarts finished by another leader", job.attempt);
     if (operator.isPaused) exercised("restarts finished during a pause", job.attempt);
     if (job.hold === null || job.hold === "serverRequeue" || isRace(job, sentAt)) return false;
     // After an interrupted request, the owner's identical command cannot be told from it.
-    const isAmbiguous = job.hold === "ownerRequeue" && (hasNewLeader || queue.unavailableUntil > planned);
+    const isAmbiguous = job.hold === "ownerRequeue" && wasInterrupted(planned);
     return !isAmbiguous && "its owner holds it";
   }
 
@@ -113,10 +115,13 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
       violated(`Job ${job.id} is not restarted after its ${interruption.cause}.`);
   }
 
-  async function checkRecord({ job, attempt, at }: Restart): Promise<void> {
+  async function checkRecord({ job, attempt, sentAt, at }: Restart): Promise<void> {
     if (calmSeconds(at, job.completingUntil) < releaseSeconds) return;
     const response = await operator.request<JobRequeueAnswer>("GET", `/v1/jobs/${job.id}/requeue`);
     const state = response?.records.find((record) => record.attempt === attempt.number)?.state;
+    // Without a confirmed request, only the hold proves the requeue, and the owner has removed it.
+    if (state === undefined && job.changedAt >= at && !released.has(attempt) && wasInterrupted(sentAt))
+      return;
     exercised("recorded restarts", attempt);
     if (state !== "released" && !(state === "abandoned" && job.changedAt > 0))
       violated(`The restart of attempt ${attempt.number} of job ${job.id} is recorded as ${state}.`);
