@@ -290,7 +290,12 @@ export {
   recordedSilenceText,
 } from "./words/silence-text.ts";
 export { createTextSearch, type SearchSection } from "./words/text-search.ts";
-export { recentTimelineEntries, remainingAdvice, timelineEntries } from "./words/timeline-text.ts";
+export {
+  hasCurrentDecision,
+  recentTimelineEntries,
+  remainingAdvice,
+  timelineEntries,
+} from "./words/timeline-text.ts";
 export { undrainWarnings } from "./words/undrain-warnings.ts";
 export {
   amountText,

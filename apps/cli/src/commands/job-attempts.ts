@@ -1,5 +1,5 @@
 import type { JobOwner, JobRow, PastJobList } from "@ringrift/protocol";
-import { attemptTimeline, type TimelineAttempt } from "@ringrift/protocol/internal";
+import { attemptTimeline, hasCurrentDecision, type TimelineAttempt } from "@ringrift/protocol/internal";
 import { fetchRequeue, type RequeueStatus } from "../ask/job-requeue.ts";
 import type { CommandLine } from "../command-line.ts";
 import { attemptsScreen, coverageScreen } from "../screens/attempts-screen.ts";
@@ -36,7 +36,7 @@ export async function jobAttempts(
   const blocks = [
     timeline,
     timeline && wrap(requeue?.incomplete ?? "", 0),
-    requeue?.coverage ? coverageScreen(requeue.coverage) : "",
+    requeue?.coverage && !hasCurrentDecision(attempts) ? coverageScreen(requeue.coverage) : "",
   ];
   return { json: { attempts, attemptsTruncated: isTruncated, requeue }, blocks: blocks.filter(Boolean) };
 }

@@ -22,7 +22,8 @@ export function attemptsScreen(
   { all, isTruncated }: { readonly all: boolean; readonly isTruncated: boolean },
 ): string {
   const entries = timelineEntries(attempts, now, dateTime);
-  if (entries.length === 0 || (attempts.length === 1 && attempts[0]?.lost === null)) return "";
+  if (entries.length === 0 || (attempts.length === 1 && !attempts[0]?.lost && !attempts[0]?.decision))
+    return "";
   const shown = all ? entries : entries.slice(-recentTimelineEntries);
   const isCut = shown.length < entries.length;
   return [

@@ -3,7 +3,7 @@ import type { JobProgress, JobRow } from "../api/jobs.ts";
 import type { PastJob } from "../api/past-jobs.ts";
 import type { RequeueRecord } from "../messages/job-requeue.ts";
 import { attemptTimeline, type TimelineAttempt } from "./attempt-timeline.ts";
-import { remainingAdvice, timelineEntries } from "./timeline-text.ts";
+import { hasCurrentDecision, remainingAdvice, timelineEntries } from "./timeline-text.ts";
 
 const now = 6000;
 const job = { kind: "slurm", id: "7", name: "llama", user: "ada" } as const;
@@ -113,6 +113,16 @@ it("never attributes a decision to a neighbor of an unrecorded attempt", () => {
   expect(timeline([], second, released)).toMatchObject([{ cause: "a hang" }, { decision: null }]);
   const later = { ...released, startedAt: 5002, since: 5500 };
   expect(timeline([hung], null, later)).toMatchObject([{ decision: null }, { state: "interrupted" }]);
+});
+
+it("does not call an attempt running after its ranks have exited", () => {
+  expect(timeline([], { ...second, progress: { ...progress, ranks: 0 } })[0]?.state).toBe("ending");
+});
+
+it("treats a decision as outdated once the job resumes", () => {
+  const refused = { ...released, state: "refused" } as const;
+  expect(hasCurrentDecision(timeline([], stuck, refused))).toBe(true);
+  expect(hasCurrentDecision(timeline([], { ...stuck, progress: null }, refused))).toBe(false);
 });
 
 it("counts the attempts that a truncated history omits", () => {

@@ -16,8 +16,8 @@ const sameStartSeconds = 5;
 /** Times are Unix timestamps. Null means unknown, unless stated otherwise. */
 export interface TimelineAttempt extends Pick<PastJob, "startedAt" | "nodes" | "step" | "checkpoint"> {
   readonly number: number;
-  /** `interrupted`: its end is not recorded. */
-  readonly state: "running" | "stuck" | "interrupted" | "failed" | "ended";
+  /** In the states `ending` and `interrupted`, its end is not recorded. */
+  readonly state: "running" | "stuck" | "ending" | "interrupted" | "failed" | "ended";
   readonly tone: StateTone;
   readonly endedAt: number | null;
   readonly cause: string;
@@ -86,9 +86,10 @@ function endedAttempt(job: PastJob): Attempt {
 function runningAttempt(job: JobRow, now: number): Attempt {
   const { startedAt, nodes, progress, restarts } = job;
   const isStuck = progress?.motion === "stuck";
+  const hasExited = progress?.ranks === 0;
   return {
-    state: isStuck ? "stuck" : "running",
-    tone: jobState(job).tone,
+    state: hasExited ? "ending" : isStuck ? "stuck" : "running",
+    tone: hasExited ? "unknown" : jobState(job).tone,
     startedAt,
     endedAt: null,
     nodes: nodes.map(({ node }) => node),

@@ -36,7 +36,7 @@ export function timelineEntries(
       title: `Attempt ${attempt.number}: ${attempt.state}`,
       period: periodText(attempt, now, timeText),
       facts: factsOf(attempt, now),
-      advice: attempt === last && attempt.state !== "running" ? (attempt.decision?.advice ?? []) : [],
+      advice: attempt === last && hasCurrentDecision(attempts) ? (attempt.decision?.advice ?? []) : [],
     }),
   );
   if (last.decision?.state !== "released") return entries;
@@ -52,6 +52,12 @@ export function timelineEntries(
     ],
   };
   return [...entries, next];
+}
+
+/** A decision about the present interruption is shown instead of the coverage, which is older and less specific. */
+export function hasCurrentDecision(attempts: readonly TimelineAttempt[]): boolean {
+  const last = attempts.at(-1);
+  return last?.decision != null && last.state !== "running";
 }
 
 function spanText(from: number, to: number): string {

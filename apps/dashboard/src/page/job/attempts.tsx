@@ -1,6 +1,7 @@
 import type { PastJobList } from "@ringrift/protocol";
 import {
   coverageTones,
+  hasCurrentDecision,
   type JobRequeueAnswer,
   type RequeueCoverage,
   recentTimelineEntries,
@@ -73,8 +74,15 @@ export function Attempts({
 }
 
 /** Whether the job would be restarted. Agents and older servers respond with 404. */
-export function Coverage({ answer }: { answer: Answer<JobRequeueAnswer> }): JSX.Element | null {
-  const coverage = answer.problem === "" ? answer.value?.coverage : unknownCoverage;
+export function Coverage({
+  answer,
+  attempts,
+}: {
+  attempts: readonly TimelineAttempt[];
+  answer: Answer<JobRequeueAnswer>;
+}): JSX.Element | null {
+  const coverage =
+    answer.problem === "" ? !hasCurrentDecision(attempts) && answer.value?.coverage : unknownCoverage;
   if (!coverage || answer.isNotFound) return null;
   const { state, text, advice } = coverage;
   if (state === "off")

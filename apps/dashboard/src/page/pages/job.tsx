@@ -58,6 +58,9 @@ export function JobPage({ id }: { id: string }): JSX.Element {
   const { value: past, problem: pastProblem } = useAnswer<PastJobList>(
     `v1/past-jobs?job=${encodeURIComponent(id)}&limit=${maxTimelineAttempts}`,
     5,
+    undefined,
+    // An attempt enters the history when it leaves the running jobs.
+    answer.problem,
   );
   const { value: detail, problem } = answer;
   const ended = attemptsOf(past, id);
@@ -71,7 +74,7 @@ export function JobPage({ id }: { id: string }): JSX.Element {
   const restarts = (
     <>
       <Attempts attempts={attempts} past={past} requeue={requeue.value} />
-      <Coverage answer={requeue} />
+      <Coverage answer={requeue} attempts={attempts} />
     </>
   );
   const footer = (
