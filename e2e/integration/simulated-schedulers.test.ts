@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { writeSlurm } from "@ringrift/local/slurm";
 import { VirtualSlurm } from "@ringrift/recovery/test-kit";
 import { SchedulerInventory } from "@ringrift/scheduler/internal";
-import { afterAll, describe } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import {
   connectForTest,
   contractNodes,
@@ -42,4 +42,26 @@ describe("the Slurm commands of the demo", () => {
     setDrained: async (node, isDrained) =>
       isDrained ? slurm.drain(node, "maintenance") : slurm.resume(node),
   });
+});
+
+it("a batch job of the demo is requeued, held and released through the Slurm adapter", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "ringrift-slurm-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const slurm = writeSlurm(directory, new Map([["gpu-01", [{ id: 6, name: "other", gpus: 4 }]]]));
+  const batch = slurm.submit("gpu-01", { id: 7, name: "train", gpus: 4 }, "ringrift:requeue=3");
+  batch.start();
+  const { inventory } = await connectForTest({ PATH: `${slurm.path}:${process.env.PATH}` }, []);
+  const control = inventory.schedulers[0]?.jobControl;
+  const job = await control?.read("7");
+  if (!control || !job) throw new Error("the job is not listed");
+  expect(job).toMatchObject({ state: "running", comment: "ringrift:requeue=3", nodes: ["gpu-01"] });
+  expect(await control.conflict(job, null, 0)).toBeNull();
+  await control.requeueHeld(job);
+  expect(await control.read("7")).toMatchObject({ state: "completing", hasRequeueHold: true, restarts: 1 });
+  batch.stop("PENDING");
+  expect(await control.read("7")).toMatchObject({ state: "held" });
+  await control.release(job);
+  expect(await control.read("7")).toMatchObject({ state: "pending" });
+  expect(await control.read("6")).toMatchObject({ state: "running", restarts: 0, comment: "" });
+  expect(await control.read("8")).toBeNull();
 });

@@ -159,6 +159,20 @@ describe("the demo", () => {
     expect(readdirSync(realTools).filter((name) => name.endsWith(".called"))).toEqual([]);
   }, 360_000);
 
+  it("restarts a hung job once, and shows both attempts", async () => {
+    await expect.poll(demo.output, { timeout: 300_000, interval: 1000 }).toContain("resumed from step");
+    const cli = (...args: string[]): string =>
+      String(execFileSync(process.execPath, [ringrift, ...args, "--server", "127.0.0.1:8890"]));
+    await expect
+      .poll(() => cli("job", "mixtral-sft"), { timeout: 40_000, interval: 2000 })
+      .toMatch(/Attempt 1: failed.*data loader.*s of unsaved work.*Restarted:.*Attempt 2: running.*1 of 3/s);
+    await expect
+      .poll(() => cli("job", "mixtral-sft"), { timeout: 90_000, interval: 3000 })
+      .toContain("Attempt 2: ended");
+    expect(cli("audit").match(/automation.*Requeue job/g)).toHaveLength(1);
+    expect(readdirSync(realTools).filter((name) => name.endsWith(".called"))).toEqual([]);
+  }, 450_000);
+
   it("leaves nothing behind", async () => {
     const own = folders().filter((name) => !earlier.includes(name));
     expect(own).toHaveLength(1);

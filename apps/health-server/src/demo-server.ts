@@ -11,6 +11,7 @@ const limits: RecoveryLimits = {
   wellSeconds: 5,
   personSeconds: 60,
   memorySeconds: 600,
+  hangGraceSeconds: 20,
 };
 
 // A separate entry point, so that no setting can relax the limits of a real server.

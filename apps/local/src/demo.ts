@@ -22,7 +22,7 @@ import {
   statusDocumentSchema,
   withCommandName,
 } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { jobRequeueAnswerSchema, shellWord } from "@ringrift/protocol/internal";
 import { repairedNodeJobs } from "./demo/repair-scene.ts";
 import { awaitManualRepairs, simulateRepairedHosts } from "./demo/repaired-hosts.ts";
 import { scenes } from "./demo/scenes.ts";
@@ -165,8 +165,12 @@ async function ask<Value>(path: string, schema: { parse(json: unknown): Value })
 
 const status = (): Promise<StatusDocument | null> => ask("/status", statusDocumentSchema);
 
+let tickedAt = performance.now();
 const timer = setInterval(() => {
-  for (const { host } of actors) host.tick(tickSeconds);
+  // Timers run late on a busy machine, and a lagging uptime would shift the start times of jobs.
+  const elapsedMs = performance.now() - tickedAt;
+  tickedAt += elapsedMs;
+  for (const { host } of actors) host.tick(elapsedMs / 1000);
 }, tickSeconds * 1000);
 
 const stage: Stage = {
@@ -181,6 +185,7 @@ const stage: Stage = {
     for (const server of servers) server.signal("SIGHUP");
   },
   repairOf: async (node) => (await ask(`/v1/nodes/${node}`, nodeDetailSchema))?.repair,
+  restartOf: async (id) => (await ask(`/v1/jobs/${id}/requeue`, jobRequeueAnswerSchema))?.records.at(-1),
   speedOf: async (id) => (await ask(`/v1/jobs/${id}`, jobDetailSchema))?.job.progress?.speed,
   leader: async () => {
     const leaderId = (await status())?.cluster.leaderId ?? null;

@@ -2,6 +2,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { requestService } from "@ringrift/installer/internal";
 import { repairScene } from "./repair-scene.ts";
+import { restartScene } from "./restart-scene.ts";
 import { slowScene } from "./slow-scene.ts";
 import { actor, type Scene, type Stage } from "./stage.ts";
 
@@ -39,6 +40,7 @@ export const scenes: readonly Scene[] = [
   },
   slowScene,
   repairScene,
+  restartScene,
   {
     title: "Job 88121: rank 37 on gpu-05 stalls in the data loader, blocking 63 ranks",
     watch: "after 1 minute, the dashboard reports the job as stuck and identifies rank 37",

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { jobCommands, updateJobRecord, writeJobRecord } from "./slurm-jobs.ts";
 
 /** Responds to the Slurm commands that a server runs. A drained node has a file with the time and reason. */
 const script = `#!/bin/sh
@@ -17,6 +18,7 @@ case "\${0##*/} $*" in
   *"show config") printf '%s\\n' "SlurmUser = demo($(id -u))" "RebootProgram = simulated" ;;
   "scontrol reboot "*) [ -f "drains/$name" ] || exit 1; : >"reboot-$name" ;;
   *--only-job-state*) cat states ;;
+${jobCommands}
   squeue*%V*) sed "s/^@/$marker/" queue ;;
 esac
 exit 0
@@ -28,10 +30,18 @@ export interface HeldGpus {
   readonly gpus: number;
 }
 
+interface BatchJob {
+  start(): void;
+  /** Its processes have exited. */
+  stop(state: "PENDING" | "COMPLETED"): void;
+}
+
 export interface SimulatedSlurm {
   /** The directory of its commands. */
   readonly path: string;
   setJobs(node: string, jobs: readonly HeldGpus[]): void;
+  /** Adds a pending batch job, which the servers can requeue. */
+  submit(node: string, job: HeldGpus, comment: string): BatchJob;
   drain(node: string, reason: string): void;
   isDrained(node: string): boolean;
   resume(node: string): void;
@@ -71,6 +81,10 @@ export function writeSlurm(
   };
   mkdirSync(join(directory, "drains"), { recursive: true });
   writeJobs();
+  for (const job of new Map([...jobs.values()].flat().map((each) => [each.id, each])).values()) {
+    const nodes = [...jobs.keys()].filter((node) => jobs.get(node)?.some(({ id }) => id === job.id));
+    writeJobRecord(directory, job, { State: "RUNNING", NodeList: nodes.join() });
+  }
   writeFileSync(join(directory, "sinfo"), script, { mode: 0o755 });
   for (const name of ["squeue", "scontrol"]) symlinkSync("sinfo", join(directory, name));
   return {
@@ -81,6 +95,23 @@ export function writeSlurm(
     setJobs: (node, held) => {
       running.set(node, held);
       writeJobs();
+    },
+    submit: (node, job, comment) => {
+      const allocate = (own: readonly HeldGpus[]): void => {
+        running.set(node, [...(running.get(node) ?? []).filter(({ id }) => id !== job.id), ...own]);
+        writeJobs();
+      };
+      writeJobRecord(directory, job, { State: "PENDING", NodeList: node, Comment: comment, Tracked: 1 });
+      return {
+        start: () => {
+          updateJobRecord(directory, job.id, { State: "RUNNING", StartTime: Math.floor(Date.now() / 1000) });
+          allocate([job]);
+        },
+        stop: (state) => {
+          updateJobRecord(directory, job.id, { State: state, EndTime: Math.floor(Date.now() / 1000) });
+          allocate([]);
+        },
+      };
     },
     takeRebootRequest: (node) => {
       const request = join(directory, `reboot-${node}`);

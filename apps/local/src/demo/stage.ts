@@ -1,6 +1,6 @@
 import type { ServiceProcess } from "@ringrift/installer/internal";
 import type { JobProgress, StatusDocument } from "@ringrift/protocol";
-import type { Repair } from "@ringrift/protocol/internal";
+import type { Repair, RequeueRecord } from "@ringrift/protocol/internal";
 import type { TrainingHost } from "../training-host/training-host.ts";
 import type { TrainingRun } from "../training-host/training-run.ts";
 import type { SimulatedSlurm } from "./slurm.ts";
@@ -27,6 +27,7 @@ export interface Stage {
   setRules(rules: object): void;
   status(): Promise<StatusDocument | null>;
   repairOf(node: string): Promise<Repair | undefined>;
+  restartOf(jobId: number): Promise<RequeueRecord | undefined>;
   speedOf(jobId: number): Promise<JobProgress["speed"]>;
   say(text: string): void;
 }

@@ -9,6 +9,8 @@ export interface SlurmJob {
   readonly firstRank?: number;
   /** Its ranks say how far they are; without it they say nothing. */
   readonly run?: TrainingRun;
+  /** Submitted with `--open-mode=append`. */
+  readonly appends?: boolean;
   /** It is unmodified, and prints a step to its output at this interval. */
   readonly loggedStepSeconds?: number;
 }
@@ -50,6 +52,7 @@ export function startJob(tree: FileTree, job: SlurmJob, gpu: number, startTicks:
       `SLURM_JOB_NAME=${job.name}`,
       "SLURM_JOB_USER=ada",
       `SLURM_PROCID=${(job.firstRank ?? 0) + gpu}`,
+      ...(job.appends ? ["SLURM_OPEN_MODE=a"] : []),
       ...modulePaths,
     ];
     writeProcess(tree, pid, "python3", command.join("\0"), startTicks);

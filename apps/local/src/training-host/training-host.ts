@@ -247,22 +247,26 @@ export class TrainingHost {
       this.#startTicks[gpu.index] = Math.floor(this.#uptimeSeconds * ticksPerSecond);
       this.#start(gpu.index);
       gpu.isUsed = true;
+      gpu.work = "computes";
     }
     this.#answer();
   }
 
   /** A rank raises an error, and all ranks of its job on this host exit. */
   crash(jobId: number, rank: number, error: string): void {
-    const own = this.gpus.filter(({ index, isUsed }) => isUsed && this.#jobOf(index).id === jobId);
     const lines = [
       "Traceback (most recent call last):",
       '  File "/workspace/pretrain.py", line 88, in <module>',
       error,
     ];
-    appendFileSync(
-      join(this.#tree.root, outputOf(jobId)),
-      lines.map((line) => `[rank${rank}]: ${line}\n`).join(""),
-    );
+    this.exit(jobId, lines.map((line) => `[rank${rank}]: ${line}\n`).join(""));
+  }
+
+  /** All ranks of a job on this host exit after this output. */
+  exit(jobId: number, output: string): void {
+    const own = this.gpus.filter(({ index, isUsed }) => isUsed && this.#jobOf(index).id === jobId);
+    this.#tellSteps();
+    appendFileSync(join(this.#tree.root, outputOf(jobId)), output);
     for (const gpu of own) {
       endJob(this.#tree, gpu.index);
       gpu.isUsed = false;
@@ -311,7 +315,8 @@ export class TrainingHost {
 
   /** Lets the ranks say how far they are, each time that something has changed. */
   #tellSteps(): void {
-    const told = JSON.stringify(this.#jobs.map(({ run }) => [run?.step, run?.heldUpBy]));
+    const jobs = [...this.#jobs, ...this.#submitted.values()];
+    const told = JSON.stringify(jobs.map(({ run }) => [run?.step, run?.heldUpBy, run?.isFinished]));
     if (told === this.#told) return;
     this.#told = told;
     let hasChanged = false;

@@ -8,7 +8,7 @@ const usualLoaderShare = 0.03;
 /** Steps after a checkpoint during which it is written. */
 const stepsOfSaving = 5;
 const inProcessGroup = 8;
-const [dataPhase, stepPhase] = [1, 2];
+const [dataPhase, stepPhase, donePhase] = [1, 2, 5];
 
 /** One rank of a run, on the host where its process is. */
 export interface RankProcess {
@@ -20,6 +20,8 @@ export interface RankProcess {
 /** A training over many hosts. Its ranks make each step together, and one that stands still holds up all others. */
 export class TrainingRun {
   readonly world: number;
+  /** Its ranks report a clean exit. */
+  isFinished = false;
   readonly #pace: Pace;
   #stepSeconds: number;
   /** As if all steps had taken as long as the current ones. */
@@ -83,7 +85,7 @@ export class TrainingRun {
     const saved = step - (step % this.#pace.checkpointSteps);
     if (saved !== this.#checkpoint.step) this.#checkpoint = { step: saved, at: timeOf(saved) };
     const savedAt = this.#checkpoint.at;
-    const phase = rank === this.heldUpBy ? dataPhase : stepPhase;
+    const phase = this.isFinished ? donePhase : rank === this.heldUpBy ? dataPhase : stepPhase;
     const status = Buffer.alloc(512);
     status.write("RINGRIFT");
     status.writeUInt32LE(1, 8);
@@ -94,7 +96,8 @@ export class TrainingRun {
     const times = [stepSeconds, stepSeconds, stepSeconds / 10, stepSeconds, Number.NaN];
     const loss = 40 / Math.sqrt(step);
     const state = [step, timeOf(step), step, phase, timeOf(step), ...times, loss, timeOf(step)];
-    const all = [step, ...state, saved, savedAt, savedAt, 0, Number.NaN, step];
+    const end = this.isFinished ? [1, timeOf(step)] : [0, Number.NaN];
+    const all = [step, ...state, saved, savedAt, savedAt, ...end, step];
     for (const [index, value] of all.entries()) status.writeDoubleLE(value, 32 + index * 8);
     status.writeUInt8(inProcessGroup, 184);
     status.writeDoubleLE(
