@@ -313,6 +313,13 @@ export const suites: readonly Suite[] = [
     needs: ["root", "cgroup v1", "munged", "slurmctld", "slurmd"],
     isExclusive: true,
   },
+  {
+    name: "requeue",
+    tier: "full",
+    include: platform("requeue"),
+    needs: ["root", "munged", "slurmctld", "slurmd", "patchelf", "Slurm 24.11", "PyTorch 2"],
+    isExclusive: true,
+  },
   { name: "libraries", tier: "full", include: platform("libraries"), needs: ["etcd"] },
   // Packing replaces the `dist` directories that other suites read.
   { name: "packed-links", tier: "full", include: platform("packed-links"), needs: [], isExclusive: true },

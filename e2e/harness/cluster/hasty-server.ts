@@ -35,6 +35,7 @@ await runProgram({
         ...recoveryLimits,
         newLeaderSeconds: 5,
         wellSeconds: 5,
+        hangGraceSeconds: Number(process.env.HASTY_GRACE_SECONDS ?? 30),
         // Their nodes are few, and lose GPUs all the time.
         drainsPerHour: 100,
         drainedShare: 1,

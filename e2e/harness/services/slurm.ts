@@ -40,6 +40,8 @@ export interface SlurmOptions {
   readonly isCloud?: boolean;
   /** Further lines of slurm.conf, such as nodes without a slurmd. */
   readonly lines?: readonly string[];
+  /** A command prefix for the first start of a node's slurmd. */
+  readonly launcher?: (node: string) => readonly string[];
   /** Overrides for slurm.conf. */
   readonly settings?: Readonly<Record<string, string | number>>;
 }
@@ -120,7 +122,9 @@ export async function startSlurm(
   if (hasAccounting) await startAccounting(folder, settings, run);
   execFileSync("chown", [settings.SlurmUser, at("state")]);
   const controller = run("slurmctld", "-D");
-  const workers = names.map((name) => run("slurmd", "-D", "-N", name));
+  const workers = names.map((name) =>
+    run("env", ...(options.launcher?.(name) ?? []), "slurmd", "-D", "-N", name),
+  );
   await waitFor(
     "nodes of Slurm that are idle",
     async () => {

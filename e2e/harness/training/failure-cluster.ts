@@ -1,15 +1,4 @@
-import {
-  appendFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -18,8 +7,8 @@ import { freePort } from "../cluster/cluster.ts";
 import { killLeftovers, startCommand, startProgram, waitFor } from "../cluster/program.ts";
 import { condaPrograms } from "../services/conda.ts";
 import { type Slurm, startSlurm } from "../services/slurm.ts";
+import { startDriver } from "./simulated-driver.ts";
 
-const fixtures = fileURLToPath(new URL("../../../packages/probes/fixtures/", import.meta.url));
 const script = fileURLToPath(new URL("fail.py", import.meta.url));
 const gpuCount = 64;
 
@@ -49,29 +38,10 @@ export async function startFailureCluster(checkSeconds: number = 5): Promise<Fai
   writeFileSync(`${cgroup}/memory.limit_in_bytes`, "200M");
   writeFileSync(`${cgroup}/memory.swappiness`, "0");
 
-  writeFileSync(at("kernel.log"), "");
-  const logKernel = (message: string): void =>
-    appendFileSync(at("kernel.log"), `${new Date().toISOString()} gpu-1 kernel: ${message}\n`);
+  const driver = startDriver(directory, gpuCount);
   // The OOM kill is real, and its lines go into the same file as the simulated Xid.
   const dmesg = startCommand("dmesg", ["--follow-new", "--notime"], {});
-  dmesg.onLine((line) => /oom-kill|Killed process/.test(line) && logKernel(line));
-  const pids: number[] = [];
-  function simulateDriver(): void {
-    for (const name of readdirSync(at("work"))) {
-      const [, kind, pid] = /^(gpu|xid)\.(\d+)$/.exec(name) ?? [];
-      if (kind === undefined) continue;
-      rmSync(at(`work/${name}`));
-      if (kind === "gpu") pids.push(Number(pid));
-      else
-        logKernel(
-          `NVRM: Xid (PCI:0000:${busOf(pids.indexOf(Number(pid)))}:00): 48, An uncorrectable double bit error (DBE) has been detected on GPU.`,
-        );
-    }
-    writeFileSync(at("next.xml"), smiDocument(pids));
-    renameSync(at("next.xml"), at("smi.xml"));
-  }
-  simulateDriver();
-  const driver = setInterval(simulateDriver, 500);
+  dmesg.onLine((line) => /oom-kill|Killed process/.test(line) && driver.logKernel(line));
 
   const port = await freePort();
   const server = `http://127.0.0.1:${port}`;
@@ -83,10 +53,8 @@ export async function startFailureCluster(checkSeconds: number = 5): Promise<Fai
     RINGRIFT_NODE_ID: "gpu-1",
     RINGRIFT_RUNS: at("runs"),
     RINGRIFT_AGENT_PORT: "0",
-    RINGRIFT_KMSG: at("kernel.log"),
+    ...driver.env,
     RINGRIFT_HEALTH_CHECK_INTERVAL: String(checkSeconds),
-    RINGRIFT_NVIDIA_SMI: join(fixtures, "nvidia-smi-replayer.mjs"),
-    NVIDIA_SMI_REPLAY_FILE: at("smi.xml"),
   });
   await waitFor("the agent", async () => (await fetch(`${server}/v1/nodes/gpu-1`)).ok || null);
 
@@ -122,29 +90,11 @@ export async function startFailureCluster(checkSeconds: number = 5): Promise<Fai
       return program.output();
     },
     stop: async () => {
-      clearInterval(driver);
+      driver.stop();
       await slurm.endJobs();
       await killLeftovers();
       rmdirSync(cgroup);
       rmSync(directory, { recursive: true, force: true });
     },
   };
-}
-
-function busOf(gpu: number): string {
-  return (gpu + 16).toString(16);
-}
-
-function smiDocument(pids: readonly number[]): string {
-  const capture = readFileSync(join(fixtures, "xml/h100-sxm5-v13.xml"), "utf8");
-  const [card = ""] = /<gpu id[\s\S]*<\/gpu>/.exec(capture) ?? [];
-  const cards = Array.from({ length: gpuCount }, (_, gpu) =>
-    card
-      .replaceAll("00000000:00:06.0", `00000000:${busOf(gpu).toUpperCase()}:00.0`)
-      .replace(/GPU-[0-9a-f]{2}/, `GPU-${busOf(gpu)}`)
-      .replace(/<process_info>[\s\S]*<\/process_info>/, (entry) =>
-        existsSync(`/proc/${pids[gpu]}`) ? entry.replace(/<pid>\d+/, `<pid>${pids[gpu]}`) : "",
-      ),
-  );
-  return capture.replace(card, cards.join("\n")).replace(/<attached_gpus>\d+/, `<attached_gpus>${gpuCount}`);
 }
