@@ -175,10 +175,20 @@ function isSameAttempt(earlier: AttemptPart, later: AttemptPart): boolean {
   const isEndNear = Math.abs(earlier.endedAt - later.endedAt) <= attemptGapSeconds;
   if (earlier.startedAt === null || later.startedAt === null) return isEndNear;
   if (later.startedAt > Math.max(earlier.lastSeenAt, earlier.startedAt + launchSeconds)) return false;
+  if (isRequeuedAs(earlier, later)) return false;
   if (earlier.job.kind !== "user") return true;
   // One user's runs on two nodes need not be related.
   if (earlier.isLegacy || later.isLegacy) return isEndNear;
   return earlier.meeting === later.meeting && isDistributed(earlier) && isDistributed(later);
+}
+
+/** A requeued job can start on other nodes sooner than the nodes of one slow launch start their ranks. */
+function isRequeuedAs(earlier: AttemptPart, later: AttemptPart): boolean {
+  if (earlier.job.kind !== "slurm" || startOf(later) <= earlier.endedAt) return false;
+  return (
+    startOf(later) > (earlier.scheduler?.at ?? Number.POSITIVE_INFINITY) + sameStartSeconds ||
+    earlier.rankIds.some((rank) => later.rankIds.includes(rank))
+  );
 }
 
 /** A node without a Slurm client cannot verify a job ID. A bare UID may be the same user, and a job can use sudo. */
