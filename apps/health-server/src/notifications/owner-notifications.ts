@@ -53,7 +53,7 @@ export class OwnerNotifications {
     return mesh.statusOfServers().isLeader && !mesh.isWaking();
   }
 
-  #step(): void {
+  #step(isAfterScan: boolean = false): void {
     const { overview, clock, hasReceiver } = this.#parts;
     if (!this.#isLeader()) return;
     const before = overview.ownerState();
@@ -67,8 +67,15 @@ export class OwnerNotifications {
       {
         problems: this.#problems(),
         failures: [...this.#failures, ...this.#requeues()],
-        resolutionOf: ({ type, subject, since }) =>
-          overview.jobResolution({ kind: ownerProblemKinds[type] ?? "job_stuck", subject, since }),
+        resolutionOf: ({ type, subject, since }) => {
+          const outcome = overview.jobResolution({
+            kind: ownerProblemKinds[type] ?? "job_stuck",
+            subject,
+            since,
+          });
+          // The attempt's failure reports the same restart, and the last scan may have missed it.
+          return outcome?.resolution === "restarted" && !isAfterScan ? null : outcome;
+        },
       },
       clock.wallSeconds(),
     );
@@ -132,7 +139,7 @@ export class OwnerNotifications {
         isMuted: !isTrusted || requeue === "restarted",
       };
     });
-    this.#step();
+    this.#step(true);
   }
 
   #requeues(): readonly OwnerFailure[] {
