@@ -135,7 +135,15 @@ export class BatchJob {
     const hasRequeueHold = this.hold !== null && this.hold !== "owner";
     const isQueued = this.state === "pending";
     return {
-      ...{ id: this.id, target: this.id, uid, isBatch: true, requiredNodes: [], hasRequeueHold },
+      ...{
+        id: this.id,
+        target: this.id,
+        uid,
+        isBatch: true,
+        requiredNodes: [],
+        hasRequeueHold,
+        hasOtherHold: this.hold === "owner",
+      },
       state: isQueued && this.training.isRunning ? "completing" : hasRequeueHold ? "held" : this.state,
       restarts: this.#restarts,
       submittedAt: Math.floor(this.#submittedAt),

@@ -14,6 +14,8 @@ export interface QueuedJob {
   readonly state: "running" | "completing" | "failed" | "held" | "pending" | "ended" | "other";
   /** True in the state `held`, and while the job is completing on its way there, even if it was canceled meanwhile. */
   readonly hasRequeueHold: boolean;
+  /** Its owner or an administrator holds it. */
+  readonly hasOtherHold?: boolean;
   /** Includes a requeue whose processes are still exiting. */
   readonly restarts: number;
   /** A requeue resets it once the processes are gone. */

@@ -25,7 +25,10 @@ function attempt(fields: Partial<PastJob> = {}, stored: Partial<StoredJob> = {})
 }
 
 /** The events that a leader queues for these attempts, newest first. */
-async function queued(attempts: readonly StoredJob[], { protocol = 7, tokenToRead = false } = {}) {
+async function queued(
+  attempts: readonly StoredJob[],
+  { protocol = 7, tokenToRead = false, outcome = "", records = [] as object[] } = {},
+) {
   let state: OwnerState = { since: 0, queues: [] };
   const tasks: ((task: object) => unknown)[] = [];
   const overview = {
@@ -43,7 +46,16 @@ async function queued(attempts: readonly StoredJob[], { protocol = 7, tokenToRea
     protocolOf: () => protocol,
   };
   const clock = { nowSeconds: () => 130, wallSeconds: () => 130 };
-  const parts = { overview, mesh, clock, tokenToRead, hasReceiver: () => true, warn: () => undefined };
+  const requeues = { outcomeOf: () => outcome, recordsSince: () => records };
+  const parts = {
+    requeues,
+    overview,
+    mesh,
+    clock,
+    tokenToRead,
+    hasReceiver: () => true,
+    warn: () => undefined,
+  };
   new OwnerNotifications(parts as never).addTasks({
     every: (...given: never[]) => tasks.push(given[2] as never),
   } as never);
@@ -102,4 +114,17 @@ it("distinguishes restarts, a crash loop and its final failure", async () => {
     { type: "crash_loop", count: 2 },
     { type: "restarted", count: 3 },
   ]);
+});
+
+it.each([
+  ["undecided", "held", []],
+  ["restarted", "released", ["requeued"]],
+  ["", "refused", ["failed", "not_requeued"]],
+])("never advises resubmitting a job that may be requeued: %s, %s", async (outcome, state, types) => {
+  const records = [
+    { job: attempt().job, state, reason: "", cause: "Xid 48", text: "", advice: [], since: 100, at: 125 },
+  ];
+  expect(await queued([attempt()], { outcome, records })).toMatchObject(
+    types.map((type) => ({ type, count: 1 })),
+  );
 });

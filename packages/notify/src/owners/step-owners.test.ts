@@ -146,3 +146,18 @@ it("does not release an untrusted failure after its agent is upgraded", () => {
     [],
   );
 });
+
+it("reports each automatic restart promptly, also of array tasks", () => {
+  const failures = [1, 2, 3, 4].map((task) =>
+    failure(`7_${task}`, 200 * task, { type: "requeued", array: "7" }),
+  );
+  expect(run(1000, () => ({ failures })).sent.map(({ second }) => second)).toEqual([260, 460, 660, 860]);
+});
+
+it("keeps a failure's diagnosis when a refused restart follows it", () => {
+  const refusal = failure("7", 12, { type: "not_requeued", details: ["It has a dependent"] });
+  const failures = [failure("7", 10, { details: ["Xid 48"] }), { ...refusal, subject: "requeue:7" }];
+  const { sent, titles } = run(200, () => ({ failures }));
+  expect(titles).toEqual(["FAILED prod: job 7 failed"]);
+  expect(sent[0]?.lines.join()).toMatch(/Xid 48.*It has a dependent/);
+});

@@ -7,7 +7,10 @@ export const maxRestartsPerJob = 3;
  * requests, the lowest counts.
  */
 export function allowedRestarts(comment: string): number | null {
-  const requests = comment.split(/[\s,;]+/).filter((word) => word.startsWith("ringrift:requeue"));
+  const requests = comment
+    .replaceAll(/(?<=requeue)\s+=/g, "=")
+    .split(/[\s,;]+/)
+    .filter((word) => word.startsWith("ringrift:requeue"));
   if (requests.length === 0) return 0;
   if (!requests.every((word) => /^ringrift:requeue(?:=\d+)?$/.test(word))) return null;
   return requests.reduce(

@@ -32,7 +32,8 @@ export function nextStep(intent: RequeueIntent, found: QueuedJob | null): Intent
       : "superseded";
   }
   if (isOwnHold) return job.state === "held" ? "release" : "wait";
-  if (job === null || job.restarts <= intent.attempt) return "abandoned";
+  if (job === null || job.restarts <= intent.attempt || job.hasRequeueHold || job.hasOtherHold)
+    return "abandoned";
   return job.state === "ended" || job.state === "completing" ? "abandoned" : "released";
 }
 

@@ -21,7 +21,7 @@ import { dueJobs, isPending, isSameTime, type WatchedJob, watchJob, withDecision
 
 const jobsPerTick = 3;
 const retrySeconds = 10;
-/** The job is read again if more time has passed since the last read began. */
+/** A slower read would widen the race with a cancellation. */
 const freshSeconds = 5;
 
 /** Decides which jobs to restart, and requeues them. Create one per term, so that a grace period is observed throughout. */
@@ -96,8 +96,8 @@ export class LeaderRequeues {
     const facts = await links.readJob(candidate);
     if (facts === null) return withDecision(before, "ignore", links.graceSeconds, links.nowSeconds());
     let watched = isActive(facts.queued) ? { ...before, activeAt: links.wallSeconds() } : before;
-    // A job that becomes eligible during its hang still gets a notification and a full grace period.
-    const isNew = links.policy().mode === "act" && !isPending(watched);
+    // The grace period begins with the announcement, also for a job that becomes eligible during its hang.
+    const isNew = links.policy().mode === "act" && (watched.decision === undefined || !isPending(watched));
     if (isNew && isPending({ decision: this.#decide(watched, facts) }))
       watched = { ...watched, steadySince: links.nowSeconds() };
     const first = this.#decide(watched, facts);
@@ -168,13 +168,10 @@ export class LeaderRequeues {
     const facts = await links.readJob(watched.candidate);
     // Nothing may be awaited between these checks and the request.
     links.assertLeader();
-    if (
-      facts === null ||
-      links.nowSeconds() - readAt > freshSeconds ||
-      !this.#isStillDue(watched, facts, intent)
-    ) {
+    const isFresh = links.nowSeconds() - readAt <= freshSeconds;
+    if (facts === null || !isFresh || !this.#isStillDue(watched, facts, intent)) {
       await links.propose("end_requeue", intent);
-      return "restart";
+      return isFresh ? "restart" : notice("waiting", { reason: "slow_scheduler" });
     }
     try {
       await links.slurm().requeueHeld(facts.queued);

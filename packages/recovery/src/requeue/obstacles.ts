@@ -34,6 +34,7 @@ const explanations = {
   progressing: ["some of its ranks are making progress"],
   shared_fault: ["its nodes have a shared storage or network fault"],
   unsaved: ["the diagnosis has not been saved"],
+  slow_scheduler: ["Slurm responds too slowly to rule out a cancellation"],
   paused: ["an operator has paused automation"],
   cluster_limit: ["the cluster has reached its limit of 5 restarts in 10 minutes"],
   unfinished: ["too many earlier restarts have not finished"],

@@ -7,6 +7,8 @@ import type { RequeueLinks } from "./requeue-links.ts";
 
 /** A request that timed out, or that a dead leader sent, has arrived once Slurm has been responding for this long. */
 const inFlightSeconds = 20;
+/** After a longer read, the server may have been suspended, and the hold may no longer be ours. */
+const maxReadSeconds = 30;
 /** A job is read at every tick at first, and then at this interval. */
 const slowPoll = { afterSeconds: 90, seconds: 10 } as const;
 
@@ -92,7 +94,9 @@ export class OpenRequeues {
       if (!isRejected(error)) throw error;
       links.onError(held.id, error);
     });
+    const readAt = links.nowSeconds();
     const job = await slurm.read(held.id);
+    if (links.nowSeconds() - readAt > maxReadSeconds) return;
     if (job === null || nextStep(intent, job) !== "release") return;
     links.assertLeader();
     await slurm.release(job);

@@ -67,7 +67,7 @@ export function createJobControl(call: SlurmCall): JobControl {
     async read(id) {
       const job = await readJob(id);
       const isOverruled = job?.state === "held" && hasExclusionField && (await hasAdminHold(call, id));
-      return isOverruled ? { ...job, state: "pending", hasRequeueHold: false } : job;
+      return isOverruled ? { ...job, state: "pending", hasRequeueHold: false, hasOtherHold: true } : job;
     },
     conflict,
     requeueHeld: async (job) => await change("requeuehold", targetOf(job)),

@@ -35,6 +35,7 @@ export function queuedJob(row: JobRow, excluded: string): QueuedJob {
     uid: Number(row.UserID),
     state,
     hasRequeueHold,
+    ...(row.Reason.startsWith("JobHeld") && { hasOtherHold: true }),
     restarts: Number(row.RestartCnt),
     submittedAt: Number(row.SubmitTime),
     // For a queued job, Slurm prints an estimate.

@@ -1,0 +1,280 @@
+import { createFault } from "@ringrift/protocol";
+import { SchedulerError } from "@ringrift/protocol/internal";
+import { describe, expect, it } from "vitest";
+import { now } from "../../sim/index.ts";
+import { RequeueScene } from "./server-requeues.test.kit.ts";
+
+type Change = (scene: RequeueScene) => unknown;
+const job =
+  (fields: Partial<RequeueScene["queued"]>): Change =>
+  (scene) =>
+    scene.change(fields);
+const set =
+  (fields: Partial<RequeueScene>): Change =>
+  (scene) =>
+    Object.assign(scene, fields);
+const pause: Change = ({ server }) => server.request("POST", "automation/pause", {});
+const mode =
+  (name: string): Change =>
+  ({ server }) =>
+    server.server.loadRules(`requeue: ${name}\n`);
+const secondRank =
+  (fields: (scene: RequeueScene) => object): Change =>
+  (scene) => {
+    scene.run = {
+      world: 2,
+      get ranks() {
+        return [scene.stuckRank(), { ...scene.stuckRank(), pid: 101, rank: 1, ...fields(scene) }];
+      },
+    };
+  };
+const mountDown = { ...createFault("network_mount_down", "server:nfs", "NFS is down"), ageSeconds: 10 };
+const rejected = new SchedulerError("Access denied.", { code: "JOB_CHANGE_REJECTED" });
+const plainRestart = ["hold", "exclude null", "release"];
+const restartElsewhere = ["hold", "exclude gpu-1", "release"];
+
+describe("a hung job", () => {
+  it("is announced, and restarted once after the grace period", async () => {
+    const scene = await RequeueScene.create();
+    await scene.pass(360);
+    expect([await scene.decisions(), scene.commands]).toEqual(["scheduled", []]);
+    await scene.pass(60);
+    expect([await scene.decisions(), scene.commands]).toEqual(["released", plainRestart]);
+    await scene.pass(700, 100);
+    expect(scene.server.overview.operatorDecisions().requeues).toEqual([]);
+    expect(
+      JSON.stringify(await scene.server.request("GET", "audit")).match(/(Requeue|Release) job 7/g),
+    ).toHaveLength(2);
+  });
+
+  it.each<[string, Change, string]>([
+    ["the policy is off", mode("off"), ""],
+    ["the policy is advise", mode("advise"), "advised"],
+    ["automation is paused", pause, "waiting paused"],
+    [
+      "a server is too old",
+      ({ server }) => Object.assign(server, { isUpgraded: false }),
+      "waiting unavailable",
+    ],
+    ["it has no consent", job({ comment: "Requeue=1" }), ""],
+    ["its consent is malformed", job({ comment: "ringrift:requeue=no" }), "refused invalid_consent"],
+    ["it is interactive", job({ isBatch: false }), "refused interactive"],
+    ["it is heterogeneous", job({ target: null }), "refused heterogeneous"],
+    ["it is suspended", job({ state: "other" }), ""],
+    ["its ranks belong to another user", job({ uid: 1001 }), ""],
+    ["its ranks run outside its allocation", job({ nodes: ["gpu-2"] }), "refused unverified"],
+    ["its agent is too old", set({ run: { requeue: undefined } }), "refused unverified"],
+    [
+      "it truncates its output",
+      set({ run: { requeue: { target: "7", appends: false, uid: 1000 } } }),
+      "refused truncates",
+    ],
+    [
+      "its ranks are left from an earlier attempt",
+      (scene) => set({ run: { startedAt: now() - 800 } })(scene),
+      "",
+    ],
+    ["it reports over HTTP", set({ rank: { pid: 0 } }), ""],
+    ["a rank is stopped", secondRank(() => ({ process: "stopped" })), "waiting rank_stopped"],
+    ["a rank has crashed", secondRank(() => ({ process: "ended", end: "KeyError" })), "refused rank_failed"],
+    [
+      "its loss is NaN",
+      secondRank((scene) => ({ progress: { ...scene.stuckRank().progress, loss: "NaN" } })),
+      "refused invalid_loss",
+    ],
+    [
+      "another run in it makes steps",
+      secondRank((scene) => ({ progress: { ...scene.stuckRank().progress, stepAt: now() } })),
+      "waiting progressing",
+    ],
+    [
+      "Slurm rejects the request",
+      ({ slurm }) => Object.assign(slurm, { requeueHeld: () => Promise.reject(rejected) }),
+      "refused rejected",
+    ],
+  ])("is left alone if %s", async (_, change, decisions) => {
+    const scene = await RequeueScene.create();
+    await change(scene);
+    await scene.pass(480, 40);
+    expect([await scene.decisions(), scene.commands]).toEqual([decisions, []]);
+  });
+
+  it.each<[string, Change]>([
+    ["is canceled", job({ state: "ended" })],
+    ["loses its consent", job({ comment: "" })],
+    ["is requeued by its owner", job({ restarts: 1 })],
+    ["meets a pause", pause],
+    ["meets a changed policy", mode("advise")],
+    ["meets a lost lease", ({ server }) => Object.assign(server, { hasLease: false })],
+  ])("is left alone if it %s after the intent was replicated", async (_, change) => {
+    const scene = await RequeueScene.create();
+    let hasChanged = false;
+    scene.slurm.read = async () => {
+      hasChanged ||= Boolean(scene.server.overview.operatorDecisions().requeues?.length);
+      if (hasChanged) await change(scene);
+      return scene.queued;
+    };
+    for (let step = 0; step < 12 && !hasChanged; step += 1) await scene.pass(40, 40);
+    expect([hasChanged, scene.commands]).toEqual([true, []]);
+  });
+
+  it.each<[string, Change, Change]>([
+    ["its file server returns", set({ faults: [mountDown] }), set({ faults: [] })],
+    [
+      "Slurm responds again",
+      ({ slurm }) => Object.assign(slurm, { read: () => Promise.reject(new Error("timed out")) }),
+      (scene) => Object.assign(scene.slurm, { read: async () => scene.queued }),
+    ],
+    ["its owner consents", job({ comment: "" }), job({ comment: "ringrift:requeue" })],
+    ["the policy changes to act", mode("advise"), mode("act")],
+  ])("gets a full grace period after %s", async (_, before, after) => {
+    const scene = await RequeueScene.create();
+    before(scene);
+    await scene.pass(480, 40);
+    after(scene);
+    await scene.pass(280, 40);
+    expect([await scene.decisions(), scene.commands]).toEqual(["scheduled", []]);
+    await scene.pass(200, 40);
+    expect(scene.commands).toEqual(plainRestart);
+  });
+
+  it.each([
+    ["ringrift:requeue=3", false, "released, released, refused no_checkpoint"],
+    ["ringrift:requeue=9", true, "released, released, released, refused job_limit"],
+    ["ringrift:requeue=1", true, "released, refused job_limit"],
+  ])("stops at its limit with %s (new checkpoints: %s)", async (comment, saves, decisions) => {
+    const scene = await RequeueScene.create();
+    scene.change({ comment });
+    for (const _ of decisions.split(",")) {
+      scene.relaunch();
+      if (saves) scene.checkpointAt = now() + 5;
+      await scene.pass(520, 40);
+    }
+    expect(await scene.decisions()).toBe(decisions);
+  });
+
+  it.each([
+    [{}, plainRestart],
+    [{ process: "stopped" }, []],
+    [{ process: "ended", end: "KeyError" }, []],
+  ])("that then fails, with a second rank in the state %j, gets %j", async (fields, commands) => {
+    const scene = await RequeueScene.create();
+    secondRank(() => fields)(scene);
+    await scene.pass(120);
+    scene.fail({ faults: [] });
+    await scene.pass(60);
+    expect(scene.commands).toEqual(commands);
+  });
+});
+
+describe("a failed job", () => {
+  async function failedScene(...outcome: Parameters<RequeueScene["fail"]>): Promise<RequeueScene> {
+    const scene = await RequeueScene.create();
+    scene.fail(...outcome);
+    return scene;
+  }
+
+  it.each<[string, Change, string]>([
+    ["it was canceled or completed", job({ state: "ended" }), ""],
+    ["its script is still running", job({ state: "running" }), ""],
+    ["it requires the node", job({ requiredNodes: ["gpu-1"] }), "refused required_node"],
+    ["it has a dependent", set({ conflict: { kind: "dependent", job: "8" } }), "refused dependent"],
+    ["it failed too long ago", (scene) => scene.change({ endedAt: now() - 121 }), "refused too_late"],
+    ["a pause lasts for 2 minutes", pause, "refused paused"],
+    ["its storage stays down", set({ faults: [mountDown] }), "refused shared_fault"],
+  ])("is left alone if %s", async (_, change, decisions) => {
+    const scene = await failedScene();
+    await change(scene);
+    await scene.pass(160);
+    expect([await scene.decisions(), scene.commands]).toEqual([decisions, []]);
+  });
+
+  it("is restarted again after an attempt that began on another node within a minute of the first", async () => {
+    const scene = await RequeueScene.create();
+    for (const nodeId of ["gpu-1", "gpu-2"]) {
+      scene.change({ state: "running", startedAt: now(), nodes: [nodeId] });
+      await scene.pass(10, 10);
+      scene.fail({ nodeId });
+      await scene.pass(30, 10);
+    }
+    expect(scene.commands).toEqual([...restartElsewhere, "hold", "exclude gpu-2", "release"]);
+  });
+
+  it("is left alone if only its log blames the node", async () => {
+    const scene = await failedScene({ faults: [], logs: [[{ rule: "gpu_ecc", line: 1, rank: 0 }]] });
+    await scene.pass(60);
+    expect((await scene.server.overview.pastJobs()).jobs[0]?.diagnosis?.verdict).toBe("node");
+    expect(scene.commands).toEqual([]);
+  });
+
+  it("is released despite a lost response, a new term and a pause, and alerts while it cannot exit", async () => {
+    const scene = await failedScene();
+    const { slurm, server } = scene;
+    const hold = slurm.requeueHeld;
+    slurm.requeueHeld = async (queued) => {
+      await hold(queued);
+      scene.change({ state: "completing" });
+      throw new Error("timed out");
+    };
+    const firing = (): unknown =>
+      server.overview.alerts()?.flatMap(({ kind, state }) => (state === "firing" ? kind : []));
+    await scene.pass(20);
+    server.elect();
+    await pause(scene);
+    mode("off")(scene);
+    await scene.pass(280);
+    expect(firing()).not.toContain("requeue_stalled");
+    await scene.pass(60);
+    expect(firing()).toContain("requeue_stalled");
+    scene.change({ state: "held" });
+    await scene.pass(200);
+    expect([await scene.decisions(), scene.commands]).toEqual(["released", restartElsewhere]);
+    expect(firing()).not.toContain("requeue_stalled");
+  });
+
+  it.each<[string, Change]>([
+    ["canceled", job({ state: "ended", hasRequeueHold: false })],
+    ["held by its owner", job({ state: "pending", hasRequeueHold: false, hasOtherHold: true })],
+    ["requeued and held again", job({ restarts: 2 })],
+  ])("is not released if it was %s meanwhile", async (_, change) => {
+    const scene = await failedScene();
+    await scene.pass(20);
+    change(scene);
+    await scene.pass(40);
+    expect([await scene.decisions(), scene.commands]).toEqual(["abandoned", ["hold"]]);
+  });
+
+  it("is released if Slurm rejects the exclusion, and the record says so", async () => {
+    const scene = await failedScene();
+    scene.slurm.prepare = () => Promise.reject(rejected);
+    await scene.pass(60);
+    expect(scene.commands).toEqual(["hold", "release"]);
+    expect((await scene.page()).records).toMatchObject([
+      { exclude: null, text: expect.stringContaining("gpu-1 could not be excluded") },
+    ]);
+  });
+});
+
+describe("a healthy job", () => {
+  it.each<[Change, string, RegExp, string]>([
+    [job({}), "covered", /0 of 3/, ""],
+    [job({ comment: "" }), "not_covered", /scontrol update job=7 Comment=ringrift:requeue=3/, ""],
+    [job({ isRequeueable: false }), "not_covered", /SBATCH --requeue/, "not_covered no_requeue"],
+    [pause, "not_covered", /paused/, ""],
+    [mode("off"), "off", /Not enabled/, ""],
+    [
+      ({ slurm }) => Object.assign(slurm, { read: () => Promise.reject(new Error("No response")) }),
+      "unknown",
+      /No response/,
+      "",
+    ],
+  ])("shows its coverage, case %#", async (change, state, text, decisions) => {
+    const scene = await RequeueScene.create();
+    scene.stuckAt = Number.POSITIVE_INFINITY;
+    await change(scene);
+    await scene.pass(60);
+    const { coverage } = await scene.page();
+    expect([coverage?.state, await scene.decisions()]).toEqual([state, decisions]);
+    expect(JSON.stringify(coverage)).toMatch(text);
+  });
+});
