@@ -74,7 +74,7 @@ export function isOutage(error: unknown): boolean {
 function isTransient(cause: unknown): boolean {
   return (
     !(cause instanceof CommandFailure) ||
-    /timed out|unable to contact|zero bytes|temporarily/i.test(cause.output)
+    /timed out|unable to contact|zero bytes|unexpected message|temporarily/i.test(cause.output)
   );
 }
 
