@@ -10,6 +10,7 @@ import { type Slurm, startSlurm } from "../harness/services/slurm.ts";
 const { signal } = new AbortController();
 const append = "#SBATCH --open-mode=append\n";
 const inheriting = "export SLURM_OPEN_MODE=a; sbatch";
+const fromJob = `nested() { sbatch --quiet --wait --open-mode=append <<<$'#!/bin/bash\n'"sbatch $* >id"; cat id; }; nested`;
 const trainer =
   "#!/bin/sh\necho $$ >pid.new; mv pid.new pid; until [ -e stop ]; do sleep 0.2; done; exit 1\n";
 const logs = ["out", "log0"];
@@ -24,6 +25,9 @@ const cases: readonly (readonly [script: string, appends: boolean, sbatch?: stri
   ["exec srun train.py", true, "sbatch --open-mode=append"],
   [`${append}./train.py`, true, inheriting],
   ["./train.py", false, inheriting],
+  [`${append}srun train.py`, true, fromJob],
+  ["srun train.py", false, fromJob],
+  ["./train.py", true, "sbatch --open-mode=append"],
   ["srun --open-mode=append train.py", false],
   ["export SLURM_OPEN_MODE=a; srun train.py", false],
   [`${append}srun --open-mode=truncate --output=log0 train.py`, false],

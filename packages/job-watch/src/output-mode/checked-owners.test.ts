@@ -68,6 +68,7 @@ it.each<[Role, Partial<Process>, boolean]>([
   ["tee", { files: { 0: "pipe:[1]", 3: ">/log" } }, false],
   ["srun", { cmdline: "srun\0--open-mode\0truncate\0" }, false],
   ["script", { environ: "SLURM_JOB_ID=7\0" }, false],
+  ["script", { environ: `SLURM_TASK_PID=11\0${appending}` }, false],
   ["script", { environ: "" }, false],
 ])("a job whose %s has %j appends: %s", async (role, changes, expected) => {
   write(role, changes);

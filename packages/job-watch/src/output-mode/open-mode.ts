@@ -5,10 +5,11 @@ import { parseSlurmEnvironment } from "../owners/slurm-environment.ts";
 /** sbatch sets `SLURM_OPEN_MODE`, but passes an inherited value on without obeying it. */
 export function batchOpenMode(environment: string): "append" | "truncate" | "inherited" {
   if (!parseSlurmEnvironment(environment).appendsOutput) return "truncate";
-  // Bash puts `_` last, and sbatch adds new variables after it.
-  const entries = environment.split("\0");
-  const later = entries.slice(entries.indexOf("SLURM_OPEN_MODE=a"));
-  return later.some((entry) => /^_=(?:.*\/)?sbatch$/.test(entry)) ? "inherited" : "append";
+  // A variable that sbatch has added comes after those of the shell, and before those of slurmstepd.
+  const [before = "", after = ""] = `\0${environment}`.split("\0SLURM_OPEN_MODE=");
+  const isMisplaced =
+    /\0(?:_|PATH|PWD|SHLVL)=/.test(after) || /\0SLURM_(?:TASK_PID|PROCID|NODEID|GTIDS)=/.test(before);
+  return isMisplaced ? "inherited" : "append";
 }
 
 /** sbatch ignores the directives after the first command. */
