@@ -2,9 +2,13 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { JobControl, QueuedJob, RequeueConflict } from "@ringrift/scheduler/internal";
+import {
+  createSlurm,
+  type JobControl,
+  type QueuedJob,
+  type RequeueConflict,
+} from "@ringrift/scheduler/internal";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { createSlurm } from "../../packages/scheduler/src/slurm/slurm.ts";
 import { killLeftovers, waitFor } from "../harness/cluster/program.ts";
 import { type Slurm, startSlurm } from "../harness/services/slurm.ts";
 

@@ -9,3 +9,4 @@ export type { Condition } from "./kubernetes/node.ts";
 export type { NodeApi, NodeEvent, NodeRequests } from "./kubernetes/node-conditions.ts";
 export { drainFingerprint, isForeignDrain } from "./manual-repair.ts";
 export { isSlurmReason } from "./slurm/node.ts";
+export { createSlurm } from "./slurm/slurm.ts";
