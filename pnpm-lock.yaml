@@ -1024,10 +1024,6 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
-    devDependencies:
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
 
   packages/scheduler:
     dependencies:

@@ -1,6 +1,6 @@
 // core: pure
 
-export const maxRestartsPerJob = 3;
+const maxRestartsPerJob = 3;
 
 /**
  * How many restarts a job's comment allows: 0 without consent, and null if the request is malformed. Of several
