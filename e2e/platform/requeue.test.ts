@@ -101,6 +101,8 @@ describe.each(["22.05", "24.11"] as const)("Slurm %s", { timeout: 2 * patiently.
       ...consent,
       "--array=1-2",
     );
+    const resubmit = "trap 'sbatch --job-name=chain --wrap=\"sleep 3600\"' TERM";
+    const chain = await submit(`hang & ${resubmit}; wait; sleep 1`, ...consent, "--job-name=chain");
     const [canceled, withdrawn] = [await submit("hang", ...consent), await submit("hang", ...consent)];
     const prerequisite = await submit("xid", ...consent);
     await submit("none", `--dependency=afterok:${prerequisite}`);
@@ -133,7 +135,8 @@ describe.each(["22.05", "24.11"] as const)("Slurm %s", { timeout: 2 * patiently.
         .join("\n"),
     );
     expect(Object.fromEntries(actual)).toEqual(expected);
-    expect(requeued()).toEqual([always, always, timedOut, `${array}_2`]);
+    expect(requeued()).toEqual([always, always, timedOut, `${array}_2`, chain].sort());
+    expect(await cluster.field(chain, "State,Reason")).toMatch(/^PENDING\s+Dependency$/);
     expect(await cluster.field(`${array}_1`, "State,RestartCnt")).toMatch(/^RUNNING\s+0$/);
     expect(await cluster.field(canceled, "State")).toBe("CANCELLED");
   });

@@ -22,9 +22,9 @@ import { startDriver } from "./simulated-driver.ts";
 /** Set it to 300 to test the real grace period. */
 export const graceSeconds: number = Number(process.env.HASTY_GRACE_SECONDS ?? 40);
 export const consent: readonly string[] = ["--requeue", "--open-mode=append", "--comment=ringrift:requeue=3"];
-const nodes = ["n1", "n2", "n3", "n4"];
+const nodes = ["n1", "n2", "n3", "n4", "n5"];
 
-/** Real Slurm, servers with `requeue: act`, and 4 nodes. A node is a PID namespace with its own slurmd and agent. */
+/** Real Slurm, servers with `requeue: act`, and 5 nodes. A node is a PID namespace with its own slurmd and agent. */
 export interface RequeueCluster {
   readonly slurm: Slurm;
   readonly owners: Sink;

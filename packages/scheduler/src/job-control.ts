@@ -64,7 +64,8 @@ export interface JobControl {
    * is harmless.
    *
    * @param job As read in the state `held`.
+   * @param after A job that must end before this one starts.
    */
-  prepare(job: QueuedJob, exclude: string | null): Promise<void>;
+  prepare(job: QueuedJob, exclude: string | null, after?: string): Promise<void>;
   release(job: QueuedJob): Promise<void>;
 }

@@ -26,8 +26,10 @@ export class RequeueScene {
       this.run = null;
       this.#apply("hold", { state: "held", hasRequeueHold: true, restarts: this.queued.restarts + 1 });
     },
-    prepare: async (_, node) =>
-      this.#apply(`exclude ${node}`, { excludedNodes: node === null ? [] : [node] }),
+    prepare: async (_, node, after) =>
+      this.#apply(`exclude ${node}${after ? ` after ${after}` : ""}`, {
+        excludedNodes: node === null ? [] : [node],
+      }),
     release: async () => this.#apply("release", { state: "pending", hasRequeueHold: false }),
   };
 

@@ -244,6 +244,15 @@ describe("a failed job", () => {
     expect([await scene.decisions(), scene.commands]).toEqual(["abandoned", ["hold"]]);
   });
 
+  it("waits for a copy that its script submitted on being requeued", async () => {
+    const scene = await failedScene();
+    await scene.pass(20);
+    scene.conflict = { kind: "successor", job: "8" };
+    await scene.pass(20);
+    expect(scene.commands).toEqual(["hold", "exclude gpu-1 after 8", "release"]);
+    expect((await scene.page()).records[0]?.text).toContain("job 8");
+  });
+
   it("is released if Slurm rejects the exclusion, and the record says so", async () => {
     const scene = await failedScene();
     scene.slurm.prepare = () => Promise.reject(rejected);

@@ -62,6 +62,8 @@ export const requeueIntentSchema = interruptedAttempt.extend({
   limit: z.int(),
   /** `planned`: Slurm may or may not have received the requeue. */
   stage: z.enum(["planned", "held", "released", "abandoned"]),
+  /** The copy of itself that the job submitted when it was killed, and now waits for. */
+  after: z.string().optional(),
   /** Slurm rejected the exclusion. */
   keepsNode: z.boolean().optional(),
 });

@@ -53,7 +53,10 @@ export function intentRecord(intent: RequeueIntent, now: number): RequeueRecord 
     released: exclude === null ? "" : exclusion,
     abandoned: ", and was then canceled or changed in Slurm",
   }[state];
-  const text = `It was requeued (restart ${intent.number} of ${intent.limit})${ending}.`;
+  const copy = intent.after
+    ? ` It waits for job ${intent.after}, a copy that was submitted meanwhile. Cancel one of them.`
+    : "";
+  const text = `It was requeued (restart ${intent.number} of ${intent.limit})${ending}.${copy}`;
   const excluded = keepsNode ? null : exclude;
   return {
     job,

@@ -89,18 +89,30 @@ export class OpenRequeues {
   async #release(intent: RequeueIntent, held: QueuedJob): Promise<void> {
     const links = this.#links;
     const slurm = links.slurm();
-    await slurm.prepare(held, intent.exclude).catch((error: unknown) => {
-      // A job that may return to the faulty node is better than one that never starts.
-      if (!isRejected(error)) throw error;
-      links.onError(held.id, error);
-    });
+    const after = await this.#prepare(intent, held);
     const readAt = links.nowSeconds();
     const job = await slurm.read(held.id);
     if (links.nowSeconds() - readAt > maxReadSeconds) return;
     if (job === null || nextStep(intent, job) !== "release") return;
     links.assertLeader();
     await slurm.release(job);
-    await this.#setStage(intent, "released", job);
+    await this.#setStage({ ...intent, after }, "released", job);
+  }
+
+  /** A script can resubmit itself on SIGTERM, and two jobs must not write one checkpoint. @returns That copy. */
+  async #prepare(intent: RequeueIntent, held: QueuedJob): Promise<string | undefined> {
+    const links = this.#links;
+    const conflict = await links.slurm().conflict(held, null, intent.at);
+    const after = conflict?.kind === "successor" ? conflict.job : undefined;
+    try {
+      await links.slurm().prepare(held, intent.exclude, after);
+      return after;
+    } catch (error) {
+      // A job that may return to the faulty node is better than one that never starts.
+      if (!isRejected(error)) throw error;
+      links.onError(held.id, error);
+      return undefined;
+    }
   }
 
   #setStage(intent: RequeueIntent, stage: RequeueIntent["stage"], job: QueuedJob | null): Promise<unknown> {

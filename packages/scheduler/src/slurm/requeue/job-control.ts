@@ -71,12 +71,13 @@ export function createJobControl(call: SlurmCall): JobControl {
     },
     conflict,
     requeueHeld: async (job) => await change("requeuehold", targetOf(job)),
-    async prepare(job, exclude) {
+    async prepare(job, exclude, after) {
       const startMs = (job.submittedAt + restartDelaySeconds) * 1000;
       const update = [
         "update",
         `JobId=${targetOf(job)}`,
         `StartTime=${new Date(startMs).toISOString().slice(0, 19)}`,
+        ...(after === undefined ? [] : [`Dependency=afterany:${after}`]),
       ];
       // A release triggers a scheduling pass. A job that is not eligible by then waits for the periodic one.
       await sleep(Math.max(0, Math.min(startMs - Date.now(), restartDelaySeconds * 1000)));
