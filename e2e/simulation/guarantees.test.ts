@@ -9,6 +9,12 @@ test("the scenarios of seeds 22 to 66 keep and exercise every guarantee", async 
     expect(output).toMatch(new RegExp(`^ *\\d+  ${guarantee} `, "m"));
 });
 
+test("the restart scenarios of seeds 1 to 10 keep every guarantee", async () => {
+  const output = await runCommand("--restarts --seed 1 --runs 10");
+  expect(output).toContain("10 scenarios passed");
+  expect(output).toContain("restarts finished by another leader");
+});
+
 test.each(Object.entries(plantedBugs))("the bug %s can still be planted", (_, bug) => {
   expect(editedSources(bug).size).toBe(bug.edits.length);
 });

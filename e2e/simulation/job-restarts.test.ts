@@ -20,9 +20,9 @@ async function expectRestarts(
   steps: readonly Step[],
   expected: { readonly requeues: number; readonly starts: number },
   tailSeconds: number = 120,
+  setup: Partial<Setup> = {},
 ): Promise<void> {
-  const servers = steps.some(({ action }) => action.endsWith("Leader")) ? 3 : 1;
-  const { violation, timeline } = await runScenario({ setup: { ...cluster, servers }, steps, tailSeconds });
+  const { violation, timeline } = await runScenario({ setup: { ...cluster, ...setup }, steps, tailSeconds });
   const count = (effect: string): number =>
     timeline.filter((line) => line.includes(`  ${effect} of job`)).length;
   expect({ violation, requeues: count("requeue"), starts: count("jobStart") }, timeline.join("\n")).toEqual({
@@ -40,7 +40,9 @@ test.each<[string, Step["after"]]>([
   ["stallSlurm", "requeueRequest"],
   ["pause", "requeue"],
 ])("a job is restarted once in spite of %s after %s", (action, after) =>
-  expectRestarts([submit(), { after, action, how: "silent", seconds: 60 }], { requeues: 1, starts: 1 }, 140),
+  expectRestarts([submit(), { after, action, how: "silent", seconds: 60 }], { requeues: 1, starts: 1 }, 140, {
+    servers: 3,
+  }),
 );
 
 test.each<[string, Step[], number]>([
@@ -48,7 +50,17 @@ test.each<[string, Step[], number]>([
   ["withdrawn consent", [hang, owner("conflictCheck", "withdraw")], 0],
   ["a cancellation", [hang, owner("conflictCheck", "cancel")], 0],
   ["the owner's own requeue and hold", [hang, owner("conflictCheck", "requeuehold")], 0],
-  ["the owner's hold after the requeue", [hang, owner("requeue", "hold")], 1],
+  ["another hold just before the release", [submit(), owner("prepare", "hold")], 1],
+  [
+    "another hold while the only server is frozen",
+    [
+      submit(),
+      { after: "prepare", action: "resume" },
+      { after: 0.07, action: "freezeLeader", seconds: 40 },
+      owner(10, "hold"),
+    ],
+    1,
+  ],
 ])("a job does not run again after %s", (_, steps, requeues) =>
   expectRestarts(steps, { requeues, starts: 0 }),
 );
@@ -61,7 +73,11 @@ test.each<[string, number, Step, number]>([
     submit({ problem: "hang", repeats: true, savesCheckpoints: true }),
     600,
   ],
+  ["a job that loses a GPU within a minute of each start", 2, submit({ repeats: true }), 200],
   ["a cluster with 7 hung jobs", 5, submit({ problem: "hang" }, 7), 200],
 ])("%s gets %i restarts", (_, count, step, seconds) =>
   expectRestarts([step], { requeues: count, starts: count }, seconds),
 );
+
+test("a hung job is restarted after the default grace period", () =>
+  expectRestarts([hang], { requeues: 1, starts: 1 }, 420, { hangGraceSeconds: undefined }));

@@ -63,7 +63,9 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   "ignored-pause": {
     guarantee: 4,
-    edits: [["../apps/health-server/src/recovery/server-recovery.ts", 'return "paused"', 'return "running"']],
+    edits: [
+      ["../apps/health-server/src/recovery/server-automation.ts", 'return "paused"', 'return "running"'],
+    ],
   },
   "ignored-scope": {
     guarantee: 4,

@@ -24,6 +24,9 @@ export const jobOutcomes: Guarantee = (world, { exercised, violated }) => {
       ({ state }, index) =>
         /failed|requeued/.test(state) || (/canceled|completed/.test(state) && index < history.length - 1),
     );
+  /** After 3 failed jobs, a user's further failures can wait for an hourly summary. */
+  const isSummarized = ({ user }: TrainingJob): boolean =>
+    [...notifiedFailures.keys()].filter((job) => job.user === user).length >= 3;
   /** Since when the leader has had everything that it needs. */
   const undisturbedSince = ({ node }: TrainingJob): number =>
     Math.max(
@@ -34,14 +37,14 @@ export const jobOutcomes: Guarantee = (world, { exercised, violated }) => {
 
   function checkRecovery(job: TrainingJob, title: string): void {
     const { history } = job;
-    const hasResumed = history.some(
+    const resumption = history.findLast(
       ({ state }, index) =>
         state === "training" && /hung|diverged|slow/.test(history[index - 1]?.state ?? ""),
     );
     const hasFailed = failuresOf(job).some(
-      ({ at }) => now() - Math.max(at, undisturbedSince(job)) > recordSeconds,
+      ({ at }) => at >= (resumption?.at ?? 0) && now() - Math.max(at, undisturbedSince(job)) > recordSeconds,
     );
-    if (!hasResumed || hasFailed)
+    if (!resumption || hasFailed)
       violated(`Job ${job.id} was ${history.map(({ state }) => state).join(", ")}, but: "${title}".`);
   }
 
@@ -53,7 +56,9 @@ export const jobOutcomes: Guarantee = (world, { exercised, violated }) => {
     const isKnown =
       undisturbedSince(job) < (job.history[0]?.at ?? 0) && now() - job.current.at > recordSeconds;
     const isFailure = resolution === "failed" || resolution === "restarted";
-    if (isFailure ? failuresOf(job).length === 0 : isKnown && failuresOf(job).length > 0)
+    // Each attempt of a requeued job has its own alert.
+    const problems = job.history.filter(({ state }) => /hung|diverged|slow/.test(state)).length;
+    if (isFailure ? failuresOf(job).length === 0 : isKnown && failuresOf(job).length >= Math.max(1, problems))
       violated(`The alert of job ${job.id} is wrongly closed as ${resolution}.`);
   }
 
@@ -99,6 +104,7 @@ export const jobOutcomes: Guarantee = (world, { exercised, violated }) => {
           );
         const isDue =
           job.current.state === "failed" &&
+          !isSummarized(job) &&
           now() - Math.max(job.current.at, undisturbedSince(job)) > ownerSeconds;
         if (isDue && count === 0 && (requeueNotifiedAt.get(job) ?? 0) < job.current.at)
           violated(`The owner of job ${job.id} was not notified of its failure.`);

@@ -151,6 +151,10 @@ function hasCause(world: World, { node, kind, subject }: NotifiedAlert): boolean
             ({ state }) => state === { job_stuck: "hung", job_slow: "slow", loss_invalid: "diverged" }[kind],
           ),
       );
+    case "job_crash_loop":
+      return world.scheduler.queue.jobs.some(
+        ({ id, attempts, script }) => subject.endsWith(id) && attempts.length > 3 && !script.savesCheckpoints,
+      );
     case "requeue_stalled":
       return world.scheduler.queue.jobs.some(
         ({ id, script }) =>

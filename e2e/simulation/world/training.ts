@@ -58,7 +58,7 @@ export class TrainingJob {
   }
 
   saveCheckpoint(): void {
-    this.#checkpoint = { step: Math.floor(now() - this.#startedAt), at: now() };
+    this.#checkpoint = { step: this.history.length, at: now() };
   }
 
   /** Slurm starts the next attempt. */

@@ -18,7 +18,7 @@ export interface Setup {
   /** Limits all policies. */
   readonly scope?: "label: rack=r0" | "nodes: gpu-b*" | "label: rack=r1, elsewhere: act" | undefined;
   readonly requeue?: "off" | "advise" | "act";
-  readonly hangGraceSeconds?: number;
+  readonly hangGraceSeconds?: number | undefined;
   /** By fault kind. */
   readonly recovery: Readonly<Record<string, "advise" | "act" | "repair">>;
 }
