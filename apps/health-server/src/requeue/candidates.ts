@@ -64,9 +64,12 @@ export function hangCandidate(job: RunningJob, cluster: ClusterFacts): Candidate
   const { now, aheadSeconds } = cluster;
   const since = job.judged.since ?? now;
   const nodeFaults = (node: string): readonly OpenFault[] =>
-    cluster
-      .faultsOf(node)
-      .filter((fault) => ["hardware", "network", "storage"].includes(faultRole(fault) ?? ""));
+    cluster.faultsOf(node).filter((fault) =>
+      canBlock(
+        fault,
+        job.run.ranks.filter((rank) => rank.node === node),
+      ),
+    );
   const cause = causingFault(job, since, nodeFaults, now);
   const doubt = hangDoubt(job, now);
   const ownDoubt = doubt === "rank_failed" && cause !== null && hitsLostRank(job, cause) ? null : doubt;
@@ -84,7 +87,15 @@ export function hangCandidate(job: RunningJob, cluster: ClusterFacts): Candidate
   };
 }
 
-/** A fault of another job's GPU does not explain why a rank exited. */
+/** On a shared node, a faulty GPU can be another job's. */
+function canBlock(fault: OpenFault, ranks: RunningJob["run"]["ranks"]): boolean {
+  const { subject } = fault;
+  const isOtherGpu =
+    subject.startsWith("gpu:") && subject !== "gpu:all" && ranks.every(({ gpu }) => subject !== `gpu:${gpu}`);
+  return !isOtherGpu && ["hardware", "network", "storage"].includes(faultRole(fault) ?? "");
+}
+
+/** Only a fault of its own GPU explains why a rank exited. */
 function hitsLostRank(
   { run }: RunningJob,
   { node, fault }: { readonly node: string; readonly fault: OpenFault },

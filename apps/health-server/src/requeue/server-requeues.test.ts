@@ -139,6 +139,21 @@ describe("a hung job", () => {
   });
 
   it.each([
+    [{ gpu: "a" }, restartElsewhere],
+    [{ gpu: "b" }, plainRestart],
+    [{ gpu: "a", process: "ended", end: "SIGABRT" }, restartElsewhere],
+    [{ gpu: "b", process: "ended", end: "KeyError" }, []],
+  ])("with a rank %j, when GPU a is lost, gets %j", async (rank, commands) => {
+    const scene = await RequeueScene.create();
+    secondRank(() => rank)(scene);
+    for (let ageSeconds = 40; ageSeconds <= 520; ageSeconds += 40) {
+      scene.faults = [{ ...createFault("gpu_lost", "gpu:a", "GPU lost"), ageSeconds }];
+      await scene.pass(40, 40);
+    }
+    expect(scene.commands).toEqual(commands);
+  });
+
+  it.each([
     ["ringrift:requeue=3", false, "released, released, refused no_checkpoint"],
     ["ringrift:requeue=9", true, "released, released, released, refused job_limit"],
     ["ringrift:requeue=1", true, "released, refused job_limit"],
