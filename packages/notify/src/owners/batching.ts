@@ -39,7 +39,7 @@ function isRecurring({ type, array }: OwnerEvent): boolean {
 }
 
 /** The owner must learn promptly what we do to a job. */
-function isOwnAction({ type }: OwnerEvent): boolean {
+export function isOwnAction({ type }: OwnerEvent): boolean {
   return type === "requeue_scheduled" || type === "requeued";
 }
 
@@ -56,11 +56,12 @@ export function isDue(
   if (outgoing !== null || sentAt.length >= maxPerHour) return false;
   const held = new Set(series.flatMap(({ key, at, holdSeconds }) => (now < at + holdSeconds ? key : [])));
   const ready = groups.filter((group) => !held.has(seriesOf(group)));
-  // A crash loop never pauses for long enough.
-  const loops = ready.filter(
-    ({ latest, jobs }) => latest.type === "crash_loop" && !latest.array && jobs.length === 1,
+  // A crash loop never pauses for long enough, and a restart does not wait for its announcement.
+  const pressing = ready.filter(
+    ({ latest, jobs }) =>
+      isOwnAction(latest) || (latest.type === "crash_loop" && !latest.array && jobs.length === 1),
   );
-  if (loops.some(({ firstAt }) => now - firstAt >= groupWaitSeconds.several)) return true;
+  if (pressing.some(({ firstAt }) => now - firstAt >= groupWaitSeconds.several)) return true;
   // A job's failure and its earlier restarts belong together, but a hang does not wait for a failing array.
   const byUrgency = Map.groupBy(
     ready,

@@ -18,7 +18,7 @@ import {
   type MessageContext,
 } from "../message.ts";
 import { sentence } from "../message-alerts.ts";
-import { maxListedJobs } from "./batching.ts";
+import { isOwnAction, maxListedJobs } from "./batching.ts";
 
 type Context = Pick<MessageContext, "cluster" | "pageUrl" | "timeZone" | "wallSeconds" | "isRepeat">;
 
@@ -51,7 +51,10 @@ export function ownerMessage(
   const isOneJob = new Set(outgoing.groups.flatMap(({ jobs }) => jobs)).size === 1;
   const order = ({ latest }: OwnerEventGroup): number =>
     isOneJob ? -latest.at : ownerEventTypes.indexOf(latest.type);
-  const groups = outgoing.groups.map(withInertEvent).sort((a, b) => order(a) - order(b) || b.count - a.count);
+  const groups = outgoing.groups
+    .map(withoutManualRestart)
+    .map(withInertEvent)
+    .sort((a, b) => order(a) - order(b) || b.count - a.count);
   const [newest] = groups as [OwnerEventGroup];
   const main = (isOneJob && groups.find((group) => !isRemark(group))) || newest;
   const first = main.latest;
@@ -88,6 +91,21 @@ export function ownerMessage(
     events: groups.map(({ latest: { cause, title, ...event }, count, jobs }) => ({ ...event, count, jobs })),
     olderKeys: [],
   };
+}
+
+/** Requeueing the job by hand, hours later, would kill its next attempt. */
+function withoutManualRestart(
+  group: OwnerEventGroup,
+  _: number,
+  all: readonly OwnerEventGroup[],
+): OwnerEventGroup {
+  const { latest } = group;
+  const isAutomatic = all.some(
+    (other) =>
+      (isOwnAction(other.latest) || other.latest.type === "requeue_postponed") &&
+      other.jobs.includes(latest.job),
+  );
+  return latest.type === "hang" && isAutomatic ? { ...group, latest: { ...latest, advice: [] } } : group;
 }
 
 function withInertEvent(group: OwnerEventGroup): OwnerEventGroup {
@@ -142,7 +160,7 @@ function groupLines(
     ...(jobs.length === 1
       ? []
       : [
-          `${countText(latest, count)}${isMixed ? " for various reasons" : ""}: ${jobs.join(", ")}${more}. The most recent:`,
+          `${countText(isMixed ? { ...latest, array: undefined } : latest, count)}${isMixed ? " for various reasons" : ""}: ${jobs.join(", ")}${more}. The most recent:`,
         ]),
     sentence(capitalized(summary)) + times,
     ...(name === "" || name === job ? [] : [`Name: ${name}`]),

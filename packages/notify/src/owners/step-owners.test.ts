@@ -161,3 +161,16 @@ it("keeps a failure's diagnosis when a refused restart follows it", () => {
   expect(titles).toEqual(["FAILED prod: job 7 failed"]);
   expect(sent[0]?.lines.join()).toMatch(/Xid 48.*It has a dependent/);
 });
+
+it("announces a restart within a minute while further jobs hang, without advising a manual one", () => {
+  const hang = failure("0", 0, {
+    type: "hang",
+    advice: [{ text: "Restart it.", command: "scontrol requeue 0" }],
+  });
+  const failures = Array.from({ length: 30 }, (_, job) =>
+    failure(`${job}`, 10 * job, { type: "requeue_scheduled" }),
+  );
+  const [first] = run(100, () => ({ failures, problems: [hang] })).sent;
+  expect(first?.second).toBe(60);
+  expect(first?.lines.join()).not.toContain("scontrol");
+});
