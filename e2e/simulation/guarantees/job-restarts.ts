@@ -139,7 +139,9 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
     onEffect: (effect) => {
       if (!("job" in effect)) return;
       const job = queue.job(effect.job) as BatchJob;
-      if (effect.type === "conflictCheck") plannedAt.set(job, now());
+      // Conflicts are checked again before the release.
+      if (effect.type === "conflictCheck" && (job.hold === null || !plannedAt.has(job)))
+        plannedAt.set(job, now());
       const mistake = checks[effect.type]?.(job, effect.sentAt);
       if (mistake) violated(`Unexpected ${effect.type} of job ${job.id}: ${mistake}.`);
     },

@@ -143,6 +143,8 @@ export class TrainingJob {
   }
 
   #outcome(state: (typeof finalStates)[Exit]): JobOutcome {
+    const last = this.history.at(-2);
+    const stepAt = last?.state === "hung" ? last.at : now();
     return {
       ...{ nodeId: this.node, job: this.#owner(), gpus: 2, ranks: 2, world: 2, rankIds: [0, 1] },
       ...{ startedAt: this.#startedAt, firstExitAt: now(), endedAt: now(), lastSeenAt: now() - 1 },
@@ -154,7 +156,7 @@ export class TrainingJob {
         faults: this.#faults,
         logs: [],
       },
-      ...(this.requeue && { requeue: this.requeue }),
+      ...(this.requeue && { requeue: this.requeue, step: Math.floor(stepAt - this.#startedAt) }),
       failed: state === "cancelled" ? null : state !== "completed",
       scheduler: state && { state },
       output: "read",
