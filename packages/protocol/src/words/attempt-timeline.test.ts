@@ -115,8 +115,10 @@ it("never attributes a decision to a neighbor of an unrecorded attempt", () => {
   expect(timeline([hung], null, later)).toMatchObject([{ decision: null }, { state: "interrupted" }]);
 });
 
-it("does not call an attempt running after its ranks have exited", () => {
-  expect(timeline([], { ...second, progress: { ...progress, ranks: 0 } })[0]?.state).toBe("ending");
+it("does not call an attempt running if none of its ranks is seen", () => {
+  expect(timeline([], { ...second, progress: { ...progress, motion: "unknown", ranks: 0 } })[0]?.state).toBe(
+    "unknown",
+  );
 });
 
 it("treats a decision as outdated once the job resumes", () => {

@@ -16,8 +16,8 @@ const sameStartSeconds = 5;
 /** Times are Unix timestamps. Null means unknown, unless stated otherwise. */
 export interface TimelineAttempt extends Pick<PastJob, "startedAt" | "nodes" | "step" | "checkpoint"> {
   readonly number: number;
-  /** In the states `ending` and `interrupted`, its end is not recorded. */
-  readonly state: "running" | "stuck" | "ending" | "interrupted" | "failed" | "ended";
+  /** `unknown`: its ranks have just exited, or are unreachable. `interrupted`: its end is not recorded. */
+  readonly state: "running" | "stuck" | "unknown" | "interrupted" | "failed" | "ended";
   readonly tone: StateTone;
   readonly endedAt: number | null;
   readonly cause: string;
@@ -86,10 +86,10 @@ function endedAttempt(job: PastJob): Attempt {
 function runningAttempt(job: JobRow, now: number): Attempt {
   const { startedAt, nodes, progress, restarts } = job;
   const isStuck = progress?.motion === "stuck";
-  const hasExited = progress?.ranks === 0;
+  const isUnseen = !isStuck && progress?.ranks === 0;
   return {
-    state: hasExited ? "ending" : isStuck ? "stuck" : "running",
-    tone: hasExited ? "unknown" : jobState(job).tone,
+    state: isUnseen ? "unknown" : isStuck ? "stuck" : "running",
+    tone: isUnseen ? "unknown" : jobState(job).tone,
     startedAt,
     endedAt: null,
     nodes: nodes.map(({ node }) => node),
