@@ -64,43 +64,28 @@ export function hangCandidate(job: RunningJob, cluster: ClusterFacts): Candidate
   const { now, aheadSeconds } = cluster;
   const since = job.judged.since ?? now;
   const nodeFaults = (node: string): readonly OpenFault[] =>
-    cluster.faultsOf(node).filter((fault) =>
-      canBlock(
-        fault,
-        job.run.ranks.filter((rank) => rank.node === node),
-      ),
-    );
-  const cause = causingFault(job, since, nodeFaults, now);
+    cluster
+      .faultsOf(node)
+      .filter((fault) => ["hardware", "network", "storage"].includes(faultRole(fault) ?? ""));
+  const found = causingFault(job, since, nodeFaults, now);
+  const hit = job.run.ranks.filter(
+    ({ node, gpu }) => node === found?.node && found.fault.subject === `gpu:${gpu}`,
+  );
+  // A faulty GPU that no rank is known to use may be another job's. Its node is still worth avoiding.
+  const isCause = found !== null && (hit.length > 0 || !found.fault.subject.startsWith("gpu:"));
   const doubt = hangDoubt(job, now);
-  const ownDoubt = doubt === "rank_failed" && cause !== null && hitsLostRank(job, cause) ? null : doubt;
+  const ownDoubt = doubt === "rank_failed" && hit.some(isLost) ? null : doubt;
   const hang = describeHang(job, now, aheadSeconds);
   return {
     ...runningAttempt(job, aheadSeconds),
     kind: "hang",
     since: since + aheadSeconds,
-    cause:
-      cause === null
-        ? `The job hung${hang ? `: ${hangText(hang)}` : ""}`
-        : `${cause.node}: ${cause.fault.summary}`,
-    faultyNode: cause?.node ?? null,
+    cause: isCause
+      ? `${found.node}: ${found.fault.summary}`
+      : `The job hung${hang ? `: ${hangText(hang)}` : ""}`,
+    faultyNode: found?.node ?? null,
     obstacle: hasSharedFault(job.nodes, cluster) ? "shared_fault" : ownDoubt,
   };
-}
-
-/** On a shared node, a faulty GPU can be another job's. */
-function canBlock(fault: OpenFault, ranks: RunningJob["run"]["ranks"]): boolean {
-  const { subject } = fault;
-  const isOtherGpu =
-    subject.startsWith("gpu:") && subject !== "gpu:all" && ranks.every(({ gpu }) => subject !== `gpu:${gpu}`);
-  return !isOtherGpu && ["hardware", "network", "storage"].includes(faultRole(fault) ?? "");
-}
-
-/** Only a fault of its own GPU explains why a rank exited. */
-function hitsLostRank(
-  { run }: RunningJob,
-  { node, fault }: { readonly node: string; readonly fault: OpenFault },
-): boolean {
-  return run.ranks.some((rank) => rank.node === node && isLost(rank) && fault.subject === `gpu:${rank.gpu}`);
 }
 
 export function failureCandidate({ job, interruption }: StoredJob, cluster: ClusterFacts): Candidate | null {

@@ -140,7 +140,7 @@ describe("a hung job", () => {
 
   it.each([
     [{ gpu: "a" }, restartElsewhere],
-    [{ gpu: "b" }, plainRestart],
+    [{ gpu: "b" }, restartElsewhere],
     [{ gpu: "a", process: "ended", end: "SIGABRT" }, restartElsewhere],
     [{ gpu: "b", process: "ended", end: "KeyError" }, []],
   ])("with a rank %j, when GPU a is lost, gets %j", async (rank, commands) => {
@@ -151,6 +151,7 @@ describe("a hung job", () => {
       await scene.pass(40, 40);
     }
     expect(scene.commands).toEqual(commands);
+    expect((await scene.page()).records[0]?.cause).toMatch(rank.gpu === "a" ? "GPU lost" : "hung");
   });
 
   it.each([
