@@ -269,6 +269,14 @@ describe("a failed job", () => {
     expect((await scene.page()).records[0]?.text).toContain("job 8");
   });
 
+  it("is released even if the queue cannot be read", async () => {
+    const scene = await failedScene();
+    await scene.pass(20);
+    scene.slurm.conflict = () => Promise.reject(new Error("timed out"));
+    await scene.pass(120);
+    expect(scene.commands).toEqual(restartElsewhere);
+  });
+
   it("is released if Slurm rejects the exclusion, and the record says so", async () => {
     const scene = await failedScene();
     scene.slurm.prepare = () => Promise.reject(rejected);

@@ -102,7 +102,15 @@ export class OpenRequeues {
   /** A script can resubmit itself on SIGTERM, and two jobs must not write one checkpoint. @returns That copy. */
   async #prepare(intent: RequeueIntent, held: QueuedJob): Promise<string | undefined> {
     const links = this.#links;
-    const conflict = await links.slurm().conflict(held, null, intent.at);
+    const conflict = await links
+      .slurm()
+      .conflict(held, null, intent.at)
+      .catch((error: unknown) => {
+        // A queue that is too large to download must not keep the job held.
+        if (links.wallSeconds() - intent.at < slowPoll.afterSeconds) throw error;
+        links.onError(held.id, error);
+        return null;
+      });
     const after = conflict?.kind === "successor" ? conflict.job : undefined;
     try {
       await links.slurm().prepare(held, intent.exclude, after);
