@@ -1,6 +1,8 @@
 import type { ListedEvent, PastJobList } from "@ringrift/protocol";
 import type { JobHang } from "@ringrift/protocol/internal";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, onTestFinished } from "vitest";
+import type { Member } from "../harness/cluster/cluster.ts";
+import { unpackRelease } from "../harness/releases/released.ts";
 import {
   consent,
   graceSeconds,
@@ -153,5 +155,20 @@ describe.each(["22.05", "24.11"] as const)("Slurm %s", { timeout: 2 * patiently.
     expect(kills.map((kill) => kill.hasHappened())).toEqual([true, true, true, true]);
     expect(requeued()).toEqual([job]);
     console.log(await cluster.cli("audit"), await cluster.cli("job", job));
+
+    // After a rollback, 0.2.0 must read the records, and block further restarts while it follows.
+    const released = unpackRelease("d2f7883d");
+    onTestFinished(() => released.remove());
+    const [first] = cluster.servers as [Member];
+    await first.program.kill("SIGTERM");
+    await expect.poll(() => cluster.cli("automation", "resume"), patiently).toMatch(/restart/i);
+    first.programs = released.programs;
+    first.start({ RINGRIFT_RULES_FILE: undefined });
+    await cluster.get("events");
+    expect(await cluster.cli("audit")).toContain(`Release job ${job}`);
+    expect((await first.status()).faults.map(({ kind }) => kind)).not.toContain("decisions_unreadable");
+    const policy = async (): Promise<string> =>
+      (await fetch(`${cluster.servers[1]?.url}/v1/automation`)).text();
+    await expect.poll(policy, patiently).toContain("Restarting jobs requires all servers to be upgraded");
   });
 });

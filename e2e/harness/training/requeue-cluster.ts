@@ -27,6 +27,7 @@ const nodes = ["n1", "n2", "n3", "n4", "n5"];
 /** Real Slurm, servers with `requeue: act`, and 5 nodes. A node is a PID namespace with its own slurmd and agent. */
 export interface RequeueCluster {
   readonly slurm: Slurm;
+  readonly servers: readonly Member[];
   readonly owners: Sink;
   /** Submits two ranks of `resume.py`, with consent. */
   train(failure: string, ...options: string[]): Promise<string>;
@@ -146,6 +147,7 @@ exit 0
   );
   return {
     slurm,
+    servers,
     owners,
     train: (failure, ...options) =>
       sbatch("root", `srun ./python ${condaPrograms("pytorch2")}/python resume.py ${failure}`, [
