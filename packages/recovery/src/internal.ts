@@ -5,7 +5,7 @@ export { LeaderRepairs, type LeaderRepairsOptions } from "./repair/leader-repair
 export { planManualRepair } from "./repair/plan-manual-repair.ts";
 export { type Candidate, clusterObstacle, failureWindowSeconds } from "./requeue/decide-requeue.ts";
 export { describeCoverage, type JobFacts, type ObservedAttempt } from "./requeue/eligibility.ts";
-export { isRestart, stalledFaults } from "./requeue/intent-steps.ts";
+export { stalledFaults } from "./requeue/intent-steps.ts";
 export { LeaderRequeues } from "./requeue/leader-requeues.ts";
 export { OpenRequeues } from "./requeue/open-requeues.ts";
 export type { RequeueLinks } from "./requeue/requeue-links.ts";

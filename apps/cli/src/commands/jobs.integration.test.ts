@@ -131,7 +131,7 @@ it("drops the advice to resubmit a job that was requeued, and says if that is un
     ringrift([await serverWith(answers)], "job", "4700"),
     ringrift([hanging], "job", "4700", "--timeout", "1h"),
   ]);
-  expect(text.stdout).toMatch(/and was requeued.*Restarted: Requeued.*Attempt 2: not seen yet/s);
+  expect(text.stdout).toMatch(/and was requeued.*Decision: Requeued.*Attempt 2: not seen yet/s);
   expect(text.stdout + json.stdout).not.toContain("Resubmit");
   expect(JSON.parse(json.stdout)).toMatchObject({ attempts: [{ decision: { state: "released" } }] });
   expect(old.stdout).toContain("Resubmit it.");

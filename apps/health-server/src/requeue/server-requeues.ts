@@ -4,6 +4,7 @@ import type { StoredJob } from "@ringrift/overview/internal";
 import { errorText, type OpenFault, RingRiftError } from "@ringrift/protocol";
 import {
   type AuditRecord,
+  isRequeued,
   type RequeuePolicy,
   type RequeueRecord,
   SchedulerError,
@@ -11,7 +12,6 @@ import {
 } from "@ringrift/protocol/internal";
 import {
   type Candidate,
-  isRestart,
   type JobFacts,
   LeaderRequeues,
   type ObservedAttempt,
@@ -121,7 +121,7 @@ export class ServerRequeues {
     if (job.kind !== "slurm") return null;
     const isOwn = ({ startedAt, since }: Pick<RequeueRecord, "startedAt" | "since">): boolean =>
       since >= (job.startedAt ?? job.endedAt) && startedAt <= job.endedAt;
-    if (this.#records.of(job.id).some((record) => isOwn(record) && isRestart(record))) return "restarted";
+    if (this.#records.of(job.id).some((record) => isOwn(record) && isRequeued(record))) return "restarted";
     const isOpen =
       interruption !== undefined && this.#mode() !== "off" && !this.#term?.decisions.hasDeclined(job.id);
     return isOpen && this.#links.wallSeconds() - job.endedAt < decisionSeconds ? "undecided" : null;
@@ -198,7 +198,7 @@ export class ServerRequeues {
     const queued = await jobControl.read(job.id);
     if (queued === null) return null;
     const known = [
-      ...this.#records.of(job.id).filter(isRestart),
+      ...this.#records.of(job.id).filter(isRequeued),
       ...this.#links.intents().filter((intent) => intent.job.id === job.id && intent.stage !== "planned"),
     ];
     // Slurm can reuse a job ID.

@@ -44,7 +44,7 @@ export const requeueRecordSchema = interruptedAttempt
         "`not_covered`: a healthy job's consent has no effect. `held`, `stalled`: requeued, and not yet released. `released`: the restart is complete, and Slurm can start the job. `abandoned`: it was canceled, released or held by someone else after the requeue.",
       ),
     reason: z.string().describe("Identifies the obstacle, such as `truncates`. Empty if there is none."),
-    text: z.string().describe("The decision in full sentences, without the job's name or the cause."),
+    text: z.string().describe("The decision in words, without the job's name or the cause."),
     advice: z.array(z.object({ text: z.string(), command: z.string().nullable() })),
   })
   .meta({

@@ -66,7 +66,7 @@ it("splits the lost GPU-hours into work and time stuck, and adds the wait", () =
   expect(facts(attempts)).toMatchObject({
     Nodes: "gpu-9, gpu-10",
     "Time lost": "9 min of unsaved work and 6 min stuck (4 GPU-hours), then 30 s until the next attempt",
-    Restarted: "Requeued.",
+    Decision: "Requeued.",
   });
 });
 

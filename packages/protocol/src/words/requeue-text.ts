@@ -23,18 +23,6 @@ export const coverageTones: Readonly<Record<RequeueCoverage["state"], StateTone>
   unknown: "unknown",
 };
 
-export const decisionLabels: Readonly<Record<RequeueRecord["state"], string>> = {
-  not_covered: "Not covered",
-  scheduled: "Restart scheduled",
-  waiting: "Restart waiting",
-  advised: "Restart advised",
-  refused: "Restart refused",
-  held: "Restart in progress",
-  stalled: "Restart stalled",
-  released: "Restarted",
-  abandoned: "Restart abandoned",
-};
-
 /** Whether Slurm has accepted our requeue. */
 export function isRequeued(record: RequeueRecord | null | undefined): boolean {
   return ["held", "stalled", "released", "abandoned"].includes(record?.state ?? "");

@@ -7,7 +7,7 @@ import type { TimelineAttempt } from "./attempt-timeline.ts";
 import { durationText } from "./duration.ts";
 import { lostTimeText } from "./lost-time.ts";
 import { naturalOrder } from "./natural-order.ts";
-import { decisionLabels, isRequeued } from "./requeue-text.ts";
+import { isRequeued } from "./requeue-text.ts";
 import type { StateTone } from "./state-text.ts";
 
 const maxNamedNodes = 8;
@@ -92,7 +92,7 @@ function factsOf(attempt: TimelineAttempt, now: number): TimelineEntry["facts"] 
     ["Progress", progress.filter(Boolean).join(", ")],
     lost ? ["Cause", `${cause || "unknown"}${verdict ? ` (verdict: ${verdict})` : ""}`] : ["Outcome", cause],
     [state === "stuck" ? "Time at risk" : "Time lost", lost ? lostTimeText(lost) : ""],
-    decision ? [decisionLabels[decision.state], decisionText(decision, now)] : ["", ""],
+    decision ? ["Decision", decisionText(decision, now)] : ["", ""],
   ];
   return facts.filter(([, text]) => text !== "");
 }

@@ -115,15 +115,15 @@ function decideTime({ kind, obstacle }: Candidate, facts: DecisionFacts): Decisi
   return {
     state: "scheduled",
     reason: "",
-    text: `It will be restarted unless it resumes within ${durationText(graceSeconds < 60 ? Math.round(graceSeconds) : 60 * Math.round(graceSeconds / 60))}.`,
+    text: `Will be restarted unless it resumes within ${durationText(graceSeconds < 60 ? Math.round(graceSeconds) : 60 * Math.round(graceSeconds / 60))}.`,
     advice: [withdrawalAdvice(queued)],
   };
 }
 
 const openings = {
-  not_covered: "It cannot be restarted automatically",
-  refused: "It was not restarted",
-  waiting: "Its restart is postponed",
+  not_covered: "Cannot be restarted automatically",
+  refused: "Not restarted",
+  waiting: "Restart postponed",
 } as const;
 
 export function notice(state: keyof typeof openings, obstacle: Obstacle): Notice {
@@ -134,6 +134,6 @@ export function notice(state: keyof typeof openings, obstacle: Obstacle): Notice
 export const advisedNotice: Notice = {
   state: "advised",
   reason: "",
-  text: "It would have been restarted, but this cluster only advises restarts.",
+  text: "Would have been restarted, but this cluster only advises restarts.",
   advice: [],
 };

@@ -17,10 +17,6 @@ export function isOpen({ stage }: RequeueIntent): boolean {
   return stage === "planned" || stage === "held";
 }
 
-export function isRestart({ state }: RequeueRecord): boolean {
-  return ["held", "stalled", "released", "abandoned"].includes(state);
-}
-
 /** What follows from the job's state for an open intent. No step repeats the requeue, which would kill the next attempt. */
 export function nextStep(intent: RequeueIntent, found: QueuedJob | null): IntentStep {
   const job = found?.uid === intent.uid ? found : null;
@@ -48,15 +44,15 @@ export function intentRecord(intent: RequeueIntent, now: number): RequeueRecord 
   const state = isStalled(intent, now) ? "stalled" : stage;
   const exclusion = keepsNode ? `, but ${exclude} could not be excluded` : `, excluding ${exclude}`;
   const ending = {
-    held: ", and is held until its processes have exited",
-    stalled: ", but is still held after 5 minutes. It is released as soon as Slurm allows it",
+    held: ", and held until its processes have exited",
+    stalled: ", but still held after 5 minutes. It is released as soon as Slurm allows it",
     released: exclude === null ? "" : exclusion,
-    abandoned: ", and was then canceled or changed in Slurm",
+    abandoned: ", and then canceled or changed in Slurm",
   }[state];
   const copy = intent.after
     ? ` It waits for job ${intent.after}, a copy that was submitted meanwhile. Cancel one of them.`
     : "";
-  const text = `It was requeued (restart ${intent.number} of ${intent.limit})${ending}.${copy}`;
+  const text = `Requeued (restart ${intent.number} of ${intent.limit})${ending}.${copy}`;
   const excluded = keepsNode ? null : exclude;
   return {
     job,

@@ -1,5 +1,5 @@
 import { RingRiftError } from "@ringrift/protocol";
-import type { RequeueIntent, RequeueRecord } from "@ringrift/protocol/internal";
+import { isRequeued, type RequeueIntent, type RequeueRecord } from "@ringrift/protocol/internal";
 import { allowedRestarts } from "./consent.ts";
 import {
   advisedNotice,
@@ -13,7 +13,7 @@ import {
   notice,
 } from "./decide-requeue.ts";
 import { type JobFacts, usedRestarts } from "./eligibility.ts";
-import { isOpen, isRestart } from "./intent-steps.ts";
+import { isOpen } from "./intent-steps.ts";
 import type { Obstacle } from "./obstacles.ts";
 import { auditSummary, isRejected } from "./open-requeues.ts";
 import type { RequeueLinks } from "./requeue-links.ts";
@@ -80,7 +80,7 @@ export class LeaderRequeues {
   #isHandled({ job, startedAt, endedAt = Number.POSITIVE_INFINITY }: Candidate): boolean {
     const links = this.#links;
     const isSettled = (record: RequeueRecord): boolean =>
-      isRestart(record) ||
+      isRequeued(record) ||
       (record.at >= endedAt && (record.state === "refused" || record.state === "advised"));
     return (
       links

@@ -1,8 +1,8 @@
 import { jobText, RingRiftError } from "@ringrift/protocol";
-import type { RequeueIntent } from "@ringrift/protocol/internal";
+import { isRequeued, type RequeueIntent } from "@ringrift/protocol/internal";
 import type { QueuedJob } from "@ringrift/scheduler/internal";
 import { clusterLimit } from "./decide-requeue.ts";
-import { intentRecord, isOpen, isRestart, nextStep } from "./intent-steps.ts";
+import { intentRecord, isOpen, nextStep } from "./intent-steps.ts";
 import type { RequeueLinks } from "./requeue-links.ts";
 
 /** A request that timed out, or that a dead leader sent, has arrived once Slurm has been responding for this long. */
@@ -57,7 +57,7 @@ export class OpenRequeues {
         .find((each) => each.attempt === intent.attempt && each.since === intent.since);
       if (last?.state !== record.state) {
         links.assertLeader();
-        if (last === undefined || !isRestart(last)) links.audit(auditSummary(intent), "succeeded");
+        if (last === undefined || !isRequeued(last)) links.audit(auditSummary(intent), "succeeded");
         if (record.state === "released")
           links.audit(
             `Release ${jobText(intent.job)}${record.exclude ? `, excluding ${record.exclude}` : ""}`,
