@@ -56,8 +56,8 @@ export function createCheckedOwners(options: ProcessOwnersOptions): ProcessOwner
     const fd = descriptors
       .descriptorsOf(pid)
       .find((each) => descriptors.targetOf(pid, each).endsWith("/slurm_script"));
-    // A shell that has executed another program has also reordered the environment.
-    if (fd === undefined && script.name !== "slurm_script") return true;
+    // A shell that has executed another program has reordered the environment, and closed the script.
+    if (fd === undefined && script.name !== "slurm_script") return false;
     const file = fd === undefined ? null : await holdFile(`${procRoot}/${pid}/fd/${fd}`);
     if (file === null) return undefined;
     const part = await readFile(file, wholeScript).finally(file.close);

@@ -39,6 +39,8 @@ export function jobObstacles(attempt: ObservedAttempt, facts: JobFacts): readonl
   const allocated = new Set(queued.nodes);
   const isVerified =
     attempt.uid === queued.uid && attempt.nodes.every((id) => allocated.has(names.get(id) ?? ""));
+  // Only the agent on the node of the batch script sees the mode of sbatch.
+  const appends = attempt.appends && attempt.nodes.some((id) => names.get(id) === queued.nodes[0]);
   if (!queued.isBatch) return [{ reason: "interactive" }];
   if (queued.target === null) return [{ reason: "heterogeneous" }];
   const found: readonly (Obstacle | false)[] = [
@@ -46,7 +48,7 @@ export function jobObstacles(attempt: ObservedAttempt, facts: JobFacts): readonl
     limit === null && { reason: "invalid_consent" },
     !queued.isRequeueable && { reason: "no_requeue" },
     !isVerified && { reason: "unverified" },
-    isVerified && !attempt.appends && { reason: "truncates" },
+    isVerified && !appends && { reason: "truncates" },
     usedRestarts(facts) >= (limit || Number.POSITIVE_INFINITY) && {
       reason: "job_limit",
       detail: String(limit),

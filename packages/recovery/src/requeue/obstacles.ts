@@ -17,7 +17,7 @@ const explanations = {
   ],
   truncates: [
     "the next attempt could overwrite its output",
-    "Submit it with `#SBATCH --open-mode=append`, and redirect output only with `>>` or `tee -a`.",
+    "Submit it with `#SBATCH --open-mode=append`. In the script, redirect output only with `>>` or `tee -a`, and avoid `exec`.",
   ],
   job_limit: ["it has reached its restart limit of %"],
   no_checkpoint: ["it was restarted twice without saving a newer checkpoint"],
