@@ -42,6 +42,8 @@ export function addRequeueRoute(
     const now = links.nowSeconds();
     const attempt = runningAttempt(job, links.wallSeconds() - now);
     const { id } = job.owner;
+    // The read may be from before a requeue.
+    if ((reads.get(id)?.at ?? now) < Math.min(now - 2, job.run.startedAt ?? 0)) reads.delete(id);
     for (const [key, { at }] of reads) if (now - at >= queryLimit.seconds) reads.delete(key);
     if (!reads.has(id) && reads.size >= queryLimit.jobs) return unknown("Too many jobs are being queried.");
     if (!reads.has(id)) reads.set(id, { at: now, facts: links.readJob(attempt) });
