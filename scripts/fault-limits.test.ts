@@ -58,6 +58,7 @@ import { leastFabricCards } from "../packages/probes-host/src/parts/card-lacks.t
 import { linksEverySeconds } from "../packages/probes-host/src/parts/parts-probe.ts";
 import { silentSeconds } from "../packages/probes-host/src/storage/network-mounts.ts";
 import { leastSeconds } from "../packages/protocol/src/health/rank-patience.ts";
+import { stallSeconds } from "../packages/recovery/src/requeue/intent-steps.ts";
 
 const [minute, hour, day] = [60, 3600, 86_400];
 const numberWords: Readonly<Record<string, number>> = { a: 1, an: 1, three: 3, four: 4, five: 5, ten: 10 };
@@ -158,6 +159,7 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
   stage_failing: [HealthThresholds.CIRCUIT_OPEN_FAILURES],
   job_stuck: [leastSeconds.inLoop, leastSeconds.outside],
   job_crash_loop: [crashLoopRestarts, productiveSeconds],
+  requeue_stalled: [stallSeconds],
   job_slow: [
     slowRatio.from - 1,
     recentWindows * HealthThresholds.JOB_SPEED_WINDOW_SECONDS,

@@ -3,7 +3,7 @@ import { createFault, jobText, type OpenFault } from "@ringrift/protocol";
 import { type RequeueIntent, type RequeueRecord, shellWord } from "@ringrift/protocol/internal";
 import type { QueuedJob } from "@ringrift/scheduler/internal";
 
-const stallSeconds = 300;
+export const stallSeconds = 300;
 
 /** `unchanged`: the requeue has not arrived, but still can. `superseded`: Slurm or another user changed the job first. */
 type IntentStep =
