@@ -10,7 +10,7 @@ export interface TestFile {
 }
 
 /** With this many shards, each fits the time budget. */
-export const shardCount = 12;
+export const shardCount = 14;
 /** The first shard also contains the default run. */
 const defaultRunSeconds = 1200;
 const unmeasuredSeconds = 180;

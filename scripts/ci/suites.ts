@@ -316,7 +316,7 @@ export const suites: readonly Suite[] = [
   {
     name: "requeue",
     tier: "full",
-    include: platform("requeue"),
+    include: platform("requeue-*"),
     needs: ["root", "munged", "slurmctld", "slurmd", "patchelf", "Slurm 24.11", "PyTorch 2"],
     isExclusive: true,
   },

@@ -1,22 +1,13 @@
 import type { ListedEvent, PastJobList } from "@ringrift/protocol";
 import type { JobHang } from "@ringrift/protocol/internal";
-import { afterEach, describe, expect, it, onTestFinished } from "vitest";
-import type { Member } from "../harness/cluster/cluster.ts";
-import { unpackRelease } from "../harness/releases/released.ts";
-import {
-  consent,
-  graceSeconds,
-  type RequeueCluster,
-  startRequeueCluster,
-} from "../harness/training/requeue-cluster.ts";
+import { afterEach, expect, it, onTestFinished, vi } from "vitest";
+import type { Member } from "../cluster/cluster.ts";
+import { unpackRelease } from "../releases/released.ts";
+import type { SlurmVersion } from "../services/slurm-installation.ts";
+import { consent, graceSeconds, type RequeueCluster, startRequeueCluster } from "./requeue-cluster.ts";
 
 let cluster: RequeueCluster;
 const patiently = { interval: 3000, timeout: (300 + 3 * graceSeconds) * 1000 };
-
-afterEach(async ({ task }) => {
-  if (task.result?.state === "fail") console.log(await cluster.describe());
-  await cluster.stop();
-});
 
 const decisions = async (job: string): Promise<string> =>
   (await cluster.records(job)).map(({ state, reason }) => `${state} ${reason}`.trim()).join(", ");
@@ -51,7 +42,14 @@ async function expectResumed(job: string, cause: RegExp): Promise<number> {
   return Number(await cluster.field(job, "StartTime"));
 }
 
-describe.each(["22.05", "24.11"] as const)("Slurm %s", { timeout: 2 * patiently.timeout }, (version) => {
+/** Defines the tests of automatic job restarts for one version of Slurm. */
+export function testRequeue(version: SlurmVersion): void {
+  vi.setConfig({ testTimeout: 2 * patiently.timeout });
+  afterEach(async ({ task }) => {
+    if (task.result?.state === "fail") console.log(await cluster.describe());
+    await cluster.stop();
+  });
+
   it("restarts 5 hung PyTorch jobs within 30 s of the grace period", async () => {
     cluster = await startRequeueCluster(version);
     const jobs = await trainFive("hang");
@@ -171,4 +169,4 @@ describe.each(["22.05", "24.11"] as const)("Slurm %s", { timeout: 2 * patiently.
       (await fetch(`${cluster.servers[1]?.url}/v1/automation`)).text();
     await expect.poll(policy, patiently).toContain("Restarting jobs requires all servers to be upgraded");
   });
-});
+}
