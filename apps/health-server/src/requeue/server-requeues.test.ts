@@ -56,6 +56,19 @@ describe("a hung job", () => {
       ({ server }) => Object.assign(server, { isUpgraded: false }),
       "waiting unavailable",
     ],
+    [
+      "its diagnosis is not saved",
+      ({ server }) => Object.assign(server.overview.events, { query: async () => [] }),
+      "waiting unsaved",
+    ],
+    [
+      "a lost history may hide 3 restarts",
+      (scene) => {
+        scene.change({ restarts: 3 });
+        scene.server.overview.events.coverage.incomplete = () => "The database was lost.";
+      },
+      "refused job_limit",
+    ],
     ["it has no consent", job({ comment: "Requeue=1" }), ""],
     ["its consent is malformed", job({ comment: "ringrift:requeue=no" }), "refused invalid_consent"],
     ["it is interactive", job({ isBatch: false }), "refused interactive"],
@@ -182,6 +195,18 @@ describe("a hung job", () => {
     await scene.pass(60);
     expect(scene.commands).toEqual(commands);
   });
+
+  it("is left alone if it then fails from running out of memory", async () => {
+    const scene = await RequeueScene.create();
+    await scene.pass(120);
+    scene.fail({
+      faults: [],
+      scheduler: { state: "failed" },
+      logs: [[{ rule: "host_oom", line: 1, rank: 0 }]],
+    });
+    await scene.pass(60);
+    expect(scene.commands).toEqual([]);
+  });
 });
 
 describe("a failed job", () => {
@@ -194,6 +219,11 @@ describe("a failed job", () => {
   it.each<[string, Change, string]>([
     ["it was canceled or completed", job({ state: "ended" }), ""],
     ["its script is still running", job({ state: "running" }), ""],
+    [
+      "its script has launched the ranks again",
+      (scene) => set({ run: { startedAt: now() + 1 }, stuckAt: now() + 999 })(scene),
+      "",
+    ],
     ["it requires the node", job({ requiredNodes: ["gpu-1"] }), "refused required_node"],
     ["it has a dependent", set({ conflict: { kind: "dependent", job: "8" } }), "refused dependent"],
     ["it failed too long ago", (scene) => scene.change({ endedAt: now() - 121 }), "refused too_late"],
@@ -215,6 +245,30 @@ describe("a failed job", () => {
       await scene.pass(30, 10);
     }
     expect(scene.commands).toEqual([...restartElsewhere, "hold", "exclude gpu-2", "release"]);
+  });
+
+  it("is left alone if its loss was NaN", async () => {
+    const scene = await failedScene({ loss: "NaN" });
+    await scene.pass(60);
+    expect(scene.commands).toEqual([]);
+  });
+
+  it("is not requeued on the basis of a slow read", async () => {
+    const scene = await failedScene();
+    scene.slurm.read = () => new Promise((resolve) => setTimeout(resolve, 8000, scene.queued));
+    await scene.pass(40, 4);
+    expect([await scene.decisions(), scene.commands]).toEqual(["waiting slow_scheduler", []]);
+  });
+
+  it("is requeued once if the request takes effect after its timeout", async () => {
+    const scene = await failedScene();
+    const hold = scene.slurm.requeueHeld;
+    scene.slurm.requeueHeld = async (queued) => {
+      setTimeout(hold, 18_000, queued);
+      throw new Error("timed out");
+    };
+    await scene.pass(48, 4);
+    expect(scene.commands).toEqual(restartElsewhere);
   });
 
   it("is left alone if only its log blames the node", async () => {
