@@ -19,8 +19,8 @@ import { type Slurm, startSlurm } from "../services/slurm.ts";
 import type { SlurmVersion } from "../services/slurm-installation.ts";
 import { startDriver } from "./simulated-driver.ts";
 
-/** Set it to 300 to test the real grace period. */
-export const graceSeconds: number = Number(process.env.HASTY_GRACE_SECONDS ?? 40);
+/** Change it to 300 to test the real grace period. */
+export const graceSeconds = 40;
 export const consent: readonly string[] = ["--requeue", "--open-mode=append", "--comment=ringrift:requeue=3"];
 const nodes = ["n1", "n2", "n3", "n4", "n5"];
 
