@@ -130,7 +130,8 @@ it("enforces the role of every server route, for tokens and sessions", async () 
 it("enforces the role of every agent route for remote clients", async () => {
   const [{ url }] = cluster.agents as [Member];
   const all = (await routes()).filter(
-    ({ request, isAgentOnly }) => isAgentOnly || /status|metrics|gate|GET .*\/jobs/.test(request),
+    ({ request, isAgentOnly }) =>
+      isAgentOnly || /status|metrics|gate|GET .*\/jobs(?!.*requeue)/.test(request),
   );
   for (const [has, token] of Object.entries({
     public: "wrong",

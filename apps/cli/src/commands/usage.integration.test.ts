@@ -13,8 +13,8 @@ const responses: Readonly<Record<string, object>> = {
   "/v1/usage?job=slurm%3A1": idleJobUsage,
   "/v1/usage?job=7": { ...idleJobUsage, array: sweepArray },
   "/v1/usage?job=7&limit=1000": { ...idleJobUsage, total: null, array: sweepArray },
-  "/v1/past-jobs?job=7": { ...noJobs, array: sweepArray },
-  "/v1/past-jobs?job=slurm%3A7&limit=1": noJobs,
+  "/v1/past-jobs?job=7&limit=50": { ...noJobs, array: sweepArray },
+  "/v1/past-jobs?job=slurm%3A7&limit=50": noJobs,
   "/v1/jobs": {
     schema: jobListSchemaName,
     jobs: [{ ...job, gpus: 8, memoryBytes: null, nodes: [], progress: null }],
