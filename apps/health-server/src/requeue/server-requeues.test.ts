@@ -1,6 +1,6 @@
 import { createFault } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { now } from "../../sim/index.ts";
 import { RequeueScene } from "./server-requeues.test.kit.ts";
 
@@ -196,6 +196,20 @@ describe("a hung job", () => {
     expect(scene.commands).toEqual(commands);
   });
 
+  it("costs one download of the queue in advise mode, however long it hangs", async () => {
+    const scene = await RequeueScene.create("advise");
+    const downloads = vi.spyOn(scene.slurm, "conflict");
+    await scene.pass(800, 40);
+    expect([await scene.decisions(), downloads.mock.calls.length]).toEqual(["advised", 1]);
+  });
+
+  it("is not reported as postponed in advise mode if its diagnosis is not saved", async () => {
+    const scene = await RequeueScene.create("advise");
+    Object.assign(scene.server.overview.events, { query: async () => [] });
+    await scene.pass(480, 40);
+    expect(await scene.decisions()).toBe("advised");
+  });
+
   it("is left alone if it then fails from running out of memory", async () => {
     const scene = await RequeueScene.create();
     await scene.pass(120);
@@ -255,9 +269,21 @@ describe("a failed job", () => {
 
   it("is not requeued on the basis of a slow read", async () => {
     const scene = await failedScene();
-    scene.slurm.read = () => new Promise((resolve) => setTimeout(resolve, 8000, scene.queued));
+    scene.slurm.read = async () => {
+      if (scene.server.overview.operatorDecisions().requeues?.length)
+        await new Promise((resolve) => setTimeout(resolve, 8000));
+      return scene.queued;
+    };
     await scene.pass(40, 4);
     expect([await scene.decisions(), scene.commands]).toEqual(["waiting slow_scheduler", []]);
+  });
+
+  it("causes no download of the queue while Slurm is slow", async () => {
+    const scene = await failedScene();
+    const downloads = vi.spyOn(scene.slurm, "conflict");
+    scene.slurm.read = () => new Promise((resolve) => setTimeout(resolve, 8000, scene.queued));
+    await scene.pass(40, 4);
+    expect([await scene.decisions(), downloads.mock.calls]).toEqual(["waiting slow_scheduler", []]);
   });
 
   it("is requeued once if the request takes effect after its timeout", async () => {

@@ -93,6 +93,7 @@ export class LeaderRequeues {
   async #examine(before: WatchedJob): Promise<WatchedJob> {
     const links = this.#links;
     const { candidate } = before;
+    const readAt = links.nowSeconds();
     const facts = await links.readJob(candidate);
     if (facts === null) return withDecision(before, "ignore", links.graceSeconds, links.nowSeconds());
     let watched = isActive(facts.queued) ? { ...before, activeAt: links.wallSeconds() } : before;
@@ -101,7 +102,7 @@ export class LeaderRequeues {
     if (isNew && isPending({ decision: this.#decide(watched, facts) }))
       watched = { ...watched, steadySince: links.nowSeconds() };
     const first = this.#decide(watched, facts);
-    const decision = first === "restart" ? await this.#restart(watched, facts) : first;
+    const decision = first === "restart" ? await this.#restart(watched, facts, readAt) : first;
     if (typeof decision === "object") this.#record(candidate, facts, decision);
     return withDecision(watched, decision, links.graceSeconds, links.nowSeconds());
   }
@@ -129,19 +130,24 @@ export class LeaderRequeues {
     );
   }
 
-  async #restart(watched: WatchedJob, facts: JobFacts): Promise<Decision> {
+  async #restart(watched: WatchedJob, facts: JobFacts, readAt: number): Promise<Decision> {
     const links = this.#links;
     const { candidate } = watched;
     const { queued } = facts;
+    const { mode } = links.policy();
     const attempt = this.#describe(candidate, facts);
-    if (!(await links.isDiagnosisSaved(candidate))) return notice("waiting", { reason: "unsaved" });
+    // These checks come first, because the search for a conflict downloads the whole queue.
+    if (mode === "act") {
+      if (links.nowSeconds() - readAt > freshSeconds) return notice("waiting", { reason: "slow_scheduler" });
+      if (!(await links.isDiagnosisSaved(candidate))) return notice("waiting", { reason: "unsaved" });
+    } else if (this.#lastRecord(candidate, facts)?.state === "advised") return advisedNotice;
     const conflict = await links.slurm().conflict(queued, attempt.exclude, candidate.since);
     if (conflict !== null)
       return notice("refused", {
         reason: conflict.kind,
         detail: "job" in conflict ? conflict.job : (attempt.exclude ?? ""),
       });
-    if (links.policy().mode !== "act") return advisedNotice;
+    if (mode !== "act") return advisedNotice;
     const intent: RequeueIntent = {
       ...attempt,
       at: links.wallSeconds(),
