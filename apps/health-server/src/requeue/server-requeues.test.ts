@@ -30,6 +30,7 @@ const secondRank =
   };
 const mountDown = { ...createFault("network_mount_down", "server:nfs", "NFS is down"), ageSeconds: 10 };
 const rejected = new SchedulerError("Access denied.", { code: "JOB_CHANGE_REJECTED" });
+const unrecognized = new SchedulerError("Unspecified error.", { code: "SCHEDULER_FAILED" });
 const plainRestart = ["hold", "exclude null", "release"];
 const restartElsewhere = ["hold", "exclude gpu-1", "release"];
 
@@ -358,14 +359,36 @@ describe("a failed job", () => {
     expect(scene.commands).toEqual(restartElsewhere);
   });
 
-  it("is released if Slurm rejects the exclusion, and the record says so", async () => {
+  it.each([rejected, unrecognized])("is released if the exclusion fails with %s", async (error) => {
     const scene = await failedScene();
-    scene.slurm.prepare = () => Promise.reject(rejected);
-    await scene.pass(60);
+    scene.slurm.prepare = () => Promise.reject(error);
+    await scene.pass(60, 4);
     expect(scene.commands).toEqual(["hold", "release"]);
     expect((await scene.page()).records).toMatchObject([
       { exclude: null, text: expect.stringContaining("gpu-1 could not be excluded") },
     ]);
+  });
+
+  it("avoids the faulty node in spite of a transient error after a long wait", async () => {
+    const scene = await failedScene();
+    await scene.pass(20);
+    scene.change({ state: "completing" });
+    await scene.pass(120);
+    vi.spyOn(scene.slurm, "prepare").mockRejectedValueOnce(unrecognized);
+    scene.change({ state: "held" });
+    await scene.pass(60);
+    expect(scene.commands).toEqual(restartElsewhere);
+  });
+
+  it("backs off while its release fails, and is released once that works", async () => {
+    const scene = await failedScene();
+    const downloads = vi.spyOn(scene.slurm, "conflict");
+    const release = vi.spyOn(scene.slurm, "release").mockRejectedValue(unrecognized);
+    await scene.pass(400, 10);
+    expect(downloads.mock.calls.length).toBeLessThan(12);
+    release.mockRestore();
+    await scene.pass(140);
+    expect(await scene.decisions()).toBe("released");
   });
 });
 

@@ -11,6 +11,19 @@ const inFlightSeconds = 20;
 const maxReadSeconds = 30;
 /** A job is read at every tick at first, and then at this interval. */
 const slowPoll = { afterSeconds: 90, seconds: 10 } as const;
+/** The try after this many failures releases the job even if its preparation fails again. */
+const maxPrepareFailures = 3;
+/** Each try downloads the whole queue. */
+const maxBackoffSeconds = 120;
+
+/** One leader's progress with an open intent. Times are monotonic. */
+interface Poll {
+  at?: number;
+  unchangedSince?: number | undefined;
+  /** Tries to release the job that failed although Slurm had just responded to a read. */
+  failures: number;
+  retryAt?: number;
+}
 
 export function isRejected(error: unknown): error is RingRiftError {
   return error instanceof RingRiftError && error.code === "JOB_CHANGE_REJECTED";
@@ -23,7 +36,7 @@ export function auditSummary({ job, cause }: RequeueIntent): string {
 /** Finishes the restarts that this or an earlier leader began, regardless of the policy and the pause. */
 export class OpenRequeues {
   readonly #links: RequeueLinks;
-  #polls = new Map<string, { at?: number; unchangedSince?: number | undefined }>();
+  #polls = new Map<string, Poll>();
 
   constructor(links: RequeueLinks) {
     this.#links = links;
@@ -35,12 +48,13 @@ export class OpenRequeues {
     this.#polls = new Map();
     for (const intent of links.intents().filter(isOpen)) {
       const key = `${intent.job.id} ${intent.at}`;
-      const poll = before.get(key) ?? {};
+      const poll = before.get(key) ?? { failures: 0 };
       this.#polls.set(key, poll);
       const isSlow = links.wallSeconds() - intent.at > slowPoll.afterSeconds;
       if (isSlow && links.nowSeconds() - (poll.at ?? Number.NEGATIVE_INFINITY) < slowPoll.seconds) continue;
+      if (poll.retryAt !== undefined && links.nowSeconds() < poll.retryAt) continue;
       poll.at = links.nowSeconds();
-      poll.unchangedSince = await this.#step(intent, poll.unchangedSince).catch(
+      poll.unchangedSince = await this.#step(intent, poll).catch(
         (error: unknown) => void links.onError(intent.job.id, error),
       );
     }
@@ -70,8 +84,9 @@ export class OpenRequeues {
   }
 
   /** @returns Since when a planned job has been unchanged. */
-  async #step(intent: RequeueIntent, unchangedSince: number | undefined): Promise<number | undefined> {
+  async #step(intent: RequeueIntent, poll: Poll): Promise<number | undefined> {
     const links = this.#links;
+    const { unchangedSince } = poll;
     const readAt = links.nowSeconds();
     const job = await links.slurm().read(intent.job.id);
     const step = nextStep(intent, job);
@@ -81,15 +96,22 @@ export class OpenRequeues {
     if (step === "unchanged" || step === "superseded") {
       await links.propose("end_requeue", intent);
       links.audit(auditSummary(intent), step === "unchanged" ? "failed" : "unknown");
-    } else if (step === "release") await this.#release(intent, job as QueuedJob);
-    else if (step !== "wait") await this.#setStage(intent, step, job);
+    } else if (step === "release") {
+      await this.#release(intent, job as QueuedJob, poll.failures >= maxPrepareFailures).catch(
+        (error: unknown) => {
+          poll.failures += 1;
+          poll.retryAt = links.nowSeconds() + Math.min(maxBackoffSeconds, 2 ** poll.failures);
+          throw error;
+        },
+      );
+    } else if (step !== "wait") await this.#setStage(intent, step, job);
     return undefined;
   }
 
-  async #release(intent: RequeueIntent, held: QueuedJob): Promise<void> {
+  async #release(intent: RequeueIntent, held: QueuedJob, isLastResort: boolean): Promise<void> {
     const links = this.#links;
     const slurm = links.slurm();
-    const after = await this.#prepare(intent, held);
+    const after = await this.#prepare(intent, held, isLastResort);
     const readAt = links.nowSeconds();
     const job = await slurm.read(held.id);
     if (links.nowSeconds() - readAt > maxReadSeconds) return;
@@ -100,14 +122,14 @@ export class OpenRequeues {
   }
 
   /** A script can resubmit itself on SIGTERM, and two jobs must not write one checkpoint. @returns That copy. */
-  async #prepare(intent: RequeueIntent, held: QueuedJob): Promise<string | undefined> {
+  async #prepare(intent: RequeueIntent, held: QueuedJob, isLastResort: boolean): Promise<string | undefined> {
     const links = this.#links;
     const conflict = await links
       .slurm()
       .conflict(held, null, intent.at)
       .catch((error: unknown) => {
         // A queue that is too large to download must not keep the job held.
-        if (links.wallSeconds() - intent.at < slowPoll.afterSeconds) throw error;
+        if (!isLastResort) throw error;
         links.onError(held.id, error);
         return null;
       });
@@ -117,7 +139,7 @@ export class OpenRequeues {
       return after;
     } catch (error) {
       // A job that may return to the faulty node is better than one that never starts.
-      if (!isRejected(error)) throw error;
+      if (!isRejected(error) && !isLastResort) throw error;
       links.onError(held.id, error);
       return undefined;
     }
