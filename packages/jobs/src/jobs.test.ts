@@ -235,4 +235,13 @@ describe("a job has one state", () => {
     ];
     expect(composeJobs(nodes, now).jobs).toMatchObject([{ startedAt: now - 10, nodes: [{ node: "b" }] }]);
   });
+
+  it("shows only the last attempt if two have ended with a fault", () => {
+    const nodes = [
+      node({ id: "a", jobs: [], endedJobs: [ended()] }),
+      node({ id: "b", jobs: [], endedJobs: [ended({ startedAt: now - 30, endedAt: now - 5 })] }),
+      node({ id: "c", jobs: [], endedJobs: [ended({ startedAt: now - 29, endedAt: now - 9 })] }),
+    ];
+    expect(composeJobs(nodes, now).jobs).toMatchObject([{ startedAt: now - 30, gpus: 16 }]);
+  });
 });

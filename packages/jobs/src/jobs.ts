@@ -179,9 +179,14 @@ function partsOn(
 
 /** Without the ends of earlier attempts, where the job has been restarted on other nodes. */
 function ofLastAttempt(parts: readonly Part[], aheadSeconds: number): readonly Part[] {
-  const starts = parts.filter(({ on }) => on.endedAt === null).map(({ startedAt }) => startedAt ?? -Infinity);
-  const startedAt = starts.length === 0 ? -Infinity : Math.min(...starts) + aheadSeconds;
-  return parts.filter(({ on }) => (on.endedAt ?? Infinity) >= startedAt);
+  const endOf = ({ on }: Part): number => on.endedAt ?? Infinity;
+  // The parts that are still running, or else those that ended last.
+  const lastEnd = Math.max(...parts.map(endOf));
+  const starts = parts
+    .filter((part) => endOf(part) === lastEnd)
+    .map(({ startedAt }) => startedAt ?? -Infinity);
+  const startedAt = Math.min(lastEnd, Math.min(...starts) + aheadSeconds);
+  return parts.filter((part) => endOf(part) >= startedAt);
 }
 
 function exits(parts: readonly Part[], job: RunningJob | undefined): Pick<JobRow, "failed" | "exitedRanks"> {

@@ -137,6 +137,22 @@ describe("the job of a node that goes down", () => {
   });
 });
 
+describe("a job that ended with a node fault", () => {
+  const fault = { kind: "gpu_lost", subject: "gpu:0", severity: "critical", summary: "GPU lost" } as const;
+
+  it("is no longer listed as failed once its next attempt has ended on another node", async () => {
+    end(-3600, 0);
+    const ended = { ...job, startedAt: start - 3600, endedAt: start, gpus: 8, failed: true, fault };
+    host.report("a", { sentAt: start, endedJobs: [ended] });
+    await tick(5, 10);
+    expect(host.overview.job("4711")?.headline.title).toBe("Failed");
+    const data = jobOutcome("b", start + 90, { startedAt: start + 30, failed: false, first: null });
+    host.overview.events.record({ name: "JOB_OUTCOME", data }, start + 90, null);
+    await tick(95, 100);
+    expect([host.overview.jobs().jobs, host.overview.job("4711")]).toEqual([[], null]);
+  });
+});
+
 describe("a crash loop", () => {
   const isFaulty = (): boolean =>
     host.overview.decided()?.faults.some(({ kind }) => kind === "job_crash_loop") === true;

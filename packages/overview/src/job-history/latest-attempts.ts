@@ -60,14 +60,19 @@ export class LatestAttempts {
     return [...this.#loops.values()].slice(0, maxCrashLoops).map((last) => crashLoopFault(last, wallSeconds));
   }
 
-  /** Adds what the job's records say: its restarts, its checkpoint, and why it failed. */
-  addTo(row: JobRow): JobRow {
+  /**
+   * Adds what the job's records say: its restarts, its checkpoint, and why it failed.
+   *
+   * @returns Null if the row describes an earlier attempt, whose node still reports its end.
+   */
+  addTo(row: JobRow): JobRow | null {
     const nodes = row.nodes.map(({ node }) => node);
     const key = jobKey(row, nodes[0] ?? "");
     const attempts = this.#entries.get(key)?.attempts ?? [];
     if (attempts.length === 0) return row;
     const { startedAt, endedAt, progress } = row;
     if (endedAt !== null) {
+      if (attempts.some(({ job }) => job.restarts && (job.startedAt ?? 0) > endedAt)) return null;
       const own = attempts.findLast(
         ({ job }) => (job.startedAt ?? 0) < endedAt - 1 && endedAt <= job.endedAt + intervalSeconds,
       )?.job;

@@ -216,7 +216,7 @@ export class KnownCluster {
     running: ReadonlyMap<string, RunningJob> = this.runningJobs(nodes),
   ): JobList {
     const list = composeJobs(nodes, this.nowSeconds(), this.wallSeconds(), running);
-    return { ...list, jobs: list.jobs.map((row) => this.latestAttempts.addTo(row)) };
+    return { ...list, jobs: list.jobs.flatMap((row) => this.latestAttempts.addTo(row) ?? []) };
   }
 
   gate(mesh?: MeshStatus): CurrentGate {
