@@ -79,5 +79,16 @@ test.each<[string, number, Step, number]>([
   expectRestarts([step], { requeues: count, starts: count }, seconds),
 );
 
+test("a requeued job is not reported as ended during a slow epilog", async () => {
+  const steps = [submit({ problem: "hang", epilogSeconds: 200 })];
+  const setup = { ...cluster, hangGraceSeconds: 60 };
+  const { violation, timeline } = await runScenario({ setup, steps, tailSeconds: 480 });
+  const notified = timeline.flatMap((line) => /(?:to user0:|webhook \(\w+\):) (\w+)/.exec(line)?.[1] ?? []);
+  expect({ violation, notified }, timeline.join("\n")).toEqual({
+    violation: null,
+    notified: ["critical", "STUCK", "restarted", "REQUEUED"],
+  });
+});
+
 test("a hung job is restarted after the default grace period", () =>
   expectRestarts([hang], { requeues: 1, starts: 1 }, 420, { hangGraceSeconds: undefined }));

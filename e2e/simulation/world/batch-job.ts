@@ -21,6 +21,8 @@ export interface JobScript {
   readonly savesCheckpoints: boolean;
   /** How long its processes take to exit after a requeue. */
   readonly completingSeconds: number;
+  /** How long it then stays in COMPLETING. The agent's record waits for that. */
+  readonly epilogSeconds?: number;
 }
 
 export interface Attempt {
@@ -54,7 +56,7 @@ export class BatchJob {
   hold: Hold | null = null;
   consent: number;
   eligibleAt = 0;
-  /** When the processes of the last requeued attempt are gone. */
+  /** When the last requeued attempt leaves COMPLETING. */
   completingUntil = 0;
   /** When the owner or Slurm last intervened; 0 if neither has. */
   changedAt = 0;
@@ -66,7 +68,10 @@ export class BatchJob {
     this.script = script;
     this.consent = script.consent;
     this.training = new TrainingJob(number, host.id, (outcome) => {
-      this.attempt.host.agent.recordJobEnd(outcome);
+      const { agent } = this.attempt.host;
+      if (script.epilogSeconds && this.state === "pending")
+        after(script.epilogSeconds, () => agent.recordJobEnd(outcome));
+      else agent.recordJobEnd(outcome);
       this.#onExit();
     });
     this.training.requeue = {
@@ -90,7 +95,11 @@ export class BatchJob {
   }
 
   get canStart(): boolean {
-    return this.state === "pending" && !this.hold && !this.training.isRunning && now() >= this.eligibleAt;
+    return this.state === "pending" && !this.hold && !this.#isCompleting && now() >= this.eligibleAt;
+  }
+
+  get #isCompleting(): boolean {
+    return this.training.isRunning || (Boolean(this.script.epilogSeconds) && now() < this.completingUntil);
   }
 
   get #hasEnded(): boolean {
@@ -107,7 +116,7 @@ export class BatchJob {
   requeue(hold: Hold | null): void {
     if (this.state === "running") {
       const { attempt, script } = this;
-      this.completingUntil = now() + script.completingSeconds;
+      this.completingUntil = now() + script.completingSeconds + (script.epilogSeconds ?? 0);
       after(script.completingSeconds, () => attempt === this.attempt && this.training.become("requeued"));
     }
     if (this.state !== "pending") this.#restarts += 1;
@@ -144,7 +153,7 @@ export class BatchJob {
         hasRequeueHold,
         hasOtherHold: this.hold === "owner",
       },
-      state: isQueued && this.training.isRunning ? "completing" : hasRequeueHold ? "held" : this.state,
+      state: isQueued && this.#isCompleting ? "completing" : hasRequeueHold ? "held" : this.state,
       restarts: this.#restarts,
       submittedAt: Math.floor(this.#submittedAt),
       startedAt: isQueued ? null : Math.floor(this.attempt.startedAt),

@@ -106,23 +106,21 @@ export function ownerFailure(
   };
 }
 
-/** A hold usually ends within seconds, so only its outcome is notified. */
-const requeueTypes: Readonly<Record<RequeueRecord["state"], OwnerEvent["type"] | null>> = {
+const requeueTypes: Readonly<Record<RequeueRecord["state"], OwnerEvent["type"]>> = {
   not_covered: "not_requeued",
   scheduled: "requeue_scheduled",
   waiting: "requeue_postponed",
   advised: "not_requeued",
   refused: "not_requeued",
-  held: null,
+  held: "requeued",
   stalled: "requeued",
   released: "requeued",
   abandoned: "requeued",
 };
 
-export function ownerRequeue(record: RequeueRecord, recipient: Recipient): OwnerFailure | null {
+export function ownerRequeue(record: RequeueRecord, recipient: Recipient): OwnerFailure {
   const { job, state, reason, cause, text, at } = record;
   const type = requeueTypes[state];
-  if (type === null) return null;
   const event: OwnerEvent = {
     ...identify(job),
     type,
@@ -132,8 +130,22 @@ export function ownerRequeue(record: RequeueRecord, recipient: Recipient): Owner
     details: cause === "" ? [] : [`Cause: ${cause}`],
     advice: [...record.advice, ...detailsAdvice(job, recipient)],
   };
-  const identity = { subject: `requeue:${job.id}`, run: event.cause, startedAt: record.since };
-  return { ...identity, user: recipient.user, isDistributed: false, isSettled: true, event };
+  // A requeue is the outcome of the attempt's hang, long before the attempt's record if the epilog is slow.
+  const identity =
+    type === "requeued"
+      ? { subject: `job:${job.kind}:${job.id}`, startedAt: record.startedAt }
+      : { subject: `requeue:${job.id}`, startedAt: record.since };
+  // A hold usually ends within seconds, so only its outcome is notified.
+  const isMuted = state === "held";
+  return {
+    ...identity,
+    run: event.cause,
+    user: recipient.user,
+    isDistributed: false,
+    isSettled: true,
+    isMuted,
+    event,
+  };
 }
 
 /** Replaces the advice to cordon the node. */

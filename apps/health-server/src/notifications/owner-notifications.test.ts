@@ -121,8 +121,9 @@ it.each([
   ["restarted", "released", ["requeued"]],
   ["", "refused", ["failed", "not_requeued"]],
 ])("never advises resubmitting a job that may be requeued: %s, %s", async (outcome, state, types) => {
+  const times = { startedAt: 10, since: 100, at: 125 };
   const records = [
-    { job: attempt().job, state, reason: "", cause: "Xid 48", text: "", advice: [], since: 100, at: 125 },
+    { job: attempt().job, state, reason: "", cause: "Xid 48", text: "", advice: [], ...times },
   ];
   expect(await queued([attempt()], { outcome, records })).toMatchObject(
     types.map((type) => ({ type, count: 1 })),

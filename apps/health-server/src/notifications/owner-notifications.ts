@@ -146,7 +146,7 @@ export class OwnerNotifications {
     const { requeues, clock } = this.#parts;
     return requeues.recordsSince(clock.wallSeconds() - ownerWindowSeconds).flatMap((record) => {
       const recipient = this.#recipient(record.job);
-      return (recipient && ownerRequeue(record, recipient)) ?? [];
+      return recipient ? ownerRequeue(record, recipient) : [];
     });
   }
 

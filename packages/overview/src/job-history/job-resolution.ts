@@ -16,6 +16,8 @@ export interface JobFacts {
   readonly running: RunningJob | undefined;
   /** Those that ended after the problem began, newest first. */
   readonly attempts: readonly StoredJob[];
+  /** The leader has requeued the job since then. The attempt's record waits for the epilog. */
+  readonly isRequeued?: boolean;
   /** By the clock of `running`. */
   readonly now: number;
   readonly wallSeconds: number;
@@ -43,9 +45,13 @@ export function jobResolution(problem: JobProblem, facts: JobFacts): JobResoluti
     : ofEnd(affected);
 }
 
-function ofStoppedJob({ running, attempts: [last] }: JobFacts, affected?: StoredJob): JobResolution {
+function ofStoppedJob(
+  { running, attempts: [last], isRequeued }: JobFacts,
+  affected?: StoredJob,
+): JobResolution {
   if (running?.run.ranks.some(({ isHeard }) => !isHeard) && last?.job.failed !== true)
     return provisional("removed", "The job's state is unknown, because its nodes are not reporting.");
+  if (last === undefined && isRequeued) return provisional("restarted", "The job was requeued.");
   if (last === undefined)
     return provisional("ended", "The job is no longer running. Its outcome is unknown.");
   return affected === undefined || affected === last || last.job.failed ? ofEnd(last) : restarted(affected);

@@ -1,6 +1,6 @@
 import { jobKey, type RunningJob } from "@ringrift/jobs";
 import { type JobOwner, jobOfSubject } from "@ringrift/protocol";
-import type { Resolution } from "@ringrift/protocol/internal";
+import type { RequeueIntent, Resolution } from "@ringrift/protocol/internal";
 import type { StoredJob } from "./job-records.ts";
 import { type JobProblem, jobResolution } from "./job-resolution.ts";
 
@@ -14,6 +14,7 @@ export interface ResolutionSources {
   running(job: JobOwner): RunningJob | undefined;
   /** Newest first. */
   attempts(job: JobOwner, since: number): Promise<readonly StoredJob[]>;
+  requeues(): readonly RequeueIntent[];
   nowSeconds(): number;
   wallSeconds(): number;
 }
@@ -53,6 +54,9 @@ export class JobResolutions {
       running: this.#sources.running(job),
       // Another job can have this job's ID as its name.
       attempts: lookup.attempts?.filter((attempt) => jobKey(attempt.job, "") === key) ?? [],
+      isRequeued: this.#sources
+        .requeues()
+        .some(({ job, stage, at }) => jobKey(job, "") === key && stage !== "planned" && at >= since),
       now,
       wallSeconds: this.#sources.wallSeconds(),
     });

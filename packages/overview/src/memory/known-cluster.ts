@@ -117,6 +117,7 @@ export class KnownCluster {
       running: (job) => this.runningJobs(this.#nodesOf(job)).get(jobKey(job, "")),
       attempts: (job, since) =>
         this.endedAttempts({ name: `${job.kind}:${job.id}`, since }, maxPastJobs, job),
+      requeues: () => this.operators.decisions.requeues ?? [],
       nowSeconds,
       wallSeconds,
     });
