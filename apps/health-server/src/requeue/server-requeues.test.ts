@@ -351,6 +351,27 @@ describe("a failed job", () => {
     expect((await scene.page()).records[0]?.text).toContain("job 8");
   });
 
+  it("waits for its copy even if Slurm rejects the exclusion", async () => {
+    const scene = await failedScene();
+    await scene.pass(20);
+    scene.conflict = { kind: "successor", job: "8" };
+    vi.spyOn(scene.slurm, "prepare").mockRejectedValueOnce(rejected);
+    await scene.pass(20);
+    expect(scene.commands).toEqual(["hold", "exclude null after 8", "release"]);
+  });
+
+  it.each([rejected, unrecognized])("stays held beside a copy that it cannot wait for: %s", async (error) => {
+    const scene = await failedScene();
+    await scene.pass(20);
+    scene.conflict = { kind: "successor", job: "8" };
+    scene.slurm.prepare = () => Promise.reject(error);
+    await scene.pass(320, 40);
+    expect([await scene.decisions(), scene.commands]).toEqual(["stalled", ["hold"]]);
+    scene.conflict = null;
+    await scene.pass(160, 40);
+    expect(scene.commands).toEqual(["hold", "release"]);
+  });
+
   it("is released even if the queue cannot be read", async () => {
     const scene = await failedScene();
     await scene.pass(20);

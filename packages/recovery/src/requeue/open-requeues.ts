@@ -11,7 +11,7 @@ const inFlightSeconds = 20;
 const maxReadSeconds = 30;
 /** A job is read at every tick at first, and then at this interval. */
 const slowPoll = { afterSeconds: 90, seconds: 10 } as const;
-/** The try after this many failures releases the job even if its preparation fails again. */
+/** The try after this many failures releases the job even if the queue is unreadable or the exclusion fails. */
 const maxPrepareFailures = 3;
 /** Each try downloads the whole queue. */
 const maxBackoffSeconds = 120;
@@ -136,13 +136,14 @@ export class OpenRequeues {
     const after = conflict?.kind === "successor" ? conflict.job : undefined;
     try {
       await links.slurm().prepare(held, intent.exclude, after);
-      return after;
     } catch (error) {
       // A job that may return to the faulty node is better than one that never starts.
       if (!isRejected(error) && !isLastResort) throw error;
       links.onError(held.id, error);
-      return undefined;
+      // The dependency is not optional. If this fails too, the job stays held.
+      if (after !== undefined) await links.slurm().prepare(held, null, after);
     }
+    return after;
   }
 
   #setStage(intent: RequeueIntent, stage: RequeueIntent["stage"], job: QueuedJob | null): Promise<unknown> {
