@@ -88,6 +88,8 @@ it("refuses both with a 0.2.0 server; a rollback keeps the pause and cancels a m
   await restart(servers, hastyServer);
   expect(await run("automation")).toContain("paused by on-call");
   await until(async () => String((await cluster.detail("agent-2")).drain?.manualRepair), /undefined/);
-  expect(await run("automation resume")).toMatch(/is active. Automatic repair on all nodes: gpu_lost $/);
+  expect(await run("automation resume")).toMatch(
+    /is active. To pause: ringrift automation pause Automatic repair on all nodes: gpu_lost $/,
+  );
   expect(await cluster.stateOf("agent-2")).toMatch(/^draining/);
 });
