@@ -115,6 +115,18 @@ it.each(["true", "false"])(
   },
 );
 
+it("reports that the proxy sent no user, in the API and the dashboard", async () => {
+  const withoutUser = locations.replace("x_auth_request_email", "x_absent");
+  const url = await startProxy(await startServer(), withoutUser);
+  const headers = { authorization: "Bearer admin" };
+  const detail = async (given: object): Promise<string> =>
+    await (await fetch(`${url}/status`, { headers: { ...given } })).text();
+  expect(await detail(headers)).toContain("The proxy sent no user: the X-Forwarded-User header");
+  expect(await detail({ authorization: "Bearer rrt_invalid" })).toContain("Invalid API token");
+  const { page } = await openPage(browser, `${url}/`, { extraHTTPHeaders: headers });
+  await page.getByText("The proxy sent no user").waitFor();
+});
+
 it("serves the CLI and its streams under a sub-path", async () => {
   const url = await startProxy(await startServer());
   const admin = new ApiClient(url, "admin");

@@ -4,7 +4,7 @@ import type { RequestContext } from "../endpoints-app.ts";
 import type { Problem } from "../problem.ts";
 import { bearerOf, findToken, isFromHere } from "./authenticate.ts";
 import type { AccessPolicy } from "./policy.ts";
-import { isFromProxy, proxySecretHeader } from "./trusted-proxy.ts";
+import { isFromProxy, proxySecretHeader, proxyUser } from "./trusted-proxy.ts";
 
 /** Null for a request from a non-browser client, or from a page of this origin. */
 export function crossOrigin({ req }: RequestContext): Problem | null {
@@ -65,13 +65,25 @@ export function unauthenticated(policy: AccessPolicy, context: RequestContext): 
     };
   if (policy.apiToken() === null && policy.tokens().length === 0 && !isProxied) return noToken(context);
   const bearer = bearerOf(context);
-  if (bearer !== undefined) return invalidToken(bearer, policy);
-  return {
-    status: 401,
-    title: "Authentication required",
-    code: "TOKEN_MISSING",
-    detail: "Sign in to the dashboard, or send the API token as `Authorization: Bearer …`.",
-  };
+  const problem: Problem =
+    bearer === undefined
+      ? {
+          status: 401,
+          title: "Authentication required",
+          code: "TOKEN_MISSING",
+          detail: "Sign in to the dashboard, or send the API token as `Authorization: Bearer …`.",
+        }
+      : invalidToken(bearer, policy);
+  // A proxy passes named tokens on without a user.
+  const missing = bearer?.startsWith("rrt_") ? null : missingProxyUser(policy, context);
+  return missing === null ? problem : { ...problem, title: "The proxy sent no user", detail: missing };
+}
+
+/** Explains a request from the verified proxy that names no user. Null for any other request. */
+export function missingProxyUser(policy: AccessPolicy, context: RequestContext): string | null {
+  const proxy = policy.proxy?.() ?? null;
+  if (proxy === null || !isFromProxy(proxy, context) || proxyUser(proxy, context) !== null) return null;
+  return `The proxy sent no user: the ${proxy.userHeader} header is empty or invalid. Check the proxy's configuration against \`ringrift manual sso\`, or use a token.`;
 }
 
 function noToken(context: RequestContext): Problem {

@@ -8,7 +8,7 @@ import { type Problem, problem } from "../problem.ts";
 import { routeAdder } from "../route.ts";
 import { actorOf, authenticate, findToken, isExpired, sessionOf } from "./authenticate.ts";
 import { callers, hasRole } from "./authorize.ts";
-import { crossOrigin, invalidToken } from "./denials.ts";
+import { crossOrigin, invalidToken, missingProxyUser } from "./denials.ts";
 import { type AccessPolicy, policies, singleTokenPolicy } from "./policy.ts";
 import { createSession, sessionCookie, sessionSeconds } from "./session.ts";
 
@@ -46,7 +46,11 @@ export function addSignIn(app: EndpointsApp, token: string | null, help: NextSte
     does: "Returns the caller's name and role, and how to authenticate.",
     role: "public",
     answers: { 200: sessionSchema },
-    handle: async (_, context) => ({ ...(await describe(policy, context)), help }),
+    handle: async (_, context) => {
+      const missing = missingProxyUser(policy, context);
+      const text = missing === null ? help.text : `${missing} ${help.text}`;
+      return { ...(await describe(policy, context)), help: { ...help, text } };
+    },
   });
   addRoute("POST /v1/session", {
     does: "Exchanges a token for a session cookie.",
