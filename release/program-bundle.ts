@@ -71,6 +71,8 @@ export function bundleApps(plugins: readonly Plugin[] = []): Promise<Bundle> {
       "demo-trainer": join(root, "apps/local/src/demo/trainer.ts"),
       "ringrift-demo-server": join(root, "apps/health-server/src/demo-server.ts"),
       "health-server": join(root, "apps/health-server/src/program.ts"),
+      "health-server-files": join(root, "apps/health-server/src/config-files.ts"),
+      "node-agent-files": join(root, "apps/node-agent/src/config-files.ts"),
       "maintenance-worker": join(root, "packages/maintenance/src/worker/maintenance-worker.ts"),
       "node-agent": join(root, "apps/node-agent/src/program.ts"),
     },

@@ -171,6 +171,18 @@ it("a version that does not know a setting says so, and changes nothing", async 
   expect(await on("server-1", "ringrift --version")).toBe(version);
 });
 
+it("an upgrade stops at a daemons file that only the unit names, and changes nothing", async () => {
+  const file = "/etc/ringrift/daemons.yaml";
+  const printed = await on(
+    "gpu-1",
+    `cp -p ${file} saved.yaml; echo 'deamons: []' >> ${file}
+    for command in 'config check' 'up --set logLevel=debug'; do ringrift $command 2>&1 || echo "exit code $?"; done
+    cp -p saved.yaml ${file}`,
+  );
+  expect(printed).toMatch(/deamons.*exit code 78.*deamons.*Nothing was changed.*exit code 78/s);
+  expect(await on("gpu-1", "ringrift config check")).toContain(`Checked ${file}`);
+});
+
 it("they go back to the released version, and the Debian package takes them over", async () => {
   const back =
     "npm install --global --force --offline ./released.tgz; systemctl try-restart 'ringrift-*'; ! ringrift up 2>/dev/null";

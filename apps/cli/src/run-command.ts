@@ -1,4 +1,3 @@
-import { ConfigError } from "@ringrift/config";
 import { exitCodes, guardOutput } from "@ringrift/program";
 import { warnOnRepeatedOptions } from "@ringrift/program/internal";
 import { errorText, RingRiftError } from "@ringrift/protocol";
@@ -86,6 +85,14 @@ const commandGroups = {
   "Help:": [addManual, addCompletion, addVersion],
 };
 
+const configurationErrors = [
+  "CONFIG_INVALID",
+  "TOKEN_FILE_UNREADABLE",
+  "BAD_TLS",
+  "CHECKS_INVALID",
+  "MAINTENANCE_CONFIG_INVALID",
+];
+
 const valueFormats = `
 Value formats:
   Nodes      gpu-01,gpu-02   'gpu-[01-04,07]'   'gpu-*'
@@ -165,13 +172,8 @@ function exitCodeOf(error: unknown): number {
   const nextStep =
     error instanceof RingRiftError && error.nextStep !== undefined ? `\n${error.nextStep}` : "";
   notice(`${error instanceof RingRiftError ? error.message : errorText(error)}${nextStep}`);
-  if (error instanceof ConfigError) return exitCodes.configuration;
-  if (
-    error instanceof RingRiftError &&
-    ["TOKEN_FILE_UNREADABLE", "BAD_TLS", "CHECKS_INVALID", "MAINTENANCE_CONFIG_INVALID"].includes(error.code)
-  )
-    return exitCodes.configuration;
   if (!(error instanceof RingRiftError)) return exitCodes.failed;
+  if (configurationErrors.includes(error.code)) return exitCodes.configuration;
   if (error.code === "NODE_LIST_INVALID") return exitCodes.usage;
   if (error.code === "SERVER_UNREACHABLE") return exitCodes.unreachable;
   return error.code === "SERVER_DENIED" ? exitCodes.denied : exitCodes.failed;

@@ -1,10 +1,8 @@
 import { readFileSync } from "node:fs";
-import { completeReceiver } from "@ringrift/notify";
-import { loadRulesFile } from "@ringrift/orchestrator";
 import { runProgram } from "@ringrift/program";
-import { loadProxy } from "./access/proxy-files.ts";
+import { assertConfigFiles } from "@ringrift/program/internal";
+import { configFiles } from "./config-files.ts";
 import { startHealthServer } from "./health-server.ts";
-import { loadCertificateSource } from "./tls/certificate-source.ts";
 
 await runProgram({
   program: "health-server",
@@ -16,14 +14,6 @@ await runProgram({
     "ringrift-health-server",
     "ringrift-health-server --host 10.0.0.1 --mesh-key-file /etc/ringrift/mesh.keys \\\n      --servers ws://10.0.0.1:8790/mesh,ws://10.0.0.2:8790/mesh,ws://10.0.0.3:8790/mesh",
   ],
-  checkFiles: (config, purpose) => {
-    const { rulesFile } = config;
-    loadCertificateSource(config);
-    const warnings: string[] = [];
-    if (rulesFile !== null) loadRulesFile(rulesFile, completeReceiver, (text) => warnings.push(text));
-    // A starting server logs them.
-    if (purpose === "check") for (const text of warnings) process.stderr.write(`warning: ${text}\n`);
-    loadProxy(config);
-  },
+  checkFiles: (config, purpose) => assertConfigFiles(configFiles(config, process.env), purpose),
   start: startHealthServer,
 });

@@ -1,2 +1,3 @@
+export { checkConfig } from "./config-check.ts";
 export { down } from "./down.ts";
 export { up } from "./up.ts";

@@ -20,13 +20,14 @@ import {
   switchesTls,
 } from "./plan/plan.ts";
 import { advertisedUrl, caOf } from "./plan/service-config.ts";
+import { inspectKeptFiles, plannedFiles } from "./plan/service-files.ts";
 import { withSource } from "./plan/settings-text.ts";
 import { confirm } from "./secure/confirmation.ts";
 import { preflightSecureMode } from "./secure/preflight.ts";
 import { showJoinedNodes } from "./status/initial-status.ts";
 import { type Outcome, type OutputOptions, report, reportChanges } from "./status/report.ts";
 import { readinessProblems } from "./status/service-status.ts";
-import { dropInVariables, hasSystemd, isInUse, type Service, services } from "./systemd/services.ts";
+import { enabledServices, hasSystemd, type Service, services } from "./systemd/services.ts";
 import { assertSecretsReadable, startServices } from "./systemd/start-services.ts";
 
 interface UpOptions extends PlanOptions, OutputOptions {
@@ -52,6 +53,7 @@ export async function up(options: UpOptions): Promise<void> {
   if (upgrade === true) return changes.isDryRun ? reportChanges(changes, [], options) : undefined;
   if (!isAlreadyRunning) await assertPortsUsable(plan, units, options);
   if (units !== null) assertSecretsReadable(plan, units);
+  const fileNotes = await checkFiles(plan, paths, units, options);
   const etcdNotes = await preflightEtcd(plan, options, paths);
   const secureNotes = await confirmSecureMode(plan, options, paths);
 
@@ -67,9 +69,36 @@ export async function up(options: UpOptions): Promise<void> {
     changes,
     script,
     isService: units !== null,
-    notes: [...plan.notes, ...etcdNotes, ...secureNotes, ...upgrade, ...notes, ...stale],
+    notes: [...plan.notes, ...fileNotes, ...etcdNotes, ...secureNotes, ...upgrade, ...notes, ...stale],
   };
   await finish(outcome, options, units === null && !isAlreadyRunning);
+}
+
+/**
+ * Runs the checks of `ringrift config check`, so that no service is restarted with a file that it rejects.
+ *
+ * @returns the problems that do not affect this run
+ * @throws RingRiftError `CONFIG_INVALID`
+ */
+async function checkFiles(
+  plan: Plan,
+  paths: InstallPaths,
+  units: readonly Service[] | null,
+  { archive = [] }: UpOptions,
+): Promise<readonly string[]> {
+  const { problems, warnings } = inspectKeptFiles(await plannedFiles(plan, paths, units ?? []), plan, paths);
+  const texts = problems.map(({ text }) => text);
+  if (problems.some(({ blocksStart }) => blocksStart)) {
+    // A run that only issues a join token is harmless.
+    const changes = new Changes(true, () => {});
+    await setUp(plan, { paths, units, changes }, archive);
+    if (changes.made.length > 0)
+      throw new RingRiftError(texts.join("\n\n"), {
+        code: "CONFIG_INVALID",
+        nextStep: "\nNothing was changed. Correct the configuration, then rerun this command.",
+      });
+  }
+  return [...texts, ...warnings];
 }
 
 /** @returns the next steps */
@@ -96,8 +125,7 @@ async function finish(outcome: Outcome, options: UpOptions, needsForeground: boo
 
 async function planFor(options: PlanOptions, paths: InstallPaths, units: readonly Service[]): Promise<Plan> {
   const token = options.token === "-" ? readFileSync(0, "utf8") : options.token;
-  const enabled = new Map(units.filter(isInUse).map((each) => [each.app, dropInVariables(each)]));
-  return await makePlan({ ...options, token }, paths, enabled).catch((error: unknown) => {
+  return await makePlan({ ...options, token }, paths, enabledServices(units)).catch((error: unknown) => {
     throw withEtcdSource(withSource(error, options.set ?? []), options);
   });
 }

@@ -1,10 +1,7 @@
 import { readFileSync } from "node:fs";
-import { loadDaemonsFile } from "@ringrift/daemon-supervisor";
-import { loadCredentials } from "@ringrift/mesh";
-import { loadStages } from "@ringrift/pipeline";
-import { checkCustomChecks } from "@ringrift/probes";
 import { runProgram } from "@ringrift/program";
-import { loadAgentTls } from "./agent-tls.ts";
+import { assertConfigFiles } from "@ringrift/program/internal";
+import { configFiles } from "./config-files.ts";
 import { startNodeAgent } from "./node-agent.ts";
 
 await runProgram({
@@ -17,14 +14,6 @@ await runProgram({
     "ringrift-node-agent",
     "ringrift-node-agent --servers ws://10.0.0.1:8790/mesh --mesh-key-file /etc/ringrift/mesh.keys --expected-gpus 8",
   ],
-  checkFiles: (config, purpose) => {
-    if (config.daemonsFile !== null) loadDaemonsFile(config.daemonsFile);
-    if (purpose === "check")
-      loadCredentials({ keyFile: null, tls: config.meshTls, caFile: config.meshTlsCaFile }, "taken");
-    loadAgentTls(config);
-    loadStages(config.stagesFile);
-    // A bad program in the folder is shown as a check. It must not keep the agent from its daemons.
-    checkCustomChecks(purpose === "start" ? { ...config, checksDir: null } : config);
-  },
+  checkFiles: (config, purpose) => assertConfigFiles(configFiles(config), purpose),
   start: startNodeAgent,
 });

@@ -24,7 +24,7 @@ export class ConfigError extends RingRiftError {
       `Invalid configuration, ${count}:\n${problems.map((entry) => `  ${problemText(entry)}`).join("\n")}`,
       {
         code: "CONFIG_INVALID",
-        nextStep: "Correct these values, then validate them with `config check`.",
+        nextStep: "Correct these values, then validate them with `ringrift config check`.",
       },
     );
     this.problems = problems;

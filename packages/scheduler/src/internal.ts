@@ -1,5 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
+export { readCredentials as readKubernetesCredentials } from "@ringrift/kubernetes-client";
 export type { DrainOrder, Presence, ScheduledNode, SchedulerAdapter, WorkScheduler } from "./adapter.ts";
 export { type ConnectionOptions, findSchedulers, SchedulerConnection } from "./connection.ts";
 export { markedReason, readReason } from "./drain-mark.ts";

@@ -1,12 +1,18 @@
 import { printConfig, printConfigJson } from "@ringrift/config";
 import type { Command } from "commander";
+import { configFile } from "../ask/host-settings.ts";
+import { importBeside } from "../beside.ts";
 import { type CommandLine, examples, notice } from "../command-line.ts";
+
+interface Installer {
+  checkConfig(file: string | undefined): Promise<Record<"paths" | "warnings", readonly string[]>>;
+}
 
 export function addConfig(program: Command, line: CommandLine): void {
   const config = program
     .command("config")
     .description("Print or validate the configuration")
-    .addHelpText("after", examples("ringrift config print", "ringrift config check --config agent.yaml"));
+    .addHelpText("after", examples("ringrift config print", "sudo ringrift config check"));
   config
     .command("print")
     .description("Print each setting and its source, with secrets masked")
@@ -16,17 +22,22 @@ export function addConfig(program: Command, line: CommandLine): void {
     });
   config
     .command("check")
-    .description("Validate the configuration (exit code 78 if invalid)")
+    .description(
+      "Validate the configuration and every file that this host's services load (exit code 78 if invalid)",
+    )
     .addHelpText(
       "after",
-      [
-        "\nTo also validate the checks, stages, daemons, rules, TLS and proxy files, run:",
-        "  $ ringrift agent config check --config /etc/ringrift/ringrift.yaml",
-        "  $ ringrift server config check --config /etc/ringrift/ringrift.yaml",
-      ].join("\n"),
+      examples("sudo ringrift config check", "ringrift config check --config server.yaml"),
     )
-    .action(() => {
-      for (const warning of line.config(true).warnings) notice(`warning: ${warning}`);
-      process.stdout.write("The configuration is valid.\n");
+    .action(async () => {
+      const settings = line.config(true);
+      const { checkConfig } = await importBeside<Installer>("./up.js");
+      const { paths, warnings } = await checkConfig(
+        configFile(line.flags.config) ?? process.env.RINGRIFT_CONFIG,
+      );
+      for (const warning of new Set([...settings.warnings, ...warnings])) notice(`warning: ${warning}`);
+      process.stdout.write(
+        [...paths.map((path) => `Checked ${path}`), "The configuration is valid.\n"].join("\n"),
+      );
     });
 }

@@ -106,6 +106,11 @@ export function isInUse({ isEnabled, startedAtMs }: Service): boolean {
   return isEnabled || startedAtMs !== null;
 }
 
+/** The services in use, with the variables of their drop-ins. */
+export function enabledServices(all: readonly Service[]): ReadonlyMap<App, Variables> {
+  return new Map(all.filter(isInUse).map((each) => [each.app, dropInVariables(each)]));
+}
+
 /** The unit that runs a server or agent. @throws RingRiftError if it is masked */
 export function serviceOf(app: App, all: readonly Service[]): Service {
   const ofApp = all.filter((each) => each.app === app);
@@ -130,10 +135,14 @@ export function dropInsOf(service: Unit): readonly string[] {
   return names.sort().map((name) => join(directory, name));
 }
 
-/** The RingRift variables in the drop-ins, which override the configuration file. */
+/** The RingRift variables in the drop-ins, which override the configuration file, and KUBECONFIG. */
 export function dropInVariables(service: Service): Variables {
   const lines = dropInsOf(service).flatMap((file) => textOf(file)?.match(/^\s*Environment=.*$/gm) ?? []);
-  const pairs = [...lines.join("\n").matchAll(/"(RINGRIFT_\w+)=([^"]*)"|\b(RINGRIFT_\w+)=("[^"]*"|\S*)/g)];
+  const pairs = [
+    ...lines
+      .join("\n")
+      .matchAll(/"(RINGRIFT_\w+|KUBECONFIG)=([^"]*)"|\b(RINGRIFT_\w+|KUBECONFIG)=("[^"]*"|\S*)/g),
+  ];
   return Object.fromEntries(
     pairs.map(([, one, quoted, other, plain = ""]) => [one ?? other, quoted ?? plain.replaceAll('"', "")]),
   );

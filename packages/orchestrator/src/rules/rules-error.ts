@@ -7,8 +7,7 @@ export class RulesError extends RingRiftError {
   constructor(mistakes: readonly string[]) {
     super(mistakes.join("\n"), {
       code: "RULES_INVALID",
-      nextStep:
-        "See `ringrift manual rules` for the file format. Validate with `ringrift server config check --rules-file FILE`.",
+      nextStep: "See `ringrift manual rules` for the file format. Validate with `ringrift config check`.",
     });
     this.mistakes = mistakes;
   }

@@ -1,0 +1,74 @@
+import { resolve } from "node:path";
+import { loadConfig, settingsOf } from "@ringrift/config";
+import { type ConfigFile, inspectConfigFiles } from "@ringrift/program/internal";
+import { errorText, RingRiftError } from "@ringrift/protocol";
+import { isRoot, systemPaths } from "./host/install-paths.ts";
+import { configsOf, makePlan } from "./plan/plan.ts";
+import { keyringIn, type ServiceConfig } from "./plan/service-config.ts";
+import { filesOf, plannedFiles } from "./plan/service-files.ts";
+import { enabledServices, hasSystemd, services } from "./systemd/services.ts";
+
+interface Loaded {
+  readonly configs: readonly ServiceConfig[];
+  readonly files: readonly ConfigFile[];
+}
+
+/**
+ * Loads every file that this host's services would load.
+ *
+ * @param file The configuration file; undefined if there is none.
+ * @throws RingRiftError `CONFIG_INVALID` with all problems
+ */
+export async function checkConfig(
+  file: string | undefined,
+): Promise<{ readonly paths: readonly string[]; readonly warnings: readonly string[] }> {
+  const { configs, files } = (await ofUnits(file)) ?? (await ofSettings(file));
+  const { paths, warnings, problems } = inspectConfigFiles(files);
+  if (problems.length > 0)
+    throw new RingRiftError(problems.map(({ text }) => text).join("\n\n"), { code: "CONFIG_INVALID" });
+  const tokens = configs.flatMap(({ apiTokenFile, viewerTokenFile }) => [apiTokenFile, viewerTokenFile]);
+  return {
+    paths: [...new Set([file, ...tokens, ...paths].filter((path) => path != null))],
+    warnings: [...configs.flatMap((config) => config.warnings), ...warnings],
+  };
+}
+
+/** The enabled units with their drop-ins, as `ringrift up` sees them. Null if no unit reads this file. */
+async function ofUnits(file: string | undefined): Promise<Loaded | null> {
+  if (file === undefined || resolve(file) !== systemPaths.settings || !isRoot() || !hasSystemd()) return null;
+  const units = services();
+  const enabled = enabledServices(units);
+  if (enabled.size === 0) return null;
+  const plan = await makePlan({}, systemPaths, enabled).catch((error: unknown) => {
+    const nextStep = error instanceof RingRiftError ? error.nextStep : undefined;
+    const message = error instanceof RingRiftError ? error.message : errorText(error);
+    throw new RingRiftError(message, {
+      code: "CONFIG_INVALID",
+      ...(nextStep === undefined ? {} : { nextStep }),
+    });
+  });
+  return { configs: configsOf(plan), files: await plannedFiles(plan, systemPaths, units) };
+}
+
+/** An agent, and a server if any of its own settings is present. A host with a node key cannot run one. */
+async function ofSettings(file: string | undefined): Promise<Loaded> {
+  const input = { flags: { config: file }, env: process.env, judgesTokens: true };
+  const agent = loadConfig("node-agent", input);
+  const isNode = keyringIn(agent.meshKeyFile)?.keys[0]?.kid.includes("/") === true;
+  const configs = !isNode && hasServerSettings(input) ? [loadConfig("health-server", input), agent] : [agent];
+  const files = await Promise.all(configs.map((config) => filesOf(config, process.env)));
+  return { configs, files: files.flat() };
+}
+
+function hasServerSettings(input: Parameters<typeof loadConfig>[1]): boolean {
+  const only = settingsOf("health-server").flatMap(({ key, programs }) =>
+    programs.includes("node-agent") ? [] : key,
+  );
+  try {
+    const { entries } = loadConfig("health-server", { ...input, only });
+    return entries.some(({ setting, source }) => only.includes(setting.key) && source !== "default");
+  } catch {
+    // The defaults are valid.
+    return true;
+  }
+}
