@@ -52,36 +52,27 @@ import { version } from "./version.ts";
 
 /** In the order of the help text. */
 const commandGroups = {
-  "Monitoring:": [
+  "Everyday commands:": [
     addStatus,
-    addTop,
+    addAlerts,
+    addAck,
+    addSilence,
     addNodes,
     addNode,
-    addGpus,
-    addResources,
     addJobs,
     addJob,
-    addUsage,
-    addPipeline,
-    addEvents,
-  ],
-  "Alerting:": [addAlerts, addAck, addSilence, addSilences, addUnsilence, addNotify, addDrill],
-  "Node maintenance:": [
     addDrain,
     addUndrain,
-    addValidate,
     addRepair,
-    addAutomation,
-    addRetire,
-    addUnretire,
-    addForget,
-    addAccept,
   ],
-  "Process supervision:": [addDaemons, addDaemon, addLogs],
-  "Cluster management:": [addLeader, addServers, addMembers],
-  "Access control:": [addToken, addRevoke, addAudit],
+  "Monitoring:": [addTop, addGpus, addResources, addUsage, addEvents],
+  "Alerting:": [addSilences, addUnsilence, addNotify, addDrill],
+  "Node maintenance:": [addValidate, addAutomation, addRetire, addUnretire, addForget, addAccept],
   "Diagnostics:": [addDiagnose, addCheck, addScan, addSaveDriveHealth, addDoctor, addBundle],
   "Setup:": [addDemo, addStart, addUp, addDown, addConfig, addServices, addMaintenanceWorker],
+  "Cluster management:": [addLeader, addServers, addMembers],
+  "Access control:": [addToken, addRevoke, addAudit],
+  "Process supervision:": [addDaemons, addDaemon, addLogs, addPipeline],
   "Help:": [addManual, addCompletion, addVersion],
 };
 
@@ -110,23 +101,22 @@ export function createProgram(): Command {
     .addHelpText(
       "after",
       examples(
-        "sudo ringrift up                 install a server and agent on this host",
-        "ringrift status",
-        "ringrift top                     live view (press ? for help)",
+        "ringrift status                  show what needs attention",
+        "ringrift job 4711                find out why a job is slow, stuck or dead",
+        "ringrift drain gpu-7 --reason 'new fans'",
         "ringrift nodes --server http://10.0.0.1:8790 --json",
         "ringrift leader --server https://10.0.0.1:8790 --mesh-tls-ca-file ca.pem",
-        "ringrift check node gpu-7        exit code 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN",
-        "ringrift alerts                  list open alerts",
-        "ringrift events --follow         stream events",
-        "ringrift logs trainer --follow   stream a local daemon's logs",
-        "ringrift scan                    check this host without a server",
-        "ringrift diagnose slurm-42.out   find out from its log why a job failed",
-        "ringrift doctor                  diagnose agent setup problems",
-        "ringrift manual                  read the manual and changelog",
+        "sudo ringrift up                 install a server and agent on this host",
+        "ringrift manual                  list the manual's pages and tutorials",
       ),
     )
     .configureHelp({
       showGlobalOptions: true,
+      formatHelp: (command, helper) => {
+        const text = Help.prototype.formatHelp.call(helper, command, helper);
+        // The main help starts with its commands.
+        return command.parent === null ? text.replace(/^(Options:\n.*?\n)\n(.*)/ms, "$2\n$1") : text;
+      },
       subcommandTerm: (command) =>
         command.parent?.parent === null ? command.name() : new Help().subcommandTerm(command),
     })
