@@ -1,5 +1,6 @@
 import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { manualName } from "@ringrift/protocol/internal";
 
 /** Code comes first, so that link syntax inside it is skipped. */
 const codeOrLink = /(`+).*?\1|!?\[((?:`[^`]+`|[^[\]`])*)\]\(([^)\s]+)\)/gs;
@@ -34,8 +35,7 @@ export function rewritePackedLinks(directory: string, origin: string): void {
 
 function locationOf(target: string, fragment: string, source: string, text: string): string {
   const name = target.replace(/(?:\/README)?\.md$/, "");
-  if (/^docs\/[^.]+$|^CHANGELOG$/.test(name))
-    return `\`ringrift manual ${name.replace("docs/", "").toLowerCase()}${fragment}\``;
+  if (/^docs\/[^.]+$|^CHANGELOG$/.test(name)) return `\`ringrift manual ${manualName(target)}${fragment}\``;
   const packageName = /^(?:apps|packages)\/([^/]+)$/.exec(name)?.[1];
   if (packageName === undefined)
     return `${text === target ? "" : `\`${target}${fragment}\` `}in the source repository`;

@@ -16,7 +16,7 @@ const trainerModule = "ringrift.py";
 
 /**
  * Joins a program's modules, our packages from their sources. A process that loads hundreds of modules keeps megabytes for that alone
- * (docs/decisions/0010-agent-footprint.md).
+ * (docs/internals/decisions/0010-agent-footprint.md).
  *
  * @param isSplit What several programs need, and our own modules that one imports only when it needs them, are in files of their own.
  * @param beside Modules that have a bundle of their own, and its file.

@@ -15,7 +15,7 @@ writeFileSync(python, readFileSync(python, "utf8").replace(/^version = .*/m, `ve
 const changelog = join(root, "CHANGELOG.md");
 writeFileSync(changelog, asReleased(readFileSync(changelog, "utf8"), version));
 for (const name of globSync(
-  ["CONTRIBUTING.md", "docs/*.md", "deploy/ansible/*.yml", "deploy/container/Containerfile"],
+  ["CONTRIBUTING.md", "docs/**/*.md", "deploy/ansible/*.yml", "deploy/container/Containerfile"],
   { cwd: root },
 )) {
   const file = join(root, name);

@@ -28,7 +28,7 @@ it("each source file that a page names is there", () => {
 
 it("the manual names no sources, which an installed host does not have", () => {
   const manual = pages.filter((page) => /^docs\/|^CHANGELOG/.test(page));
-  expect(manual).toContain("docs/runbooks/README.md");
+  expect(manual).toContain("docs/reference/runbooks.md");
   const sources = /(?<![\w/.-])(?:apps|bench|e2e|packages|release|scripts)\/[\w./-]*|[\w.-]+\.tsx?\b/g;
   expect(found(manual, sources)).toEqual([]);
 });

@@ -6,7 +6,7 @@ import { startCommand, waitFor } from "@ringrift/e2e/program";
 type Page = Awaited<ReturnType<typeof openPage>>["page"];
 
 async function save(page: Page, name: string): Promise<void> {
-  const path = fileURLToPath(new URL(`../docs/${name}`, import.meta.url));
+  const path = fileURLToPath(new URL(`../docs/images/${name}`, import.meta.url));
   await page.screenshot({ path });
   console.log(`wrote ${path}`);
 }

@@ -25,9 +25,9 @@ describe("the files for Prometheus", () => {
   });
 });
 
-describe("the commands of docs/prometheus.md", () => {
+describe("the commands of docs/operators/prometheus.md", () => {
   it("need only the package, put in the addresses, and leave the user's own file alone", async () => {
-    const page = readFileSync(new URL("../../docs/prometheus.md", import.meta.url), "utf8");
+    const page = readFileSync(new URL("../../docs/operators/prometheus.md", import.meta.url), "utf8");
     const blocks = [...page.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, block = ""]) => block);
     const script = `
       mount -t tmpfs none /etc/prometheus; echo mine > /etc/prometheus/prometheus.yml

@@ -115,7 +115,9 @@ it("the defaults read threshold variables, and exit without writing files or sta
 describe("documented entry points", () => {
   const packages = "packages/{protocol,scorer,orchestrator,daemon-supervisor}";
   // An @example that starts with an import is a complete program.
-  const snippets = globSync([`${packages}/{README.md,src/**/*.ts}`, "docs/libraries.md"], { cwd: root })
+  const snippets = globSync([`${packages}/{README.md,src/**/*.ts}`, "docs/reference/libraries.md"], {
+    cwd: root,
+  })
     .flatMap((source) => {
       const pattern = source.endsWith(".md")
         ? /```ts\n(.*?)```/gs

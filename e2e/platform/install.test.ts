@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
 import { waitFor } from "../harness/cluster/program.ts";
 import type { DebianHost } from "../harness/hosts/debian.ts";
@@ -8,13 +8,11 @@ import {
   laterRelease,
   laterVersion,
   lineIn,
+  manualText,
   release,
   releaseName,
-  repository,
   version,
 } from "../harness/releases/release.ts";
-
-const manual = (name: string): string => readFileSync(`${repository}/docs/${name}.md`, "utf8");
 
 const servers = ["server-1", "server-2", "server-3"];
 const gpuHosts = ["gpu-1", "gpu-2", "gpu-3", "gpu-4"];
@@ -41,7 +39,7 @@ interface Check {
   readonly state: string;
 }
 
-describe("the commands of docs/install.md, on hosts without Node", () => {
+describe("the commands of docs/getting-started/install.md, on hosts without Node", () => {
   let line = "";
 
   it("say in a dry run what they will do, and make a server", async () => {
@@ -198,7 +196,7 @@ describe("the commands of the manual", () => {
   });
 
   it("are followed by those for rules, own checks, stages and a proxy", async () => {
-    const [server, rules] = [host("server-3"), manual("rules")];
+    const [server, rules] = [host("server-3"), manualText("rules")];
     const [, example = ""] = /^```yaml\n([\s\S]*?)^```$/m.exec(rules) ?? [];
     await server.run(`cat > /etc/ringrift/rules.yaml <<'END'\n${example}END`);
     const [first, again] = commandsOf("rules", "# Alert rules");
@@ -209,7 +207,7 @@ describe("the commands of the manual", () => {
     await hosts.run(["server-3"], again);
     await logs(server, "ringrift-server", "reloaded");
     for (const name of ["custom-checks", "pipeline"])
-      await hosts.run(["gpu-1"], /`(systemctl reload .*?)`/.exec(manual(name))?.[1]);
+      await hosts.run(["gpu-1"], /`(systemctl reload .*?)`/.exec(manualText(name))?.[1]);
     await logs(host("gpu-1"), "ringrift-agent", "reloaded");
     await hosts.run(["server-3"], commandsOf("notifications", "HTTP proxy")[0]);
     await wholeCluster();

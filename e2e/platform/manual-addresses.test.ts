@@ -91,6 +91,25 @@ it("every released manual page still resolves in the CLI and on a server", async
   for (const path of paths) expect.soft((await fetch(server + path)).status, path).toBe(200);
 });
 
+it("every section anchor of the last release still resolves in the CLI and on a server", async () => {
+  const { pages } = JSON.parse(readFileSync(join(unpacked.at(-1)?.programs ?? "", "manual.json"), "utf8"));
+  const redirects = JSON.parse(readFileSync(join(root, "docs/redirects.json"), "utf8"));
+  const guides = Object.entries<{ html: string }>(pages).filter(([path]) =>
+    /^\/(?:runbooks|manual\/(?!about|changelog)[\w-]+)$/.test(path),
+  );
+  expect(guides.length).toBeGreaterThan(50);
+  for (const [path, { html }] of guides) {
+    const response = await fetch(server + path);
+    const current = await response.text();
+    const name = path.replace(/.*\//, "");
+    for (const [, id] of html.matchAll(/<h[2-6] id="([^"]+)"/g)) {
+      // A merged page redirects to its section.
+      if (!response.redirected) expect.soft(current.includes(` id="${id}"`), `${path}#${id}`).toBe(true);
+      if (response.redirected || `${name}#${id}` in redirects) await expectInManual(`${name}#${id}`);
+    }
+  }
+});
+
 it("each runbook that a server or a rule of a release links to has its page", async () => {
   const links = new Set(
     unpacked.flatMap(({ directory }) => found(directory, "*/deploy/prometheus/*", /\/runbooks[\w/]*/g)),

@@ -4,7 +4,7 @@ import { plant, plantedBugs } from "./planted-bugs.ts";
 
 const usage = `Usage: pnpm sim:cluster [options]
 
-Check the guarantees of docs/guarantees.md on random scenarios in virtual time. Exits with 1 after a violation.
+Check the guarantees of docs/reference/guarantees.md on random scenarios in virtual time. Exits with 1 after a violation.
   --minutes N    duration, default 1
   --runs N       number of scenarios, instead of a duration
   --seed N       seed of the first scenario, default random

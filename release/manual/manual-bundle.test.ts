@@ -4,16 +4,14 @@ import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { bundleManual } from "./manual-bundle.ts";
 
-/** The manual of a folder without git, and the HTML of its `docs/a.md`. */
+/** The manual of a folder without git, and the HTML of its page `a`. */
 function manualWith(page: string, others: Readonly<Record<string, string>> = {}) {
   const root = mkdtempSync(join(tmpdir(), "ringrift-manual-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
-  const readme =
-    "# Product\n\nInstall it.\n\n## Documentation\n\n| page |\n| --- |\n| [First](docs/a.md) |\n\n## Licence\n";
   for (const [name, text] of Object.entries({
-    "README.md": readme,
+    "docs/README.md": "# Manual",
     "docs/redirects.json": "{}",
-    "docs/a.md": page,
+    "docs/operators/a.md": page,
     ...others,
   })) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
@@ -23,10 +21,17 @@ function manualWith(page: string, others: Readonly<Record<string, string>> = {})
   return { ...manual, html: manual.pages["/manual/a"]?.html ?? "" };
 }
 
-it("begins with the README's list of pages, and not with how to install", () => {
-  const { html } = manualWith("# A").pages["/manual"];
-  expect(html).toContain('<a href="/manual/a">First</a>');
-  expect(html).not.toMatch(/Install it|Licence/);
+it("serves the index at /manual, and each page without its directory", () => {
+  const { pages } = manualWith("# A", { "docs/README.md": "# Manual\n[First](operators/a.md)" });
+  expect(pages["/manual"].html).toContain('<a href="/manual/a">First</a>');
+});
+
+it("keeps the anchor of a moved section, with a link to its new page", () => {
+  const { html } = manualWith("# A", {
+    "docs/security/b.md": "# B",
+    "docs/redirects.json": '{"a#old":"b#new"}',
+  });
+  expect(html).toContain('id="old">This section has moved to <a href="/manual/b#new">B</a>');
 });
 
 it("gives headings the anchors that GitHub gives them", () => {
@@ -40,9 +45,9 @@ it("gives headings the anchors that GitHub gives them", () => {
 
 it("takes the pictures and files that links lead to, and no others", () => {
   const { files, pages } = manualWith(
-    "# A\n![Shown](shown.png) [units](../deploy/units) [b](../packages/b#use)",
+    "# A\n![Shown](../images/shown.png) [units](../../deploy/units) [b](../../packages/b#use)",
     {
-      "docs/shown.png": "picture",
+      "docs/images/shown.png": "picture",
       "docs/unused.png": "picture",
       "deploy/units/a.service": "[Unit]",
       "packages/b/README.md": "# B",
@@ -50,14 +55,14 @@ it("takes the pictures and files that links lead to, and no others", () => {
     },
   );
   expect(files).toEqual({
-    "/manual/shown.png": { source: "docs/shown.png", type: "image/png" },
+    "/manual/shown.png": { source: "docs/images/shown.png", type: "image/png" },
     "/manual/deploy/units/a.service": { source: "deploy/units/a.service", type: "text/plain; charset=UTF-8" },
   });
   expect(Object.keys(pages).filter((path) => path.includes("packages"))).toEqual(["/manual/packages/b"]);
 });
 
 it.each([
-  ["a link to a source file", "[the code](../packages/b/src/b.ts)", "the code"],
+  ["a link to a source file", "[the code](../../packages/b/src/b.ts)", "the code"],
   ["an address that is an example", "<http://127.0.0.1:8790/>", "http://127.0.0.1:8790/"],
   ["a picture from the internet", "![badge](https://example.org/badge.png)", "badge"],
   ["HTML", "Type <b>NAME</b>", "Type &lt;b&gt;NAME&lt;/b&gt;"],

@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
+import { escapeHtml } from "../../apps/health-server/src/api/plain-page.ts";
 import type { Manual, ManualFile, ManualPage } from "../../apps/health-server/src/manual/manual.ts";
 import { markdownPage } from "./markdown-page.ts";
 import { type Place, pictureTypes, placeOf } from "./places.ts";
@@ -30,37 +31,33 @@ export function bundleManual(root: string = join(import.meta.dirname, "../..")):
     return `# ${folder.startsWith("docs/") ? name.charAt(0).toUpperCase() + name.slice(1) : folder}\n\n${links.join("\n")}`;
   };
 
-  const pages: Record<string, ManualPage> = { "/manual": pageIn(".", startText(read("README.md"))) };
+  const pages: Record<string, ManualPage> = {};
   const files: Record<string, ManualFile> = {};
-  for (const name of namesIn(join(root, "docs"))) if (name.endsWith(".md")) want(`docs/${name}`);
+  for (const source of globSync("docs/**/*.md", { cwd: root }).sort()) want(source);
   for (const { source, path, form } of wanted.values()) {
     if (form === "page") pages[path] = pageIn(dirname(source), read(source));
     if (form === "folder") pages[path] = pageIn(source, folderText(source));
     if (form === "file")
       files[path] = { source, type: pictureTypes[extname(source)] ?? "text/plain; charset=UTF-8" };
   }
-  // The start page links to the list of runbooks.
-  return { pages: pages as Manual["pages"], files, redirects: JSON.parse(read("docs/redirects.json")) };
+  const redirects: Manual["redirects"] = JSON.parse(read("docs/redirects.json"));
+  for (const [from, to] of Object.entries(redirects)) {
+    const [name, id] = from.split("#");
+    const page = pages[`/manual/${name}`];
+    if (page === undefined || id === undefined) continue;
+    // A server never sees the fragment of a URL, so the old page shows a link when the anchor is its target.
+    const title = escapeHtml(pages[`/manual/${to.replace(/#.*/, "")}`]?.title ?? to);
+    const note = `<p class="moved" id="${id}">This section has moved to <a href="/manual/${to}">${title}</a>.</p>\n`;
+    pages[`/manual/${name}`] = { ...page, html: note + page.html };
+  }
+  // `docs/` contains the index and the runbooks.
+  return { pages: pages as Manual["pages"], files, redirects };
 }
 
 function namesIn(folder: string): string[] {
   return readdirSync(folder)
     .filter((name) => !name.startsWith("."))
     .sort();
-}
-
-/** The README begins with how to get the programs. Whoever reads this has them, and needs its table of pages. */
-function startText(readme: string): string {
-  const contents = /^## Documentation\n[^#]*?((?:^\|.*\n)+)/m.exec(readme)?.[1];
-  if (contents === undefined)
-    throw new Error('Failed to build the manual index: README.md has no table under "## Documentation".');
-  return `# Manual
-
-To respond to an alert, open its [runbook](docs/runbooks). Before upgrading, read the [changelog](CHANGELOG.md).
-
-${contents}
-See [About RingRift Health](README.md) for features and limitations.
-`;
 }
 
 // A server that runs from its sources reads this output.

@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
+import { manualName } from "@ringrift/protocol/internal";
 
 /** Where a server has a file or a folder of the repository. */
 export interface Place {
@@ -40,7 +41,7 @@ function formOf(source: string, isFolder: boolean): Place["form"] | null {
 
 function pathOf(source: string): string {
   if (source === "README.md") return "/manual/about";
-  if (source === "CHANGELOG.md") return "/manual/changelog";
-  const name = source.replace(/^docs\//, "").replace(/(?:\/README)?\.md$/, "");
+  const name = manualName(source);
+  if (name === "index") return "/manual";
   return /^runbooks(?:\/|$)/.test(name) ? `/${name}` : `/manual/${name}`;
 }

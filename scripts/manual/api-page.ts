@@ -22,7 +22,7 @@ export async function apiPage(): Promise<GeneratedPage> {
     })),
   );
   return pageWithReference(
-    "docs/api.md",
+    "docs/reference/api.md",
     "the route declarations",
     document.tags.flatMap(({ name, description }) => [
       `## Endpoints: ${name}`,

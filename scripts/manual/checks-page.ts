@@ -4,13 +4,13 @@ import { capitalized, type GeneratedPage, markdownTable, pageWithReference } fro
 
 /** All checks of a host: what each reads, which faults it finds and which metrics it gives. */
 export function checksPage(checks: readonly Check<never>[]): GeneratedPage {
-  return pageWithReference("docs/checks/README.md", "the check definitions", checks.map(checkEntry));
+  return pageWithReference("docs/reference/checks.md", "the check definitions", checks.map(checkEntry));
 }
 
 function checkEntry(check: Check<never>): string {
   const { name, title, reads, intervalSeconds, keepsInterval, timeoutSeconds, cost, faults, readings } =
     check;
-  const links = faults.map((kind) => `[\`${kind}\`](../runbooks/README.md#${kind})`);
+  const links = faults.map((kind) => `[\`${kind}\`](runbooks.md#${kind})`);
   const every = `${intervalSeconds} s${keepsInterval === true ? " (fixed)" : ""}`;
   return [
     `## \`${name}\``,

@@ -8,7 +8,7 @@ export function commandsPage(): GeneratedPage {
   const program = createProgram();
   const commands = subcommandsOf(program);
   const groups = [...new Set(commands.map((command) => command.helpGroup()))];
-  return pageWithReference("docs/commands.md", "apps/cli/src/commands", [
+  return pageWithReference("docs/reference/commands.md", "apps/cli/src/commands", [
     "## Global options",
     ...optionTable(program),
     ...groups.flatMap((group) => [

@@ -10,7 +10,7 @@ export function diagnosePage(): GeneratedPage {
     summary,
     action,
   ]);
-  return pageWithReference("docs/diagnose.md", "the rules in packages/diagnosis", [
+  return pageWithReference("docs/job-owners/diagnose.md", "the rules in packages/diagnosis", [
     "## Rules",
     markdownTable(["Rule", "Role", "Verdict", "Meaning", "Next step"], rows),
   ]);

@@ -34,7 +34,7 @@ const plainKinds: readonly Setting["kind"][] = ["file", "directory", "flag"];
 export function settingsPage(table: readonly Setting[]): GeneratedPage {
   const own = table.filter(({ threshold }) => threshold === undefined);
   return pageWithReference(
-    "docs/settings.md",
+    "docs/reference/settings.md",
     "packages/config/src/settings.ts",
     Object.keys(topics).flatMap((topic) => [
       `## ${topic}`,
@@ -70,9 +70,9 @@ export function thresholdsPage(table: Readonly<Record<string, Threshold>>): Gene
     `${min} to ${max}`,
     capitalized(meaning),
   ]);
-  return manualPage("docs/thresholds.md", "packages/protocol/src/health/thresholds.ts", [
+  return manualPage("docs/reference/thresholds.md", "packages/protocol/src/health/thresholds.ts", [
     "# Thresholds",
-    "Thresholds control node states, the health score and the training gate. Set them like any other [setting](settings.md), for example with `RINGRIFT_CLOCK_OFFSET=1`, or `clockOffset: 1` in the configuration file. To alert on a metric such as GPU temperature, use an [alert rule](rules.md) instead.",
+    "Thresholds control node states, the health score and the training gate. Set them like any other [setting](settings.md), for example with `RINGRIFT_CLOCK_OFFSET=1`, or `clockOffset: 1` in the configuration file. To alert on a metric such as GPU temperature, use an [alert rule](../operators/rules.md) instead.",
     'An out-of-range value causes exit code 78. "Above" and "below" are strict comparisons.',
     markdownTable(["Name and environment variable", "Default", "Range", "Description"], rows),
   ]);

@@ -27,7 +27,7 @@ export function xidPage(): GeneratedPage {
     ofProgram === true ? programAction : actionNames[action],
     advice,
   ]);
-  return pageWithReference("docs/xid.md", "the Xid catalog in packages/kernel-log", [
+  return pageWithReference("docs/reference/xid.md", "the Xid catalog in packages/kernel-log", [
     "## Recommended actions",
     markdownTable(["Action", "Procedure"], [...actions, [programAction, programAdvice]]),
     "## Xid codes",

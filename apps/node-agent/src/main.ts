@@ -4,7 +4,7 @@ import { requireNode } from "@ringrift/program/node-version";
 
 requireNode(22, 13);
 // An agent does little and shares its host with training: memory before peak speed. Set here and not on a command line, so
-// that they hold however it is started; see docs/decisions/0010-agent-footprint.md.
+// that they hold however it is started; see docs/internals/decisions/0010-agent-footprint.md.
 for (const flag of [
   // `--max-semi-space-size` has no effect once V8 runs. This keeps the young generation at its first size.
   "--semi-space-growth-factor=1",

@@ -13,7 +13,7 @@ export interface Signs {
 }
 
 const rests = { load: 0, watts: 70 };
-/** The rows of the table in docs/decisions/0025. */
+/** The rows of the table in docs/internals/decisions/0025. */
 export const signs = {
   trains: { cpu: 1, helpers: 2, bytes: 5e7, load: 1, watts: 600 },
   evaluates: { cpu: 1, helpers: 1, bytes: 2e7, load: 0.3, watts: 310 },

@@ -100,7 +100,7 @@ const stuck = (who: string): Pick<Witnessed, "says" | "alert"> => ({
   alert: `critical: job 4711 is stuck: ${who}`,
 });
 
-/** The rows of the table in docs/decisions/0025. */
+/** The rows of the table in docs/internals/decisions/0025. */
 export const witnessed: Readonly<Record<string, Witnessed>> = {
   "all ranks evaluate": { stop: { does: signs.evaluates }, says: atWork("is computing on its GPU") },
   "all ranks evaluate at full load": {

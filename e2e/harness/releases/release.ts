@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -12,9 +12,16 @@ export const releaseName: string = `ringrift-${version}`;
 /** What `pack:all` has built. */
 export const release: string = join(repository, releaseName);
 
+/** The Markdown source of a manual page. */
+export function manualText(page: string): string {
+  const [path] = globSync(`docs/*/${page}.md`, { cwd: repository });
+  if (path === undefined) throw new Error(`The manual has no page ${page}`);
+  return readFileSync(join(repository, path), "utf8");
+}
+
 /** The commands below a heading of a page of the manual, block by block and as they stand there. */
 export function commandsOf(page: string, heading: string): readonly string[] {
-  const sections = readFileSync(join(repository, `docs/${page}.md`), "utf8").split(/^## /m);
+  const sections = manualText(page).split(/^## /m);
   const section = sections.find((text) => text.startsWith(heading));
   if (section === undefined) throw new Error(`${page} has no heading ${heading}`);
   return [...section.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, block = ""]) => block);

@@ -3,7 +3,7 @@ import { type Fault, outage } from "../world/faults.ts";
 import type { Host } from "../world/host.ts";
 import type { World } from "../world/world.ts";
 
-/** The time bounds of docs/guarantees.md, in seconds. */
+/** The time bounds of docs/reference/guarantees.md, in seconds. */
 export const bounds = {
   /** From the end of an alert's delay until every server shows it. */
   display: 10,

@@ -272,6 +272,7 @@ export {
   repairStepLabels,
   validationText,
 } from "./words/maintenance-text.ts";
+export { manualName } from "./words/manual-name.ts";
 export { namedAction } from "./words/named-action.ts";
 export { drainTool } from "./words/next-command.ts";
 export { byNodeSeverity } from "./words/node-order.ts";

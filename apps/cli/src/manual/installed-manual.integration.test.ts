@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { globSync, readFileSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
 import { faultCatalog } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { ringrift } from "../cli.test.kit.ts";
@@ -12,13 +12,14 @@ const noServer = ["http://127.0.0.1:1"];
 it("lists the pages without a server, and says where they are on this host", async () => {
   const { code, stdout } = await ringrift(noServer, "manual");
   expect(code).toBe(0);
-  expect(stdout).toMatch(/^changelog +Changelog$/m);
+  expect(stdout).toMatch(/^Job owners:\n {2}\S+ +\w/m);
   for (const folder of ["docs", "deploy"]) expect(stdout).toContain(`  ${join(root, folder)}\n`);
 });
 
 it("prints each page without comments, and each link to a page as a command that works", () => {
-  const names = new Set([...manual.contents().matchAll(/^([a-z-]+) {2}/gm)].map(([, name = ""]) => name));
-  expect(names).toContain("install");
+  const names = new Set([...manual.contents().matchAll(/^ {2}([a-z-]+) +\w/gm)].map(([, name = ""]) => name));
+  const pages = globSync("docs/*/*.md", { cwd: root }).map((path) => basename(path, ".md"));
+  expect(pages.filter((page, at) => !names.has(page) || pages.indexOf(page) < at)).toEqual([]);
   for (const name of names) {
     const text = manual.text(name);
     expect(text, name).not.toMatch(/<!--|<br>|\]\(|^```/m);
@@ -29,6 +30,8 @@ it("prints each page without comments, and each link to a page as a command that
 it.each([
   ["docs/rules.md", "rules"],
   ["docs/mutual-tls.md.", "mutual-tls"],
+  ["docs/operators/rules.md", "rules"],
+  ["operating", "index"],
   ["/manual/rules", "rules"],
   ["docs/runbooks/README.md", "runbooks"],
   ["docs/runbooks/gpu_lost.md", "gpu_lost"],

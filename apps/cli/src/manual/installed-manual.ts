@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { nearestName, RingRiftError } from "@ringrift/protocol";
-import { createTextSearch } from "@ringrift/protocol/internal";
-import { table, wrap } from "../screens/table.ts";
+import { createTextSearch, manualName } from "@ringrift/protocol/internal";
+import { wrap } from "../screens/table.ts";
 import { anchorsOf, type Block, blocksOf, sectionOf } from "./markdown.ts";
 import { pageScreen } from "./page-screen.ts";
 import { searchScreen, searchSections } from "./search.ts";
@@ -17,7 +17,7 @@ export class InstalledManual {
   readonly #pages: ReadonlyMap<string, string>;
   /** Paths in the package. */
   readonly #files: readonly string[];
-  /** The current name of each renamed page, by its released name. */
+  /** The current `PAGE` or `PAGE#SECTION` of each one that was renamed or moved. */
   readonly #redirects: ReadonlyMap<string, string>;
 
   /** @throws RingRiftError where the manual is missing */
@@ -39,18 +39,24 @@ export class InstalledManual {
     this.#redirects = new Map(Object.entries(JSON.parse(this.#read(join("docs", "redirects.json")))));
   }
 
-  /** The pages, and where they are on this host. */
+  /** The pages in the order of the index, and where they are on this host. */
   contents(): string {
-    const rows = [...new Set([...this.#pages.keys()].map((name) => name.replace(/\/.*/, "")))]
-      .sort()
-      .map((name) => [name, this.#titleOf(name)]);
+    const groups = this.#blocksOf("index").flatMap((block) => {
+      if (block.form === "heading" && block.depth === 2) return `${block.text}:`;
+      if (block.form !== "table") return [];
+      const names = block.rows.flatMap(([link = ""]) => /\]\((.*)\)/.exec(link)?.[1] ?? []);
+      const lines = names
+        .map((target) => nameOf(join("docs", target)))
+        .map((name) => `  ${name.padEnd(22)} ${this.#titleOf(name)}`);
+      return `${lines.join("\n")}\n`;
+    });
     const places = [
       ["Markdown sources", "docs"],
       ["Deployment files (systemd, Kubernetes, Prometheus, Grafana, Ansible)", "deploy"],
     ].map(([what, folder = ""]) => `${wrap(`${what}:`, 0)}\n  ${join(this.#root, folder)}`);
     const how =
       "Run `ringrift manual PAGE` to print a page, runbook (gpu_lost), check (gpu) or deployment file (recovery-role.yaml). To search, run `ringrift manual --search TEXT`.";
-    return [table(["PAGE", "TITLE"], rows), wrap(how, 0), places.join("\n")].join("\n\n");
+    return [groups.join("\n").trimEnd(), wrap(how, 0), places.join("\n")].join("\n\n");
   }
 
   /**
@@ -60,10 +66,7 @@ export class InstalledManual {
    * @throws RingRiftError for a name that the manual does not have
    */
   text(typed: string): string {
-    const [path = "", anchor] = typed.split("#");
-    const name = path.startsWith("custom:")
-      ? "custom-checks"
-      : (this.#redirects.get(nameOf(path)) ?? nameOf(path));
+    const [name, anchor] = this.#resolve(typed);
     if (this.#pages.has(name)) return this.#pageText(name, anchor);
     const entries = this.#entries();
     const entry = entries.find(({ page, id }) => name === id || name === `${page}/${id}`);
@@ -89,13 +92,24 @@ export class InstalledManual {
 
   /** The sections that best match a query. @throws RingRiftError if there are none */
   search(query: string): string {
-    const sections = [...this.#pages.keys()].flatMap((name) => searchSections(name, this.#blocksOf(name)));
+    const sections = [...this.#pages.keys()]
+      .filter((name) => name !== "index")
+      .flatMap((name) => searchSections(name, this.#blocksOf(name)));
     const results = createTextSearch(sections)(query);
     if (results.length > 0) return searchScreen(results);
     throw new RingRiftError(`No results for "${query.slice(0, 100)}".`, {
       code: "NO_SUCH_PAGE",
       nextStep: "Try fewer words, or run `ringrift manual` to list the pages.",
     });
+  }
+
+  /** Follows the redirects of moved sections and renamed pages. */
+  #resolve(typed: string): readonly [name: string, anchor: string | undefined] {
+    const [path = "", anchor] = typed.split("#");
+    const name = path.startsWith("custom:") ? "custom-checks" : nameOf(path);
+    const moved = this.#redirects.get(`${name}#${anchor}`);
+    const [page = "", section] = (moved ?? this.#redirects.get(name) ?? name).split("#");
+    return [page, moved === undefined ? (anchor ?? section) : section];
   }
 
   #pageText(name: string, anchor: string | undefined): string {
@@ -115,7 +129,7 @@ export class InstalledManual {
     const own = this.#pages.get(page) ?? "";
     const path = file === "" ? own : join(dirname(own), file);
     const name = nameOf(path);
-    if (this.#pages.has(name))
+    if (this.#pages.has(name) || name === "decisions")
       return `\`ringrift manual ${name}${anchor === undefined ? "" : `#${anchor}`}\``;
     if (existsSync(join(this.#root, path))) return join(this.#root, path);
     // Servers show the READMEs of programs and packages.
@@ -143,7 +157,7 @@ export class InstalledManual {
   }
 }
 
-/** `rules` of `docs/rules.md` and of `/manual/rules`, also with the full stop of the sentence that it was copied from. */
+/** `rules` of `docs/operators/rules.md` and of `/manual/rules`, also with the full stop of the sentence that it was copied from. */
 function nameOf(path: string): string {
-  return path.toLowerCase().replace(/^\/?(?:manual\/)?(?:docs\/)?|(?:\/readme)?(?:\.md)?\/?\.?$/g, "");
+  return manualName(path.toLowerCase().replace(/^\/?(?:manual\/)?|\.$/g, ""));
 }

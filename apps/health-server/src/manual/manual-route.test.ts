@@ -63,8 +63,8 @@ it("has every page, anchor and picture that a page links to, without a token and
 
 it("leads from its start page to every file of docs/, and to the runbook of each fault", () => {
   const written = readdirSync(join(repository, "docs"), { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".md") && !name.startsWith("runbooks/"))
-    .map((name) => `manual/${name.replace(/(?:\/README)?\.md$/, "")}`);
+    .filter((name) => /\/.*(?<!runbooks)\.md$/.test(name))
+    .map((name) => `manual/${name.replace(/^[^/]*\/|\.md$/g, "")}`);
   const others = ["manual/about", "manual/apps/node-agent", "manual/packages/daemon-supervisor"];
   expect([...written, "runbooks", ...others].filter((path) => !reached.has(path))).toEqual([]);
 });
@@ -83,7 +83,7 @@ it("gives each page one title, a way to the live page, a foot with the manual, a
 });
 
 it.each([
-  ["live-page.png", "docs/live-page.png", "image/png"],
+  ["live-page.png", "docs/images/live-page.png", "image/png"],
   ["deploy/prometheus/alertmanager.yml", "deploy/prometheus/alertmanager.yml", "text/plain"],
 ])("gives %s as it is in the repository", async (path, file, type) => {
   const { headers, body } = await ask(`manual/${path}`);
@@ -95,6 +95,7 @@ it.each([
   ["training.md", "manual/training"],
   ["docs/rules.md", "manual/rules"],
   ["docs/checks/README.md", "manual/checks"],
+  ["docs/security/tls.md", "manual/tls"],
   ["CHANGELOG.md", "manual/changelog"],
   ["docs", "manual"],
 ])("finds a page by the name of its file too: %s", async (file, path) => {
@@ -106,6 +107,8 @@ it.each([
   ["checks/gpu", "manual/checks#gpu"],
   ["docs/checks/kernel-log.md", "manual/checks#kernel-log"],
   ["page", "manual/dashboard"],
+  ["operating", "manual/index"],
+  ["operators", "manual#operators"],
   ["docs/comparing.md", "manual/outliers"],
   ["runbooks", "runbooks"],
   ["runbooks/", "runbooks"],

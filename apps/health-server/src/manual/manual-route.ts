@@ -1,5 +1,5 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import { createTextSearch } from "@ringrift/protocol/internal";
+import { createTextSearch, manualName } from "@ringrift/protocol/internal";
 import type { Context } from "hono";
 import { etag } from "hono/etag";
 import { notice } from "../api/plain-page.ts";
@@ -42,8 +42,8 @@ export function addManualRoutes(app: EndpointsApp): void {
 
 /** Messages of released versions name a page by its file, such as `docs/runbooks/README.md`. */
 function pathOf(page: string): string {
-  const name = page.replace(/^docs(?:\/|$)|(?:\/README)?\.md$/g, "").replace(/^CHANGELOG$/, "changelog");
-  return `/manual/${name}`.replace(/\/$/, "");
+  const name = manualName(page);
+  return name === "index" ? "/manual" : `/manual/${name}`;
 }
 
 /** Where the text stands that is no page of the manual: a renamed page, a runbook, or a section. */

@@ -21,7 +21,7 @@ export interface ManualFile {
 export interface Manual {
   readonly pages: Readonly<Record<string, ManualPage> & Record<"/manual" | "/runbooks", ManualPage>>;
   readonly files: Readonly<Record<string, ManualFile>>;
-  /** The current name of each renamed page, by its released name. */
+  /** The current `PAGE` or `PAGE#SECTION` of each one that was renamed or moved. */
   readonly redirects: Readonly<Record<string, string>>;
 }
 

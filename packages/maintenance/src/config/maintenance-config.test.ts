@@ -44,7 +44,10 @@ it("reads durations, and keeps arguments and variables as typed", () => {
 });
 
 it("accepts the manual's example", () => {
-  const page = readFileSync(new URL("../../../../docs/node-validation.md", import.meta.url), "utf8");
+  const page = readFileSync(
+    new URL("../../../../docs/operators/node-validation.md", import.meta.url),
+    "utf8",
+  );
   expect(loadMaintenanceConfig(hostWith(/```yaml\n(dcgm:[^`]+)/.exec(page)?.[1] ?? "")).tests).toHaveLength(
     1,
   );

@@ -2,7 +2,7 @@
 import { compareStamps, firstOrigin, isLed, isNewer, isOneCluster } from "@ringrift/consensus/internal";
 import type { Frame, ServerList } from "@ringrift/protocol";
 
-// Each migration or restore starts a new era. See docs/decisions/0031-backend-migration.md.
+// Each migration or restore starts a new era. See docs/internals/decisions/0031-backend-migration.md.
 
 /** What a server tells the others about its election backend while any of them is waiting. */
 export type Announcement = Omit<Extract<Frame, { type: "backend" }>, "type">;

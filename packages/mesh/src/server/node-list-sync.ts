@@ -46,7 +46,7 @@ interface Request {
 /**
  * Forgets nodes on all servers without keeping tombstones. The leader removes the nodes and raises its revision. A server
  * with a lower revision receives the IDs that remain, drops all others, and cannot introduce nodes until it has done so.
- * See docs/decisions/0030-forgetting-nodes.md.
+ * See docs/internals/decisions/0030-forgetting-nodes.md.
  */
 export class NodeListSync {
   readonly #options: NodeListSyncOptions;

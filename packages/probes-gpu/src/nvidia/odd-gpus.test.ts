@@ -61,7 +61,7 @@ describe("a GPU beside the others of its job", () => {
     expect(told({ gpus: gpus([change]) })).toEqual([summary]);
   });
 
-  // Of healthy hosts in public reports; docs/decisions/0029 names them.
+  // Of healthy hosts in public reports; docs/internals/decisions/0029 names them.
   it.each([
     { watts: [353, 308, 318], megahertz: [] },
     { watts: [70, 71, 67], megahertz: [] },

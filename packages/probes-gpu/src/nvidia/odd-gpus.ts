@@ -8,7 +8,7 @@ import { hasOwnLink } from "./gpu-model.ts";
 
 /** Utilisation from which GPUs of one job should do the same. */
 const loadedRatio = 0.9;
-/** Parts of the middle value below which one is far from it. docs/decisions/0029 has the measurements. */
+/** Parts of the middle value below which one is far from it. docs/internals/decisions/0029 has the measurements. */
 const farRatio = { clock: 0.8, power: 0.5, nvlink: 0.9 } as const;
 /** A GPU with more to do than the others draws more, meets its power limit, and lowers its clock so far. */
 const working = { powerRatio: 1.1, clockRatio: 0.6 } as const;

@@ -9,7 +9,7 @@ export interface Threshold {
   readonly meaning: string;
 }
 
-/** Every threshold of the system; `docs/thresholds.md` is generated from this table. */
+/** Every threshold of the system; `docs/reference/thresholds.md` is generated from this table. */
 export const thresholds = {
   ERROR_RATE_WARNING: row(
     "ERROR_RATE_WARNING",
