@@ -68,7 +68,7 @@ agent:
   extraVolumes: []
   extraVolumeMounts: []
 
-maintenance: # Validation and automatic repair. See `ringrift manual kubernetes`
+maintenance: # Validation and automatic repair. See `ringrift manual kubernetes-repair`
   enabled: false # Add a sidecar to the agent pods that runs GPU tests, support bundles and reboots. Requires servers.drain
   config: "" # Contents of maintenance.yaml. If empty, uses each node's /etc/ringrift/maintenance.yaml or the default tests
   resources: { requests: { cpu: 10m, memory: 64Mi } } # A limit also applies to the tests, and can make a healthy node fail them

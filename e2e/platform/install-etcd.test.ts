@@ -8,7 +8,7 @@ import { commandsOf, lineIn, release, releaseName } from "../harness/releases/re
 
 const hosts = new DebianHosts(["server-1", "server-2", "server-3", "gpu-1", "etcd"]);
 const url = "https://10.0.0.5:2379";
-const up = withEndpoint(commandsOf("install", "etcd")[0] ?? "false", url);
+const up = withEndpoint(commandsOf("etcd", "Installer options")[0] ?? "false", url);
 const install = up.replace("ringrift up", `sh ${releaseName}/install.sh`);
 const newServer = commandsOf("high-availability", "Server list").find((block) =>
   block.includes("new_server()"),

@@ -10,7 +10,7 @@ import { PodCluster } from "../harness/pods/pod-cluster.ts";
 import { commandsOf, repository } from "../harness/releases/release.ts";
 
 const manual = (heading: string, block = 0): string =>
-  commandsOf("kubernetes", heading)[block]?.trim() ?? "false";
+  commandsOf("kubernetes*", heading)[block]?.trim() ?? "false";
 const url = "https://10.85.1.1:12379";
 const [install = "", alias = ""] = manual("Install", 1).split("\n");
 const [createSecrets = "", toEtcd = ""] = withEndpoint(manual("etcd"), url).split(/^(?=helm)/m);

@@ -8,7 +8,7 @@ import { PodCluster } from "../harness/pods/pod-cluster.ts";
 import { commandsOf, repository } from "../harness/releases/release.ts";
 
 const manual = (heading: string, block = 0): string =>
-  commandsOf("kubernetes", heading)[block]?.trim() ?? "false";
+  commandsOf("kubernetes*", heading)[block]?.trim() ?? "false";
 const [install = "", alias = ""] = manual("Install", 1).split("\n");
 const [createSecrets = "", useSecrets = ""] = manual("Secure mode", 1).split(/^(?=helm)/m);
 const upgrade = manual("Upgrade").replace("reset-then-", "");

@@ -9,7 +9,7 @@ import { Images } from "../harness/pods/images.ts";
 import { PodCluster } from "../harness/pods/pod-cluster.ts";
 import { commandsOf, repository } from "../harness/releases/release.ts";
 
-const manual = (heading: string, block = 0): string => commandsOf("kubernetes", heading)[block] ?? "false";
+const manual = (heading: string, block = 0): string => commandsOf("kubernetes*", heading)[block] ?? "false";
 const [install = "", alias = ""] = manual("Install", 1).split("\n");
 const long = 900_000;
 const folder = mkdtempSync(join(tmpdir(), "ringrift-pods-"));

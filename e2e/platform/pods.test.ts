@@ -172,7 +172,7 @@ describe("the Helm chart without values", { timeout: long }, () => {
 
   it("tells a pod whether it may train", async () => {
     const url = /`(http:\S+\/gate)`/.exec(
-      readFileSync(join(repository, "docs/getting-started/kubernetes.md"), "utf8"),
+      readFileSync(join(repository, "docs/job-owners/kubernetes-jobs.md"), "utf8"),
     )?.[1];
     const script = `import urllib.request; print(urllib.request.urlopen("${url}").read())`;
     expect(await run(`kubectl --namespace ml exec of-user-0 -- python3 -c '${script}'`)).toContain(

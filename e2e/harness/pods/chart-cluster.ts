@@ -10,7 +10,7 @@ import { PodCluster } from "./pod-cluster.ts";
 import { idOf, objectsOf, type PodRun } from "./pod-runs.ts";
 
 export const manual = (heading: string, block = 0): string =>
-  commandsOf("kubernetes", heading)[block] ?? "false";
+  commandsOf("kubernetes*", heading)[block] ?? "false";
 const [installLine = "", alias = ""] = manual("Install", 1).split("\n");
 export const install: string = installLine;
 export const upgrade: string = manual("Upgrade").trim();
@@ -65,7 +65,7 @@ export async function train(...runs: readonly PodRun[]): Promise<void> {
   await run(`
     kubectl create namespace ml
     cd ${directory}
-    ${manual("Training jobs")}
+    ${manual("Instrumentation")}
     kubectl --namespace ml create configmap code --from-file ringrift.py --from-file ${import.meta.dirname}/train.py
     until kubectl --namespace ml get serviceaccount default; do sleep 0.2; done
     kubectl --namespace ml create --filename ${file}`);

@@ -54,7 +54,7 @@ export class Images {
   /** Builds the image by the command of the manual. */
   async build(): Promise<void> {
     await this.#makeBase();
-    await this.run(commandsOf("kubernetes", "Install")[0] ?? "false");
+    await this.run(commandsOf("kubernetes*", "Install")[0] ?? "false");
   }
 
   /** The image `localhost/ringrift:released`, with the programs of the last release in place of today's. */

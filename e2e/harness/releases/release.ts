@@ -12,11 +12,11 @@ export const releaseName: string = `ringrift-${version}`;
 /** What `pack:all` has built. */
 export const release: string = join(repository, releaseName);
 
-/** The Markdown source of a manual page. */
+/** The Markdown source of a manual page. With a wildcard, each matching page starts a new section. */
 export function manualText(page: string): string {
-  const [path] = globSync(`docs/*/${page}.md`, { cwd: repository });
-  if (path === undefined) throw new Error(`The manual has no page ${page}`);
-  return readFileSync(join(repository, path), "utf8");
+  const paths = globSync(`docs/*/${page}.md`, { cwd: repository });
+  if (paths.length === 0) throw new Error(`The manual has no page ${page}`);
+  return paths.map((path) => readFileSync(join(repository, path), "utf8")).join("\n## ");
 }
 
 /** The commands below a heading of a page of the manual, block by block and as they stand there. */

@@ -74,7 +74,7 @@ export function badKubeconfig(why: string, cause?: unknown): SchedulerError {
   return new SchedulerError(`Failed to load KUBECONFIG: ${why}.`, {
     code: "SCHEDULER_FAILED",
     nextStep:
-      "Provide a single kubeconfig with the server URL, the CA certificate, and a service account token or credential plugin. See `ringrift manual recovery`.",
+      "Provide a single kubeconfig with the server URL, the CA certificate, and a service account token or credential plugin. See `ringrift manual schedulers`.",
     cause,
   });
 }

@@ -7,12 +7,12 @@ const customKind = /^custom:([\w-]{1,50})$/;
 
 /** The manual pages that runbooks link to. */
 const manualTitles = {
-  training: "Training job monitoring",
+  training: "Instrumenting training jobs",
   pipeline: "Pipeline stages",
   daemons: "Process supervision",
   "custom-checks": "Custom checks",
   rules: "Alert rules",
-  recovery: "Draining and remediation",
+  recovery: "Draining and automated remediation",
   checks: "Checks and metrics",
   alerts: "Alerts and silences",
 } as const;

@@ -204,7 +204,7 @@ export const clusterFaults = faultsOfPart({
       "The leader cannot publish node conditions or Events, so the conditions in Kubernetes may be stale.",
     howToTell: "The alert's evidence and the leader's log show the API server's response.",
     action:
-      "Check the API server's health and the servers' RBAC permissions. See `ringrift manual kubernetes`.",
+      "Check the API server's health and the servers' RBAC permissions. See `ringrift manual kubernetes-repair`.",
     alertAfterSeconds: 300,
   },
   messages_not_taken: {
