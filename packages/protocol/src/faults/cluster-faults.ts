@@ -176,7 +176,7 @@ export const clusterFaults = faultsOfPart({
     meaning:
       "The agent is connected and sending incremental updates, but no full host report has arrived for 1 minute. The state of some GPUs, jobs or checks is unknown.",
     howToTell:
-      "`ringrift node NODE` shows the available data and the agent version. Agents older than 0.1.0 cannot send a full report for a host with 8 GPUs and their links.",
+      "`ringrift node NODE` shows the available data and the agent version. The earliest 0.1.0 agents cannot send a full report for a host with 8 GPUs and their links.",
     action:
       "Upgrade the agent. If it is up to date, check the agent log on the node, then restart the agent.",
   },

@@ -39,7 +39,7 @@ export const programFaults = faultsOfPart({
     howToTell:
       "`ringrift node NODE` shows which section is too large. The agent's `/metrics` endpoint still exposes all metrics.",
     action:
-      "Upgrade any servers older than 0.1.0, which have a lower size limit. Otherwise, scrape the agent directly with Prometheus, or reduce the number of metrics from custom checks.",
+      "Upgrade any 0.1.0 servers, which can have a lower size limit. Otherwise, scrape the agent directly with Prometheus, or reduce the number of metrics from custom checks.",
   },
   server_cannot_save: {
     title: "Server data directory not writable",
