@@ -17,6 +17,8 @@ it.each([
   ["drained", ["drain", "install", "changelog#drain"]],
   ["AIR gapped", ["install"]],
   ["how do I install a node?", ["install"]],
+  ["does it work in a gap between zebras?", ["install"]],
+  ["gap", ["install"]],
   ["mig", ["long"]],
   ["79", []],
   ["drain zebra", []],

@@ -14,19 +14,22 @@ const maxResults = 15;
 const maxQueryLength = 200;
 const excerptLength = 200;
 const stopWords: ReadonlySet<string> = new Set(
-  "a an and are can do does for how i in is it my of on the to was what which why with".split(" "),
+  `a about an and are be between can did do does for from get happen happens how i if in is it many me much my need of on our
+  should that the there to was we what when where which who why will with`.split(/\s+/),
 );
 
 /**
- * Indexes the sections. The returned function finds those that contain every word of a query, best match first,
- * with `text` reduced to an excerpt. Case, punctuation and common English endings are ignored.
+ * Indexes the sections. The returned function ranks them for a query, with `text` reduced to an excerpt. A section must
+ * contain every word of a short query, and most words of a question. Case, punctuation and common English endings are ignored.
  */
 export function createTextSearch(sections: readonly SearchSection[]): (query: string) => SearchSection[] {
   const index = sections.map((section) => ({
     section,
     heading: normalized(section.heading),
+    page: normalized(section.page),
     all: normalized(`${section.page} ${section.heading} ${section.text}`),
   }));
+  const meanLength = index.reduce((sum, { all }) => sum + all.length, 0) / index.length;
   return (query) => {
     const typed = query.slice(0, maxQueryLength);
     const terms = wordsOf(typed)
@@ -35,17 +38,30 @@ export function createTextSearch(sections: readonly SearchSection[]): (query: st
       // Short words and numbers must match exactly: "MIG" is not "migration".
       .map((word) => (word.length <= 4 ? ` ${word} ` : ` ${word}`));
     if (terms.length === 0) return [];
+    const required = terms.length <= 2 ? terms.length : Math.ceil(terms.length * 0.6);
+    const rarities = terms.map((term) =>
+      Math.log(1 + index.length / (1 + index.filter(({ all }) => all.includes(term)).length)),
+    );
+    const total = rarities.reduce((sum, rarity) => sum + rarity, 0);
+    /** The mean over the terms, in which rare ones count more. */
+    const mean = (measure: (term: string) => number): number =>
+      terms.reduce((sum, term, at) => sum + measure(term) * (rarities[at] ?? 0), 0) / total;
+    const coverage = (text: string): number => mean((term) => Number(text.includes(term)));
     const phrase = normalized(typed);
-    const relevance = (text: string): number =>
-      terms.filter((term) => text.includes(term)).length / terms.length + (text.includes(phrase) ? 2 : 0);
+    const relevance = (text: string): number => coverage(text) + (text.includes(phrase) ? 1 : 0);
+    // As in BM25, repetitions saturate, and count less in a long section.
+    const frequency = (text: string): number =>
+      mean((term) => {
+        const count = text.split(term).length - 1;
+        return count / (count + 0.5 + text.length / meanLength);
+      });
     return index
-      .filter(({ all }) => terms.every((term) => all.includes(term)))
-      .map(({ section, heading, all }) => ({
+      .filter(({ all }) => terms.filter((term) => all.includes(term)).length >= required)
+      .map(({ section, heading, page, all }) => ({
         section,
         score:
-          (relevance(heading) * (section.heading === section.page ? 3 : 2) +
-            relevance(all) +
-            Math.log(all.split(phrase).length)) *
+          (relevance(heading) + coverage(page) / 2 + relevance(all) / 2 + 2 * frequency(all)) *
+          coverage(all) *
           weightOf(section),
       }))
       .sort((a, b) => b.score - a.score)
@@ -60,7 +76,7 @@ export function createTextSearch(sections: readonly SearchSection[]): (query: st
 
 /** Background material ranks below the guides and the reference. */
 function weightOf({ address }: SearchSection): number {
-  return /\b(?:changelog|decisions|packages|apps|deploy)\b/.test(address) ? 0.25 : 1;
+  return /\b(?:changelog|compatibility|decisions|packages|apps|deploy)\b/.test(address) ? 0.25 : 1;
 }
 
 function excerpt(line: string, terms: readonly string[]): string {
@@ -80,5 +96,8 @@ function wordsOf(text: string): string[] {
 }
 
 function stem(word: string): string {
-  return word.replace(/(?<=..[^s])s$/, "").replace(/(?<=...)(?:ing|ed|e)$/, "");
+  return word
+    .replace(/(?<=..[^s])s$/, "")
+    .replace(/(?<=...)(?:ing|ed|e)$/, "")
+    .replace(/(?<=..)([a-z])\1$/, "$1");
 }
