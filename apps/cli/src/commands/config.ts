@@ -1,4 +1,5 @@
-import { printConfig, printConfigJson } from "@ringrift/config";
+import { type CliConfig, ConfigError, printConfig, printConfigJson } from "@ringrift/config";
+import { RingRiftError } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { configFile } from "../ask/host-settings.ts";
 import { importBeside } from "../beside.ts";
@@ -30,7 +31,7 @@ export function addConfig(program: Command, line: CommandLine): void {
       examples("sudo ringrift config check", "ringrift config check --config server.yaml"),
     )
     .action(async () => {
-      const settings = line.config(true);
+      const settings = withPermissionHint(() => line.config(true));
       const { checkConfig } = await importBeside<Installer>("./up.js");
       const { paths, warnings } = await checkConfig(
         configFile(line.flags.config) ?? process.env.RINGRIFT_CONFIG,
@@ -40,4 +41,19 @@ export function addConfig(program: Command, line: CommandLine): void {
         [...paths.map((path) => `Checked ${path}`), "The configuration is valid.\n"].join("\n"),
       );
     });
+}
+
+/** Only root and the service user can read the keys of an installed host. */
+function withPermissionHint(load: () => CliConfig): CliConfig {
+  try {
+    return load();
+  } catch (error) {
+    const isDenied =
+      error instanceof ConfigError && error.problems.some(({ kind }) => kind === "unreadable_secret");
+    if (!isDenied || process.getuid?.() === 0) throw error;
+    throw new RingRiftError(error.message, {
+      code: error.code,
+      nextStep: "If these files exist, run this command with sudo.",
+    });
+  }
 }
