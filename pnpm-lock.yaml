@@ -1078,9 +1078,6 @@ importers:
       '@ringrift/node-agent':
         specifier: workspace:*
         version: link:../apps/node-agent
-      '@ringrift/protocol':
-        specifier: workspace:*
-        version: link:../packages/protocol
       github-slugger:
         specifier: 'catalog:'
         version: 2.0.0

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { manualName } from "@ringrift/protocol/internal";
+import { manualName } from "../../packages/protocol/src/words/manual-name.ts";
 
 /** Where a server has a file or a folder of the repository. */
 export interface Place {
