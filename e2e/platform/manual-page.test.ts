@@ -42,16 +42,25 @@ it("searches from any page", async () => {
   const { page, complaints } = await openPage(browser, `${url}/manual/install`, phone);
   await page.getByRole("searchbox").fill("rollback");
   await page.getByRole("button", { name: "Search" }).click();
-  await page.getByRole("link", { name: "Upgrades › Rollback" }).click();
+  await page.getByRole("link", { name: "Upgrades › Rollback", exact: true }).click();
   await page.waitForURL(`${url}/manual/upgrades#rollback`);
   expect(complaints).toEqual([]);
+});
+
+it("shows where a section has moved only to a reader who asks for it", async () => {
+  const { page } = await openPage(browser, `${url}/manual/kubernetes`, phone);
+  const note = page.getByText("This section has moved").filter({ visible: true });
+  expect(await note.count()).toBe(0);
+  await page.goto(`${url}/manual/kubernetes#secure-mode`);
+  await note.getByRole("link", { name: "Security on Kubernetes" }).click();
+  await page.waitForURL(`${url}/manual/kubernetes-security#secure-mode`);
 });
 
 it("leads on a phone from a runbook to the manual, its picture and the live page, without internet", async () => {
   const { page, complaints, origins } = await openPage(browser, `${url}/runbooks/gpu_lost`, phone);
   const advice = await page.getByRole("heading", { name: "Remediation" }).boundingBox();
   expect(advice?.y).toBeLessThan(phone.viewport.height);
-  await page.getByRole("link", { name: "Draining and remediation" }).click();
+  await page.getByRole("link", { name: "Draining and automated remediation" }).click();
   await page.waitForURL(`${url}/manual/recovery`);
   await page.getByRole("contentinfo").getByRole("link", { name: "Manual" }).click();
   await page.getByRole("link", { name: "About RingRift Health" }).click();
