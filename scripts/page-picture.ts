@@ -1,7 +1,7 @@
-// Takes the pictures for the README from the demo: while a node needs a person, and while a job is stuck.
+// Takes the screenshots of the README and the manual from the demo: a lost GPU and a stuck job.
 import { fileURLToPath } from "node:url";
 import { openPage, startBrowser } from "@ringrift/e2e/browser";
-import { startCommand, waitFor } from "@ringrift/e2e/program";
+import { startProgram, waitFor } from "@ringrift/e2e/program";
 
 type Page = Awaited<ReturnType<typeof openPage>>["page"];
 
@@ -11,11 +11,8 @@ async function save(page: Page, name: string): Promise<void> {
   console.log(`wrote ${path}`);
 }
 
-const demo = startCommand(
-  process.execPath,
-  [fileURLToPath(new URL("ringrift.ts", import.meta.url)), "demo"],
-  {},
-);
+// The bundle, because a checkout's launcher would put its own path into the suggested commands.
+const demo = startProgram("cli", ["demo"], {});
 const browser = await startBrowser();
 try {
   await waitFor(
@@ -38,8 +35,6 @@ try {
   await logged.nth(1).waitFor();
   await save(page, "live-page.png");
   await page.setViewportSize({ width: 1366, height: 840 });
-  // As where it is installed, and without the folder of this clone.
-  await page.evaluate("delete document.documentElement.dataset.command");
   await page.goto("http://127.0.0.1:8890/#/jobs/88121");
   await page.getByRole("heading", { name: /^Stuck for .+ rank 37/ }).waitFor({ timeout: 720_000 });
   await page.getByRole("button", { name: "Acknowledge" }).waitFor();
