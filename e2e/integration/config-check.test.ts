@@ -65,6 +65,14 @@ it("ignores the server's files on a host with a node key", async () => {
   expect((await check({ rulesFile: badRules, meshKeyFile: `k1/gpu-1:${secret}\n` })).code).toBe(0);
 });
 
+it("warns about a setting that a flag may complete, and still checks the files", async () => {
+  const env = { RINGRIFT_HEALTH_SERVER_HOST: "10.0.0.1" };
+  const { code, output } = await check({ rulesFile: "faults: {}\n" }, env);
+  expect([code, output]).toEqual([0, expect.stringMatching(/^warning: .*healthServerHost/m)]);
+  expect((await check({ rulesFile: badRules }, env)).code).toBe(78);
+  expect((await check({}, { ...env, RINGRIFT_RULES_FILE: join(directory, "absent") })).code).toBe(78);
+});
+
 it("only warns about a kubeconfig", async () => {
   const { code, output } = await check(
     { rulesFile: "faults: {}\n" },

@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
-import { loadConfig, settingsOf } from "@ringrift/config";
+import { ConfigError, type ConfigInput, loadConfig, settingsOf } from "@ringrift/config";
 import { type ConfigFile, inspectConfigFiles } from "@ringrift/program/internal";
 import { errorText, RingRiftError } from "@ringrift/protocol";
 import { isRoot, systemPaths } from "./host/install-paths.ts";
 import { configsOf, makePlan } from "./plan/plan.ts";
-import { keyringIn, type ServiceConfig } from "./plan/service-config.ts";
+import { type App, keyringIn, type ServiceConfig } from "./plan/service-config.ts";
 import { filesOf, plannedFiles } from "./plan/service-files.ts";
 import { enabledServices, hasSystemd, services } from "./systemd/services.ts";
 
@@ -53,14 +53,48 @@ async function ofUnits(file: string | undefined): Promise<Loaded | null> {
 /** An agent, and a server if any of its own settings is present. A host with a node key cannot run one. */
 async function ofSettings(file: string | undefined): Promise<Loaded> {
   const input = { flags: { config: file }, env: process.env, judgesTokens: true };
-  const agent = loadConfig("node-agent", input);
+  const agent = loadPartial("node-agent", input);
   const isNode = keyringIn(agent.meshKeyFile)?.keys[0]?.kid.includes("/") === true;
-  const configs = !isNode && hasServerSettings(input) ? [loadConfig("health-server", input), agent] : [agent];
-  const files = await Promise.all(configs.map((config) => filesOf(config, process.env)));
-  return { configs, files: files.flat() };
+  const configs =
+    !isNode && hasServerSettings(input) ? [loadPartial("health-server", input), agent] : [agent];
+  const files = (await Promise.all(configs.map((config) => filesOf(config, process.env)))).flat();
+  // The CLI's own client certificate need not identify a node.
+  const certificate = agent.meshTls?.certFile;
+  const isOptional = ({ paths }: ConfigFile): boolean =>
+    certificate !== undefined && paths.includes(certificate);
+  return { configs, files: files.map((each) => (isOptional(each) ? asWarning(each) : each)) };
 }
 
-function hasServerSettings(input: Parameters<typeof loadConfig>[1]): boolean {
+/** Flags may complete the file, or only the CLI may read it, so a setting that requires another is omitted with a warning. */
+function loadPartial(app: App, input: ConfigInput): ServiceConfig {
+  try {
+    return loadConfig(app, input);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    const given = settingsOf(app).filter(({ key }) => input.only?.includes(key) ?? true);
+    const omitted = given.filter(({ key }) => error.problems.some((problem) => problem.key === key));
+    if (
+      omitted.length === 0 ||
+      error.problems.some(({ kind }) => kind === "unreadable_secret" || kind === "unusable_file")
+    )
+      throw error;
+    const only = given.filter((setting) => !omitted.includes(setting)).map(({ key }) => key);
+    const config = loadPartial(app, { ...input, only });
+    const warnings = error.problems.map(({ key, problem }) => `For ${app}, ${key} ${problem}`);
+    return { ...config, warnings: [...warnings, ...config.warnings] };
+  }
+}
+
+function asWarning(file: ConfigFile): ConfigFile {
+  return {
+    ...file,
+    load: (warn) => {
+      for (const { text } of inspectConfigFiles([file]).problems) warn(text);
+    },
+  };
+}
+
+function hasServerSettings(input: ConfigInput): boolean {
   const only = settingsOf("health-server").flatMap(({ key, programs }) =>
     programs.includes("node-agent") ? [] : key,
   );

@@ -11,7 +11,7 @@ export interface ConfigProblem {
   /** What is wrong and what is accepted. */
   readonly problem: string;
   /** Set for the problems that callers handle specially. */
-  readonly kind?: "unknown_key" | "invalid_shape" | "unreadable_secret";
+  readonly kind?: "unknown_key" | "invalid_shape" | "unreadable_secret" | "unusable_file";
 }
 
 /** The configuration cannot be used; `problems` names everything that is wrong with it, not just the first thing. */

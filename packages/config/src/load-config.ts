@@ -85,7 +85,9 @@ function judgeFile(
     // The system's message repeats the path, which may be a secret given by mistake.
     const why = secret ? "failed to read" : `failed to read (${errorText(error)})`;
     const problem = `${why}; expected the path to a readable file`;
-    const shown = secret ? ({ value: "****", kind: "unreadable_secret" } as const) : { value: path };
+    const shown = secret
+      ? ({ value: "****", kind: "unreadable_secret" } as const)
+      : ({ value: path, kind: "unusable_file" } as const);
     return { problems: [{ key, source, problem, ...shown }], warnings: [] };
   }
 }
