@@ -16,8 +16,9 @@ const search = createTextSearch([
 it.each([
   ["drained", ["drain", "install", "changelog#drain"]],
   ["AIR gapped", ["install"]],
-  ["how do I install a node?", ["install"]],
+  ["how do I install a node?", ["install", "drain"]],
   ["does it work in a gap between zebras?", ["install"]],
+  ["does it handle MIG?", ["long"]],
   ["gap", ["install"]],
   ["mig", ["long"]],
   ["79", []],

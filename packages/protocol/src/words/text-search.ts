@@ -14,13 +14,13 @@ const maxResults = 15;
 const maxQueryLength = 200;
 const excerptLength = 200;
 const stopWords: ReadonlySet<string> = new Set(
-  `a about an and are be between can did do does for from get happen happens how i if in is it many me much my need of on our
-  should that the there to was we what when where which who why will with`.split(/\s+/),
+  `a about an and are be between can did do does for from get happen happens how i if in is it many me mean much my need of on
+  our should that the there to was we what when where which who why will with`.split(/\s+/),
 );
 
 /**
  * Indexes the sections. The returned function ranks them for a query, with `text` reduced to an excerpt. A section must
- * contain every word of a short query, and most words of a question. Case, punctuation and common English endings are ignored.
+ * contain every word of a short query, and half the words of a question. Case, punctuation and common English endings are ignored.
  */
 export function createTextSearch(sections: readonly SearchSection[]): (query: string) => SearchSection[] {
   const index = sections.map((section) => ({
@@ -32,13 +32,14 @@ export function createTextSearch(sections: readonly SearchSection[]): (query: st
   const meanLength = index.reduce((sum, { all }) => sum + all.length, 0) / index.length;
   return (query) => {
     const typed = query.slice(0, maxQueryLength);
-    const terms = wordsOf(typed)
+    const words = wordsOf(typed);
+    const terms = words
       .filter((word) => !stopWords.has(word))
       .map(stem)
       // Short words and numbers must match exactly: "MIG" is not "migration".
       .map((word) => (word.length <= 4 ? ` ${word} ` : ` ${word}`));
     if (terms.length === 0) return [];
-    const required = terms.length <= 2 ? terms.length : Math.ceil(terms.length * 0.6);
+    const required = words.length <= 2 ? terms.length : Math.ceil(terms.length / 2);
     const rarities = terms.map((term) =>
       Math.log(1 + index.length / (1 + index.filter(({ all }) => all.includes(term)).length)),
     );
