@@ -38,6 +38,8 @@ export class Connector {
   /** Whether nothing listened there at some time since the last connection. */
   #hadEnded = false;
   #linkedAt = Number.NEGATIVE_INFINITY;
+  /** When the next attempt is due, if the last one got no response. */
+  #unreachableUntil = Number.NEGATIVE_INFINITY;
   #stopped = false;
   #tlsFailure: { readonly problem: string; readonly count: number } | null = null;
 
@@ -70,6 +72,13 @@ export class Connector {
     this.#retryIn(backOffMs(refusedBackOff, 0, this.#options.random()));
   }
 
+  /** Brings one attempt at an unreachable server forward. The backoff keeps growing, and a busy or refusing server is left alone. */
+  retryIfUnreachable(): void {
+    const { backOff, clock, random } = this.#options;
+    const waitMs = backOffMs(backOff, 0, random());
+    if (this.#timer !== null && clock.now() + waitMs < this.#unreachableUntil) this.#retryIn(waitMs);
+  }
+
   stop(): void {
     this.#stopped = true;
     if (this.#timer !== null) clearTimeout(this.#timer);
@@ -77,8 +86,9 @@ export class Connector {
     this.#socket = null;
   }
 
-  #retryIn(waitMs: number): void {
+  #retryIn(waitMs: number, isUnreachable = false): void {
     if (this.#stopped) return;
+    this.#unreachableUntil = isUnreachable ? this.#options.clock.now() + waitMs : Number.NEGATIVE_INFINITY;
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.#connect(), waitMs);
   }
@@ -87,9 +97,7 @@ export class Connector {
     const { backOff, random } = this.#options;
     // A starting server also responds with 503, and its peers must reach it within `listenFirstMs`.
     if (busy) return retryAfterMs ?? backOffMs(backOff.ofEnded ?? busyBackOff, this.#turnedAway, random());
-    // A slow server may be faster soon. One that refuses will refuse again.
-    if (cause !== "closed" && cause !== "handshake_timeout")
-      return backOffMs(refusedBackOff, this.#failures, random());
+    if (isRefusal(cause)) return backOffMs(refusedBackOff, this.#failures, random());
     return backOffMs(refusedByHost ? (backOff.ofEnded ?? backOff) : backOff, this.#failures, random());
   }
 
@@ -128,7 +136,7 @@ export class Connector {
         const { busy } = client;
         this.#hadEnded ||= client.refusedByHost;
         const cause = client.insecure ? "not_loopback" : client.untrusted ? "certificate" : reason;
-        this.#retryIn(this.#waitAfter(client, cause));
+        this.#retryIn(this.#waitAfter(client, cause), !busy && !isRefusal(cause));
         // A full server has not failed, so later waits must not grow.
         if (busy) this.#turnedAway += 1;
         else this.#failures += 1;
@@ -137,4 +145,9 @@ export class Connector {
       },
     });
   }
+}
+
+/** A slow server may be faster soon. One that refuses will refuse again. */
+function isRefusal(cause: RefusalReason | "closed"): boolean {
+  return cause !== "closed" && cause !== "handshake_timeout";
 }

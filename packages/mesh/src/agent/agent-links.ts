@@ -163,5 +163,7 @@ export class AgentLinks {
     if (entry === undefined || this.#stopped) return;
     entry.linklessSince = clock.now();
     entry.connector.linkEnded();
+    // A server that has returned may know this node only through the lost one, and would declare it down during the backoff.
+    for (const { connector } of this.#entries.values()) connector.retryIfUnreachable();
   }
 }

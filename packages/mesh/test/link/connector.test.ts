@@ -103,3 +103,49 @@ it("calls to a process that had ended do not put off the call that finds the end
   await eventually("the next call is refused", () => refusals > 0);
   expect(links).toHaveLength(1);
 });
+
+it("an agent that loses a server ends its backoff for another that has returned", async () => {
+  const cluster = new LocalCluster();
+  onTestFinished(() => cluster.close());
+  await cluster.reserve(2);
+  const first = await cluster.server(1);
+  // The agent keeps this source, which makes its first backoff longer than the test.
+  const random = vi.fn(() => 1000);
+  const { random: original } = Math;
+  Math.random = random;
+  const starting = cluster.agent(1);
+  Math.random = original;
+  random.mockClear();
+  const { mesh } = await starting;
+  await eventually(
+    "one attempt fails",
+    () => random.mock.calls.length > 0 && mesh.status().links.length === 1,
+  );
+  random.mockReturnValue(0.1);
+  const second = await cluster.server(2);
+
+  first.kill();
+
+  await expect.poll(() => second.logged.join("\n")).toMatch(/connection opened.*agent-1/);
+});
+
+it.each([
+  ["502 Bad Gateway", 1],
+  ["503 Service Unavailable", 0],
+])("after the response %s, %i attempts are brought forward", async (status, expected) => {
+  const cluster = new LocalCluster();
+  onTestFinished(() => cluster.close());
+  const proxy = createServer().on("upgrade", (_, socket) => socket.end(`HTTP/1.1 ${status}\r\n\r\n`));
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void proxy.close());
+  const random = vi.fn(() => 0.5).mockReturnValueOnce(1e6);
+  const connector = startConnector(cluster, (proxy.address() as AddressInfo).port, { random });
+  await eventually("one attempt fails", () => random.mock.calls.length > 0);
+  const timers = vi.spyOn(globalThis, "setTimeout");
+  onTestFinished(() => timers.mockRestore());
+
+  connector.retryIfUnreachable();
+  connector.retryIfUnreachable();
+
+  expect(timers).toHaveBeenCalledTimes(expected);
+});
