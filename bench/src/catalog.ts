@@ -49,7 +49,7 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       load: () => import("./agent/probes.ts"),
     },
     "agent-release": {
-      measures: "agent memory and CPU usage on idle and 8-GPU hosts, vs. the last release",
+      measures: "agent memory and CPU usage on idle and 8-GPU hosts, vs. 0.2.0",
       minutes: 4,
       load: () => import("./agent/agent-release.ts"),
     },
@@ -168,7 +168,7 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
   },
   History: {
     history: {
-      measures: "disk usage, memory and query time for 1 month of 1,000 nodes, vs. the released version",
+      measures: "disk usage, memory and query time for 1 month of 1,000 nodes, vs. 0.1.0",
       minutes: 4,
       load: () => import("./history/history-month.ts"),
     },
