@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { StatusDocument } from "@ringrift/protocol";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { type Observed, Observers } from "../harness/cluster/observers.ts";
 import { killLeftovers, mainOf, waitFor } from "../harness/cluster/program.ts";
 import { Network } from "../harness/hosts/network.ts";
@@ -46,6 +46,9 @@ beforeAll(async () => {
   observers = new Observers([...servers, agent]);
   await observers.everyoneAlive();
 });
+beforeEach(({ onTestFailed }) =>
+  onTestFailed(() => console.log(servers.map(({ id, program }) => `${id}:\n${program.output()}`).join("\n"))),
+);
 afterAll(async () => {
   await killLeftovers();
   network.remove();
