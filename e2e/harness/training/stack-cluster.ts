@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { homedir, tmpdir } from "node:os";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Sink, startSink } from "../alerts/sink.ts";
 import { freePort } from "../cluster/cluster.ts";
@@ -56,8 +56,8 @@ export async function startStackCluster(
 ): Promise<StackCluster> {
   const stackNodes = Array.from({ length: nodeCount }, (_, index): Node => `gpu-${index + 1}`);
   const directory = mkdtempSync(join(tmpdir(), "ringrift-stacks-"));
-  // The agent refuses a py-spy below /tmp, and conda installs it as group-writable.
-  const trusted = mkdtempSync(join(dirname(dirname(bin)), "py-spy-"));
+  // The agent refuses a py-spy below /tmp, and micromamba makes the directories that it creates group-writable.
+  const trusted = mkdtempSync(join(homedir(), ".ringrift-py-spy-"));
   const calls = join(trusted, "calls");
   writeFileSync(calls, "");
   writeFileSync(join(trusted, "py-spy"), `#!/bin/sh\necho "$*" >>"${calls}"\nexec "${bin}/py-spy" "$@"\n`, {
