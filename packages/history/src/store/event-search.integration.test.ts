@@ -92,7 +92,7 @@ it("runs a write ahead of queued reads", async () => {
   const reads = Array.from({ length: 20 }, () =>
     file.read({ sql: "select id from word where text = 'new'" }),
   );
-  await new Promise(setImmediate);
+  await reads[0];
   await file.run([{ sql: "insert into word (text) values ('new')" }]);
   expect((await Promise.all(reads)).at(-1)?.id).toHaveLength(1);
 });
