@@ -77,16 +77,17 @@ describe("three servers and an agent on hosts of their own", () => {
   it("choose another leader when the leader's cable is pulled; it steps down alone and follows when it is plugged in", async () => {
     const lonely = await settled();
     network.cable(lonely.host, false);
-    const next = await waitFor("a majority to name another", async () => {
-      const id = observers.leader();
-      return id !== null && id !== lonely.id ? id : null;
-    });
     await waitFor("the lonely one to name nobody", async () =>
       observers.leaderOf(lonely) === null ? true : null,
     );
     await waitFor("the lonely one to reach no majority", async () => {
       const { leaderId, quorum } = (await status(lonely, 8790)).cluster;
       return leaderId === null && !quorum.held && quorum.have === 1 ? true : null;
+    });
+    // On a busy machine, the two remaining servers can hold more than one election.
+    const next = await waitFor("a majority to name another", async () => {
+      const id = observers.leader();
+      return id !== null && id !== lonely.id ? id : null;
     });
     network.cable(lonely.host, true);
     expect((await settled()).id).toBe(next);
