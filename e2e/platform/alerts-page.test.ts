@@ -113,7 +113,8 @@ describe("the page of alerts", () => {
   it("counts as the command does, and keeps apart a fault that is no alert yet", async () => {
     const page = await open("alerts");
     await headline(page, "4 alerts need attention");
-    expect(await listedByCommand()).toMatch(/^4 alerts need attention\.\n\n1 pending alert/m);
+    // A server that starts slowly is briefly a pending alert too.
+    await expect.poll(listedByCommand).toMatch(/^4 alerts need attention\.\n\n1 pending alert/m);
     await page.getByRole("link", { name: "Alerts 4" }).waitFor();
     expect(await page.getByRole("article").count()).toBe(3);
     await button(card(page, "the clock is wrong"), "Acknowledge all 2").waitFor();
