@@ -37,6 +37,21 @@ describe("the cause of a slowdown", () => {
     expect(new PacedJob().train(5).train(5, pace).alerts).toEqual([waiting]);
   });
 
+  it.each([0, 1])("does not narrow to one node during recovery, if gpu-%i reports later", (lateNode) => {
+    for (const minutes of [5, 5.25, 5.5, 5.75]) {
+      const job = new PacedJob({ lateNode }).train(5).train(minutes, { step: 2, loader: all(1) });
+      expect(job.train(5).alerts, `${minutes} min`).toEqual(["all ranks are waiting for data", ""]);
+    }
+  });
+
+  it("moves to another rank while the job stays slow", () => {
+    const job = new PacedJob().train(5).train(5, slowLoader);
+    expect(job.train(5, { step: 1.25, loader: [0.25] }).alerts).toEqual([
+      waiting,
+      "rank 0 on gpu-0 is waiting for data",
+    ]);
+  });
+
   it("is found on another node than the one that reads the log", () => {
     const { alerts } = new PacedJob({ isFromLog: true }).train(5).train(3, lowClock);
     expect(alerts).toEqual(["rank 3 on gpu-1 has a throttled GPU"]);

@@ -25,15 +25,19 @@ export class PacedJob {
   startedAt: number = now;
   isFromLog = false;
   world: number | null = 4;
+  /** The server reads this node's reports one interval after the other node's. */
+  lateNode: number | null = null;
   faults: (OpenFault & { readonly node: string; readonly at: number })[] = [];
   /** Each change of the alert's cause; empty for no alert. */
   readonly alerts: string[] = [];
   #pace: Pace = {};
+  #nodes: readonly RunNode[] = [];
+  #previousNodes: readonly RunNode[] = [];
   #step = 10;
   #pausedUntil: number | null = null;
   readonly #totals = [0, 1, 2, 3].map(() => ({ loader: 0, cpuWait: 0, cpuQuota: 0 }));
 
-  constructor(fields: Partial<Pick<PacedJob, "isFromLog" | "world">> = {}) {
+  constructor(fields: Partial<Pick<PacedJob, "isFromLog" | "world" | "lateNode">> = {}) {
     Object.assign(this, fields);
     this.#record();
   }
@@ -58,6 +62,7 @@ export class PacedJob {
   }
 
   #record(): void {
+    [this.#previousNodes, this.#nodes] = [this.#nodes, this.#reports()];
     const faultsOf = (node: string): OpenFault[] =>
       this.faults
         .filter((fault) => fault.node === node)
@@ -68,13 +73,20 @@ export class PacedJob {
   }
 
   #jobs(): ReadonlyMap<string, RunningJob> {
+    const nodes = this.#reports().map(
+      (node, at) => (at === this.lateNode && this.#previousNodes[at]) || node,
+    );
+    return runningJobs(nodes, this.now);
+  }
+
+  #reports(): readonly RunNode[] {
     const log = logAt({
       step: this.#step,
       advanced: this.#step,
       stepAt: this.now,
       pausedUntil: this.#pausedUntil,
     });
-    const nodes = [0, 1].map(
+    return [0, 1].map(
       (node): RunNode => ({
         ...{ id: `gpu-${node}`, role: "agent", retired: null, gpus: [] },
         runs: [
@@ -87,7 +99,6 @@ export class PacedJob {
         ],
       }),
     );
-    return runningJobs(nodes, this.now);
   }
 
   #rank(rank: number): NodeRank {

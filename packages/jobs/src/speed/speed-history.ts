@@ -116,7 +116,9 @@ export class SpeedHistory {
     if (!isClear && (found === null || found.kind !== known?.kind)) return null;
     // The windows lag behind a cause that has just cleared.
     this.#misses = found === null ? this.#misses + 1 : 0;
-    const cause = found ?? (this.#misses < recentWindows ? known : null);
+    // Nodes report at different times, so during a recovery the later ones would stand out.
+    const isRecovering = stepSecondsOf(recent.slice(-1)) < (stepSeconds + usualStepSeconds) / 2;
+    const cause = (isRecovering ? null : found) ?? (this.#misses < recentWindows ? known : null);
     return { job, since, stepSeconds, usualStepSeconds, cause };
   }
 }
