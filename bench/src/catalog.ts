@@ -101,11 +101,6 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
     },
   },
   Server: {
-    scale: {
-      measures: "server resource usage with 5,000 agents",
-      minutes: 3,
-      load: () => import("./server/scale.ts"),
-    },
     "gpu-fleet-leader": {
       measures: "leader resource usage with 2,048 eight-GPU nodes",
       minutes: 5,
