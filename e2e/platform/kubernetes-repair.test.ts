@@ -62,6 +62,8 @@ it("with etcd, pauses a policy for a discovered label, and repairs a node under 
     JSON.stringify(await kubernetes.ask("GET", `/api/v1/nodes/${name}`));
 
   await until(() => run("automation"), /drain on zone=b \(1 node\)/);
+  // The node that joins last gets its labels from a later query.
+  await until(() => run("node agent-1"), /zone=a/);
   await until(() => run("status"), /4 of 4 GPUs usable/);
   await run("automation pause");
   await kubernetes.ask("PATCH", "/api/v1/nodes/agent-1", { spec: { unschedulable: true } });
