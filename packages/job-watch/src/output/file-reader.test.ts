@@ -65,3 +65,13 @@ it("replaces a process that was killed, and closes an idle one", async () => {
   await vi.advanceTimersByTimeAsync(60_000);
   expect(processes[1]?.state).toBe("closed");
 });
+
+it("replaces a process that is never idle after 100,000 reads, and loses none", async () => {
+  const { processes, read } = simulate();
+  const files: string[] = Array(10).fill("disk");
+  let failures = 0;
+  for (let poll = 0; poll < 10_002; poll += 1)
+    failures += (await read(...files)).filter((found) => found === null).length;
+  expect(failures).toBe(0);
+  expect(processes.map(({ state }) => state)).toEqual(["closed", "running"]);
+});

@@ -14,6 +14,8 @@ const idleMs = 60_000;
 const blockedMs = 300_000;
 /** Including the unkillable readers of earlier agents. */
 const maxProcesses = 4;
+/** A reader's resident memory grows with its number of reads, and a host can be busy for months. */
+const maxReadsPerProcess = 100_000;
 
 /** Resolves with null for anything but a readable regular file on a responsive file system. */
 export type ReadFile = (
@@ -36,11 +38,13 @@ export function createFileReader(start: typeof startReaderProcess = startReaderP
   const waiting: Read[] = [];
   const sent: Read[] = [];
   let reader: ReaderProcess | null = null;
+  let readCount = 0;
   let timer: NodeJS.Timeout | undefined;
 
   function restartTimer(): void {
     clearTimeout(timer);
-    timer = sent.length > 0 ? setTimeout(retire, timeoutMs) : setTimeout(retire, idleMs).unref();
+    if (sent.length > 0) timer = setTimeout(retire, timeoutMs);
+    else timer = setTimeout(retire, readCount < maxReadsPerProcess ? idleMs : 0).unref();
   }
 
   function retire(): void {
@@ -55,12 +59,14 @@ export function createFileReader(start: typeof startReaderProcess = startReaderP
   }
 
   function onPart(part: FilePart | null): void {
+    readCount += 1;
     sent.shift()?.resolve(part);
     if (sent.length > 0) timer?.refresh();
     else restartTimer();
   }
 
   function tryStart(): ReaderProcess | null {
+    readCount = 0;
     try {
       const started = start(onPart, () => {
         blocked.delete(started);
