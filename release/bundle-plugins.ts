@@ -39,15 +39,15 @@ const requiredNodeModules: Plugin = {
   },
 };
 
-/** Of its twenty parts, `ringrift scan` asks four. Those that it does not ask are a twentieth of all that people install. */
+/** `ringrift scan` calls four of its functions, on Linux only. The package is CommonJS, so the rest cannot be tree-shaken. */
 const systemParts: Plugin = {
   name: "system-parts",
   resolveId: (id) => (id === "systeminformation" ? `\0${id}` : null),
   load: (id) =>
     id === "\0systeminformation"
-      ? Object.entries({ cpu: "cpu", mem: "memory", osInfo: "osinfo", system: "system" })
+      ? Object.entries({ cpu: "cpu", mem: "mem", osInfo: "os-info", system: "system" })
           .map(([name, file]) => {
-            const path = join(root, `apps/cli/node_modules/systeminformation/lib/${file}.js`);
+            const path = join(root, `apps/cli/node_modules/systeminformation/dist/linux/${file}.js`);
             return `export { ${name} } from ${JSON.stringify(path)};`;
           })
           .join("\n")
@@ -60,6 +60,7 @@ const withoutUnused: Plugin = {
   name: "without-unused",
   resolveId: (id, importer = "") =>
     unused.includes(id) ||
+    (importer.includes("/systeminformation/") && /\/(?:bsd|darwin|sun|windows)\//.test(id)) ||
     (importer.endsWith("/prom-client/index.js") &&
       !/registry|counter|histogram|validation|bucket/.test(id)) ||
     (id === "sonic-boom" && importer.includes("/pino-pretty/"))

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { isBuiltin } from "node:module";
 import { join } from "node:path";
 import { type InputOption, type Plugin, rolldown } from "rolldown";
 import { bundledBeside, commonPlugins, packagesAtOnce, yamlFile } from "./bundle-plugins.ts";
@@ -13,6 +14,8 @@ export interface Bundle {
 
 const root = join(import.meta.dirname, "..");
 const trainerModule = "ringrift.py";
+/** `ws` works without them. */
+const optionalAddons = ["bufferutil", "utf-8-validate"];
 
 /**
  * Joins a program's modules, our packages from their sources. A process that loads hundreds of modules keeps megabytes for that alone
@@ -44,7 +47,9 @@ export async function bundleProgram(
   });
   await bundle.close();
   const chunks = output.filter((chunk) => chunk.type === "chunk");
-  const missing = chunks.flatMap(({ imports }) => imports).find((name) => !/^node:|\.js$/.test(name));
+  const missing = chunks
+    .flatMap(({ imports }) => imports)
+    .find((name) => !isBuiltin(name) && !name.endsWith(".js") && !optionalAddons.includes(name));
   if (missing !== undefined) throw new Error(`${missing} was not found for ${JSON.stringify(input)}.`);
   const files = new Map(chunks.map(({ fileName, code }) => [fileName, code.replace(/[^\0-\x7f]/g, escaped)]));
   const modules = chunks.flatMap(({ moduleIds }) => moduleIds);

@@ -80,6 +80,8 @@ it("each file that a message of a release names is found by the command and by a
 it("every released manual page still resolves in the CLI and on a server", async () => {
   const names = unpacked
     .flatMap(({ directory }) => globSync("**/*.md", { cwd: join(directory, "package/docs") }))
+    // The table of contents is not a page.
+    .filter((file) => file !== "README.md")
     .map((file) => file.replace(/(?:\/README)?\.md$/, ""));
   expect(names).toEqual(expect.arrayContaining(["operating", "page", "decisions/0018-whose-work"]));
   for (const name of names) await expectInManual(name);

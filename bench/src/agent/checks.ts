@@ -131,5 +131,8 @@ async function processOwners(): Promise<Figure[]> {
 async function librarySample(): Promise<{ readonly version: string; readonly value: number }> {
   const script = fileURLToPath(new URL("probes/library-sample.ts", import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [script]);
-  return { version: libraryVersion(), value: (JSON.parse(stdout) as { readonly meanMs: number }).meanMs };
+  return {
+    version: await libraryVersion(),
+    value: (JSON.parse(stdout) as { readonly meanMs: number }).meanMs,
+  };
 }

@@ -48,7 +48,6 @@ export function loseGpu({ hosts: [host] }: Site, run: TrainingRun): void {
 
 export const title = (page: Page, name: string | RegExp): Promise<void> =>
   page.getByRole("heading", { level: 1, name }).waitFor(long);
-// biome-ignore lint/performance/useDomNodeTextContent: it is what people see.
 export const textOf = async (part: Locator): Promise<string> => (await part.innerText()).replace(/\s+/g, " ");
 
 /** Axe finds nothing, nothing reaches out of the screen, and on a phone a thumb hits each button. */

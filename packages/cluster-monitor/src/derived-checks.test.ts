@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { createClusterMonitor } from "./cluster-monitor.ts";
 
@@ -8,7 +8,7 @@ const run = fc.record({
 });
 const reports = fc.array(fc.record({ full: fc.boolean(), runs: fc.array(run, { maxLength: 3 }) }));
 
-it("a node's checks and their states follow every report", () => {
+it("a node's checks and their states follow every report", async () => {
   const property = fc.property(reports, (sent) => {
     const monitor = createClusterMonitor();
     const expected = new Map<string, { readonly state: string }>();
@@ -30,5 +30,5 @@ it("a node's checks and their states follow every report", () => {
       });
     }
   });
-  fc.assert(property, { seed: 106 });
+  await fc.assert(property, { seed: 106 });
 });

@@ -1,5 +1,5 @@
 import { HealthThresholds } from "@ringrift/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ConfigError, type ConfigProblem } from "./config-error.ts";
 import { type ConfigInput, loadConfig } from "./load-config.ts";
@@ -337,9 +337,9 @@ describe("loadConfig", () => {
     expect(problemIn("# nothing\n")).toEqual([]);
   });
 
-  it("throws nothing but ConfigError, whatever is in the environment and the file", () => {
+  it("throws nothing but ConfigError, whatever is in the environment and the file", async () => {
     const names = settings.map((setting) => setting.env);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(fc.constantFrom(...names), fc.string()), fc.string(), (env, text) => {
         problemsOf({ flags: { config: "c" }, env, machine: machine({ c: { text, mode: 0o644 } }) });
       }),

@@ -4,8 +4,7 @@ import { readBoolean, readNumber, readSeconds, readServerAddress } from "@ringri
 import { acceptedText, type Setting, type SettingValue } from "./setting.ts";
 
 export type Parsed =
-  | { readonly ok: true; readonly value: SettingValue }
-  | { readonly ok: false; readonly problem: string };
+  { readonly ok: true; readonly value: SettingValue } | { readonly ok: false; readonly problem: string };
 
 const longestText = 4096;
 const mostServers = 99;

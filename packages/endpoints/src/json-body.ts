@@ -5,8 +5,7 @@ import { problem } from "./problem.ts";
 export const maxBodyBytes: number = 64 * 1024;
 
 export type JsonBody<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly response: Response };
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly response: Response };
 
 /**
  * Reads a JSON body of at most 64 KiB and checks it; the refusal names the field.

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { jobFaults } from "./job-faults.ts";
 import { jobsAtRisk, type RunNode, runningJobs } from "./running-jobs.ts";
@@ -23,7 +23,7 @@ it("omits a job whose ranks all make progress", () => {
   expect(jobsAtRisk(nodesOf([rankAt(0), rankAt(1)]), now).size).toBe(0);
 });
 
-it(`omits no job that has a fault (FUZZ_SEED=${seed})`, () => {
+it(`omits no job that has a fault (FUZZ_SEED=${seed})`, async () => {
   const progress = fc
     .record({
       seconds: fc.constantFrom(0, 30, 59, 61, 5000),
@@ -43,7 +43,7 @@ it(`omits no job that has a fault (FUZZ_SEED=${seed})`, () => {
     },
     { requiredKeys: [] },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(rank, { minLength: 1, maxLength: 2 }), (ranks) => {
       const nodes = nodesOf(ranks.map((fields, index) => rankAt(index, fields)));
       const faultsOf = (jobs: typeof runningJobs) => jobFaults(jobs(nodes, now).values(), () => [], now);

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { Duplex } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type WebSocket, WebSocketServer } from "ws";
 import { directWriter, readDirectly } from "./direct-frames.ts";
@@ -95,7 +95,7 @@ describe("reading frames directly", () => {
   it("gives the same messages and errors as the library, however the bytes are split", async () => {
     const frames = fc.array(fc.oneof({ arbitrary: valid, weight: 8 }, { arbitrary: fatal, weight: 1 }));
     const cuts = fc.array(fc.nat(12));
-    const property = fc.asyncProperty(frames, cuts, fc.boolean(), async (groups, offsets, waits) => {
+    const property = fc.property(frames, cuts, fc.boolean(), async (groups, offsets, waits) => {
       const bytes = Buffer.concat(groups.flat());
       let start = 0;
       const starts = groups.flat().map(({ length }, index) => {

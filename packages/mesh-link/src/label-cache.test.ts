@@ -1,5 +1,5 @@
 import { decodeFrame, encodeFrame, packReport } from "@ringrift/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { decodeWithCachedLabels } from "./label-cache.ts";
 
@@ -45,7 +45,7 @@ it("handles similar text in other places, repeated keys, forbidden keys and the 
   expectSameResult(text, text.length - 1);
 });
 
-it(`agrees with decodeFrame on modified reports (FUZZ_SEED=${seed})`, () => {
+it(`agrees with decodeFrame on modified reports (FUZZ_SEED=${seed})`, async () => {
   const text = reportText(1);
   const insertions = fc.constantFrom(
     "",
@@ -60,7 +60,7 @@ it(`agrees with decodeFrame on modified reports (FUZZ_SEED=${seed})`, () => {
     '"labels":[',
     '],"sources":',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(text.length), fc.nat(3), insertions, (at, removed, inserted) =>
       expectSameResult(text.slice(0, at) + inserted + text.slice(at + removed)),
     ),

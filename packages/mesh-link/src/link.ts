@@ -35,13 +35,7 @@ export const socketOptions = {
 
 /** Why a link ended, for the log and the counts. */
 export type LinkEnd =
-  | PeerFault
-  | "closed_by_peer"
-  | "closed_here"
-  | "slow_peer"
-  | "silent_peer"
-  | "old_incarnation"
-  | "replaced";
+  PeerFault | "closed_by_peer" | "closed_here" | "slow_peer" | "silent_peer" | "old_incarnation" | "replaced";
 
 export interface LinkHandlers {
   /** `message`: the frame as it came. */

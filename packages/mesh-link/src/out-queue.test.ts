@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { FrameKind } from "./limits/frame-budget.ts";
 import { OutQueue, type Waiting } from "./out-queue.ts";
@@ -57,7 +57,7 @@ describe("the queue of a peer", () => {
     expect(drain(queue)).toEqual(["v", "m"]);
   });
 
-  it("never holds more than its limit, and returns every frame that it drops", () => {
+  it("never holds more than its limit, and returns every frame that it drops", async () => {
     const frames = fc.array(
       fc.record({
         kind: fc.constantFrom(...kinds.filter((kind) => kind !== "vote" && kind !== "lead" && kind !== null)),
@@ -65,7 +65,7 @@ describe("the queue of a peer", () => {
         bytes: fc.integer({ min: 1, max: 40 }),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(frames, (pushed) => {
         const queue = new OutQueue(100);
         let dropped = 0;

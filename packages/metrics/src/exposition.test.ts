@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type ExpositionFormat, writeExposition } from "./exposition.ts";
 import type { MetricFamily } from "./metric-family.ts";
@@ -204,7 +204,7 @@ describe("writeExposition", () => {
     expect(text).toContain('app_lag_seconds{_9="2",_name__="3",a_b="1"} 1');
   });
 
-  it("is read back as it was written, whatever the values, labels and help", () => {
+  it("is read back as it was written, whatever the values, labels and help", async () => {
     const label = fc.stringMatching(/^[a-z][a-z0-9_]{0,5}$/);
     const value = fc.string({ unit: "binary", minLength: 1 });
     const sample = fc.record({
@@ -223,7 +223,7 @@ describe("writeExposition", () => {
     });
     const families = fc.uniqueArray(family, { maxLength: 5, selector: ({ name }) => name });
     const format = fc.constantFrom<ExpositionFormat>("text", "openmetrics");
-    fc.assert(
+    await fc.assert(
       fc.property(families, format, (input, written) => {
         const parsed = parse(writeExposition(input, written));
         expect(parsed.map(({ name }) => name)).toEqual(input.map(({ name }) => name).sort());
@@ -240,13 +240,13 @@ describe("writeExposition", () => {
     );
   });
 
-  it("can be read whatever label names and broken strings come in", () => {
+  it("can be read whatever label names and broken strings come in", async () => {
     const labels = fc.dictionary(
       fc.string({ unit: "binary" }),
       fc.string({ unit: fc.integer({ min: 0, max: 0xffff }).map((code) => String.fromCharCode(code)) }),
       { noNullPrototype: true },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(labels), fc.boolean(), (sets, open) => {
         const samples = sets.map((set) => ({ labels: set, value: 1 }));
         parse(writeExposition([{ ...lag, samples }], open ? "openmetrics" : "text"));

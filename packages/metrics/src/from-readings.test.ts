@@ -1,5 +1,5 @@
 import type { Reading } from "@ringrift/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type ExpositionFormat, writeExposition } from "./exposition.ts";
 import { ReadingsExporter } from "./from-readings.ts";
@@ -107,7 +107,7 @@ describe("ReadingsExporter", () => {
     expect(written(exporter, nodes)).toBe(written(new ReadingsExporter(), nodes));
   });
 
-  it("writes what the plain writer writes for the same series, also when it has written them before", () => {
+  it("writes what the plain writer writes for the same series, also when it has written them before", async () => {
     const text = fc.string({ unit: fc.constantFrom("a", " ", '"', "\\", "\n", "\r", "é", "\u2028", "}") });
     const series = fc.record({
       node: fc.constantFrom("a", "b"),
@@ -133,7 +133,7 @@ describe("ReadingsExporter", () => {
       ],
     };
     const format = fc.constantFrom<ExpositionFormat>("text", "openmetrics");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(series, { maxLength: 10 }), rounds, format, (list, values, wanted) => {
         const exporter = new ReadingsExporter({ keepLines: true });
         for (const ofRound of values) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { negotiate } from "./negotiate.ts";
 
@@ -27,7 +27,9 @@ describe("negotiate", () => {
     expect(negotiate(accept)).toBe(format);
   });
 
-  it("answers any header", () => {
-    fc.assert(fc.property(fc.string(), (accept) => ["text", "openmetrics"].includes(negotiate(accept))));
+  it("answers any header", async () => {
+    await fc.assert(
+      fc.property(fc.string(), (accept) => ["text", "openmetrics"].includes(negotiate(accept))),
+    );
   });
 });

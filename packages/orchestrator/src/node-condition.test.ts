@@ -1,5 +1,5 @@
 import { createFault, type Fault, HealthThresholds, type SignalState } from "@ringrift/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { NodeCondition, savedConditionSchema } from "./node-condition.ts";
 
@@ -132,9 +132,9 @@ describe("a node's state", () => {
     { maxLength: 30, size: "max" },
   );
 
-  it("is evicted exactly when a check failed five times with never three passes in a row between", () => {
+  it("is evicted exactly when a check failed five times with never three passes in a row between", async () => {
     let evictions = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(history, (states) => {
         const isEvicted = isEvictedByModel(states);
         evictions += Number(isEvicted);
@@ -144,8 +144,8 @@ describe("a node's state", () => {
     expect(evictions).toBeGreaterThan(10);
   });
 
-  it("is never healthy right after a failure, and always healthy after enough passes", () => {
-    fc.assert(
+  it("is never healthy right after a failure, and always healthy after enough passes", async () => {
+    await fc.assert(
       fc.property(history, (states) => {
         expect(stateAfter(...states, "unhealthy")).not.toBe("healthy");
         expect(stateAfter(...states, ...times(3, "healthy"))).toBe("healthy");

@@ -1,5 +1,5 @@
 import { HealthThresholds } from "@ringrift/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Breaker, createBreaker } from "./breaker.ts";
 
@@ -45,8 +45,8 @@ describe("a circuit breaker", () => {
     expect([breaker.allows(120), breaker.allows(121), breaker.allows(122)]).toEqual([true, true, false]);
   });
 
-  it("opens after five failures in a row and never with fewer, whatever came before, and always lets a call through in time", () => {
-    fc.assert(
+  it("opens after five failures in a row and never with fewer, whatever came before, and always lets a call through in time", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.boolean(), { maxLength: 60 }), (calls) => {
         const breaker = createBreaker(HealthThresholds);
         let inARow = 0;
@@ -62,9 +62,9 @@ describe("a circuit breaker", () => {
     );
   });
 
-  it("never stays shut: in any order of calls and answers, a call is let through within two periods", () => {
+  it("never stays shut: in any order of calls and answers, a call is let through within two periods", async () => {
     const step = fc.record({ seconds: fc.nat({ max: 90 }), act: fc.constantFrom("ask", "ok", "failed") });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const breaker = createBreaker(HealthThresholds);
         let now = 0;

@@ -1,5 +1,5 @@
 import type { SignalState } from "@ringrift/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hold, nothingHeld } from "./hysteresis.ts";
 
@@ -48,9 +48,9 @@ describe("hysteresis", () => {
     ]);
   });
 
-  it("with counts of one is what was seen", () => {
+  it("with counts of one is what was seen", async () => {
     const states = fc.array(fc.constantFrom<SignalState>("healthy", "degraded", "unhealthy", "unknown"));
-    fc.assert(
+    await fc.assert(
       fc.property(states, (seen) => {
         let held = nothingHeld;
         for (const state of seen) {
@@ -61,9 +61,9 @@ describe("hysteresis", () => {
     );
   });
 
-  it("tells of any state that is seen often enough in a row", () => {
+  it("tells of any state that is seen often enough in a row", async () => {
     const states = fc.array(fc.constantFrom<SignalState>("healthy", "degraded", "unhealthy", "unknown"));
-    fc.assert(
+    await fc.assert(
       fc.property(states, fc.constantFrom<SignalState>("healthy", "degraded", "unhealthy"), (seen, last) => {
         expect(told(...seen, last, last, last).at(-1)).toBe(last);
       }),

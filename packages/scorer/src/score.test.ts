@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { levelOf, type SystemInputs, scoreSystem } from "./score.ts";
 
@@ -385,8 +385,8 @@ const anyInputs = fc
   }));
 
 describe("any score", () => {
-  it("is a whole number from 0 to 100, or null exactly when nothing is known", () => {
-    fc.assert(
+  it("is a whole number from 0 to 100, or null exactly when nothing is known", async () => {
+    await fc.assert(
       fc.property(anyInputs, (inputs) => {
         const { score, rawScore, components, level } = scoreSystem(inputs);
         const known = Object.values(components).some((component) => component.known);
@@ -398,8 +398,8 @@ describe("any score", () => {
     );
   });
 
-  it("is never HEALTHY or DEGRADED under a cap, nor above any cap", () => {
-    fc.assert(
+  it("is never HEALTHY or DEGRADED under a cap, nor above any cap", async () => {
+    await fc.assert(
       fc.property(anyInputs, (inputs) => {
         const { score, caps, level } = scoreSystem(inputs);
         if (caps.length === 0 || score === null) return;
@@ -409,8 +409,8 @@ describe("any score", () => {
     );
   });
 
-  it("does not rise when an error is added or a node goes offline", () => {
-    fc.assert(
+  it("does not rise when an error is added or a node goes offline", async () => {
+    await fc.assert(
       fc.property(anyInputs, (inputs) => {
         const before = scoreSystem(inputs).score;
         if (before === null) return;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { readMoment } from "./moment.ts";
 
@@ -40,8 +40,8 @@ it("uses local time unless a zone is given, and rejects a time skipped by daylig
   expect(readMoment("2027-03-14 02:30", 0)).toBeNull();
 });
 
-it("reads any ISO timestamp", () => {
-  fc.assert(
+it("reads any ISO timestamp", async () => {
+  await fc.assert(
     fc.property(fc.nat(), (seconds) => readMoment(new Date(seconds * 1000).toISOString(), 0) === seconds),
     { seed: 1 },
   );

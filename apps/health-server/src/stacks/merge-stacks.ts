@@ -6,8 +6,7 @@ type Group = JobStacks["groups"][number];
 
 /** What one node returned. */
 export type NodeResult =
-  | { readonly node: string; readonly stacks: NodeStacks }
-  | JobStacks["missingNodes"][number];
+  { readonly node: string; readonly stacks: NodeStacks } | JobStacks["missingNodes"][number];
 
 /** A running job can have a different stack in every process. */
 const maxGroups = 200;

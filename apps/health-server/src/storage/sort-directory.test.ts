@@ -28,5 +28,6 @@ it("without a writable temporary directory, a database is rebuilt in the data di
     cwd: import.meta.dirname,
     env: { ...process.env, TMPDIR: join(dataDir, "missing") },
   });
-  await expect.poll(() => [...files]).toContainEqual(expect.stringMatching(/^etilqs_/));
+  // Newer versions of SQLite use O_TMPFILE, whose files are reported by inode number.
+  await expect.poll(() => [...files]).toContainEqual(expect.stringMatching(/^(?:etilqs_|#\d+$)/));
 });

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { currentLoad, disksIO, fsSize, mem, networkStats, processes } from "systeminformation";
+import { cpuCurrentLoad, disksIO, fsSize, mem, networkStats, processes } from "systeminformation";
 
 // The peer of host-sample.ts: what a host agent would ask of the systeminformation library, children's CPU time included.
 // Prints JSON.
@@ -8,7 +8,7 @@ const samples = 10;
 const ticksPerSecond = 100;
 
 async function sample(): Promise<void> {
-  await currentLoad();
+  await cpuCurrentLoad();
   await mem();
   await fsSize();
   await disksIO();

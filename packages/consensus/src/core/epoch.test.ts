@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   compareEpochs,
@@ -19,8 +19,8 @@ describe("an epoch", () => {
     expect(compareEpochs({ generation: 1, term: 7 }, { generation: 1, term: 7 })).toBe(0);
   });
 
-  it("reads back as it was written, and what is none is the lowest", () => {
-    fc.assert(
+  it("reads back as it was written, and what is none is the lowest", async () => {
+    await fc.assert(
       fc.property(number, number, (generation, term) => {
         expect(parseEpoch(formatEpoch({ generation, term }))).toEqual({ generation, term });
       }),
@@ -31,8 +31,8 @@ describe("an epoch", () => {
 });
 
 describe("a generation", () => {
-  it("names its back end, so two back ends never share one", () => {
-    fc.assert(
+  it("names its back end, so two back ends never share one", async () => {
+    await fc.assert(
       fc.property(number, kind, (floor, wanted) => {
         const generation = generationAtLeast(floor, wanted);
         expect(kindOf(generation)).toBe(wanted);

@@ -1,13 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ServerClocks } from "./server-clocks.ts";
 
 const from = { voter: "a:1", server: "server-1" };
 
 describe("the servers' clocks", () => {
-  it("are known within half of the way there and back, however lopsided it is", () => {
+  it("are known within half of the way there and back, however lopsided it is", async () => {
     const ms = fc.integer({ min: 0, max: 60_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(ms, ms, fc.integer({ min: -1e9, max: 1e9 }), (there, back, offsetMs) => {
         const clocks = new ServerClocks();
         const askedAt = clocks.ask(from.voter, 5_000);

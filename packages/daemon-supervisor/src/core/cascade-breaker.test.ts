@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CascadeBreaker } from "./cascade-breaker.ts";
 import { defaultTotalRestartLimits } from "./total-restart-limit.ts";
@@ -19,9 +19,9 @@ describe("the cascade breaker", () => {
     expect(breaker.waitMs(700_000, false)).toBe(0);
   });
 
-  it("lets a restart happen exactly when a count over all restarts is under the limit, and says when that will be", () => {
+  it("lets a restart happen exactly when a count over all restarts is under the limit, and says when that will be", async () => {
     const limits = { restarts: 3, windowMs: 100, restartsAtStart: 5 };
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ afterMs: fc.constantFrom(0, 1, 10, 20, 33, 40), critical: fc.boolean() }), {
           maxLength: 80,

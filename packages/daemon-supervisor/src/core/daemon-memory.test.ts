@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { agedMemory, type DaemonMemory, daemonMemorySchema } from "./daemon-memory.ts";
 import { defaultRestartLimits, RestartPolicy } from "./restart-policy.ts";
@@ -44,13 +44,13 @@ describe("what is remembered of a daemon", () => {
     expect(daemonMemorySchema.safeParse({ ...memory, deathAgesMs: "x" }).success).toBe(false);
   });
 
-  it("makes a policy decide as the one that was saved would have, whenever it is carried over", () => {
+  it("makes a policy decide as the one that was saved would have, whenever it is carried over", async () => {
     const step = fc.record({
       afterMs: fc.integer({ min: 0, max: 400_000 }),
       upMs: fc.option(fc.integer({ min: 0, max: 100_000 })),
       carryOver: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const limits = defaultRestartLimits(false);
         const kept = new RestartPolicy(limits);

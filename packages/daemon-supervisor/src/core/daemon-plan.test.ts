@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { DaemonDefinition, Dependency } from "../definition/definition.ts";
 import { DaemonPlan, type PeerFacts } from "./daemon-plan.ts";
@@ -58,7 +58,7 @@ describe("what a daemon waits for", () => {
 });
 
 describe("who is lost with a daemon", () => {
-  it("is found by walking from loss to loss, whatever the graph", () => {
+  it("is found by walking from loss to loss, whatever the graph", async () => {
     const reactions = ["keep", "restart", "stop"] as const;
     const edge = fc.record({ to: fc.nat(), whenLost: fc.constantFrom(...reactions) });
     const strategies = ["one_for_one", "one_for_all", "rest_for_one"] as const;
@@ -67,7 +67,7 @@ describe("who is lost with a daemon", () => {
       grouped: fc.boolean(),
       never: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(one, { minLength: 1, maxLength: 10 }),
         fc.constantFrom(...strategies),

@@ -1,6 +1,6 @@
 import type { DaemonState } from "@ringrift/protocol";
 import { HealthThresholds } from "@ringrift/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { readDefinitions } from "../definition/definition-reader.ts";
 import { DaemonRecord } from "./daemon-record.ts";
@@ -149,8 +149,8 @@ class Pair {
   }
 }
 
-it("is in the state, as healthy, as ready and as often restarted as the plain rules say, whatever happens", () => {
-  fc.assert(
+it("is in the state, as healthy, as ready and as often restarted as the plain rules say, whatever happens", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 120, size: "max" }), (steps) => {
       const pair = new Pair();
       for (const one of steps) {

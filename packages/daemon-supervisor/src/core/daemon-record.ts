@@ -24,8 +24,7 @@ export interface DaemonVerdict {
 
 /** What follows a run that ended by itself. */
 export type AfterExit =
-  | RestartDecision
-  | { readonly kind: "ended"; readonly success: boolean; readonly reason: string };
+  RestartDecision | { readonly kind: "ended"; readonly success: boolean; readonly reason: string };
 
 /** A host at its limit has room for one check and not for the next, which is one shortage and not many. */
 const shortageShownMs = 60_000;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { findCycle, findCycles, startOrder } from "./dependency-graph.ts";
 
@@ -38,13 +38,13 @@ describe("the dependency graph", () => {
     expect(findCycle(chain)).toBe(null);
   });
 
-  it("finds a cycle exactly when no full order exists, and orders every graph without one", () => {
+  it("finds a cycle exactly when no full order exists, and orders every graph without one", async () => {
     const graph = fc
       .integer({ min: 1, max: 12 })
       .chain((size) =>
         fc.array(fc.uniqueArray(fc.nat(size - 1), { maxLength: 3 }), { minLength: size, maxLength: size }),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(graph, (edges) => {
         const nodes = edges.map((targets, i) => node(`n${i}`, ...targets.map((target) => `n${target}`)));
         const order = startOrder(nodes);

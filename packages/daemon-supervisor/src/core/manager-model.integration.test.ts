@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, it } from "vitest";
 import { pass, type Scripted, useVirtualTime, VirtualDaemons } from "../virtual.test.kit.ts";
 
@@ -151,17 +151,14 @@ function expectAlternating(): void {
 
 it("never runs a daemon twice or before its dependencies, and the last request counts, in any order of requests", async () => {
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(step, { maxLength: 25, size: "max" }),
-      async (steps) => await play(steps, null),
-    ),
+    fc.property(fc.array(step, { maxLength: 25, size: "max" }), async (steps) => await play(steps, null)),
     { numRuns: 150 },
   );
 });
 
 it("does the same in groups, whose members stop each other", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { maxLength: 25, size: "max" }),
       fc.constantFrom("one_for_one" as const, "one_for_all" as const, "rest_for_one" as const),
       async (steps, strategy) => await play(steps, strategy),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MemoryWatch } from "./memory-watch.ts";
 
@@ -54,8 +54,8 @@ describe("a memory limit", () => {
     expect([near.nextInMs(1), near.nextInMs(200)]).toEqual([250, 2_000]);
   });
 
-  it("is never crossed by measurements of which the last is not above it", () => {
-    fc.assert(
+  it("is never crossed by measurements of which the last is not above it", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 0, max: 300 }), fc.integer({ min: 1, max: 20_000 }))),
         (looks) => {

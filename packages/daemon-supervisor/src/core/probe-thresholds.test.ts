@@ -1,18 +1,18 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { ProbeThresholds } from "./probe-thresholds.ts";
 
 const target = { kind: "tcp", host: "x", port: 1 } as const;
 const times = { target, intervalMs: 10_000, timeoutMs: 5_000 };
 
-it("restarts a daemon exactly when its latest answers outside the grace are all failures, as many as the limit", () => {
+it("restarts a daemon exactly when its latest answers outside the grace are all failures, as many as the limit", async () => {
   const answer = fc.record({ ok: fc.boolean(), afterMs: fc.constantFrom(1, 10_000, 20_000, 30_000) });
   const limits = fc.record({
     failures: fc.integer({ min: 1, max: 4 }),
     passes: fc.integer({ min: 1, max: 4 }),
     graceMs: fc.constantFrom(0, 30_000, 60_000),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(limits, fc.array(answer, { maxLength: 60 }), ({ failures, passes, graceMs }, answers) => {
       const liveness = { ...times, failures, passes, graceMs };
       const probes = new ProbeThresholds({ startup: null, readiness: null, liveness }, 0);

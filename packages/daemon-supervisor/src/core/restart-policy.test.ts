@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   backoffMs,
@@ -201,7 +201,7 @@ describe("the restart policy", () => {
     expect([kept(5, 10), kept(20, 10)]).toEqual([11, 20]);
   });
 
-  it("is degraded exactly when a window is over its limit or no run was stable since; delays keep their bounds", () => {
+  it("is degraded exactly when a window is over its limit or no run was stable since; delays keep their bounds", async () => {
     // Often exactly where a rule changes its answer.
     const span = fc.oneof(fc.constantFrom(0, 30_000, 59_999, 60_000), fc.integer({ min: 0, max: 600_000 }));
     const life = fc.record({
@@ -214,7 +214,7 @@ describe("the restart policy", () => {
       burstWindowMs: fc.integer({ min: 1000, max: 10_000_000 }),
       hourlyDeaths: fc.integer({ min: 1, max: 30 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(life, { maxLength: 60, size: "max" }), fc.option(anyLimits), (lives, chosen) => {
         const { burstDeaths, burstWindowMs, hourlyDeaths } = chosen ?? limits;
         const policy = new RestartPolicy({ ...limits, ...chosen });

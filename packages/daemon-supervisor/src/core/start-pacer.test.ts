@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { StartPacer } from "./start-pacer.ts";
 
@@ -11,8 +11,8 @@ it("gives a burst at once, then one place after another, and a new burst after a
   expect(pacer.reserveMs(10_000)).toBe(200);
 });
 
-it("never lets more than burst and rate through in any span", () => {
-  fc.assert(
+it("never lets more than burst and rate through in any span", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 2_000 }), { maxLength: 100 }), (pauses) => {
       const pacer = new StartPacer(5, 5);
       let now = 0;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ListedEvent } from "@ringrift/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { createEventReader } from "./event-reader.ts";
 import { appendSteps } from "./event-table.ts";
@@ -59,7 +59,7 @@ it("finds the same events in windows as in one scan", async () => {
     { limit: 9000, names: ["E0", "E1"] },
     { limit: 9000, node: "n0" },
   ];
-  for (const query of [...unfiltered, ...fc.sample(queries, { seed: 106, numRuns: 100 })]) {
+  for (const query of [...unfiltered, ...(await fc.sample(queries, { seed: 106, numRuns: 100 }))]) {
     const { since = 0, until = 2e9, after, node, kind, names, limit } = query;
     const all = events
       .filter(({ seq, time }) => seq > (after ?? 0) && time >= since && time <= until)

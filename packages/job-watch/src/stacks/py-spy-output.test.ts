@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseFailure, parseMainThread } from "./py-spy-output.ts";
 
 const thread = (name: string, fields: object = {}) => ({
   os_thread_id: null,
   thread_name: null,
-  frames: [{ name, filename: "/home/a/train.py", short_filename: "train.py", line: 7, locals: null }],
+  frames: [{ name, filename: "/home/a/train.py", line: 7, locals: null }],
   ...fields,
 });
 const mainOf = (...threads: unknown[]) => parseMainThread(JSON.stringify(threads), 42)?.[0]?.function;
@@ -31,14 +31,13 @@ it("rejects a stack with an invalid frame instead of shortening it", () => {
   expect(mainOf(thread("a", { frames: [{ name: "a" }, ...thread("b").frames] }))).toBeUndefined();
 });
 
-it("reads any frames back, and rejects truncated output", () => {
+it("reads any frames back, and rejects truncated output", async () => {
   const frame = fc.record({ function: fc.string(), file: fc.string(), line: fc.nat() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(frame, { minLength: 1 }), fc.nat(), (frames, cut) => {
       const listed = frames.map((one) => ({
         name: one.function,
         filename: one.file,
-        short_filename: null,
         line: one.line,
       }));
       const text = JSON.stringify([{ os_thread_id: 42, frames: listed }]);
@@ -49,11 +48,11 @@ it("reads any frames back, and rejects truncated output", () => {
   );
 });
 
-it("never throws on arbitrary JSON", () => {
+it("never throws on arbitrary JSON", async () => {
   const threads = fc.array(
     fc.oneof(fc.jsonValue(), fc.record({ frames: fc.oneof(fc.jsonValue(), fc.array(fc.jsonValue())) })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(threads, (value) => parseMainThread(JSON.stringify(value), 42) === null),
     { seed: 1 },
   );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { endedFaults } from "./ending-line.ts";
 import { hostFault } from "./host-fault.ts";
@@ -219,8 +219,8 @@ describe("faults of the host", () => {
       expect(hostFault(message)).toBeNull();
   });
 
-  it("are found in bounded text, and no text breaks the search", () => {
-    fc.assert(
+  it("are found in bounded text, and no text breaks the search", async () => {
+    await fc.assert(
       fc.property(fc.string({ maxLength: 3000 }), (text) => {
         const fault = hostFault(`Out of memory: Killed process 1 (${text}) total`);
         if (fault !== null) expect(fault.key.length + fault.reason.length).toBeLessThan(500);

@@ -1,5 +1,5 @@
 import { createGpuRoster } from "@ringrift/probes-gpu/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { judgeKernelLog, judgeXids } from "./judge-kernel-log.ts";
 import { createKernelFaults, type KernelFaults } from "./kernel-faults.ts";
@@ -497,8 +497,8 @@ describe("any sequence of lines", () => {
     ),
     fc.string(),
   );
-  it("counts each error once, and goes on after a restart as if there had been none", () => {
-    fc.assert(
+  it("counts each error once, and goes on after a restart as if there had been none", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(message, fc.nat(900)), { maxLength: 40 }), fc.nat(40), (lines, cut) => {
         const whole = host();
         let halves = host();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseJournalEntry } from "./journal-entry.ts";
 import { parseTextLine } from "./text-line.ts";
@@ -119,8 +119,8 @@ describe("a line of the kernel in a file", () => {
     ).toEqual([0, 2, 3, 4, 5]);
   });
 
-  it("is never refused, and its time is a number or none", () => {
-    fc.assert(
+  it("is never refused, and its time is a number or none", async () => {
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         for (const line of [text, `[${text}] x`, `Dec 1 12:00:00 ${text} kernel: x`, `{"message":${text}}`]) {
           const { at } = parseTextLine(line, now);

@@ -1,5 +1,5 @@
 import { bySource, readCapture } from "@ringrift/probe-kit/test-kit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseTextLine } from "./text-line.ts";
 import { parseGpuIdentity, parseXidLine } from "./xid-line.ts";
@@ -106,8 +106,8 @@ describe("the shapes of Xid lines", () => {
     expect(found.filter((line) => line !== null).map(({ code, pid }) => [code, pid])).toEqual(errors);
   });
 
-  it("give bounded, whole values whatever follows", () => {
-    fc.assert(
+  it("give bounded, whole values whatever follows", async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.string({ maxLength: 2000 }), fc.string(), (code, rest, noise) => {
         const line = parseXidLine(`NVRM: Xid (PCI:0000:3b:00): ${code}, ${rest}`);
         if (line !== null) {

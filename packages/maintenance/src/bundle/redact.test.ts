@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createRedactor } from "./redact.ts";
 
@@ -49,8 +49,8 @@ describe("redaction", () => {
     '{"reason":"needs --token ","text":"token=","next":"x"}',
   ])("preserves %s", (line) => expect(redact(line)).toBe(line));
 
-  it("preserves binary data and base64 dumps", () => {
-    fc.assert(
+  it("preserves binary data and base64 dumps", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2000, size: "max" }), (bytes) => {
         const dump = Buffer.concat([
           bytes,

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { PassThrough, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { RingRiftError } from "@ringrift/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { HostActions } from "../host-actions.ts";
 import { receive } from "./json-lines.ts";
@@ -36,7 +36,7 @@ it.each([
 });
 
 it("reassembles messages wherever their bytes are split", async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(fc.string({ unit: fc.constantFrom(..."a\n\\é€😀") })),
     fc.nat(200),
     async (reasons, at) => {

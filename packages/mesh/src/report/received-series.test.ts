@@ -1,5 +1,5 @@
 import { decodeFrame, type Frame, type NodeReport, packReport, unpackReport } from "@ringrift/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { ReceivedSeries } from "./received-series.ts";
 import { SentSeries } from "./sent-series.ts";
@@ -31,7 +31,7 @@ const step = fc.record({
   isLost: mostly(false, true),
 });
 
-it("restores exactly what was sent, and refuses only between a lost report and the next full one (seed 1)", () => {
+it("restores exactly what was sent, and refuses only between a lost report and the next full one (seed 1)", async () => {
   const series = new ReceivedSeries();
   const counts = { restored: 0, refused: 0 };
   function connect(): (report: NodeReport, isLost: boolean) => void {
@@ -49,7 +49,7 @@ it("restores exactly what was sent, and refuses only between a lost report and t
       counts[hasGap ? "refused" : "restored"] += report.checks.length;
     };
   }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 15, maxLength: 25 }), (steps) => {
       const send = connect();
       for (const [index, { checks, full, isLost }] of steps.entries())

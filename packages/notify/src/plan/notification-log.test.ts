@@ -1,5 +1,5 @@
 import { type Alert, notificationSchema } from "@ringrift/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { composeMessage } from "../message.ts";
 import { alert, context, notification, slackRules } from "../notification.test.kit.ts";
@@ -133,7 +133,7 @@ it.each([
   expect(leader.listed()).toEqual(expected);
 });
 
-it("delivers every active critical alert within the group interval, and announces no silenced one", () => {
+it("delivers every active critical alert within the group interval, and announces no silenced one", async () => {
   const change = fc.record({
     node: fc.constantFrom(..."ab"),
     kind: fc.constantFrom("port_down", "disk_full"),
@@ -170,5 +170,5 @@ it("delivers every active critical alert within the group interval, and announce
       firing().filter(({ id, severity }) => severity === "critical" && !muted.has(id) && !delivered.has(id)),
     ).toEqual([]);
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { alert } from "../notification.test.kit.ts";
 import { maxNotifications } from "./grouping.ts";
@@ -155,7 +155,7 @@ it.each(["n1", "z", null])(
   },
 );
 
-it("after any sequence of faults, each node with a critical alert is named within the group interval", () => {
+it("after any sequence of faults, each node with a critical alert is named within the group interval", async () => {
   const change = fc.record({
     node: fc.constantFrom(..."abcde"),
     to: fc.constantFrom("warning", "critical", "resolved" as const),
@@ -186,5 +186,5 @@ it("after any sequence of faults, each node with a critical alert is named withi
     );
     expect(critical.filter(({ id }) => !delivered.has(id))).toEqual([]);
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

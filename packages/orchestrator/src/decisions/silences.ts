@@ -9,8 +9,7 @@ export const maxSilences = 100;
 export const maxSilenceSeconds: number = 30 * 86_400;
 
 export type SilenceProposal =
-  | ({ readonly type: "silence" } & Silence)
-  | { readonly type: "end_silence"; readonly id: string };
+  ({ readonly type: "silence" } & Silence) | { readonly type: "end_silence"; readonly id: string };
 
 /**
  * The fields of {@link Silence} in their order, with an empty text for a missing one. They are

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { fault, heard, timeline } from "../alerts/alerts.test.kit.ts";
 import { eventSpans, replayAlerts } from "./replay.ts";
@@ -17,13 +17,13 @@ describe("the alerts of the past", () => {
     ]);
   });
 
-  it("are as many as the alerts that the leader would have made", () => {
+  it("are as many as the alerts that the leader would have made", async () => {
     // In minutes, as the history has them. A pause of exactly 10 minutes may count either way.
     const pause = fc.constantFrom(1, 5, 8, 9, 11, 12);
     const times = fc.array(fc.tuple(pause, fc.integer({ min: 1, max: 15 })), {
       maxLength: 5,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(times, fc.integer({ min: 1, max: 15 }), (pauses, delay) => {
         const spans: { from: number; to: number }[] = [];
         const alerts = timeline();

@@ -1,7 +1,7 @@
 import type { EventDataByName, ListedEvent, PastJob } from "@ringrift/protocol";
 import type { JobHang, JobOutcome } from "@ringrift/protocol/internal";
 import { jobOutcome } from "@ringrift/protocol/test-kit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { jobProjection } from "./job-records.ts";
 
@@ -158,7 +158,7 @@ it("joins a user's runs on two nodes only if their ranks meet", () => {
   expect([spans(runs("a:1")).length, spans(runs("b:1")).length]).toEqual([1, 2]);
 });
 
-it("composes the same attempts in any order of arrival", () => {
+it("composes the same attempts in any order of arrival", async () => {
   const events = [
     // The first attempt loses gpu-2, which reports a restart hours later, during the second attempt.
     recorded("gpu-2", 0, 100, { nodeLoss: "down", failed: null }),
@@ -175,7 +175,7 @@ it("composes the same attempts in any order of arrival", () => {
     ["gpu-1,gpu-2", 700, true],
   ]);
   expect(expected[1]?.diagnosis).toMatchObject({ verdict: "node", node: "gpu-2" });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray(events, { minLength: events.length }), (shuffled) => {
       expect(composePastJobs(shuffled)).toEqual(expected);
     }),

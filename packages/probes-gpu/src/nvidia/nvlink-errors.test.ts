@@ -1,5 +1,5 @@
 import { createHostParts } from "@ringrift/probe-kit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createNvlinkWatch } from "./nvlink.ts";
 import { findingsText, grownErrors, nvlinkErrorMeasures, parseNvlinkErrors } from "./nvlink-errors.ts";
@@ -135,9 +135,9 @@ describe("NVLink errors", () => {
     expect(watch.errors(uuid)).toBeNull();
   });
 
-  it("stay within bounds whatever is printed", () => {
+  it("stay within bounds whatever is printed", async () => {
     const line = fc.tuple(fc.nat(120), fc.constantFrom("CRC Errors", "__proto__", "Rx"), fc.integer());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), fc.array(line, { maxLength: 300 }), (noise, lines) => {
         parseNvlinkErrors(noise);
         const text = lines.map(([link, name, count]) => `Link ${link}: ${name}: ${count}`).join("\n");

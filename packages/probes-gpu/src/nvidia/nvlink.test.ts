@@ -1,5 +1,5 @@
 import { createHostParts } from "@ringrift/probe-kit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createNvlinkWatch, parseNvlinks } from "./nvlink.ts";
 
@@ -159,8 +159,8 @@ describe("NVLinks", () => {
     ]);
   });
 
-  it("stay within bounds whatever is printed", () => {
-    fc.assert(
+  it("stay within bounds whatever is printed", async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.array(fc.nat(200), { maxLength: 300 }), (noise, numbers) => {
         parseNvlinks(noise);
         const parsed = parseNvlinks(head + numbers.map((link) => `Link ${link}: ${up}`).join("\n"));

@@ -1,5 +1,5 @@
 import { readCapture, smiCaptureNames } from "@ringrift/probe-kit/test-kit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { gpuMeasures } from "./gpu-measures.ts";
 import { parseSmi } from "./smi-parse.ts";
@@ -56,8 +56,8 @@ const valuesBefore = captures.map(valuesOf);
 const secondPlaces = /power|margin|performance_state|reset_pending/;
 
 describe("a cell without a value", () => {
-  it("brings none, in whatever way nvidia-smi says so, and changes no other", () => {
-    fc.assert(
+  it("brings none, in whatever way nvidia-smi says so, and changes no other", async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...cells), rendering, ({ capture, name, from, length }, text) => {
         const xml = captures[capture] ?? "";
         const before = valuesBefore[capture];
@@ -71,8 +71,8 @@ describe("a cell without a value", () => {
     );
   });
 
-  it("that is the utilisation is neither 0 nor idle", () => {
-    fc.assert(
+  it("that is the utilisation is neither 0 nor idle", async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...captures), rendering, (xml, text) => {
         const [gpu] = parseSmi(xml.replace(/<gpu_util>[^<]*</, `<gpu_util>${text}<`)).gpus;
         if (xml.includes("<gpu_util>")) expect(gpu?.utilization.value).toBeNull();

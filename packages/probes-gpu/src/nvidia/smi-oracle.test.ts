@@ -1,6 +1,6 @@
 import type { Measure } from "@ringrift/probe-kit/internal";
 import { readCapture, smiCaptureNames } from "@ringrift/probe-kit/test-kit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { gpuMeasures } from "./gpu-measures.ts";
 import { parseSmi } from "./smi-parse.ts";
@@ -201,7 +201,7 @@ describe("every value of a capture", () => {
       expect([...valuesOf(xml, index).keys()].filter((name) => !known.has(name))).toEqual([]);
   });
 
-  it("follows any other number that stands in its place", () => {
+  it("follows any other number that stands in its place", async () => {
     const settable = captures.flatMap(({ xml }) =>
       gpusOf(xml).flatMap((gpu, index) =>
         oracle
@@ -218,7 +218,7 @@ describe("every value of a capture", () => {
           .filter(({ text }) => text !== null && /^\d/.test(text)),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...settable), fc.integer({ min: 1, max: 100 }), (place, number) => {
         const { xml, index, name, block, element, factor, text } = place;
         const unit = (text ?? "").replace(/^[\d.]+/, "");

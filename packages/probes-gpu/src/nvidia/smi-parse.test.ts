@@ -1,6 +1,6 @@
 import { stateOfFaults } from "@ringrift/probe-kit/internal";
 import { bySource, readCapture, smiCaptureNames } from "@ringrift/probe-kit/test-kit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { judgeGpu } from "./gpu.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
@@ -58,8 +58,8 @@ describe("cells of nvidia-smi", () => {
     expect(quantity("1,234 MiB", ["MiB"]).value).toBeNull();
   });
 
-  it("any text without digits is no value", () => {
-    fc.assert(
+  it("any text without digits is no value", async () => {
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         if (!/\d/.test(text)) expect(quantity(text, ["", "C", "W", "%"]).value).toBeNull();
       }),
@@ -210,7 +210,7 @@ describe("parseSmi", () => {
     expect(limits(moved).some(({ value }) => value === null)).toBe(false);
   });
 
-  it("any damage gives a typed error or finite values, never both a value and a reason for none", () => {
+  it("any damage gives a typed error or finite values, never both a value and a reason for none", async () => {
     const files = smiCaptureNames().map((name) =>
       readCapture(name).replace(/<supported_clocks>[\s\S]*<\/supported_clocks>/, ""),
     );
@@ -220,7 +220,7 @@ describe("parseSmi", () => {
         const index = Math.floor(at * file.length);
         return file.slice(0, index) + insert + file.slice(index + cut);
       });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), damaged), (output) => {
         let gpus: readonly GpuFacts[];
         try {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { parseProcessState } from "@ringrift/probe-kit/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseCpuTimes } from "./cpu.ts";
 import { parseDisks } from "./disk-io.ts";
@@ -30,12 +30,12 @@ describe("parsers given any text", () => {
     ["2/stat", parseProcessState],
   ];
 
-  it.each(parsers)("%s: gives finite numbers or a typed error", (path, parse) => {
+  it.each(parsers)("%s: gives finite numbers or a typed error", async (path, parse) => {
     const real = text(`proc/${path}`);
     const damaged = fc
       .tuple(fc.nat(real.length), fc.nat(40), fc.string({ maxLength: 20 }))
       .map(([at, cut, insert]) => real.slice(0, at) + insert + real.slice(at + cut));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), damaged), (content) => {
         try {
           for (const number of numbersIn(parse(content))) {
@@ -67,8 +67,8 @@ describe("parsers of counters and states given any text", () => {
       "sys/fs/cgroup/system.slice/docker.service/cgroup.events",
       (content: string) => [Number(parsePopulated(content))],
     ],
-  ])("%s: gives finite numbers or a typed error", (path, parse) => {
-    fc.assert(
+  ])("%s: gives finite numbers or a typed error", async (path, parse) => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), damaged(text(path))), (content) => {
         try {
           for (const number of parse(content)) expect(Number.isFinite(number) && number >= 0).toBe(true);

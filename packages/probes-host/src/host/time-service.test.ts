@@ -1,5 +1,5 @@
 import { createSocket } from "node:dgram";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { chronyRequest, parseChronyReply } from "./chrony-tracking.ts";
 import { ntpRequest, parseNtpReply } from "./ntp-control.ts";
@@ -125,11 +125,11 @@ describe("a time service on this host", () => {
     expect(ntpRequest(7).length % 4).toBe(0);
   });
 
-  it("may send any bytes", () => {
+  it("may send any bytes", async () => {
     const damaged = fc
       .tuple(fc.constantFrom(chronyReply(), ntpReply("offset=1")), fc.nat(103), fc.nat(255))
       .map(([reply, at, byte]) => Buffer.from(reply).fill(byte, at % reply.length, (at % reply.length) + 1));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.uint8Array({ maxLength: 200 }), damaged), (bytes) => {
         for (const parse of [parseChronyReply, parseNtpReply]) {
           const answer = parse(bytes, 7);

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runProbe } from "@ringrift/probe-kit";
 import { startCheck } from "@ringrift/probe-kit/test-kit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { driveFault, parseDriveHealth } from "./drive-health.ts";
 import { driveHealthCheck } from "./drive-health-probe.ts";
@@ -164,7 +164,7 @@ describe("the check of drives", () => {
       fc.json(),
       fc.nat(whole.length - 1).map((end) => whole.slice(0, end)),
     );
-    for (const text of fc.sample(texts, { seed: 1, numRuns: 60 })) {
+    for (const text of await fc.sample(texts, { seed: 1, numRuns: 60 })) {
       writeFileSync(path, text);
       expect((await run()).state, text).toBe("unknown");
     }

@@ -1,5 +1,5 @@
 import { concluded } from "@ringrift/probe-kit/test-kit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { judgePlugin, parsePerfdata, splitOutput } from "./plugin-output.ts";
 
@@ -96,11 +96,11 @@ describe("performance data", () => {
     expect(parsePerfdata("v=1 v=2", "c")).toMatchObject({ dropped: 1, measures: [{ value: 1 }] });
   });
 
-  it("give finite numbers or nothing for any text", () => {
+  it("give finite numbers or nothing for any text", async () => {
     const pieces = fc.array(
       fc.constantFrom("a", "'", "=", "1", "e9", "99999", ";", "|", " ", "%", "KB", "U", "-", ".", "\n"),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string(),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseTextfile } from "./textfile-parse.ts";
 
@@ -48,11 +48,11 @@ describe("metric text", () => {
     );
   });
 
-  it("gives an answer for any text", () => {
+  it("gives an answer for any text", async () => {
     const pieces = fc.array(
       fc.constantFrom("a", "{", "}", '"', "=", ",", " ", "1", "e", "\n", "#", "TYPE", "\\"),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string(),

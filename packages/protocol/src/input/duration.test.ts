@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { readSeconds, readSpan } from "./duration.ts";
 
@@ -28,8 +28,8 @@ it("accepts zero and plain numbers where the unit is implied", () => {
   expect(["0s", "2.5", "2m", "", "0x10"].map(readSeconds)).toEqual([0, 2.5, 120, null, null]);
 });
 
-it("adds up compound durations", () => {
-  fc.assert(
+it("adds up compound durations", async () => {
+  await fc.assert(
     fc.property(fc.nat(999), fc.nat(999), fc.nat(999), fc.constantFrom("", " "), (d, m, s, gap) => {
       expect(readSeconds([d, "d", m, "m", s, "s"].join(gap))).toBe(d * 86_400 + m * 60 + s);
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { expandNodeList } from "./node-list.ts";
 
@@ -35,8 +35,8 @@ it("bounds the expansion across ranges, brackets and terms", () => {
     expect(() => expandNodeList(list)).toThrow("more than 100,000");
 });
 
-it("expands a range to exactly its members, keeping the padding", () => {
-  fc.assert(
+it("expands a range to exactly its members, keeping the padding", async () => {
+  await fc.assert(
     fc.property(fc.nat(1100), fc.nat(30), fc.nat(5), (first, more, width) => {
       const numbers = Array.from({ length: more + 1 }, (_, step) =>
         String(first + step).padStart(width, "0"),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { readServerAddress } from "./server-address.ts";
 
@@ -43,8 +43,8 @@ it("keeps a proxy's path prefix, but not the mesh path or a dashboard route", ()
   expect(bases).toEqual(["https://a/x", "https://a/x", "https://a"]);
 });
 
-it("reads its own output as the same address", () => {
-  fc.assert(
+it("reads its own output as the same address", async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.ipV4(), fc.ipV6(), fc.domain()), fc.boolean(), (host, isSecure) => {
       const address = readServerAddress(host, { isSecure });
       expect(address?.base).toMatch(/:8790$/);

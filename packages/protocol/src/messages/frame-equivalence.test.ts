@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { z } from "zod";
 import { matchAgentHeartbeat } from "./agent-heartbeat.ts";
@@ -76,14 +76,14 @@ const frames = [
   },
 ] as const;
 
-it.each(frames)(`the compiled parser of $type agrees with its schema (FUZZ_SEED=${seed})`, (frame) => {
+it.each(frames)(`the compiled parser of $type agrees with its schema (FUZZ_SEED=${seed})`, async (frame) => {
   let fields = 0;
   const valid = JSON.stringify(frame, (_, value) => {
     fields += 1;
     return value;
   });
   expect(decodeFrame(valid)).toEqual(frame);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(fields), values, fc.boolean(), (field, replacement, adds) => {
       let index = 0;
       const text =
@@ -101,10 +101,10 @@ it.each(frames)(`the compiled parser of $type agrees with its schema (FUZZ_SEED=
   );
 });
 
-it(`packed label sets are validated like the labels of a reading (FUZZ_SEED=${seed})`, () => {
+it(`packed label sets are validated like the labels of a reading (FUZZ_SEED=${seed})`, async () => {
   const reference = z.array(readingSchema.shape.labels).max(maxReadingsPerCheck);
   const labels = fc.oneof(fc.dictionary(texts, values, { maxKeys: 2 }), values);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(labels, { maxLength: 2 }), (sets) => {
       const input: unknown = JSON.parse(JSON.stringify(sets));
       expect(labelSetsSchema.safeParse(input).data).toEqual(reference.safeParse(input).data);

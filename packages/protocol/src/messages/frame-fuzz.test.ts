@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeFrame, encodeFrame, isRefused } from "./frame-codec.ts";
 import type { Frame } from "./frames.ts";
@@ -126,15 +126,15 @@ function mutant(random: () => number): string {
 }
 
 describe("the frame decoder", () => {
-  it("answers every text, and every frame that it takes reads the same again", () => {
-    fc.assert(fc.property(fc.oneof(fc.string(), fc.json({ maxDepth: 4 })), checkDecoding), {
+  it("answers every text, and every frame that it takes reads the same again", async () => {
+    await fc.assert(fc.property(fc.oneof(fc.string(), fc.json({ maxDepth: 4 })), checkDecoding), {
       numRuns: 200,
     });
   });
 
-  it("answers every object with a known type and arbitrary fields", () => {
+  it("answers every object with a known type and arbitrary fields", async () => {
     const types = frames.map(({ type }) => type);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...types), fc.dictionary(fc.string(), fc.jsonValue()), (type, fields) =>
         checkDecoding(JSON.stringify({ ...fields, type })),
       ),
@@ -142,8 +142,8 @@ describe("the frame decoder", () => {
     );
   });
 
-  it("answers every valid frame of which single fields were replaced", () => {
-    fc.assert(
+  it("answers every valid frame of which single fields were replaced", async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...frames), fc.nat(), fc.jsonValue(), (frame, pick, value) => {
         const keys = Object.keys(frame);
         checkDecoding(JSON.stringify({ ...frame, [keys[pick % keys.length] ?? "type"]: value }));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Reading } from "./check-report.ts";
 import { decodeFrame, encodeFrame } from "./frame-codec.ts";
@@ -41,8 +41,8 @@ const reportOf = (lists: readonly (readonly Reading[])[]): NodeReport => ({
 });
 
 describe("a packed report", () => {
-  it("is the same report again, whatever its checks read", () => {
-    fc.assert(
+  it("is the same report again, whatever its checks read", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.array(reading, { maxLength: 20 }), { maxLength: 4 }), (lists) => {
         const report = reportOf(lists);
         const frame = decodeFrame(encodeFrame(packReport("gpu-1", report)));

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { maskSecrets } from "./mask-secrets.ts";
 
@@ -89,9 +89,9 @@ it.each([
     expect(maskSecrets(`OSError: ${secret.slice(0, kept).padStart(100)}`)).not.toContain("Z");
 });
 
-it("returns one line that is no longer than the input", () => {
+it("returns one line that is no longer than the input", async () => {
   const unit = fc.constantFrom(..."a1 =:'\"\\@?/\n…", "token", "https://", "--", "hf_", "Bearer ");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, size: "medium" }), (text) => {
       expect(maskSecrets(text).length).toBeLessThanOrEqual(text.length);
       expect(maskSecrets(text)).not.toContain("\n");

@@ -1,13 +1,13 @@
 import { execFileSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { nextCommand } from "../words/next-command.ts";
 import { shellWord } from "./shell-word.ts";
 
 const unit = fc.constantFrom(..."q1 -=%'\"`\\$(){}[]*?~#!;&|\n\t\u001b\u202eé😀", "$(echo x)");
-const values = fc
-  .sample(fc.string({ unit }), { seed: 1, numRuns: 500 })
-  .filter((text) => !text.endsWith("\n"));
+const values = (await fc.sample(fc.string({ unit }), { seed: 1, numRuns: 500 })).filter(
+  (text) => !text.endsWith("\n"),
+);
 
 it.each(["sh", "bash"])("%s reads each quoted value as one unchanged argument", (shell) => {
   const output = execFileSync(shell, ["-c", `printf '%s\\0' ${values.map(shellWord).join(" ")}`]);

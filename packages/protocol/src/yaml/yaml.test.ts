@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
 import { parseYaml, readYamlText, withSchemaTypes } from "./index.ts";
@@ -23,8 +23,8 @@ it.each(["utf8", "utf16le"] as const)("reads %s with a byte order mark and any l
   expect(read(Buffer.from("\ufeffa: é\r\nb: 2\r", encoding))).toBe("a: é\nb: 2\n");
 });
 
-it("keeps numeric-looking keys, values and list items as written", () => {
-  fc.assert(
+it("keeps numeric-looking keys, values and list items as written", async () => {
+  await fc.assert(
     fc.property(fc.stringMatching(/^[+-]?(0x|0o|0)?\d{1,20}(\.\d0)?(e\d)?$/), (text) => {
       expect(parseYaml(`${text}: ${text}\nlist: [${text}]`).data).toEqual({ [text]: text, list: [text] });
     }),

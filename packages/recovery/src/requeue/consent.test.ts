@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { allowedRestarts } from "./consent.ts";
 
@@ -16,10 +16,10 @@ it.each([
   expect(allowedRestarts(comment)).toBe(restarts);
 });
 
-it("takes consent only from the request, whatever else the comment contains", () => {
+it("takes consent only from the request, whatever else the comment contains", async () => {
   const property = fc.property(fc.string(), fc.string(), fc.nat(3), (before, after, count) => {
     expect(allowedRestarts(before + after)).toBe(0);
     expect(allowedRestarts(`${before} ringrift:requeue=${count},${after}`)).toBe(count);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

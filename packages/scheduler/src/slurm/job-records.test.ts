@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { JobDetails, jobsByNode, parseJob } from "./job-records.ts";
 
@@ -35,7 +35,7 @@ it("identifies array tasks and heterogeneous components as agents do", () => {
   ]);
 });
 
-it("no name or comment forges, hides or reassigns an allocation", () => {
+it("no name or comment forges, hides or reassigns an allocation", async () => {
   const lines = [1, 2, 3, 9].map((id) => `\n${line(id, 10 * id, detail("n1", 8)).replace("MARKER", "")}`);
   const unit = fc.constantFrom(
     ...lines,
@@ -45,7 +45,7 @@ it("no name or comment forges, hides or reassigns an allocation", () => {
     " UserId=bob(2)",
     "\n10|1|1|eve|n2|RUNNING|NO|",
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit }), fc.string({ unit }), (name, comment) => {
       const queue = [
         "10|1|1|ada|n1|RUNNING|OK|x",

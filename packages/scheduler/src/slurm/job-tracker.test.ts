@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Controller } from "./controller.test.kit.ts";
 
@@ -45,7 +45,7 @@ it("follows starts, ends and a requeue between two samples", async () => {
     node,
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 4 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 4 }), async (steps) => {
       const controller = new Controller();
       let next = 0;
       for (const { starts, end, requeue, node } of steps) {

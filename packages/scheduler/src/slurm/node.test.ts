@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { acceptsJobs, isLeaving, parseNode, type SlurmNode, scheduledNode } from "./node.ts";
 
@@ -46,7 +46,7 @@ it.each([
   expect(scheduledNode(parse(state))).toMatchObject({ drain: { jobs: null }, isDown });
 });
 
-it("no reason or comment is parsed as a field", () => {
+it("no reason or comment is parsed as a field", async () => {
   const unit = fc.constantFrom(
     " State=DOWN",
     " GresUsed=gpu:8",
@@ -57,7 +57,7 @@ it("no reason or comment is parsed as a field", () => {
     "|",
     "x",
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit }), fc.string({ unit }), (reason, comment) => {
       const plain = parse("IDLE+DRAIN");
       expect(parse("IDLE+DRAIN", ` Comment=${comment}`)).toEqual(plain);

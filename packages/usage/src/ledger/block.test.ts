@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { emptyBlock, packRows, unpackBlock } from "./block.ts";
 import { columns, maxRows, overflowKey, Rows, sections, sumOf } from "./rows.ts";
 
-it("reads back any block, also with columns and sections of a later version", () => {
+it("reads back any block, also with columns and sections of a later version", async () => {
   const entry = fc.tuple(fc.constantFrom(...sections), fc.string(), fc.constantFrom(...columns), fc.nat());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry), (entries) => {
       const block = emptyBlock(0, 0);
       for (const [section, key, column, value] of entries) block.rows.row(section, key)[column] += value;

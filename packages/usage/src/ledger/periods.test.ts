@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { at, memoryStore, node, record, report } from "../ledger.test.kit.ts";
 import { compact } from "../store/retention.ts";
@@ -11,7 +11,7 @@ it("adds up adjacent periods, wherever they meet", async () => {
   await compact(store, at(now));
   const hours = async (from: number, to: number): Promise<number> =>
     (await report(store, now, { from: at(from), to: at(to) })).total?.gpuHours ?? 0;
-  const random = fc.sample(fc.nat(1201), { seed: 106, numRuns: 8 }).map((quarters) => quarters / 4);
+  const random = (await fc.sample(fc.nat(1201), { seed: 106, numRuns: 8 })).map((quarters) => quarters / 4);
   for (const split of [23, 32, 95.5, 96, 96.5, 300, 300.2, now - 0.001, ...random])
     expect((await hours(0, split)) + (await hours(split, now)), `at ${split}`).toBeCloseTo(8 * now);
   const codes = async (from: number, to: number): Promise<string[]> =>

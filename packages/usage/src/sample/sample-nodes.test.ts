@@ -6,7 +6,7 @@ import {
   type OpenFault,
 } from "@ringrift/protocol";
 import { type NodeAllocations, usageClasses } from "@ringrift/protocol/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { reportedNode, type Workload } from "../index.test.kit.ts";
 import { addInterval, intervalOf } from "../ledger/add-sample.ts";
@@ -160,7 +160,7 @@ it("splits a shared GPU between its jobs", () => {
   ]).toMatchObject([{ inUse: 0.5 }, { inUse: 0.5 }]);
 });
 
-it("counts every GPU once, whatever the agent and the scheduler report", () => {
+it("counts every GPU once, whatever the agent and the scheduler report", async () => {
   const scheduled = fc.record({
     jobs: fc.array(
       fc.record({
@@ -172,7 +172,7 @@ it("counts every GPU once, whatever the agent and the scheduler report", () => {
     isComplete: fc.boolean(),
     outage: fc.constantFrom(null, "drained", "down"),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...cases.map(([, node]) => node)), scheduled, (node, allocations) => {
       const rows = account(node, allocations);
       const total = rows.cluster();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { replicate } from "../index.test.kit.ts";
 import { type Block, packRows } from "../ledger/block.ts";
@@ -48,9 +48,8 @@ it("stores and replicates the same blocks with patches as with whole writes, acr
     isHung: fc.boolean(),
     failed: fc.subarray([1, 7, 8]),
   });
-  for (const [index, { leader, job, isHung, failed }] of fc
-    .sample(step, { seed: 106, numRuns: 25 })
-    .entries()) {
+  const steps = await fc.sample(step, { seed: 106, numRuns: 25 });
+  for (const [index, { leader, job, isHung, failed }] of steps.entries()) {
     const hours = index / 10;
     for (const recorder of [leaders[leader], new UsageRecorder(wholeWrites)]) {
       await recorder.addSample(sampleAt(hours, busy(job, isHung ? at(hours - 0.3) : undefined)));

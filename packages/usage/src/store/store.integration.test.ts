@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { decodeFrame, encodeFrame } from "@ringrift/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { replicate } from "../index.test.kit.ts";
 import { isDay } from "../ledger/periods.ts";
@@ -12,7 +12,7 @@ const nodes = [node("gpu-1")];
 
 it("converges on exactly the capacity, whoever leads and whichever messages are lost", async () => {
   const stores = [openStore(), openStore(), openStore()] as const;
-  const steps = fc.sample(fc.record({ leader: fc.constantFrom(0, 1, 2), lost: fc.nat(12) }), {
+  const steps = await fc.sample(fc.record({ leader: fc.constantFrom(0, 1, 2), lost: fc.nat(12) }), {
     seed: 83,
     numRuns: 40,
   });

@@ -1,14 +1,7 @@
 import type { Loss } from "@ringrift/protocol";
 
 export type ProgressFormat =
-  | "megatron"
-  | "trainer"
-  | "lightning"
-  | "torchtitan"
-  | "deepspeed"
-  | "nanogpt"
-  | "verl"
-  | "generic";
+  "megatron" | "trainer" | "lightning" | "torchtitan" | "deepspeed" | "nanogpt" | "verl" | "generic";
 
 /** What one line says about the training. */
 export interface Reading {

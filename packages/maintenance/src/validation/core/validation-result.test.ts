@@ -1,5 +1,5 @@
 import { type ValidationResult, validationResultSchema } from "@ringrift/protocol/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { allReduce, dcgm4, dcgmFailure, gpusOf, output } from "../synthetic-output.test.kit.ts";
 import { judgeDcgm } from "./dcgm-verdict.ts";
@@ -58,7 +58,7 @@ it("gives no verdict on truncated output", () => {
     expect(nccl(allReduce.slice(0, end)).outcome).toBe("could_not_test");
 });
 
-it("turns any damaged output into a valid result without control characters", () => {
+it("turns any damaged output into a valid result without control characters", async () => {
   const junk = fc.oneof(
     fc.string({ unit: "binary-ascii", maxLength: 600, size: "max" }),
     fc.constantFrom("", "-", "e999", "null", "\n"),
@@ -73,5 +73,5 @@ it("turns any damaged output into a valid result without control characters", ()
     ]);
     expect(tests.flatMap(({ summary, notes }) => [summary, ...notes]).join()).not.toMatch(/\p{Cc}/u);
   });
-  fc.assert(property, { seed: 1, numRuns: 80 });
+  await fc.assert(property, { seed: 1, numRuns: 80 });
 });

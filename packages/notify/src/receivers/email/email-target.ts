@@ -50,3 +50,16 @@ function addressesIn(list: string): readonly string[] {
     .map((each) => each.replace(/^\p{Lu}[^@]*\s(?=\S+@)/u, ""))
     .filter((address) => address !== "");
 }
+
+/**
+ * Repairs the address lists that a target may contain but nodemailer refuses: an unquoted display name with an @,
+ * a quoted address, and a stray bracket after an address.
+ */
+export function wellFormed(list: string): string {
+  return list.replace(/(?:"[^"]*"|[^,;])+/g, (entry) =>
+    entry
+      .replace(/^\s*([^"<>@]*@[^"<>]*?)\s*(?=<)/, '"$1" ')
+      .replace(/^\s*"([^"\s@]+@[^"\s@]+)"\s*$/, "$1")
+      .replace(/^([^"<>(]+)(?:>\s*|\([^)<]*)$/, "$1"),
+  );
+}

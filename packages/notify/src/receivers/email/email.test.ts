@@ -30,6 +30,26 @@ it("a mail goes to the address as it was typed, with its plus", async () => {
   ]);
 });
 
+it.each([
+  "ops@example.org",
+  '"ops@example.org"',
+  "ops@example.org>",
+  "ops@example.org(night",
+  "ops@example.org(night)",
+  "GPU team ops@example.org",
+  "RingRift @ lab <ops@example.org>",
+  "old@example.org <ops@example.org>",
+  '"Doe, ann@lab" <ops@example.org>',
+])("the address %s is usable as sender and recipient", async (address) => {
+  const server = await mailServer();
+  await send(server, `from=${address}&to=night@example.org, ${address}`);
+  expect(server.commands.filter((command) => /^(?:MAIL|RCPT)/.test(command))).toEqual([
+    "MAIL FROM:<ops@example.org>",
+    "RCPT TO:<night@example.org>",
+    "RCPT TO:<ops@example.org>",
+  ]);
+});
+
 const query = "from=ringrift@example.org&to=ops@example.org";
 
 it("a mail server has 10 minutes for each answer", async () => {

@@ -4,7 +4,7 @@ import { NotifyError } from "../../notify-error.ts";
 import type { Receiver, ReceiverType } from "../../receiver.ts";
 import { type SmtpError, smtpAdvice } from "../../repair-advice.ts";
 import { emailForm } from "./email-form.ts";
-import { type EmailTarget, mistakeInEmailTarget, readEmailTarget } from "./email-target.ts";
+import { type EmailTarget, mistakeInEmailTarget, readEmailTarget, wellFormed } from "./email-target.ts";
 import { mailOf } from "./mail.ts";
 
 /** For the connection and the greeting. Some servers let unknown clients wait for half a minute. */
@@ -31,11 +31,13 @@ export function openEmail({ server, from, to }: EmailTarget): Receiver {
   server.searchParams.set("connectionTimeout", String(greetingMs));
   server.searchParams.set("greetingTimeout", String(greetingMs));
   server.searchParams.set("socketTimeout", String(silenceMs));
+  // Only the scheme selects TLS. By default, nodemailer also uses it for smtp:// on port 465.
+  server.searchParams.set("secure", String(server.protocol === "smtps:"));
   return {
     tell: async (message, signal) => {
       // Loaded with the first mail: most servers send none.
       const { createTransport } = await import("nodemailer");
-      const transport = createTransport(server.href, { from, to });
+      const transport = createTransport(server.href, { from: wellFormed(from), to: wellFormed(to) });
       let isSent = false;
       transport.use("stream", (mail, done) => {
         mail.message.processFunc((text) =>
