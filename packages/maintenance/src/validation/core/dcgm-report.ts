@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { skipsIn } from "./dcgm-skips.ts";
 
 export interface DcgmWarning {
   readonly text: string;
@@ -116,11 +117,17 @@ export function dcgmTestName(name: string): string {
 }
 
 function resultsOf(
-  { name, results, test_summary: summary }: z.infer<typeof test>,
+  { name, results, test_summary: printed }: z.infer<typeof test>,
   isSoftware: boolean,
 ): DcgmResult[] {
   const common = { test: dcgmTestName(name), isSoftware };
-  const own = results.map(
+  const withSkips = (entry: z.infer<typeof result>): typeof entry => {
+    const skips = isSoftware || entry.status === "fail" || entry.status === "skip" ? [] : skipsIn(entry.info);
+    const warnings = [...entry.warnings, ...skips.map((text) => ({ text }))];
+    return skips.length === 0 ? entry : { ...entry, status: "skip", warnings };
+  };
+  const summary = printed && withSkips(printed);
+  const own = results.map(withSkips).map(
     ({ status, warnings, info, ...entity }): DcgmResult => ({
       ...common,
       status,
@@ -132,6 +139,8 @@ function resultsOf(
           : "other",
     }),
   );
+  if (own.length === 0 && !isSoftware && summary?.status !== "fail")
+    return [{ ...common, scope: "other", status: "not run", warnings: summary?.warnings ?? [], info: "" }];
   if (summary === undefined) return own;
   const known = new Set(own.flatMap(({ warnings }) => warnings.map(({ text }) => text)));
   const warnings = summary.warnings.filter(({ text }) => !known.has(text));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { dcgm4, dcgmFailure, dcgmLevel3, gpusOf, output } from "../synthetic-output.test.kit.ts";
 import { judgeDcgm } from "./dcgm-verdict.ts";
@@ -50,6 +50,81 @@ it.each([
   const verdict = judge(dcgm4({ second: { [test]: result } }), 226);
   expect(outcomes(verdict)).toEqual([outcome, "passed", outcome]);
   expect(verdict.notes).toHaveLength(outcome === "passed" ? 1 : 0);
+});
+
+const coded = (error_id: number, error_severity: number, error_category: number): object => ({
+  warnings: [{ error_id, error_severity, error_category, warning: "A message." }],
+});
+const notRun: Readonly<Record<string, object>> = {
+  "no memory to test": coded(56, 4, 8),
+  "a failed CUDA call": coded(51, 1, 6),
+  "an internal error": coded(44, 4, 16),
+  "an unknown error": coded(1, 3, 0),
+  "an abort": coded(47, 5, 8),
+  "disabled ECC": coded(55, 5, 10),
+  "no usable clocks": coded(75, 1, 10),
+  "a low power limit": coded(72, 5, 14),
+  "an NCCL error": coded(129, 6, 15),
+  "a crashed test program": { warnings: "Detected XID 31 for GPU 1" },
+  "an allocation error of version 3": { warnings: "Couldn't allocate at least 75.0% of GPU memory" },
+  "a skip of version 3": { warnings: "Skipping test Memory because ECC is not enabled on GPU 1" },
+};
+
+it.each(["Pass", "Warn", "Fail"])("does not pass a test that did not run, with the status %s", (status) => {
+  for (const [name, result] of Object.entries(notRun))
+    expect(outcomes(judge(dcgm4({ second: { memory: { ...result, status } } }), 226)), name).toEqual([
+      "could_not_test",
+      "passed",
+      "could_not_test",
+    ]);
+});
+
+it.each<[string, object]>([
+  ["could_not_test", { info: ["Free memory is less than 75% of total memory. Skipping memtest."] }],
+  ["could_not_test", { info: "GPU 1 Skipping p2p tests, GPU 1 Not enough memory to run memtest." }],
+  ["could_not_test", coded(56, 4, 8)],
+  ["failed", { warnings: "CUDA reports 'uncorrectable ECC error encountered'" }],
+  ["passed", { info: ["This card does not support the L1 cache test. Skipping test."] }],
+  ["passed", { info: "Unable to run concurrent pair bandwidth test without 2 or more gpus. Skipping" }],
+  ["passed", { info: ["Skipping PCI-E link check for GPU 1 in pstate 8"] }],
+  ["could_not_test", { warnings: "No valid GPUs passed to plugin" }],
+  ["failed", coded(30, 4, 13)],
+  ["passed", { warnings: "Clocks are being throttled." }],
+  ["passed", coded(77, 4, 8)],
+  ["passed", coded(5, 1, 10)],
+  ["passed", coded(29, 5, 8)],
+  ["passed", coded(46, 5, 13)],
+  ["passed", coded(68, 5, 3)],
+])("judges Pass as %s with %j, in a GPU's result or in the summary", (outcome, fields) => {
+  expect(judge(dcgm4({ second: { memory: fields } })).outcome).toBe(outcome);
+  expect(judgeLevel3(dcgmLevel3("memory", [{}, {}], { status: "Pass", ...fields }), 0, twins).outcome).toBe(
+    outcome,
+  );
+});
+
+it.each([undefined, { status: "Pass" }])(
+  "does not pass a test without results, with the summary %j",
+  (summary) => {
+    const report = JSON.parse(dcgm4());
+    report["DCGM Diagnostic"].test_categories[1].tests.push({
+      name: "targeted_stress",
+      test_summary: summary,
+    });
+    expect(judge(JSON.stringify(report)).outcome).toBe("could_not_test");
+  },
+);
+
+it("needs the power readings only for the power test, and the readings of deployment checks", () => {
+  const outcomeOf = (test: string): string =>
+    judgeLevel3(dcgmLevel3(test, [coded(11, 1, 14)]), 0, ["A100"]).outcome;
+  expect(["targeted_power", "pcie"].map(outcomeOf)).toEqual(["could_not_test", "passed"]);
+  expect(judge(dcgm4({ second: { software: coded(27, 1, 16) } })).outcome).toBe("could_not_test");
+});
+
+it("an allowed skip covers one in the info messages, but no defect", () => {
+  const outcomeOf = (memory: object): string => judge(dcgm4({ second: { memory } }), 0, ["memory"]).outcome;
+  expect(outcomeOf({ info: "ECC Memory is not turned on or is unsupported. Skipping test." })).toBe("passed");
+  expect(outcomeOf({ ...dcgmFailure(2, 10), status: "Skip" })).toBe("failed");
 });
 
 it("does not count a CPU's result for the GPU with the same ID", () => {
@@ -192,8 +267,8 @@ it("says when compute speed was not judged", () => {
   expect(judgeSpeeds([100, 100]).summary).not.toContain("not judged");
 });
 
-it("reads the figures of both versions among other remarks", () => {
-  fc.assert(
+it("reads the figures of both versions among other remarks", async () => {
+  await fc.assert(
     fc.property(fc.nat(1e7), fc.nat(900), fc.string(), fc.boolean(), (gigaflops, pcie, remark, isList) => {
       const lines = [
         `approximately ${gigaflops}.10 gigaflops`,

@@ -3,7 +3,7 @@ import type { DcgmConfig } from "../../config/config-schema.ts";
 import { quotesHardwareError } from "./cuda-error.ts";
 import { assignBlame } from "./dcgm-blame.ts";
 import { type DcgmReport, type DcgmResult, dcgmTestName, parseDcgmReport } from "./dcgm-report.ts";
-import { asksForIsolation, saysDisabled, warningKind } from "./dcgm-warning.ts";
+import { asksForIsolation, isSkipped, saysDisabled, warningKind } from "./dcgm-warning.ts";
 import { judgeGpuSpeed, parseGpuSpeed, speedCoverage } from "./gpu-speed.ts";
 import { textLines } from "./result-text.ts";
 import {
@@ -63,7 +63,9 @@ export function judgeDcgm(output: ToolOutput, gpus: readonly TestedGpu[], settin
     return runProblem ?? untested("DCGM ran no tests.", engineStep);
   const notOffered = Object.keys(modelSpecific).filter((test) => isNotOffered(test, gpus, report));
   const optional = new Set([...addOns, ...notOffered, ...settings.allowSkipped.map(dcgmTestName)]);
-  const results = report.results.filter((result) => !(isSkipped(result) && optional.has(result.test)));
+  const isExcused = (result: DcgmResult): boolean =>
+    isSkipped(result) && optional.has(result.test) && worstProblem(problemsOf(result))?.outcome !== "failed";
+  const results = report.results.filter((result) => !isExcused(result));
   const required = new Set(
     [
       ...Object.entries(requiredFrom).flatMap(([test, level]) => (level <= settings.level ? [test] : [])),
@@ -228,8 +230,4 @@ function complaintsOf({ test, status, warnings, isCollateral }: DcgmResult): rea
   if (isCollateral) return [];
   if (warnings.length > 0) return warnings.map(({ text }) => text);
   return status === "pass" ? [] : [`The ${test} check reported "${status}".`];
-}
-
-function isSkipped({ status }: DcgmResult): boolean {
-  return status === "skip" || status === "not run";
 }

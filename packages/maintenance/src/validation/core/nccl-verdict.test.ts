@@ -36,6 +36,7 @@ it.each([
   ["an old driver", "could_not_test", "gpu-1: Test CUDA failure 'CUDA driver version is insufficient'", 2],
   ["unchecked values", "could_not_test", allReduce.replace(/ {7}0/g, " N/A"), 0],
   ["an unreadable last row", "could_not_test", allReduce.replace("300.00", "nan"), 0],
+  ["one group for each GPU", "could_not_test", allReduce.replace(/30\d.00|0.10/g, "0.00"), 0],
   ["an untested GPU", "could_not_test", allReduce.replace(/.*\n/, ""), 0],
   ["an error after the footer", "could_not_test", allReduce, 3],
   ["a timeout", "could_not_test", "", 4],

@@ -70,6 +70,11 @@ export function judgeNccl(output: ToolOutput, gpus: readonly TestedGpu[], settin
     return { ...rest, ...failed(`${measured}, below the minimum of ${minimum} GB/s.`, slowStep) };
   if (report.isTooSlow)
     return { ...rest, ...failed(`${measured}, and its average is below NCCL_TESTS_MIN_BW.`, slowStep) };
+  if (busBytesPerSecond === 0)
+    return untested(
+      "The all-reduce moved no measurable data between the GPUs.",
+      "Remove NCCL_TESTS_SPLIT_MASK and very small message sizes from nccl.env and nccl.args in maintenance.yaml.",
+    );
   return { ...rest, ...(unchecked ?? passed(`${measured}.`)) };
 }
 
