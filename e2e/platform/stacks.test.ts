@@ -118,7 +118,7 @@ it("shows grouped stacks and loader workers on request, and keeps no frames", as
 it("never samples a healthy job, pauses a process or reads its variables", async () => {
   expect(JSON.parse(await get("/v1/jobs/100"))).toMatchObject({ job: { progress: { motion: "moving" } } });
   for (const call of cluster.pySpyCalls()) {
-    expect(call).toMatch(/^dump --nonblocking --json --pid \d+$/);
+    expect(call).toMatch(/^dump --nonblocking --json --full-filenames --pid \d+$/);
     expect(healthyPids).not.toContain(Number(call.split(" ").at(-1)));
   }
 });

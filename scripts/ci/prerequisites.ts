@@ -111,6 +111,7 @@ const table = {
   "qemu-aarch64-static": { debian: "qemu-user-static" },
   "qemu-system-x86_64": { debian: "qemu-system-x86" },
   runc: { debian: "runc" },
+  setfacl: { debian: "acl" },
   shellcheck: { debian: "shellcheck" },
   slurmctld: { debian: "slurmctld" },
   slurmd: { debian: "slurmd" },

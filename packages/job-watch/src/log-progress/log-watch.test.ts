@@ -17,6 +17,7 @@ import { composeOutcome } from "../ends/job-outcome.ts";
 import { createFileReader } from "../output/file-reader.ts";
 import * as heldFiles from "../output/held-file.ts";
 import { createJobOutputs, type JobOutputs } from "../output/job-outputs.ts";
+import { rootUser } from "../output/job-user.ts";
 import {
   endedRank,
   type KnownRank,
@@ -74,6 +75,7 @@ async function start(
     `${reading.pid} (${program}) S ${"0 ".repeat(18)}${reading.startTicks} 0 0`,
   );
   writeFileSync(`${directory}/comm`, program);
+  writeFileSync(`${directory}/status`, `Uid:\t${process.getuid?.()}`);
   for (const [index, file] of files.entries()) {
     appendFileSync(join(root, file), "");
     symlinkSync(join(root, file), `${directory}/fd/${index + 1}`);
@@ -83,7 +85,7 @@ async function start(
   ranks.push(rank);
   await outputs.hold(rank, never);
   // Reads are ordered, so the files have been measured after this one.
-  await readFile({ path: root, device: "" }, { from: 0, maxBytes: 0 });
+  await readFile({ path: root, device: "", user: rootUser }, { from: 0, maxBytes: 0 });
   return rank;
 }
 
@@ -305,7 +307,7 @@ it.each([
   ["model.generate()", undefined],
 ])("takes an unnamed bar for steps only if the script runs Trainer: %s", async (code, step) => {
   const { pid } = await start(["log"]);
-  symlinkSync(root, join(root, `proc/${pid}/cwd`));
+  for (const link of ["root", "cwd"]) symlinkSync(root, join(root, `proc/${pid}/${link}`));
   write("python\0-u\0übung.py\0", `proc/${pid}/cmdline`);
   write(`from transformers import *\n${code}`, "übung.py");
   expect((await pollAfter("\r  3%|▎         | 3/100 [00:03<01:37,  1.00it/s]"))?.step).toBe(step);

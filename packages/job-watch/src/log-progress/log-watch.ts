@@ -73,7 +73,7 @@ export function createLogWatch(
         startedAt: rank.startedAt ?? 0,
         checkpoints,
         startsAtEnd,
-        isTrainer: () => isTrainer(rank.pid),
+        isTrainer: () => isTrainer(rank),
       }),
     };
   }

@@ -1,4 +1,6 @@
 import type { ReadFile } from "../output/file-reader.ts";
+import type { JobProcess } from "../output/job-user.ts";
+import { readNamedFile } from "../output/named-file.ts";
 import { createMemoryTextReader } from "../owners/memory-text.ts";
 
 const maxScriptBytes = 128 * 1024;
@@ -8,11 +10,14 @@ const signs: readonly RegExp[] = [/\b(?:from|import) (?:transformers|trl)\b/, /T
  * Checks whether the main script of a process runs Hugging Face Trainer. By default, Trainer prints only an unnamed
  * progress bar for its first 500 steps, and so do many inference scripts.
  */
-export function createTrainerCheck(procRoot: string, readFile: ReadFile): (pid: number) => Promise<boolean> {
+export function createTrainerCheck(
+  procRoot: string,
+  readFile: ReadFile,
+): (process: JobProcess) => Promise<boolean> {
   const memory = createMemoryTextReader();
   let last: Promise<unknown> = Promise.resolve();
-  return async (pid) => {
-    const cmdline = `${procRoot}/${pid}/cmdline`;
+  return async (process) => {
+    const cmdline = `${procRoot}/${process.pid}/cmdline`;
     // It refuses concurrent reads.
     const texts = last.then(() => memory.read([cmdline]));
     last = texts;
@@ -22,12 +27,8 @@ export function createTrainerCheck(procRoot: string, readFile: ReadFile): (pid: 
       .slice(1)
       .find((argument) => !argument.startsWith("-"));
     if (!script?.endsWith(".py")) return false;
-    const path = `${procRoot}/${pid}/${script.startsWith("/") ? "root" : "cwd"}/${script}`;
-    // Its file system is unknown, because resolving the path could block.
-    const part = await readFile(
-      { path, device: "scripts" },
-      { from: 0, to: maxScriptBytes, maxBytes: maxScriptBytes },
-    );
+    const range = { from: 0, to: maxScriptBytes, maxBytes: maxScriptBytes };
+    const part = await readNamedFile(readFile, procRoot, process, script, range);
     const source = part?.data.toString("latin1") ?? "";
     return signs.every((sign) => sign.test(source));
   };

@@ -2,6 +2,7 @@ import type { ProcessState } from "@ringrift/probe-kit/internal";
 import { descriptorsIn } from "../output/descriptors.ts";
 import { createFileReader } from "../output/file-reader.ts";
 import { holdFile } from "../output/held-file.ts";
+import { readJobUser } from "../output/job-user.ts";
 import { createMemoryTextReader, within } from "../owners/memory-text.ts";
 import type { OwnedProcess } from "../owners/process-owner.ts";
 import {
@@ -58,9 +59,11 @@ export function createCheckedOwners(options: ProcessOwnersOptions): ProcessOwner
       .find((each) => descriptors.targetOf(pid, each).endsWith("/slurm_script"));
     // A shell that has executed another program has reordered the environment, and closed the script.
     if (fd === undefined && script.name !== "slurm_script") return false;
-    const file = fd === undefined ? null : await holdFile(`${procRoot}/${pid}/fd/${fd}`);
+    const user = readJobUser(procRoot, script);
+    if (fd === undefined || user === null) return undefined;
+    const file = await holdFile(`${procRoot}/${pid}/fd/${fd}`);
     if (file === null) return undefined;
-    const part = await readFile(file, wholeScript).finally(file.close);
+    const part = await readFile({ ...file, user }, wholeScript).finally(file.close);
     return part === null ? undefined : hasAppendDirective(part.data.toString());
   }
 

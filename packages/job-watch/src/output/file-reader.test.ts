@@ -1,6 +1,7 @@
 import * as probeKit from "@ringrift/probe-kit/internal";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { createFileReader } from "./file-reader.ts";
+import { rootUser } from "./job-user.ts";
 import { sizeOnly } from "./rank-file.ts";
 import type { FilePart } from "./reader-process.ts";
 
@@ -34,7 +35,9 @@ function simulate(...devices: string[]) {
     };
   });
   async function read(...names: string[]): Promise<readonly (FilePart | null)[]> {
-    const parts = Promise.all(names.map((device) => readFile({ path: device, device }, sizeOnly)));
+    const parts = Promise.all(
+      names.map((device) => readFile({ path: device, device, user: rootUser }, sizeOnly)),
+    );
     await vi.advanceTimersByTimeAsync(5000 * names.length);
     return await parts;
   }

@@ -3,10 +3,11 @@ import type { HeldFile } from "./held-file.ts";
 import {
   type FilePart,
   type FileRange,
+  type JobFile,
   type ReaderProcess,
-  readerName,
   startReaderProcess,
 } from "./reader-process.ts";
+import { readerName } from "./reader-program.ts";
 
 const timeoutMs = 5000;
 const idleMs = 60_000;
@@ -17,20 +18,21 @@ const maxProcesses = 4;
 /** A reader's resident memory grows with its number of reads, and a host can be busy for months. */
 const maxReadsPerProcess = 100_000;
 
-/** Resolves with null for anything but a readable regular file on a responsive file system. */
+/** Resolves with null for anything but a regular file that the user may read, on a responsive file system. */
 export type ReadFile = (
-  file: Pick<HeldFile, "path" | "device">,
+  file: JobFile & Pick<HeldFile, "device">,
   range: FileRange,
 ) => Promise<FilePart | null>;
 
-interface Read extends Pick<HeldFile, "path" | "device"> {
+interface Read extends JobFile, Pick<HeldFile, "device"> {
   readonly range: FileRange;
   readonly resolve: (part: FilePart | null) => void;
 }
 
 /**
- * Reads held files in one child process, because a thread that waits for a hung file system would prevent the agent's
- * exit. If a read times out, a new process takes over, and that file system is skipped until the old one has exited.
+ * Every file that a job names or opens must be read through this function. It uses a child process, because a thread
+ * that waits for a hung file system would prevent the agent's exit. If a read times out, a new process takes over, and
+ * that file system is skipped until the old one has exited.
  */
 export function createFileReader(start: typeof startReaderProcess = startReaderProcess): ReadFile {
   /** With the device that each one waits for. */
@@ -97,5 +99,6 @@ export function createFileReader(start: typeof startReaderProcess = startReaderP
     if (waiting.push(read) === 1) void send();
   }
 
-  return ({ path, device }, range) => new Promise((resolve) => enqueue({ path, device, range, resolve }));
+  return ({ path, lookup, user, device }, range) =>
+    new Promise((resolve) => enqueue({ path, lookup, user, device, range, resolve }));
 }

@@ -6,6 +6,7 @@ import { isSameProcess, type KnownRank } from "../ranks/known-rank.ts";
 import { attemptKey } from "../ranks/run-end.ts";
 import { createFileReader, type ReadFile } from "./file-reader.ts";
 import { type HeldFile, holdFile, isSameFile } from "./held-file.ts";
+import type { JobUser } from "./job-user.ts";
 import { createOutputPaths, type OutputPath } from "./output-paths.ts";
 import { createFileStart, creationLeadSeconds, type RankFile, sizeOnly } from "./rank-file.ts";
 import type { FilePart } from "./reader-process.ts";
@@ -43,6 +44,7 @@ interface Output {
 
 interface Writer {
   readonly file: RankFile;
+  readonly user: JobUser;
   /** `rotated`: the output continues in another file. `mixed`: it may be that of several trainings. */
   state: "current" | "rotated" | "mixed";
   readonly rank: number | null;
@@ -86,13 +88,13 @@ export function createJobOutputs(
     return output;
   }
 
-  async function measure(output: Output): Promise<FilePart | null> {
-    const part = await readFile(output.file, sizeOnly);
+  async function measure(output: Output, user: JobUser): Promise<FilePart | null> {
+    const part = await readFile({ ...output.file, user }, sizeOnly);
     output.id ??= part?.id;
     return part;
   }
 
-  function attach(rank: KnownRank, output: Output, { via, leadSeconds }: OutputPath): void {
+  function attach(rank: KnownRank, output: Output, { via, leadSeconds, user }: OutputPath): void {
     const isDirect = via === "rank";
     const writer = output.writers.get(processKey(rank));
     if (writer !== undefined) {
@@ -101,10 +103,11 @@ export function createJobOutputs(
       return;
     }
     if (output.measured === null || nowSeconds() - output.measured.at > sizeFreshSeconds)
-      output.measured = { at: nowSeconds(), size: measure(output) };
+      output.measured = { at: nowSeconds(), size: measure(output, user) };
     const launchedAt = (rank.startedAt ?? Number.POSITIVE_INFINITY) - leadSeconds - creationLeadSeconds;
     output.writers.set(processKey(rank), {
-      file: rankFile(rank, output, output.measured.size, via === "srun"),
+      file: rankFile(rank, output, user, output.measured.size, via === "srun"),
+      user,
       state: via === "steps" ? "mixed" : "current",
       rank: rank.rank,
       aliveAt: rank.aliveAt,
@@ -122,13 +125,14 @@ export function createJobOutputs(
   function rankFile(
     rank: KnownRank,
     output: Output,
+    user: JobUser,
     sizeAtStart: Writer["sizeAtStart"],
     isFromSrun: boolean,
   ): RankFile {
     const { file, writers } = output;
     // The descriptor of a released file can already refer to another one.
     const read: RankFile["read"] = (range) =>
-      outputs.has(output) ? readFile(file, range) : Promise.resolve(null);
+      outputs.has(output) ? readFile({ ...file, user }, range) : Promise.resolve(null);
     const isRetry = [...writers.values()].some(
       (one) => one.rank === rank.rank && one.command === rank.command,
     );
@@ -192,14 +196,16 @@ export function createJobOutputs(
   ): Promise<readonly LogFinding[] | null> {
     const own = group.filter((rank) => output.writers.has(processKey(rank)));
     const writers = own.flatMap((rank) => output.writers.get(processKey(rank)) ?? []);
-    const size = await measure(output);
+    const user = writers[0]?.user;
+    if (user === undefined) return null;
+    const size = await measure(output, user);
     if (size === null) return null;
     const isReused = hasEarlierLaunch(`${size.id} ${size.createdAt}`, group);
     const offsetOf = async ({ launchedAt, sizeAtStart }: Writer): Promise<number | undefined> =>
       size.createdAt >= launchedAt && !isReused ? 0 : (await sizeAtStart)?.size;
     const offsets = (await Promise.all(writers.map(offsetOf))).flatMap((offset) => offset ?? []);
     if (offsets.length === 0) return null;
-    const tail = await readFile(output.file, { from: Math.min(...offsets), maxBytes: limit });
+    const tail = await readFile({ ...output.file, user }, { from: Math.min(...offsets), maxBytes: limit });
     if (tail === null) return null;
     const text = isSuperseded ? ownPart(tail, await nextLaunchOffset(output, group)) : tail.data.toString();
     // With one rank on this node, a file may be shared with ranks on other nodes. A container's log is not.

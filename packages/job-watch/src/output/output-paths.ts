@@ -6,6 +6,7 @@ import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
 import { isSameRun, type KnownRank } from "../ranks/known-rank.ts";
 import { listProcesses } from "../ranks/status-files.ts";
 import { descriptorsIn } from "./descriptors.ts";
+import { type JobUser, readJobUser, rootUser } from "./job-user.ts";
 
 /** A path that currently leads to a file with a rank's output. */
 export interface OutputPath {
@@ -17,6 +18,8 @@ export interface OutputPath {
   readonly via: "rank" | "relay" | "container" | "srun" | "steps";
   /** How many seconds before the rank its launcher started. */
   readonly leadSeconds: number;
+  /** The rank's user, even if another user's process writes the file. A runtime's log of the container belongs to root. */
+  readonly user: JobUser;
 }
 
 const maxLaunchers = 3;
@@ -47,7 +50,6 @@ export function createOutputPaths(
 
   const { descriptorsOf, targetOf, writeFlagsOf } = descriptorsIn(procRoot);
 
-  /** The agent bypasses file permissions, so it follows only descriptors that the job can write to. */
   const filesOf = (pid: number, fds: readonly (number | string)[]): readonly string[] =>
     fds.flatMap((fd) => (writeFlagsOf(pid, fd) === null ? [] : `${procRoot}/${pid}/fd/${fd}`));
 
@@ -116,21 +118,26 @@ export function createOutputPaths(
   }
 
   return async (rank, signal) => {
-    const { pid, startTicks } = rank;
-    const isAlive = stateOf(pid)?.startTicks === startTicks;
+    const { pid } = rank;
+    const owner = readJobUser(procRoot, rank);
+    const isAlive = owner !== null;
     const launchers = isAlive ? launchersOf(rank) : [];
     const writers = isAlive ? [pid, ...launchers.map((launcher) => launcher.pid)] : [];
     const leadSeconds = launchers.at(-1)?.leadSeconds ?? 0;
     const relayed = launchers.flatMap((launcher) => filesOf(launcher.pid, [1, 2]));
     const piped = await behindPipes(rank, writers, signal);
-    const paths = (via: OutputPath["via"], list: readonly string[]): readonly OutputPath[] =>
-      list.map((path) => ({ path, via, leadSeconds }));
+    const paths = (via: OutputPath["via"], list: readonly string[], user = owner): readonly OutputPath[] =>
+      user === null ? [] : list.map((path) => ({ path, via, leadSeconds, user }));
     return [
       ...paths("rank", isAlive ? filesOf(pid, [1, 2]) : []),
       ...paths("relay", relayed),
       ...paths("relay", isAlive ? verlOutput(rank) : []),
       ...paths(...piped),
-      ...paths(isAlive && launchers.length === 0 ? "container" : "relay", await containerLog(hostRoot, rank)),
+      ...paths(
+        isAlive && launchers.length === 0 ? "container" : "relay",
+        await containerLog(hostRoot, rank),
+        rootUser,
+      ),
     ];
   };
 }

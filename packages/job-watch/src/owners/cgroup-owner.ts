@@ -36,8 +36,11 @@ export function ownerOfCgroup(text: string, isContained: boolean): CgroupOwner |
   );
 }
 
+/** Selects the container log that the agent reads, so a name that a user chose does not count. */
 export function containerIdOfCgroup(text: string): string | undefined {
-  return text.split("\n").flatMap((line) => containerId.exec(line)?.[1] ?? [])[0];
+  return withoutDelegated(text)
+    .split("\n")
+    .flatMap((line) => containerId.exec(line)?.[1] ?? [])[0];
 }
 
 /**

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { JobOwner } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
+import { containerIdOfCgroup } from "./cgroup-owner.ts";
 import { commandName } from "./command-name.ts";
 import { ownerOfProcess, parsePodNames, parseUserNames, unknownOwner } from "./process-owner.ts";
 
@@ -119,4 +120,12 @@ describe("the command of a process", () => {
     for (const options of [["-c", "secret"], ["-W", "secret", "x.py"], ["--key", "secret"], ["-m"], []])
       expect(commandName(["python3", ...options, ""].join("\0"))).not.toContain("secret");
   });
+});
+
+it("a cgroup that a user has named after a container does not select that container's log", () => {
+  const scope = `docker-${"a".repeat(64)}.scope`;
+  expect(containerIdOfCgroup(`0::/system.slice/${scope}`)).toBe("a".repeat(64));
+  expect(
+    containerIdOfCgroup(`0::/user.slice/user-7.slice/user@7.service/app.slice/${scope}`),
+  ).toBeUndefined();
 });

@@ -78,7 +78,7 @@ describe.runIf(process.getuid?.() === 0)("stack capture", () => {
     const stacks = start();
     await stacks.sample(job);
     expect(calls()).toHaveLength(6);
-    expect(calls()).toContain(`dump --nonblocking --json --pid ${firstPid}`);
+    expect(calls()).toContain(`dump --nonblocking --json --full-filenames --pid ${firstPid}`);
     expect(states(stacks.decorate([runOf()]))).toEqual(["blocked", "blocked"]);
     expect(JSON.stringify(stacks.decorate([runOf()]))).not.toMatch(/CANARY|train/);
     expect(states(stacks.decorate([runOf(5)]))).toEqual(["unsampled", "unsampled"]);

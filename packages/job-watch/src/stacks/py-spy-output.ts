@@ -33,9 +33,7 @@ export function parseFailure(stderr: string): DumpFailure {
 
 function parseFrame(frame: unknown): StackFrame | null {
   if (!isRecord(frame)) return null;
-  const { name, line } = frame;
-  // The short name is relative to the package, so it is equal on nodes with different installation paths.
-  const file = frame.short_filename ?? frame.filename;
+  const { name, filename: file, line } = frame;
   if (typeof name !== "string" || typeof file !== "string" || typeof line !== "number") return null;
   return Number.isSafeInteger(line) ? { function: name, file, line } : null;
 }
