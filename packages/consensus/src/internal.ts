@@ -2,6 +2,7 @@
 
 export { compareStamps, noCopy } from "./core/agreed-copy.ts";
 export { electionGraceMs } from "./core/election-grace.ts";
+export { checkpoint } from "./core/election-state.ts";
 export { ElectionTimingError, validateTiming } from "./core/election-timing.ts";
 export {
   compareEpochs,
@@ -21,7 +22,7 @@ export {
   missing,
   stepJoiningVoter,
 } from "./core/joining-voter.ts";
-export { mayWrite } from "./core/leadership.ts";
+export { contactAt, mayWrite } from "./core/leadership.ts";
 export { holdsAll } from "./core/list-change.ts";
 export { countAgents } from "./core/mass-failure.ts";
 export type { Incarnation } from "./core/member.ts";

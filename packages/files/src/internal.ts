@@ -1,3 +1,5 @@
 // For RingRift packages only. These names can change in any version.
 
 export { assertAccess, isPresent } from "./file-access.ts";
+export { wasReplaced } from "./replace-file.ts";
+export { allocateReserveSync, type Reserve, replaceWithReserveSync } from "./reserved-file.ts";

@@ -71,12 +71,31 @@ export function replaceFileSync(
     } finally {
       fs.closeSync(file);
     }
+  } catch (error) {
+    discardSync(temporary);
+    throw error;
+  }
+  commitSync(temporary, path);
+}
+
+/** Renames a complete temporary file durably. */
+export function commitSync(temporary: string, path: string): void {
+  try {
     fs.renameSync(temporary, path);
   } catch (error) {
     discardSync(temporary);
     throw error;
   }
-  syncDirectorySync(dirname(path));
+  try {
+    syncDirectorySync(dirname(path));
+  } catch (error) {
+    throw Object.assign(error as Error, { wasReplaced: true });
+  }
+}
+
+/** Whether a synchronous replacement failed only after the rename. After any other error, the file is unchanged. */
+export function wasReplaced(error: unknown): boolean {
+  return error instanceof Error && "wasReplaced" in error;
 }
 
 async function syncDirectory(path: string): Promise<void> {
@@ -105,7 +124,7 @@ async function discard(path: string): Promise<void> {
   await fs.promises.unlink(path).catch(() => undefined);
 }
 
-function discardSync(path: string): void {
+export function discardSync(path: string): void {
   try {
     fs.unlinkSync(path);
   } catch {

@@ -61,7 +61,7 @@ export interface Elector {
    *
    * @param over stamp of the value that it replaces
    * @throws RingRiftError, as a rejection: `AGREED_MOVED` when that is no longer the newest, and nothing was written;
-   *   `NO_LEADER` when this server does not lead, and nothing was written; `NOT_AGREED` when the outcome is unknown
+   *   `NO_LEADER` when this server does not lead or the disks fail, and nothing was changed; `NOT_AGREED` when the outcome is unknown
    */
   agree(value: string, over: string): Promise<AgreedView>;
   /** Another server has this epoch. A newer generation of another back end ends this one's leadership. */

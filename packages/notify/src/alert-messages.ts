@@ -53,7 +53,12 @@ export interface ServerFacts {
   /** It is not in the list of servers, or differs from the others. They may have a leader that it does not see. */
   readonly standsAside?: boolean;
   /** Texts for the `no_leader` notification. */
-  readonly outage?: { readonly summary?: string; readonly action: string; readonly evidence: string };
+  readonly outage?: {
+    readonly summary?: string;
+    readonly action: string;
+    readonly evidence: string;
+    readonly endsEpoch?: boolean;
+  };
   /**
    * The other servers that would send that notification. If given, only the first by name sends it.
    * Otherwise the network is suspect, and a second server repeats it.

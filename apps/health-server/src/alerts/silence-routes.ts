@@ -183,7 +183,14 @@ async function proposeAll(silences: readonly Silence[], parts: SilenceParts): Pr
       created.push(silence.id);
     }
   } catch (error) {
-    for (const id of created) await parts.propose({ type: "end_silence", id });
+    for (const id of created)
+      await parts.propose({ type: "end_silence", id }).catch((cause: unknown) => {
+        throw new RingRiftError("Only some of the nodes were silenced, and that could not be undone.", {
+          code: "NOT_AGREED",
+          nextStep: "Check the servers with `ringrift status`, and the silences with `ringrift silences`.",
+          cause,
+        });
+      });
     throw error;
   }
 }

@@ -44,7 +44,7 @@ export const emptyBody = z.strictObject({}).meta({ id: "EmptyBody", description:
 
 /** Responses common to all routes that change the replicated state. */
 export const undecided = {
-  503: "The cluster has no leader. No changes were made; retry later.",
+  503: "The cluster has no leader, or cannot write to disk. No changes were made; retry later.",
   504: "The outcome is unknown. Check the current state before retrying.",
 } as const;
 export const refusedOrUndecided: Readonly<Record<409 | 503 | 504, string>> = {

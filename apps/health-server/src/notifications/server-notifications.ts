@@ -46,7 +46,10 @@ export class ServerNotifications {
     const notifier = new AlertMessages({
       cluster: config.clusterId,
       nodeId: config.nodeId,
-      servers: () => ({ ...notifierFacts(mesh.statusOfServers()), isWaking: mesh.isWaking() }),
+      servers: () => ({
+        ...notifierFacts(mesh.statusOfServers(), (id) => overview.orchestrator.getNodeHealth(id)),
+        isWaking: mesh.isWaking(),
+      }),
       alerts: () => overview,
       receivers: this.#settings,
       pageUrl: config.publicUrl ?? dashboardUrl(meshUrl),

@@ -145,6 +145,16 @@ export function createElection(
   };
 }
 
+/** Returns a function that undoes later steps. That is safe only if none of their effects has been carried out. */
+export function checkpoint(state: ElectionState): () => void {
+  // Lists and copies are immutable, and callers compare them by identity.
+  const saved = Object.entries(state).map(([key, value]) => [
+    key,
+    value instanceof Map || value instanceof Set ? structuredClone(value) : value,
+  ]);
+  return () => void Object.assign(state, Object.fromEntries(saved));
+}
+
 function checkVoters(self: string, voters: readonly string[]): void {
   const list = voters.join(", ") || "none";
   if (!voters.includes(self)) {

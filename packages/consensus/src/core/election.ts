@@ -10,6 +10,7 @@ import {
   contactAt,
   lead,
   resetElectionTimer,
+  retract,
   stepDown,
   transfer,
   write,
@@ -18,7 +19,8 @@ import { type ListChange, setList } from "./list-change.ts";
 import { isNewer, isOneCluster, yields } from "./server-list.ts";
 
 // Raft's election without its log. The caller carries out effects in order, and a `persist` is on
-// disk before anything after it starts. A caller that cannot persist must stop stepping.
+// disk before anything after it starts. A caller that cannot persist must stop stepping, or undo
+// the whole step with `checkpoint`.
 
 export type ElectionInput =
   /** `graceMs` is added to the timeouts after which a leader and its followers give up on each other. */
@@ -37,7 +39,9 @@ export type ElectionInput =
   /** Replace the list of servers; nothing happens unless that is safe now. */
   | { readonly type: "change"; readonly change: ListChange }
   /** Replace the agreed value; nothing happens unless `mayWrite`. */
-  | { readonly type: "write"; readonly value: string };
+  | { readonly type: "write"; readonly value: string }
+  /** @internal Take back the unconfirmed write. `value` is the one before it. */
+  | { readonly type: "retract"; readonly value: string };
 
 type MessageOf<Type extends ElectionMessage["type"]> = Extract<ElectionMessage, { type: Type }>;
 
@@ -81,6 +85,8 @@ function apply(state: ElectionState, input: ElectionInput, now: number): Electio
       return changeList(state, input.change, now);
     case "write":
       return write(state, input.value, now);
+    case "retract":
+      return retract(state, input.value, now);
     case "message": {
       const { from, message } = input;
       if (from !== state.self && state.list !== undefined && message.list !== undefined)

@@ -76,6 +76,15 @@ export function write(state: ElectionState, value: string, now: number): Electio
   return mayWrite(state, now) ? [...replace(state, value), ...sendHeartbeats(state, now)] : [];
 }
 
+/**
+ * Supersedes the unconfirmed write with the value that it replaced. A voter can already hold that write, so only a newer
+ * stamp can take it back.
+ */
+export function retract(state: ElectionState, value: string, now: number): ElectionEffect[] {
+  if (!leaseHeld(state, now) || state.confirmed) return [];
+  return [...replace(state, value), ...sendHeartbeats(state, now)];
+}
+
 /** Writes the next list and sends it to all at once; nothing where that is not safe now. */
 export function changeList(state: ElectionState, change: ListChange, now: number): ElectionEffect[] {
   if (state.list === undefined || !mayWrite(state, now) || !mayFollow(state, votersOf(change), now))

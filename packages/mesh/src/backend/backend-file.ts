@@ -29,7 +29,11 @@ export function writeBackendFile(
   record: Omit<BackendRecord, "format" | "generation">,
 ): void {
   const { generation } = keptEpoch(dataDir);
-  openChecksumFile(pathIn(dataDir), parse, () => undefined).write({ format: 1, generation, ...record });
+  openChecksumFile(pathIn(dataDir), parse, () => undefined, "backend").write({
+    format: 1,
+    generation,
+    ...record,
+  });
 }
 
 export function removeBackendFile(dataDir: string): void {

@@ -1,6 +1,8 @@
 import { names, votersOf } from "@ringrift/consensus/internal";
 import type { ServerAddress } from "@ringrift/mesh-link";
 import { errorText } from "@ringrift/protocol";
+import type { AgreedView } from "../agreed.ts";
+import { leaderCannotStore } from "../elector/disk-errors.ts";
 import type { Elector } from "../elector.ts";
 import type { ServersChange } from "../mesh.ts";
 import { type Announcement, eraOf, isBehind, isSameCluster, newestState } from "./cluster-state.ts";
@@ -61,6 +63,16 @@ export class EtcdBackend extends GatedElector {
   override tick(): void {
     super.tick();
     this.#serverList.tick(this.local.unconfigured);
+  }
+
+  override async agree(value: string, over: string): Promise<AgreedView> {
+    try {
+      // A leader without a copy of a change has to resign, and its successor's disk may be failing too.
+      if (this.isActive) this.local.probe();
+    } catch (error) {
+      throw leaderCannotStore(this.options.mesh.dataDir, error);
+    }
+    return await super.agree(value, over);
   }
 
   async changeServers(change: ServersChange): Promise<boolean> {

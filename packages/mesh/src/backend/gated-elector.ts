@@ -10,8 +10,9 @@ import {
 } from "@ringrift/consensus/internal";
 import { MeshError } from "@ringrift/mesh-link";
 import { canMigrate, type Link, peerKey } from "@ringrift/mesh-link/internal";
-import { errorText, type ServerList } from "@ringrift/protocol";
+import type { ServerList } from "@ringrift/protocol";
 import { type AgreedView, noAgreedValue } from "../agreed.ts";
+import { diskAdvice, diskText } from "../elector/disk-errors.ts";
 import type { Elector, ElectorProblem, ElectorView } from "../elector.ts";
 import type { MeshOptions, ServersChange } from "../mesh.ts";
 import type { RefusedNodes } from "../server/refused-nodes.ts";
@@ -220,11 +221,8 @@ export abstract class GatedElector<Inner extends Elector = Elector> implements E
       this.local.flush();
       this.#diskError = null;
     } catch (error) {
-      const text = `This server cannot save its epoch and replicated state to disk in ${mesh.dataDir} (${errorText(error).split(",")[0]}).`;
-      if (this.#diskError === null)
-        mesh.log("error", text, {
-          nextStep: "Free up disk space for the data directory, or make it writable.",
-        });
+      const text = `This server cannot save its epoch and replicated state to disk in ${diskText(mesh.dataDir, error)}.`;
+      if (this.#diskError === null) mesh.log("error", text, { nextStep: diskAdvice });
       this.#diskError = { text, at: now() };
     }
   }

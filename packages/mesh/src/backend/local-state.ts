@@ -77,6 +77,11 @@ export class LocalState {
     if (this.#isDirty) this.#write(this.state, this.commitment);
   }
 
+  /** Writes the unchanged state, to test the disk. */
+  probe(): void {
+    this.#write(this.state, this.commitment);
+  }
+
   /** Completes a move to the built-in election, in an order that can be repeated after a crash. Null keeps the vote file. */
   leave(state: ClusterState | null): void {
     const { dataDir } = this.#options;

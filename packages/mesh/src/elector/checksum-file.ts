@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
 import { mkdirSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { loadFileSync, readIfExistsSync, replaceFileSync } from "@ringrift/files";
-import { errorText } from "@ringrift/protocol";
+import { type Reserve, replaceWithReserveSync } from "@ringrift/files/internal";
+import { errorText, maxAgreedLength } from "@ringrift/protocol";
 
 /** Called with a sentence for people about a damaged file, which is used no more. */
 export type OnDamage = (problem: string) => void;
@@ -19,11 +20,21 @@ export interface ChecksumFile<Value> {
   write(fields: Readonly<Record<string, unknown>>): void;
 }
 
+/** Escaped twice, a character of the replicated state takes up to 4 bytes. The rest is for the server list. */
+const stateBytes = 4 * maxAgreedLength + 32 * 1024;
+/** The files that elections and changes need on a full disk, and the space reserved for each copy. */
+const reservedBytes = { vote: stateBytes, backend: stateBytes, voters: 8192, generation: 4096 } as const;
+
+export function reserveIn(dataDir: string, file: keyof typeof reservedBytes): Reserve {
+  return { path: join(dataDir, "reserve", file), bytes: reservedBytes[file] };
+}
+
 /** @param parse gives null for fields that are none of this file */
 export function openChecksumFile<Value>(
   path: string,
   parse: (fields: Readonly<Record<string, unknown>>) => Value | null,
   onDamage: OnDamage,
+  reserve?: keyof typeof reservedBytes,
 ): ChecksumFile<Value> {
   const parseText = (text: string): Value => {
     const fields = checkedFields(text);
@@ -45,7 +56,9 @@ export function openChecksumFile<Value>(
     write: (fields) => {
       const body = JSON.stringify(fields);
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-      replaceFileSync(path, `${JSON.stringify({ body, sha256: checksum(body) })}\n`);
+      const text = `${JSON.stringify({ body, sha256: checksum(body) })}\n`;
+      if (reserve === undefined) replaceFileSync(path, text);
+      else replaceWithReserveSync(path, text, reserveIn(dirname(path), reserve));
     },
   };
 }

@@ -9,6 +9,7 @@ import {
   step,
 } from "@ringrift/consensus";
 import {
+  checkpoint,
   compareStamps,
   createJoiningVoter,
   type ElectorKind,
@@ -26,6 +27,8 @@ import {
 import { MeshError } from "@ringrift/mesh-link";
 import { type MeshLog, refusalLastsMs } from "@ringrift/mesh-link/internal";
 import { type AgreedCopy, type ElectionMessage, errorText, type ServerList } from "@ringrift/protocol";
+import { diskAdvice, diskText } from "./disk-errors.ts";
+import { openVoteFile } from "./vote-file.ts";
 import { kindOfList, VoterFiles } from "./voter-files.ts";
 
 /** How often a server that cannot save its vote tries again. */
@@ -58,6 +61,9 @@ export interface DurableVoterOptions {
  * Carries out the steps of the election. It saves the vote before it sends
  * it, and neither votes nor leads while it cannot save. Once it can, it goes on from the disk, as
  * after a restart.
+ *
+ * A change of the replicated state that cannot be saved is only declined. The saved term and vote are still valid, so a
+ * leader keeps leading, and a follower keeps acknowledging heartbeats with the stamp that it has on disk.
  */
 export abstract class DurableVoter {
   protected readonly options: DurableVoterOptions;
@@ -69,6 +75,12 @@ export abstract class DurableVoter {
   #onCopy: ((copy: AgreedCopy) => void) | null = null;
   /** Why this server may not vote, and when it last tried; null while the disk holds its vote. */
   protected refusal: { readonly why: string; readonly at: number } | null = null;
+  /** The error that made it decline a change, until it saves one. */
+  protected declined: { readonly error: unknown; readonly at: number } | null = null;
+  /** A copy to read from while the disk fails. It is never acknowledged or sent. */
+  protected readOnlyCopy: AgreedCopy | undefined;
+  /** The term whose leader it has followed with everything saved. */
+  #followedTerm = -1;
   protected damagedFiles: readonly string[] = [];
   protected onChange: () => void = () => undefined;
 
@@ -98,7 +110,7 @@ export abstract class DurableVoter {
 
   async start(onChange: () => void): Promise<void> {
     this.onChange = onChange;
-    this.onDisk(() => this.#open());
+    if (!this.onDisk(() => this.#open())) this.#readCopy();
     this.#greetAll();
   }
 
@@ -115,6 +127,16 @@ export abstract class DurableVoter {
     else this.#beginVoting(files, files.vote, now());
   }
 
+  /** Its receivers must learn that there is no leader, even if the disk takes no writes. */
+  #readCopy(): void {
+    const { dataDir, self } = this.options;
+    try {
+      this.readOnlyCopy = openVoteFile(dataDir, self, () => undefined).read()?.copy;
+    } catch {
+      // The failure of the disk is already reported.
+    }
+  }
+
   #beginJoining(files: VoterFiles, list: ServerList): void {
     const { self, timing, now, wallMs } = this.options;
     const voters = votersOf(list);
@@ -123,6 +145,7 @@ export abstract class DurableVoter {
       now(),
     );
     this.voting = { files, state: null, joiningVoter };
+    this.readOnlyCopy = undefined;
     this.#list = list;
     for (const voter of voters) if (voter !== self) this.#await(voter, timing.electionTimeoutMaxMs);
   }
@@ -131,6 +154,7 @@ export abstract class DurableVoter {
     const { self, servers, timing, random } = this.options;
     const state = createElection({ self, voters: votersOf({ servers }), timing, random }, vote, startedAt);
     this.voting = { files, state, joiningVoter: null };
+    this.readOnlyCopy = undefined;
     this.#list = vote.list ?? this.#list;
     return state;
   }
@@ -255,7 +279,7 @@ export abstract class DurableVoter {
     if (voting === null) return;
     const now = this.options.now();
     if (voting.joiningVoter === null) {
-      this.#carryOut(step(voting.state, input, now), voting);
+      this.#stepVoter(voting, voting.state, input, now);
       this.onStep();
     } else if (input.type === "tick" || input.type === "message" || input.type === "link") {
       const effects = stepJoiningVoter(voting.joiningVoter, input, now);
@@ -264,12 +288,67 @@ export abstract class DurableVoter {
     }
   }
 
-  #carryOut(effects: readonly ElectionEffect[], voting: Voting): void {
+  #stepVoter(voting: Voting, state: ElectionState, input: ElectionInput, now: number): void {
+    const heartbeat = input.type === "message" && input.message.type === "lead" ? input.message : undefined;
+    // A new leader cannot act until a majority has its copy. Following it without that copy would hide the outage.
+    const isUpdate = heartbeat?.copy !== undefined && heartbeat.term === this.#followedTerm;
+    if (!isUpdate && !["write", "retract", "change"].includes(input.type)) {
+      this.#carryOut(step(state, input, now), voting);
+      if (heartbeat?.term === state.term && state.leaderId !== null && this.refusal === null)
+        this.#followedTerm = state.term;
+      return;
+    }
+    // Heartbeats and list changes are repeated several times a second.
+    const isBackingOff =
+      (isUpdate || input.type === "change") && now - (this.declined?.at ?? -retryMs) < retryMs;
+    if (!isBackingOff && this.#tryStep(voting, state, input, now)) return;
+    if (input.type !== "message" || heartbeat === undefined) return;
+    const { copy, ...message } = heartbeat;
+    this.#carryOut(step(state, { ...input, message }, now), voting);
+    const isAgreed = heartbeat.agreed !== undefined && state.leaderId === input.from;
+    if (!isAgreed || copy === undefined || compareStamps(copy, this.readOnlyCopy ?? state.copy) <= 0) return;
+    this.readOnlyCopy = copy;
+    this.onChange();
+  }
+
+  /** False if the step was undone, because the disk did not take its result. */
+  #tryStep(voting: Voting, state: ElectionState, input: ElectionInput, now: number): boolean {
+    const { dataDir, log } = this.options;
+    const undo = checkpoint(state);
+    const effects = step(state, input, now);
+    const [first] = effects;
+    if (first?.type === "persist") {
+      const vote = withoutType(first);
+      try {
+        voting.files.save(vote);
+      } catch (error) {
+        if (!voting.files.isUnchangedBy(vote, error)) {
+          this.#refuse(error);
+          return true;
+        }
+        undo();
+        if (this.declined === null)
+          log("error", "cannot save changes of the replicated state", {
+            dataDir,
+            error: errorText(error),
+            nextStep: diskAdvice,
+          });
+        this.declined = { error, at: now };
+        return false;
+      }
+      this.declined = null;
+    }
+    this.#carryOut(effects, voting, first);
+    return true;
+  }
+
+  /** @param saved An effect that is already on disk. */
+  #carryOut(effects: readonly ElectionEffect[], voting: Voting, saved?: ElectionEffect): void {
     const { files } = voting;
     const list = this.#list;
     for (const effect of effects) {
       const isDone = this.onDisk(() => {
-        if (effect.type === "persist") files.save(withoutType(effect));
+        if (effect.type === "persist" && effect !== saved) files.save(withoutType(effect));
         if (effect.type === "role" && effect.leaderId !== null) files.noteInForce();
         if (effect.type === "rejoin") files.giveUp(effect.list);
       });
@@ -334,7 +413,7 @@ export abstract class DurableVoter {
     log("error", this.refusal.why, {
       dataDir,
       error: errorText(error),
-      nextStep: "Free up disk space for the data directory, or make it writable.",
+      nextStep: diskAdvice,
     });
     this.onStep();
     this.onChange();
@@ -342,8 +421,7 @@ export abstract class DurableVoter {
 }
 
 function reasonOf(error: unknown, dataDir: string): string {
-  // After the comma, Node names the system call and the path again.
-  return `This server cannot save its vote to disk in ${dataDir} (${errorText(error).split(",")[0]}).`;
+  return `This server cannot save its vote to disk in ${diskText(dataDir, error)}.`;
 }
 
 function withoutType({ type: _, ...vote }: PersistedVote & { readonly type: "persist" }): PersistedVote {

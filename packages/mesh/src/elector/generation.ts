@@ -88,7 +88,7 @@ export function openGeneration(
   kind: ElectorKind,
   onDamage: OnDamage = () => undefined,
 ): Generation {
-  const file = openChecksumFile(join(dataDir, "generation.json"), asKept, onDamage);
+  const file = openChecksumFile(join(dataDir, "generation.json"), asKept, onDamage, "generation");
   return new Generation(kind, file.read() ?? { generation: 0, term: 0 }, (value, highest) =>
     file.write({ format: 1, generation: value, term: highest }),
   );

@@ -1,27 +1,34 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ElectionState, leaseHeld } from "@ringrift/consensus";
 import {
+  compareStamps,
   countQuorum,
   type Epoch,
   kindOf,
   majority,
   mayWrite,
   missing,
+  noCopy,
   type Quorum,
   votersOf,
 } from "@ringrift/consensus/internal";
 import { MeshError } from "@ringrift/mesh-link";
-import { type AgreedView, noAgreedValue } from "../agreed.ts";
+import type { ElectionMessage } from "@ringrift/protocol";
+import type { AgreedView } from "../agreed.ts";
 import type { Elector, ElectorView } from "../elector.ts";
+import { followersCannotStore, leaderCannotStore } from "./disk-errors.ts";
 import { DurableVoter } from "./durable-voter.ts";
-import { type PendingWrite, settleWrite, stampText } from "./pending-write.ts";
+import { lagging, PendingWrite, stampText } from "./pending-write.ts";
 
 /** Longest wait at a stop for another server to take the lead. */
 const handOverMs = 300;
 
 /** Votes over the mesh, and leads alone where there is one voter. */
 export class MeshElector extends DurableVoter implements Elector {
+  /** The latest write. */
   #write: PendingWrite | null = null;
+  /** Null once its outcome has been reported. */
+  #settle: ((outcome: AgreedView | MeshError) => void) | null = null;
 
   view(): ElectorView {
     const state = this.able()?.state ?? null;
@@ -52,8 +59,10 @@ export class MeshElector extends DurableVoter implements Elector {
 
   agreed(): AgreedView {
     const state = this.voting?.state ?? null;
-    if (state === null) return noAgreedValue;
-    const { copy, confirmed } = state;
+    const own = state?.copy ?? noCopy;
+    const copy = this.readOnlyCopy && compareStamps(this.readOnlyCopy, own) > 0 ? this.readOnlyCopy : own;
+    // A retraction repeats the value that a majority has confirmed.
+    const confirmed = state !== null && (state.confirmed || copy !== own || this.#isRetracting(state));
     // A leader sends its copy with its first heartbeat, so a follower without a copy knows that
     // there is none.
     const known = this.view().leader !== null && (confirmed || copy.term === 0);
@@ -63,6 +72,7 @@ export class MeshElector extends DurableVoter implements Elector {
   async agree(value: string, over: string): Promise<AgreedView> {
     const state = this.able()?.state ?? null;
     const now = this.options.now();
+    if (state !== null && this.#isRetracting(state)) throw followersCannotStore(lagging(state, now), true);
     if (state === null || !this.leaseHeld() || !mayWrite(state, now))
       throw new MeshError("This server does not hold the leader lease; nothing was changed.", {
         code: "NO_LEADER",
@@ -76,12 +86,28 @@ export class MeshElector extends DurableVoter implements Elector {
           nextStep: "Read the current state before retrying.",
         },
       );
-    const { term } = state;
+    this.#write = new PendingWrite(state, now);
     const outcome = new Promise<AgreedView>((resolve, reject) => {
-      this.#write = { term, version: state.copy.version + 1, resolve, reject };
+      this.#settle = (result) => (result instanceof MeshError ? reject(result) : resolve(result));
     });
     this.step({ type: "write", value });
     return outcome;
+  }
+
+  override tick(graceMs = 0): void {
+    super.tick(graceMs);
+    const state = this.able()?.state ?? null;
+    if (state !== null && this.#settle !== null && this.#write?.isStalled(state, this.options.now()))
+      this.step({ type: "retract", value: this.#write.previous });
+  }
+
+  override receive(from: string, message: ElectionMessage): void {
+    this.#write?.receive(from, message);
+    super.receive(from, message);
+  }
+
+  #isRetracting(state: ElectionState): boolean {
+    return !state.confirmed && this.#write?.isRetracted(state) === true;
   }
 
   hearEpoch({ generation }: Epoch): void {
@@ -126,8 +152,17 @@ export class MeshElector extends DurableVoter implements Elector {
   }
 
   protected onStep(): void {
-    if (this.#write !== null && settleWrite(this.#write, this.able()?.state ?? null, this.refusal?.why))
-      this.#write = null;
+    const [write, settle, state] = [this.#write, this.#settle, this.able()?.state ?? null];
+    if (write === null || settle === null) return;
+    const { dataDir, now } = this.options;
+    const outcome =
+      state !== null && this.declined !== null && !write.isWritten(state)
+        ? leaderCannotStore(dataDir, this.declined.error)
+        : write.outcome(state, this.linked, this.refusal?.why, now());
+    if (outcome === null) return;
+    this.#settle = null;
+    settle(outcome);
+    if (outcome instanceof MeshError) this.onChange();
   }
 
   #detail({ have, need }: Quorum): string {

@@ -15,7 +15,7 @@ export interface VoteFile {
 export function openVoteFile(dataDir: string, voter: string, onDamage: OnDamage): VoteFile {
   // Named after the voter: a server with a new address is another voter, and must not use the old vote.
   const path = join(dataDir, `vote-${encodeURIComponent(voter)}.json`);
-  const file = openChecksumFile(path, (fields) => asVote(fields, voter), onDamage);
+  const file = openChecksumFile(path, (fields) => asVote(fields, voter), onDamage, "vote");
   return {
     path,
     read: file.read,

@@ -10,9 +10,16 @@ import {
   type UsedVoters,
   votersOf,
 } from "@ringrift/consensus/internal";
+import { allocateReserveSync, wasReplaced } from "@ringrift/files/internal";
 import type { ServerList } from "@ringrift/protocol";
 import { type BroughtValue, openBroughtValue } from "./brought-value.ts";
-import { type ChecksumFile, type OnDamage, openChecksumFile, peekChecksumFile } from "./checksum-file.ts";
+import {
+  type ChecksumFile,
+  type OnDamage,
+  openChecksumFile,
+  peekChecksumFile,
+  reserveIn,
+} from "./checksum-file.ts";
 import { type Generation, openGeneration } from "./generation.ts";
 import { openVoteFile, type VoteFile } from "./vote-file.ts";
 
@@ -41,7 +48,7 @@ export class VoterFiles {
     const { self, dataDir, started, onDamage } = options;
     this.#options = options;
     this.#voteFile = openVoteFile(dataDir, self, onDamage);
-    this.#votersFile = openChecksumFile(join(dataDir, "voters.json"), asUsed, onDamage);
+    this.#votersFile = openChecksumFile(join(dataDir, "voters.json"), asUsed, onDamage, "voters");
     this.#brought = openBroughtValue(dataDir, onDamage);
     this.#used = this.#votersFile.read();
     const vote = this.#voteFile.read();
@@ -53,6 +60,8 @@ export class VoterFiles {
     if (this.#vote !== null) this.save(this.#vote);
     else if (list === started) this.#use({ voters: votersOf(started), inForce: false, before: null });
     else if (this.#used !== null) this.#use(this.#used);
+    // These are rarely written, and may date from a version without a reserve.
+    for (const file of ["voters", "generation"] as const) allocateReserveSync(reserveIn(dataDir, file));
   }
 
   /** Null for a voter that has to join. */
@@ -70,6 +79,11 @@ export class VoterFiles {
     const voters = votersOf(list);
     if (this.#used === null || difference(this.#used.voters, voters) > 0)
       this.#use({ voters, inForce: isLed(list), before: null });
+  }
+
+  /** Whether `save(vote)` certainly left the vote file as it was when it threw this error. */
+  isUnchangedBy(vote: PersistedVote, error: unknown): boolean {
+    return this.#vote !== vote && !wasReplaced(error);
   }
 
   /** A leader is known with the list. */

@@ -14,6 +14,8 @@ export interface OutageFacts {
   /** Names the cause, where one is known. */
   readonly summary?: string | undefined;
   readonly action?: string | undefined;
+  /** @internal The cause needs a new election, so the epoch identifies the outage. */
+  readonly endsEpoch?: boolean | undefined;
   /** Epoch of the last leader: another one each time, and the same for all servers. */
   readonly epoch: string;
   readonly wallSeconds: number;
@@ -48,12 +50,12 @@ function faultOf({ summary, action, evidence }: OutageFacts): Fault {
 }
 
 function newOutage(missingSeconds: number, facts: OutageFacts): Notification {
-  const { epoch, summary, wallSeconds } = facts;
+  const { epoch, summary, endsEpoch, wallSeconds } = facts;
   const since = Math.max(0, Math.round(wallSeconds - missingSeconds));
   return {
     ...faultOf(facts),
     // A leader keeps its epoch across an etcd outage, so the epoch cannot tell two of them apart.
-    id: `noleader-${summary === undefined ? epoch.slice(-epochDigits) : since}`,
+    id: `noleader-${summary === undefined || endsEpoch ? epoch.slice(-epochDigits) : since}`,
     node: null,
     since,
     ageSeconds: 0,

@@ -96,7 +96,10 @@ function leaderlessFaults({ identity, mesh, decisionAgeSeconds, unsaved = [] }: 
   return [{ ...fault, ageSeconds: Math.round(decisionAgeSeconds ?? etcdSeconds ?? 0) }];
 }
 
-function noLeaderForDisks([first, ...others]: readonly string[], { quorum, links }: OwnFacts["mesh"]): Fault {
+export function noLeaderForDisks(
+  [first, ...others]: readonly string[],
+  { quorum, links }: OwnFacts["mesh"],
+): Fault {
   const isOneDown = quorum.voters.some(({ reachable }) => !reachable);
   const action = `${faultCatalog.server_cannot_save.action}${isOneDown ? " Also start the servers that are down." : ""}`;
   const more = others.length === 0 ? {} : { evidence: `${others.join(". ")}.` };

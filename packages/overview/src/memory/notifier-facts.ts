@@ -1,13 +1,18 @@
 // core: pure
 import type { MeshStatus } from "@ringrift/mesh";
 import type { AlertMessages } from "@ringrift/notify";
+import type { NodeHealth } from "@ringrift/protocol";
+import { noLeaderForDisks, unsavedVotes } from "../answers/own-faults.ts";
 import { electionOf, leaderlessTexts, reportingServers } from "./election.ts";
 import { standsAside } from "./listed-servers.ts";
 
 type ServerFacts = ReturnType<ConstructorParameters<typeof AlertMessages>[0]["servers"]>;
 
 /** Whether the cluster lacks a leader, why, and which server sends that notification. */
-export function notifierFacts(mesh: MeshStatus): ServerFacts {
+export function notifierFacts(
+  mesh: MeshStatus,
+  healthOf: (server: string) => NodeHealth | null = () => null,
+): ServerFacts {
   const election = electionOf(mesh);
   const [{ problem }, texts] = [election, leaderlessTexts(election)];
   const facts = { ...mesh, standsAside: standsAside(mesh) };
@@ -15,8 +20,13 @@ export function notifierFacts(mesh: MeshStatus): ServerFacts {
   // This also resolves a notification that this server sent before the others recovered.
   if (problem.peerLeaderId !== null) return { ...mesh, leaderId: problem.peerLeaderId };
   const { summary, ...advice } = texts;
-  if (problem.cause === null) return { ...facts, outage: advice };
-  return { ...facts, outage: texts, outageSenders: outageSenders(mesh) };
+  if (problem.cause !== null) return { ...facts, outage: texts, outageSenders: outageSenders(mesh) };
+  const servers = mesh.members.flatMap(({ id, role }) => (role === "server" ? id : [])).sort();
+  const unsaved = unsavedVotes(servers.flatMap((id) => healthOf(id) ?? []));
+  if (unsaved.length === 0) return { ...facts, outage: advice };
+  const fault = noLeaderForDisks(unsaved, mesh);
+  const evidence = `${fault.evidence?.slice(0, 300) ?? ""} ${problem.impact}`.trim();
+  return { ...facts, outage: { summary: fault.summary, action: fault.action, evidence, endsEpoch: true } };
 }
 
 /** A mismatched server may stay silent, and one that has never had a term may not know the receivers. */
