@@ -1,5 +1,5 @@
 import { type AlertRow, alertListSchema, causeOf, RingRiftError } from "@ringrift/protocol";
-import { isSharedFault, selectNodes, shellWord } from "@ringrift/protocol/internal";
+import { isGroupAlert, isSharedFault, selectNodes, shellWord } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { alertTargets } from "../ask/alert-targets.ts";
 import { postJson } from "../ask/client.ts";
@@ -93,9 +93,13 @@ function sameElsewhere(
 /** @param again What names the same alerts once more. */
 function doneText(alerts: readonly AlertRow[], again: string): string {
   const by = alerts[0]?.acknowledged?.by ?? "";
+  const hasMembers = alerts
+    .filter(isGroupAlert)
+    .some(({ id }) => alerts.some(({ explainedBy }) => explainedBy === id));
   return [
     `Acknowledged${by === "" ? "" : ` by ${by}`} until resolved:`,
     ...alerts.map(alertText),
+    ...(hasMembers ? ["Acknowledging an incident covers its members only until it ends."] : []),
     `To undo: ringrift ack --undo ${again}`,
   ].join("\n");
 }

@@ -50,6 +50,8 @@ let past: AlertRow[];
 let decisions: string;
 /** The error that proposals fail with. */
 let refused: string | null;
+/** The error that proposals fail with after the next one. */
+let refusedLater: string | null;
 let token: string | null;
 
 beforeEach(() => {
@@ -67,6 +69,7 @@ beforeEach(() => {
   ];
   decisions = "";
   refused = null;
+  refusedLater = null;
   token = null;
 });
 afterEach(() => listening?.close());
@@ -86,6 +89,7 @@ async function call(method: string, path: string, body?: object, headers: Record
       if (refused !== null)
         throw new RingRiftError("The servers said no.", { code: refused, nextStep: "Wait." });
       decisions = applyProposal(decisions, proposalText(proposal));
+      refused = refusedLater;
     },
     wallSeconds: () => now,
   };
@@ -218,4 +222,12 @@ it("withdraws a split silence if one of its parts is rejected", async () => {
   const { json } = await call("POST", "silences", { node: "gpu-[0-199]", durationSeconds: 60 });
   expect(json).toMatchObject({ code: "TOO_MANY_SILENCES" });
   expect(readDecisions(decisions).silences).toHaveLength(99);
+});
+
+it("does not report a split silence as rejected if its first part remains", async () => {
+  open = Array.from({ length: 200 }, (_, number) => alert(ids.slow, { node: `gpu-${number}` }));
+  refusedLater = "NO_LEADER";
+  const { json } = await call("POST", "silences", { node: "gpu-[0-199]", durationSeconds: 60 });
+  expect(json).toMatchObject({ code: "NOT_AGREED", detail: expect.stringContaining("Only some") });
+  expect(readDecisions(decisions).silences).toHaveLength(1);
 });

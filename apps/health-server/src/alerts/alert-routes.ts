@@ -2,6 +2,7 @@ import { type EndpointsApp, pastSeconds, routeAdder } from "@ringrift/endpoints"
 import { operatorName } from "@ringrift/endpoints/internal";
 import { operatorSchema, type Proposal, reasonSchema } from "@ringrift/orchestrator";
 import {
+  type Acknowledgement,
   type AlertList,
   type AlertRow,
   alertListSchema,
@@ -10,6 +11,7 @@ import {
 } from "@ringrift/protocol";
 import { z } from "zod";
 import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/proposals.ts";
+import { type AlertSelection, selectAlerts, selectedIds } from "./incident-members.ts";
 import type { ResolvedAlerts } from "./resolved-alerts.ts";
 
 const by = operatorSchema.default("").describe("Your name.");
@@ -58,10 +60,11 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
     },
   });
 
-  /** Applies a proposal to all of these comma-separated alert IDs, or to none. */
+  /** Applies a change to all of these comma-separated alert IDs, or to none. */
   const decide = async (
     ids: string,
-    proposalOn: (alerts: readonly string[]) => Proposal,
+    isDone: (member: AlertRow) => boolean,
+    apply: (selection: AlertSelection) => Promise<unknown>,
   ): Promise<AlertList> => {
     const named = [...new Set(ids.split(","))];
     const open = alerts() ?? refuseUnknownAlerts();
@@ -71,8 +74,19 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
         code: "ALERT_NOT_OPEN",
         nextStep: "List open alerts with: ringrift alerts",
       });
-    await parts.propose(proposalOn(named));
-    return listOf(alerts()?.filter(({ id }) => named.includes(id)) ?? []);
+    const selection = selectAlerts(named, open.filter(isOpen), isDone);
+    await apply(selection);
+    const changed = new Set(selectedIds(selection));
+    return listOf(alerts()?.filter(({ id }) => changed.has(id)) ?? []);
+  };
+  const acknowledge = async (selection: AlertSelection, fields: Acknowledgement): Promise<unknown> => {
+    const plain = { type: "acknowledge", ...fields, alerts: selectedIds(selection) } as const;
+    if (Object.keys(selection.members).length === 0) return await parts.propose(plain);
+    return await parts.propose({ ...plain, ...selection }).catch((error: unknown) => {
+      // A leader of version 0.3.0 or older rejects `members`.
+      if (error instanceof RingRiftError && error.code === "PROPOSAL_INVALID") return parts.propose(plain);
+      throw error;
+    });
   };
   const onAlerts = {
     parameters: { ids: "Comma-separated IDs of open alerts." },
@@ -86,13 +100,9 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
     body: acknowledgeBody,
     answers: { 200: alertListSchema, 404: noAlert, ...refusedOrUndecided },
     handle: ({ ids, body }, context) =>
-      decide(ids, (named) => ({
-        type: "acknowledge",
-        alerts: named,
-        ...body,
-        by: operatorName(context, body.by),
-        at: wallSeconds(),
-      })),
+      decide(ids, isAcknowledged, (selection) =>
+        acknowledge(selection, { ...body, by: operatorName(context, body.by), at: wallSeconds() }),
+      ),
   });
   addRoute("POST /v1/alerts/:ids/unack", {
     ...onAlerts,
@@ -101,7 +111,12 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
     audit: ({ ids }, result) => `Unacknowledge ${alertsText(ids, result)}`,
     body: unacknowledgeBody,
     answers: { 200: alertListSchema, 404: noAlert, ...undecided },
-    handle: ({ ids }) => decide(ids, (named) => ({ type: "unacknowledge", alerts: named })),
+    handle: ({ ids }) =>
+      decide(
+        ids,
+        (member) => !isAcknowledged(member),
+        (selection) => parts.propose({ type: "unacknowledge", alerts: selectedIds(selection) }),
+      ),
   });
 }
 
@@ -118,6 +133,10 @@ export function refuseUnknownAlerts(): never {
 function alertsText(ids: string, result: AlertList | undefined): string {
   const alerts = result?.alerts.map(({ id, kind, node }) => `${id} (${kind} on ${node ?? "the cluster"})`);
   return `${ids.includes(",") ? "alerts" : "alert"} ${alerts?.join(", ") || ids}`;
+}
+
+function isAcknowledged({ acknowledged }: AlertRow): boolean {
+  return acknowledged !== null;
 }
 
 function isOpen({ state }: AlertRow): boolean {

@@ -2,6 +2,7 @@
 
 import type { Alert, AlertMessage, AlertRow, Notification, Silence } from "@ringrift/protocol";
 import { isGroupAlert } from "@ringrift/protocol/internal";
+import { acknowledgementOf } from "../decisions/acknowledgements.ts";
 import { type OperatorDecisions, readDecisions } from "../decisions/value.ts";
 import { compareAlerts } from "./alert-limit.ts";
 import { delayOf } from "./alert-step.ts";
@@ -24,6 +25,11 @@ export function alertRows(
   const logs = new Map(notifications.map((item) => [item.id, deliveryLog(item, nowSeconds)]));
   const { acknowledged, silences } = readDecisions(decisions);
   const silenced = silencedAlerts(alerts, silences, nodes, nowSeconds);
+  let parents: ReadonlyMap<string | null, string | null> | undefined;
+  const parentOf = (id: string | null): string | null | undefined => {
+    parents ??= new Map(alerts.map((alert) => [alert.id, alert.explainedBy]));
+    return parents.get(id);
+  };
   return alerts
     .filter(({ state, goneSeconds }) => state !== "pending" || goneSeconds === null)
     .sort(compareAlerts)
@@ -48,7 +54,7 @@ export function alertRows(
           : {}),
         resolvedAt: alert.state === "resolved" ? goneSince : null,
         ...(alert.state === "firing" && goneSince !== null ? { quietSince: goneSince } : {}),
-        acknowledged: acknowledged.get(alert.id) ?? null,
+        acknowledged: acknowledgementOf(alert, acknowledged, parentOf),
         silenced: silenced.get(alert.id) ?? null,
         ...(messages === undefined ? {} : { told: messages }),
       };

@@ -164,3 +164,71 @@ it.each([false, true])("follows its worst member, as a new alert if it was ackno
   expect([severity, ...top(time).map((alert) => alert.severity)]).toEqual(["warning", "critical"]);
   expect(top(time)[0]?.id !== id).toBe(isHandled);
 });
+
+it.each([
+  [1, 0, "The fault remains on gpu-54, and is now reported separately."],
+  [1, 1, "The fault remains on gpu-54, where it is acknowledged or silenced."],
+  [
+    2,
+    1,
+    "The fault remains on 2 nodes, and is now reported separately. It is acknowledged or silenced on gpu-54.",
+  ],
+])(
+  "says what becomes of %d broken nodes, %d of them with their own acknowledgement",
+  (broken, own, reason) => {
+    const time = after(35, rack3);
+    // All members are acknowledged while they belong to the incident.
+    const isHandled = ({ node, explainedBy }: Alert): boolean =>
+      explainedBy !== null || (own > 0 && node === "gpu-54");
+    time.run(
+      180,
+      cluster((rack, place) => rack === 3 && place < broken && port()),
+      { handled: (alerts) => new Set(alerts.filter(isHandled).map(({ id }) => id)) },
+    );
+    expect(time.alerts.find(({ node }) => node === null)?.resolutionReason).toBe(reason);
+  },
+);
+
+it.each<[string, number, OpenFault, boolean]>([
+  ["the same port", 3, port(), true],
+  ["another port", 3, port(5), false],
+  ["the same port in another rack", 0, port(), false],
+  ["the same port, broken for an hour", 3, { ...port(), ageSeconds: 3600 }, false],
+])("an open incident hides a late node only for its own fault: %s", (_, lateRack, late, joins) => {
+  const others: Faults = (rack, place) => rack === 3 && place > 0 && port();
+  const time = after(35, others);
+  time.run(
+    35,
+    cluster((rack, place) => (rack === lateRack && place === 0 ? late : others(rack, place, 0))),
+  );
+  expect(top(time)).toHaveLength(joins ? 1 : 2);
+});
+
+it("an acknowledged warning stays one alert while a critical member is only pending", () => {
+  const heat =
+    (last: Partial<OpenFault> | false): Faults =>
+    (rack, place) => {
+      const fields = place === 0 ? last : { severity: "warning" as const, ageSeconds: 60 };
+      return rack === 3 && fields && fault("gpu_overheating", fields);
+    };
+  const time = after(2, heat(false));
+  const id = top(time)[0]?.id ?? "";
+  time.run(2, cluster(heat({ severity: "critical", alertAfterSeconds: 60 })), {
+    handled: () => new Set([id]),
+  });
+  expect(top(time)).toMatchObject([{ id, severity: "warning" }]);
+});
+
+it.each([
+  ["port_down", "warning", true],
+  ["gpu_lost", "critical", false],
+] as const)("a node's outage hides its %s (%s): %s", (kind, severity, isHidden) => {
+  const own: Faults = (rack, place) =>
+    rack === 3 && place === 0 && fault(kind, { subject: "part", severity, ageSeconds: 900 });
+  const time = after(2, own);
+  time.run(
+    60,
+    cluster((rack, place) => rack === 3 && place === 0 && fault("node_down")),
+  );
+  expect(top(time).some((alert) => alert.kind === kind)).toBe(!isHidden);
+});

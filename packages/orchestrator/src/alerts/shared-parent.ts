@@ -39,21 +39,33 @@ export function withMemberDelay(parent: Alert, { members }: SharedIncident): Ale
   };
 }
 
-/** An incident has recovered only if all of its members have. */
+/**
+ * An incident has recovered only if all of its members have.
+ *
+ * @param handled The IDs of the alerts that are acknowledged or silenced once they have left the incident.
+ */
 export function parentResolution(
   parent: Alert,
   before: readonly Alert[],
   alerts: readonly Alert[],
+  handled: () => ReadonlySet<string> | undefined,
 ): Resolution {
   const ids = new Set(before.filter(({ explainedBy }) => explainedBy === parent.id).map(({ id }) => id));
   const members = alerts.filter(({ id }) => ids.has(id));
-  const remaining = new Set(
-    members.filter(({ goneSeconds }) => goneSeconds === null).map(({ node }) => node),
-  );
-  if (remaining.size > 0)
-    return removed(
-      `The fault remains on ${remaining.size === 1 ? [...remaining][0] : `${remaining.size} nodes`}, and is now reported separately.`,
-    );
+  const remaining = members.filter(({ goneSeconds }) => goneSeconds === null);
+  if (remaining.length > 0) return removed(remainingText(remaining, handled()));
   const doubt = members.find(({ resolution }) => resolution === "removed");
   return doubt === undefined ? plainRecovery : removed(`The fault may remain on ${doubt.node}.`);
+}
+
+function remainingText(remaining: readonly Alert[], handled: ReadonlySet<string> | undefined): string {
+  const nodesOf = (alerts: readonly Alert[]): string => {
+    const nodes = new Set(alerts.map(({ node }) => node));
+    return nodes.size === 1 ? `${[...nodes][0]}` : `${nodes.size} nodes`;
+  };
+  const muted = remaining.filter(({ id }) => handled?.has(id));
+  const fault = `The fault remains on ${nodesOf(remaining)}`;
+  if (muted.length === remaining.length) return `${fault}, where it is acknowledged or silenced.`;
+  const exception = muted.length === 0 ? "" : ` It is acknowledged or silenced on ${nodesOf(muted)}.`;
+  return `${fault}, and is now reported separately.${exception}`;
 }

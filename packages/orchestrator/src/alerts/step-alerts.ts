@@ -305,7 +305,9 @@ class Step {
 
   #endParent(parent: Alert): void {
     if (parent.state === "pending") return;
-    const resolution = parent.state === "firing" ? parentResolution(parent, this.#all, this.alerts) : null;
+    const handled = (): ReadonlySet<string> | undefined => this.#facts.handled?.([...this.alerts]);
+    const resolution =
+      parent.state === "firing" ? parentResolution(parent, this.#all, this.alerts, handled) : null;
     const removal = resolution?.resolution === "removed" ? resolution.resolutionReason : null;
     const next = ageAlert(
       parent,

@@ -1,5 +1,5 @@
 // core: pure
-import { type Acknowledgement, RingRiftError } from "@ringrift/protocol";
+import { type Acknowledgement, type Alert, RingRiftError } from "@ringrift/protocol";
 import { z } from "zod";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
@@ -11,15 +11,22 @@ export type AcknowledgeProposal =
       readonly type: "acknowledge";
       /** Ids of alerts. */
       readonly alerts: readonly string[];
+      /** @internal Further alerts, by the ID of their incident. They count as acknowledged only while they belong to it. */
+      readonly members?: Readonly<Record<string, readonly string[]>> | undefined;
       readonly by: string;
       readonly reason: string;
       readonly at: number;
     }
   | { readonly type: "unacknowledge"; readonly alerts: readonly string[] };
 
+export interface StoredAcknowledgement extends Acknowledgement {
+  /** @internal It applies only while this alert explains the acknowledged one, or its parent. */
+  readonly incident?: string;
+}
+
 /**
- * Who, why, when, and the ids with a space between them. It is short, since 300 must fit. A newer
- * version may add fields.
+ * Who, why, when, the ids with a space between them, and optionally their incident. It is short, since 300 must fit.
+ * A newer version may add fields.
  */
 const recordSchema = z.tuple([z.string(), z.string(), z.number(), z.string()], z.unknown());
 
@@ -30,14 +37,24 @@ export function applyAcknowledgement(
 ): StoredDecisions {
   const known = readAcknowledgements(decisions);
   if (proposal.type === "unacknowledge") {
-    const isKnown = proposal.alerts.some((id) => known.has(id));
-    return isKnown ? withoutAcknowledgements(decisions, new Set(proposal.alerts)) : decisions;
+    const named = new Set(proposal.alerts);
+    const ids = [...known].flatMap(([id, { incident = id }]) =>
+      named.has(id) || named.has(incident) ? id : [],
+    );
+    return ids.length > 0 ? withoutAcknowledgements(decisions, new Set(ids)) : decisions;
   }
-  const { by, reason, at } = proposal;
-  const ids = [...new Set(proposal.alerts)].filter((id) => {
+  const { by, reason, at, alerts, members = {} } = proposal;
+  const changes = (id: string, incident: string | undefined): boolean => {
     const before = known.get(id);
-    return before === undefined || before.by !== by || before.reason !== reason;
-  });
+    if (before === undefined) return true;
+    // A node's own acknowledgement must outlast that of its incident.
+    if (before.incident === undefined && incident !== undefined) return false;
+    return before.by !== by || before.reason !== reason || before.incident !== incident;
+  };
+  const groups = [[undefined, alerts] as const, ...Object.entries(members)]
+    .map(([incident, all]) => ({ incident, ids: [...new Set(all)].filter((id) => changes(id, incident)) }))
+    .filter((group) => group.ids.length > 0);
+  const ids = groups.flatMap((group) => group.ids);
   if (ids.length === 0) return decisions;
   const count = new Set([...known.keys(), ...ids]).size;
   if (count > maxAcknowledged)
@@ -50,7 +67,10 @@ export function applyAcknowledgement(
       },
     );
   const { acks = [], ...others } = withoutAcknowledgements(decisions, new Set(ids));
-  return { ...others, acks: [...acks, [by, reason, Math.round(at), ids.join(" ")]] };
+  const records = groups.map((group) =>
+    [by, reason, Math.round(at), group.ids.join(" "), group.incident ?? []].flat(),
+  );
+  return { ...others, acks: [...acks, ...records] };
 }
 
 /** Keeps what this version does not understand. */
@@ -69,15 +89,30 @@ export function withoutAcknowledgements(
 }
 
 /** The acknowledged alerts, by id. */
-export function readAcknowledgements({ acks = [] }: StoredDecisions): ReadonlyMap<string, Acknowledgement> {
-  const known = new Map<string, Acknowledgement>();
+export function readAcknowledgements({
+  acks = [],
+}: StoredDecisions): ReadonlyMap<string, StoredAcknowledgement> {
+  const known = new Map<string, StoredAcknowledgement>();
   for (const item of acks) {
     const record = readRecord(item);
     if (record === null) continue;
-    const [by, reason, at, ids] = record;
-    for (const id of ids.split(" ")) known.set(id, { by, reason, at });
+    const [by, reason, at, ids, incident] = record;
+    for (const id of ids.split(" "))
+      known.set(id, { by, reason, at, ...(typeof incident === "string" && { incident }) });
   }
   return known;
+}
+
+/** Evaluated on every read, so that a node that outlasts its incident is notified even if nothing can be stored. */
+export function acknowledgementOf(
+  { id, explainedBy }: Pick<Alert, "id" | "explainedBy">,
+  known: ReadonlyMap<string, StoredAcknowledgement>,
+  parentOf: (id: string | null) => string | null | undefined,
+): Acknowledgement | null {
+  const stored = known.get(id);
+  if (stored === undefined) return null;
+  const { incident = explainedBy, ...acknowledgement } = stored;
+  return incident === explainedBy || incident === parentOf(explainedBy) ? acknowledgement : null;
 }
 
 function readRecord(item: unknown): z.infer<typeof recordSchema> | null {

@@ -23,7 +23,7 @@ export class FormerAlerts {
     const listed = new Set(alerts.map(({ id }) => id));
     for (const { id, state } of alerts) if (state === "resolved") this.#alerts.delete(id);
     for (const [id, one] of acknowledged)
-      if (this.#alerts.has(id) && !listed.has(id)) this.#lost.set(id, one);
+      if (one.incident === undefined && this.#alerts.has(id) && !listed.has(id)) this.#lost.set(id, one);
     for (const [id, { by, reason, at }] of this.#lost) {
       const former = this.#alerts.get(id);
       // A fault that began after the acknowledgement is another one.

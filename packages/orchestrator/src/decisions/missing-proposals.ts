@@ -41,7 +41,10 @@ export function missingProposals(own: string, agreed: string): readonly string[]
 
 /** One proposal for all alerts that were acknowledged together. */
 function missingAcknowledgements(from: OperatorDecisions, to: OperatorDecisions): Proposal[] {
-  const missing = [...from.acknowledged].filter(([id]) => !to.acknowledged.has(id));
+  // Members are left to their incident's acknowledgement: a copy without the incident would outlast it.
+  const missing = [...from.acknowledged].filter(
+    ([id, { incident }]) => incident === undefined && !to.acknowledged.has(id),
+  );
   const together = Map.groupBy(missing, ([, { by, reason, at }]) => JSON.stringify([by, reason, at]));
   return [...together.values()].flatMap((group) => {
     const alerts = group.map(([id]) => id);

@@ -39,9 +39,8 @@ const node = z
     "invalid node ID: expected 1 to 128 letters, digits or . : @ [ ] _ -",
   );
 const at = z.number().min(0);
-const alerts = z
-  .array(z.string().regex(/^[a-z0-9]{10}$/, "invalid alert ID: expected 10 lowercase letters or digits"))
-  .max(maxAcknowledged);
+const alert = z.string().regex(/^[a-z0-9]{10}$/, "invalid alert ID: expected 10 lowercase letters or digits");
+const alerts = z.array(alert).max(maxAcknowledged);
 const silence = z.string().regex(/^[a-z0-9]{1,10}$/, "invalid silence ID");
 const patternOf = (most: number) =>
   z
@@ -58,7 +57,14 @@ const proposalSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("unretire"), node }),
   z.strictObject({ type: z.literal("unretire_nodes"), nodes: z.array(node) }),
   z.strictObject({ type: z.enum(["accept", "accepted"]), node, order: z.string().min(1).max(40) }),
-  z.strictObject({ type: z.literal("acknowledge"), alerts, by: operatorSchema, reason: reasonSchema, at }),
+  z.strictObject({
+    type: z.literal("acknowledge"),
+    alerts,
+    members: z.record(alert, alerts).optional(),
+    by: operatorSchema,
+    reason: reasonSchema,
+    at,
+  }),
   z.strictObject({ type: z.literal("unacknowledge"), alerts }),
   z.strictObject({
     type: z.literal("silence"),

@@ -1,8 +1,8 @@
 // core: pure
 
-import type { Acknowledgement, ReceiverSettings, Silence } from "@ringrift/protocol";
+import type { ReceiverSettings, Silence } from "@ringrift/protocol";
 import type { AutomationPause, ManualRepair, RequeueIntent, Revocations } from "@ringrift/protocol/internal";
-import { readAcknowledgements } from "./acknowledgements.ts";
+import { readAcknowledgements, type StoredAcknowledgement } from "./acknowledgements.ts";
 import { readReceivers } from "./receivers.ts";
 import type { Retirement } from "./retirements.ts";
 import { readRevocations } from "./revocations.ts";
@@ -26,7 +26,7 @@ export interface OperatorDecisions {
   /** Named API tokens, including expired ones. */
   readonly tokens?: readonly StoredToken[];
   /** By alert. */
-  readonly acknowledged: ReadonlyMap<string, Acknowledgement>;
+  readonly acknowledged: ReadonlyMap<string, StoredAcknowledgement>;
   /** With those that have ended and are not removed yet. */
   readonly silences: readonly Silence[];
   readonly receivers: readonly ReceiverSettings[];
