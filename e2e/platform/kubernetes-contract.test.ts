@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe } from "vitest";
+import type { NodeRef } from "@ringrift/scheduler/internal";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
   connectForTest,
   contractNodes,
@@ -54,4 +55,15 @@ describe.each([
     setDrained: (node, unschedulable) =>
       kubernetes.ask("PATCH", `/api/v1/nodes/${node}`, { spec: { unschedulable } }),
   });
+});
+
+it("removing the annotation takes over an automatic cordon, and repeating the cordon does not", async () => {
+  const { inventory } = await connectForTest(env, contractNodes);
+  const read = async (): Promise<NodeRef> => (await inventory.read("n2")) ?? expect.fail();
+  await inventory.drain(await read(), { alert: "k3f9x2m1aa", by: "", reason: "Xid 79" });
+  await kubernetes.ask("PATCH", "/api/v1/nodes/n2", { spec: { unschedulable: true } });
+  expect((await read()).drain).toMatchObject({ alert: "k3f9x2m1aa" });
+  const annotations = { "ringrift.io/drained": null };
+  await kubernetes.ask("PATCH", "/api/v1/nodes/n2", { metadata: { annotations } });
+  expect((await read()).drain).toMatchObject({ alert: null });
 });

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { SchedulerConnection } from "@ringrift/scheduler/internal";
+import type { NodeRef, SchedulerConnection } from "@ringrift/scheduler/internal";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { killLeftovers } from "../harness/cluster/program.ts";
 import {
@@ -47,7 +47,11 @@ describe.each(versions)("Slurm %s", (version) => {
       version,
       gpus: 4,
       isShared: true,
-      settings: { PrivateData: "jobs", SchedulerParameters: "bf_interval=1,batch_sched_delay=0" },
+      settings: {
+        PrivateData: "jobs",
+        RebootProgram: "/bin/true",
+        SchedulerParameters: "bf_interval=1,batch_sched_delay=0",
+      },
     });
   });
   afterEach(() => slurm.endJobs());
@@ -62,6 +66,24 @@ describe.each(versions)("Slurm %s", (version) => {
     pauseJob: async (id) => expect(await slurm.ask("scontrol", "suspend", id)).toBe(""),
     endJobs: () => slurm.endJobs(),
     setDrained,
+  });
+
+  it("reports a drain that Slurm will end by itself, and removes its timer", async () => {
+    const { inventory } = await connect();
+    const read = async (): Promise<NodeRef> => (await inventory.read("n1")) ?? expect.fail();
+    onTestFinished(async () => void (await setDrained("n1", false)));
+    if (version !== "22.05") {
+      await slurm.ask("scontrol", "update", "nodename=n1", "state=drain", "reason=later", "resumeafter=600");
+      expect((await read()).resumesAfter).toBe("timer");
+      await inventory.drain(await read(), { alert: null, by: "ops", reason: "hold" });
+      expect((await read()).resumesAfter).toBeUndefined();
+      await setDrained("n1", false);
+    }
+    await allocate("--nodelist=n1");
+    await slurm.ask("scontrol", "reboot", "asap", "n1");
+    const { resumesAfter } = await read();
+    await slurm.ask("scontrol", "cancel_reboot", "n1");
+    expect(resumesAfter).toBe("reboot");
   });
 
   it("counts GPUs however they were requested, and ignores pending and CPU jobs", async () => {

@@ -51,7 +51,7 @@ export const suites: readonly Suite[] = [
     tier: "ci",
     include: [`${sources}/*.integration.test.ts`, "e2e/integration/*.test.ts"],
     exclude: [...longSimulations, departures],
-    needs: ["python3", "ps", "openssl"],
+    needs: ["python3", "ps", "openssl", "setfacl"],
   },
   // Any agent that starts kills the check processes of dead agents, and this test needs one to survive.
   { name: "orphans", tier: "ci", include: [orphans], needs: [], isExclusive: true },
@@ -101,7 +101,7 @@ export const suites: readonly Suite[] = [
   {
     name: "failures",
     tier: "full",
-    include: platform(`clock-jumps data-directory events-apart full-log history-disk mishaps
+    include: platform(`clock-jumps data-directory events-apart full-disks full-log history-disk mishaps
       pulled-cable retiring rolling-restart storage-handover`),
     needs: ["root", "libfaketime", "ip", "curl", "etcd"],
   },
@@ -188,7 +188,7 @@ export const suites: readonly Suite[] = [
     name: "slurm",
     tier: "full",
     include: platform(
-      "recovery repair manual-repair inspection-hold slurm-site slurm-departures drain-page whose-work local-validation-slurm usage-slurm",
+      "recovery repair repair-takeover manual-repair inspection-hold slurm-site slurm-departures drain-page whose-work local-validation-slurm usage-slurm",
     ),
     needs: [
       "root",

@@ -142,6 +142,14 @@ export function schedulerContract(backend: ContractBackend): void {
       await agreesOn(null);
     });
 
+    it("an operator's drain replaces a repair's mark", async () => {
+      const { inventory, read, agreesOn } = await observe(backend, "n1");
+      await inventory.drain(await read(), repair);
+      await inventory.drain(await read(), { alert: null, by: "ops", reason: "hold" });
+      await agreesOn({ alert: null, by: "ops", reason: "hold" });
+      expect((await read()).drain?.repairBoot).toBeUndefined();
+    });
+
     it("a drained node is present, and an unknown one is deleted", async () => {
       const { scheduler } = await observe(backend, "n1");
       await backend.setDrained("n1", true);

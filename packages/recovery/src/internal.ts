@@ -1,5 +1,7 @@
 // For RingRift packages only. These names can change in any version.
 
+export { hasLastingDrain, keepOwn } from "./core/own-drain.ts";
+export { isRebootPending } from "./core/return-gate.ts";
 export { ProblemPublisher } from "./node-problems/problem-publisher.ts";
 export { LeaderRepairs, type LeaderRepairsOptions } from "./repair/leader-repairs.ts";
 export { planManualRepair } from "./repair/plan-manual-repair.ts";

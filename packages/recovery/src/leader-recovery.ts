@@ -15,7 +15,6 @@ import {
   asRepairDrain,
   holdsHiddenFaults,
   isManagedDrain,
-  isRebooting,
   SchedulerError,
 } from "@ringrift/protocol/internal";
 import type { WorkScheduler } from "@ringrift/scheduler/internal";
@@ -38,7 +37,7 @@ import {
   type RecoveryStep,
   stepRecovery,
 } from "./core/step-recovery.ts";
-import { restoreDrain } from "./repair/restore-drain.ts";
+import { rebootingNodes, restoreDrain } from "./repair/restore-drain.ts";
 import { SchedulableNodes } from "./schedulable-nodes.ts";
 
 const defaultPollSeconds = 10;
@@ -208,13 +207,13 @@ export class LeaderRecovery {
   }
 
   async #list(): Promise<void> {
-    const { cluster, nowSeconds, log, pollSeconds = defaultPollSeconds } = this.#options;
+    const { nowSeconds, log, pollSeconds = defaultPollSeconds } = this.#options;
     const now = nowSeconds();
     // Slurm can drop the drain of a rebooting node, which must be restored before the node is back.
-    const rebooting = this.#inUse.has("slurm") ? (cluster.recovery().repairs?.filter(isRebooting) ?? []) : [];
+    const rebooting = this.#inUse.has("slurm") ? rebootingNodes(this.#options) : [];
     // Nothing is drained without a list, so a failed one is retried soon.
     const interval = this.#drains === null ? Math.min(pollSeconds, defaultPollSeconds) : pollSeconds;
-    const recheck = now - this.#listedAt < interval ? rebooting.map(({ node }) => node) : undefined;
+    const recheck = now - this.#listedAt < interval ? rebooting : undefined;
     if (recheck?.length === 0) return;
     if (recheck === undefined) {
       this.#listedAt = now;

@@ -13,6 +13,8 @@ export interface ScheduledNode {
   readonly isDown: boolean;
   /** The state and reason of a node that is down but not drained. */
   readonly down?: Drain;
+  /** @internal When the scheduler itself returns the node to service, regardless of its drain's reason. */
+  readonly resumesAfter?: "timer" | "reboot";
 }
 
 export interface DrainOrder {

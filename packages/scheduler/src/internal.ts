@@ -3,11 +3,11 @@
 export { readCredentials as readKubernetesCredentials } from "@ringrift/kubernetes-client";
 export type { DrainOrder, Presence, ScheduledNode, SchedulerAdapter, WorkScheduler } from "./adapter.ts";
 export { type ConnectionOptions, findSchedulers, SchedulerConnection } from "./connection.ts";
-export { markedReason, readReason } from "./drain-mark.ts";
+export { markedReason, nodeChanged, readReason } from "./drain-mark.ts";
 export { type NodeRef, SchedulerInventory, type SchedulerReader } from "./inventory.ts";
 export type { JobControl, QueuedJob, RequeueConflict } from "./job-control.ts";
 export type { Condition } from "./kubernetes/node.ts";
 export type { NodeApi, NodeEvent, NodeRequests } from "./kubernetes/node-conditions.ts";
-export { drainFingerprint, isForeignDrain } from "./manual-repair.ts";
-export { isSlurmReason } from "./slurm/node.ts";
+export { drainFingerprint, isForeignDrain, manualReason } from "./manual-repair.ts";
+export { isSlurmReason } from "./slurm/own-reasons.ts";
 export { createSlurm } from "./slurm/slurm.ts";

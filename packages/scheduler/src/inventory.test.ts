@@ -1,7 +1,7 @@
 import type { Drain } from "@ringrift/protocol";
 import { describe, expect, it, vi } from "vitest";
 import type { WorkScheduler } from "./adapter.ts";
-import { SchedulerInventory } from "./inventory.ts";
+import { type NodeRef, SchedulerInventory } from "./inventory.ts";
 
 const inventoryOf = (
   scheduler: WorkScheduler,
@@ -115,4 +115,25 @@ describe.each(["drain", "undrain", "reboot"] as const)("%s", (action) => {
     expect(result.status).toBe(isApplied ? "fulfilled" : "rejected");
     expect(scheduler[action]).toHaveBeenCalledTimes(Number(isApplied));
   });
+});
+
+it("refuses a change that was decided before another one, and reads after a change in progress", async () => {
+  const scheduler = schedulerWith(["a"]);
+  const { promise, resolve } = Promise.withResolvers<void>();
+  vi.mocked(scheduler.drain).mockReturnValue(promise);
+  const inventory = inventoryOf(scheduler, ["a"]);
+  const read = async (): Promise<NodeRef> => (await inventory.read("a")) ?? expect.fail();
+  const order = { alert: null, by: "", reason: "hold" };
+  const [first, second] = [await read(), await read()];
+  const change = inventory.drain(first, order);
+  await expect(inventory.drain(second, order)).rejects.toMatchObject({ code: "NODE_CHANGED" });
+  const look = vi.spyOn(scheduler, "look");
+  const later = read();
+  expect(look).not.toHaveBeenCalled();
+  resolve();
+  await change;
+  await inventory.undrain(await later);
+  expect([scheduler.drain, scheduler.undrain].map((call) => vi.mocked(call).mock.calls.length)).toEqual([
+    1, 1,
+  ]);
 });

@@ -38,7 +38,17 @@ interface DrainQuery {
   readonly recheck?: readonly string[] | undefined;
 }
 
-/** The schedulers' nodes by node ID. Every lookup and change goes through it, so no caller guesses a name. */
+interface Read {
+  readonly adapter: SchedulerAdapter;
+  readonly at: number;
+  /** The node's latest change before the read began. */
+  readonly after: Promise<unknown> | undefined;
+}
+
+/**
+ * The schedulers' nodes by node ID. Every lookup and change goes through it, so no caller guesses a name, and the
+ * changes of an operator and of the automation on one server cannot overwrite each other.
+ */
 export class SchedulerInventory {
   readonly agentIds: () => readonly string[];
   readonly #adapters: InventoryOptions["adapters"];
@@ -48,7 +58,9 @@ export class SchedulerInventory {
     SchedulerReader,
     { readonly names: readonly string[]; readonly at: number }
   >();
-  readonly #reads = new WeakMap<NodeRef, { readonly adapter: SchedulerAdapter; at: number }>();
+  readonly #reads = new WeakMap<NodeRef, Read>();
+  /** By node ID: resolves when this server's latest change has ended. */
+  readonly #changes = new Map<string, Promise<unknown>>();
 
   constructor({ adapters, agentIds, manualRepairOf, nowSeconds = uncached.nowSeconds }: InventoryOptions) {
     this.agentIds = agentIds;
@@ -70,9 +82,12 @@ export class SchedulerInventory {
   /** Reads a node from the first scheduler that has it. One that fails hides no node of another. @throws SchedulerError */
   async read(id: string, among: readonly SchedulerReader[] = this.schedulers): Promise<NodeRef | null> {
     const errors: unknown[] = [];
+    const after = this.#changes.get(id);
+    if (after !== undefined) await after;
     for (const adapter of this.#adapters().filter((each) => among.includes(each))) {
       const node = await this.#readFrom(adapter, id).catch((error: unknown) => void errors.push(error));
       if (node == null) continue;
+      if (this.#changes.get(id) !== after) return await this.read(id, among);
       const drain = node.drain && this.#withRepair(node.drain, id);
       const ref = {
         ...node,
@@ -81,7 +96,7 @@ export class SchedulerInventory {
         id,
         in: adapter,
       };
-      this.#reads.set(ref, { adapter, at: this.#nowSeconds() });
+      this.#reads.set(ref, { adapter, at: this.#nowSeconds(), after });
       return ref;
     }
     if (errors.length > 0) throw errors[0];
@@ -161,6 +176,11 @@ export class SchedulerInventory {
     return new Map(Array.from(matches, ([name, id]) => [id, valid(found.get(name))]));
   }
 
+  /** A scheduler's node names, from a cache. Empty if they are unknown. */
+  names(from: SchedulerReader): Promise<readonly string[]> {
+    return this.#namesIn(from);
+  }
+
   /** The ID of the agent on a scheduler's node. */
   async idOf(from: SchedulerReader, name: string): Promise<string | undefined> {
     return matchNodes([name, ...(await this.#namesIn(from))], this.agentIds()).get(name);
@@ -185,11 +205,15 @@ export class SchedulerInventory {
     const read = this.#reads.get(node);
     if (read === undefined) throw new Error(`Node ${node.id} was not read from this inventory.`);
     const isFresh = this.#nowSeconds() - read.at < freshSeconds;
-    read.at = Number.NEGATIVE_INFINITY;
     const now = isFresh ? node : await this.#readFrom(read.adapter, node.id);
-    if (now?.name !== node.name || !isSameDrain(now.drain, node.drain))
+    const isLatest = this.#changes.get(node.id) === read.after;
+    if (!isLatest || now?.name !== node.name || !isSameDrain(now.drain, node.drain))
       throw nodeChanged(node.name, node.in.scheduler);
-    await apply(read.adapter, now);
+    const known = new Set(this.agentIds());
+    for (const id of this.#changes.keys()) if (!known.has(id)) this.#changes.delete(id);
+    const change = apply(read.adapter, now);
+    this.#changes.set(node.id, Promise.allSettled([change]));
+    await change;
   }
 
   async #readFrom(from: SchedulerReader, id: string): Promise<ScheduledNode | null> {

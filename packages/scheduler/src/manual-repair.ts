@@ -1,11 +1,19 @@
 import { createHash } from "node:crypto";
 import type { Drain } from "@ringrift/protocol";
 import { type ManualRepair, manualRepairMark } from "@ringrift/protocol/internal";
-import { isSlurmReason } from "./slurm/node.ts";
+import { isSlurmReason, resemblesSlurmReason } from "./slurm/own-reasons.ts";
 
 /** Whether an operator, the scheduler or another tool drained the node, for a purpose that a repair does not end. */
 export function isForeignDrain({ alert, reason }: Drain): boolean {
   return alert === null && !reason.startsWith(manualRepairMark);
+}
+
+/** An operator's reason in a form that cannot be mistaken for one of our marks, or for a reason of Slurm. */
+export function manualReason(reason: string): string {
+  const text = reason.replaceAll(/\s+/g, " ").trim();
+  return /^ringrift(?::|-repair:|-manual-repair)/.test(text) || resemblesSlurmReason(text)
+    ? `Manual drain: ${text}`
+    : reason;
 }
 
 /** Identifies a drain across a reboot, during which Slurm appends to its reason and replaces its user and time. */

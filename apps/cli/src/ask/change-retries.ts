@@ -1,7 +1,12 @@
 import { RingRiftError } from "@ringrift/protocol";
 
 /** Server error codes for a change that was not applied, but may succeed in a moment. */
-const transientCodes: ReadonlySet<unknown> = new Set(["NO_LEADER", "PROPOSALS_FULL", "AGREED_MOVED"]);
+const transientCodes: ReadonlySet<unknown> = new Set([
+  "NO_LEADER",
+  "PROPOSALS_FULL",
+  "AGREED_MOVED",
+  "REPORT_PENDING",
+]);
 /** Matches the servers' Retry-After header. */
 const intervalMs = 1_000;
 const maxRetries = 10;

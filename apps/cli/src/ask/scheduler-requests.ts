@@ -5,16 +5,25 @@ import { type ClientOptions, getAnswer, postJson } from "./client.ts";
 /** The commands of a busy scheduler take seconds, and a server needs several of them. */
 const timeoutMs = 30_000;
 
-/** Posts `/v1/nodes/ID/ACTION` to one server with scheduler access. A second one would find the node half changed. */
+/**
+ * Posts `/v1/nodes/ID/ACTION` to one server with scheduler access. A second one would find the node half changed.
+ *
+ * @param needsScheduler If false, any server is used when none has access.
+ */
 export function schedulerRequests(
   line: CommandLine,
   action: string,
+  needsScheduler: boolean = true,
 ): (node: string, body: object) => Promise<unknown> {
-  let found: Promise<string> | null = null;
+  let found: Promise<string | null> | null = null;
   return async (node, body) => {
-    found ??= findServer(line);
+    found ??= needsScheduler ? findServer(line) : findServer(line).catch(() => null);
     const path = `/v1/nodes/${encodeURIComponent(node)}/${action}`;
-    return await line.change((server) => postJson(path, server, body), { server: await found, timeoutMs });
+    const only = await found;
+    return await line.change(
+      (server) => postJson(path, server, body),
+      only === null ? undefined : { server: only, timeoutMs },
+    );
   };
 }
 

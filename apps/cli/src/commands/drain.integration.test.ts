@@ -6,6 +6,7 @@ import { drainOf } from "../status.test.kit.ts";
 
 const slurm: SchedulerAccess = { scheduler: "slurm", problem: null, nextStep: null };
 const told = drainOf("gpu-1", { by: "bob" });
+const existing: Record<string, object> = { "gpu-1": told, "gpu-7": { ...told, alert: "k3f9x2m1aa" } };
 
 const rack = { label: "rack=r2", nodes: [{ id: "gpu-2" }, { id: "gpu-9" }] };
 
@@ -34,8 +35,8 @@ function serverWith(at: number, schedulers: readonly SchedulerAccess[]): SmallSe
     const [, node = "", order] = /nodes\/(.*)\/(.*)$/.exec(url) ?? [];
     const answer = { schema: "ringrift.drain/1", node };
     if (node === "gpu-9") return refuse(409, "NODE_NOT_SCHEDULED", "Node gpu-9 was not found in Slurm.");
-    if (node === "gpu-1" && order === "drain")
-      return response.end(JSON.stringify({ ...answer, changed: false, drain: told }));
+    if (node in existing && order === "drain")
+      return response.end(JSON.stringify({ ...answer, changed: false, drain: existing[node] }));
     if (order === "drain" && !body.confirmed && body.others?.length > 0)
       return refuse(409, "MANY_DRAINED", "2 of 9 nodes would be out of service.");
     const drain = order === "undrain" ? null : { ...told, ...body, node, jobs: 0, jobIds: [] };
@@ -70,6 +71,11 @@ it("leaves a node that is drained already as it is, and says by whom and why", a
   expect(stdout).toContain("Already drained; no changes made. Drained by bob in Slurm at");
   expect(stdout).toContain("new fans. Job 88121 is still running.");
   expect(code).toBe(0);
+});
+
+it("fails if an older server leaves an automatic drain in place", async () => {
+  const { code, stdout } = await drain("gpu-7");
+  expect([code, stdout]).toEqual([1, expect.stringContaining("automation can still reboot or undrain")]);
 });
 
 it("drains many nodes only with --yes where nobody is there to be asked", async () => {

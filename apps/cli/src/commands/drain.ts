@@ -49,8 +49,9 @@ export function addDrain(program: Command, line: CommandLine): void {
     .addHelpText(
       "after",
       `
-Nodes that are already drained keep their drain. In non-interactive use,
-draining more than 10% of nodes requires --yes.
+The nodes stay drained until you undrain them: this takes over an automatic
+drain and cancels a repair. Any other drain keeps its reason. In non-interactive
+use, draining more than 10% of nodes requires --yes.
 Exits with code 0 only if all specified nodes are drained, and silenced if requested.
 ${examples('ringrift drain gpu-7 --reason "new fans"', "ringrift drain 'gpu-[07-10]' --reason \"rack r12\"", "ringrift drain --label rack=r2 --silence 4h")}`,
     )
@@ -83,7 +84,7 @@ async function drainNodes(line: CommandLine, words: readonly string[], options: 
     const list = await createSilence(line, { node, by, reason, durationSeconds: silence });
     if (list === null) return { silences: [] };
     isSilenceDue = false;
-    // Until the silence existed, the leader was free to end its own drains.
+    // An older server keeps an automatic drain, which the leader was free to end until the silence existed.
     for (const each of drained) if (each.drain && isManagedDrain(each.drain)) await drain(each.node, []);
     if (!line.asJson) line.print({ json: null, screen: `\n${newSilenceText(list)}` });
     return { silences: list.silences };
@@ -95,8 +96,9 @@ async function drainNodes(line: CommandLine, words: readonly string[], options: 
       { schema: "ringrift.drain-answers/1", label, after },
       async (node, index, nodes) => {
         const answer = await drain(node, nodes.slice(index + 1));
-        if (answer.drain === null) process.exitCode = exitCodes.failed;
-        else drained.push(answer);
+        if (answer.drain !== null) drained.push(answer);
+        if (answer.drain === null || (isManagedDrain(answer.drain) && silence === undefined))
+          process.exitCode = exitCodes.failed;
         return { json: answer, screen: `${answer.node}  ${drainAnswerText(answer, "drain", dateTime)}` };
       },
     );

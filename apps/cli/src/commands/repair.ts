@@ -1,7 +1,6 @@
 import { RingRiftError } from "@ringrift/protocol";
 import { repairAnswerSchema, repairAnswerText, shellWord } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
-import { postJson } from "../ask/client.ts";
 import { confirmingOnce } from "../ask/confirmation.ts";
 import { type LabelOption, labelOption } from "../ask/node-label.ts";
 import { byOption } from "../ask/operator-name.ts";
@@ -24,7 +23,7 @@ export function addRepair(program: Command, line: CommandLine): void {
     .option("--reason <text>", "Reason for a new drain (one line, up to 200 characters)")
     .addOption(byOption())
     .option("--yes", "Skip confirmation when many nodes are drained or unhealthy")
-    .addOption(new Option("--cancel", "Cancel a manual repair; the drain is unchanged").conflicts("reason"))
+    .addOption(new Option("--cancel", "Cancel a repair; the node stays drained").conflicts("reason"))
     .addHelpText(
       "after",
       `
@@ -35,12 +34,15 @@ ${examples("ringrift repair gpu-7", 'ringrift repair --label rack=r2 --reason "n
     )
     .action(async (words: readonly string[], { reason, by, label, yes, cancel }: Options) => {
       const start = confirmingOnce(schedulerRequests(line, "repair"), "Repair", yes);
+      const stop = schedulerRequests(line, "repair/cancel", false);
+      // Servers of version 0.3.0 accept no name here.
+      const stopAs = (node: string): Promise<unknown> =>
+        stop(node, { by }).catch((error: unknown) => {
+          if (error instanceof RingRiftError && error.cause === "BODY_INVALID") return stop(node, {});
+          throw error;
+        });
       const send = (node: string, others: readonly string[]): Promise<unknown> =>
-        cancel
-          ? line.change((server) =>
-              postJson(`/v1/nodes/${encodeURIComponent(node)}/repair/cancel`, server, {}),
-            )
-          : start(node, { reason, by, others });
+        cancel ? stopAs(node) : start(node, { reason, by, others });
       await forEachNode(
         line,
         words,

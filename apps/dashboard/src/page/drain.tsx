@@ -1,5 +1,5 @@
 import type { Drain, LiveNeed } from "@ringrift/protocol";
-import { schedulingText } from "@ringrift/protocol/internal";
+import { isManagedDrain, schedulingText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { openActionDialog } from "./node-actions/action-dialog.tsx";
 import { actionVerbs, drainedOf } from "./node-actions/requests.ts";
@@ -22,12 +22,13 @@ export function DrainedText({
   return text === "" ? null : <p class={drained.length === 0 ? "undrained" : ""}>{text}</p>;
 }
 
-/** Buttons that give nodes no new jobs, or new ones again. */
+/** Buttons that drain and undrain nodes. Draining also takes over a drain that automation would end. */
 export function DrainButtons({ nodes, drains, canDrain }: Props & { canDrain: boolean }): JSX.Element {
   const drained = drainedOf(nodes, drains);
-  const working = canDrain ? nodes.filter((id) => !drained.some(({ node }) => node === id)) : [];
+  const managed = drained.filter(isManagedDrain).map(({ node }) => node);
+  const inService = canDrain ? nodes.filter((id) => !drained.some(({ node }) => node === id)) : [];
   const choices = [
-    ["drain", working],
+    ["drain", [...inService, ...managed]],
     ["undrain", drained.map(({ node }) => node)],
   ] as const;
   return (
@@ -37,7 +38,7 @@ export function DrainButtons({ nodes, drains, canDrain }: Props & { canDrain: bo
         .map(([order, of], index) => (
           // By its place: a button that changes its word keeps the focus.
           <button key={index} type="button" onClick={() => openActionDialog(order, of)}>
-            {actionVerbs[order]}
+            {order === "drain" && inService.length === 0 ? "Take over drain" : actionVerbs[order]}
             {nodes.length > 1 && ` ${of.length === nodes.length ? "all" : `${of.length} of`} ${nodes.length}`}
             …
           </button>

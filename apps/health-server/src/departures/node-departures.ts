@@ -133,9 +133,11 @@ export class NodeDepartures {
     const overview = this.#options.overview();
     const { repairs = [], drains } = overview.recovery();
     const drained = new Set<string | null>(drains.filter(holdsHiddenFaults).map(({ node }) => node));
-    const alerts = drained.size === 0 ? [] : (overview.alerts() ?? []);
+    const alerts = drains.length === 0 ? [] : (overview.alerts() ?? []);
     const held = alerts.filter(
-      (alert) => drained.has(alert.node) && alert.state !== "resolved" && needsInspection(alert),
+      (alert) =>
+        alert.state !== "resolved" &&
+        (alert.kind === "inspection_required" || (drained.has(alert.node) && needsInspection(alert))),
     );
     return new Set([...repairs.filter(isRebooting), ...held].map(({ node }) => node));
   }

@@ -1,7 +1,6 @@
 import { type EndpointsApp, type Refusals, routeAdder } from "@ringrift/endpoints";
 import { operatorName } from "@ringrift/endpoints/internal";
 import { operatorSchema, reasonSchema } from "@ringrift/orchestrator";
-import type { Overview } from "@ringrift/overview";
 import {
   type DrainAnswer,
   drainAnswerSchema,
@@ -11,23 +10,19 @@ import {
   type NodeHealth,
   RingRiftError,
   type SchedulerAccess,
-  schedulerNames,
 } from "@ringrift/protocol";
-import type { NodeRef, SchedulerInventory, SchedulerReader } from "@ringrift/scheduler/internal";
+import type { NodeRef, SchedulerReader } from "@ringrift/scheduler/internal";
 import { z } from "zod";
-import { assertAgent, emptyBody, nodeRefusals } from "../decisions/proposals.ts";
+import { emptyBody, nodeRefusals } from "../decisions/proposals.ts";
+import { drainManually, type ManualDrainParts } from "./manual-drains.ts";
+import { nodeToChange } from "./manual-repairs.ts";
 import type { SilenceOutcome } from "./planned-work.ts";
 
-export interface DrainRouteParts {
-  readonly overview: Pick<Overview, "orchestrator" | "recovery" | "fleet">;
-  readonly inventory: SchedulerInventory;
-  readonly wallSeconds: () => number;
-  readonly isRepairEnabled?: () => boolean;
+export interface DrainRouteParts extends ManualDrainParts {
+  readonly isRepairEnabled: () => boolean;
   /** Stops a running validation. @throws RingRiftError if the node must not be undrained yet */
-  readonly beforeUndrain?: (node: string) => Promise<void>;
-  readonly afterUndrain?: (node: string) => Promise<SilenceOutcome>;
-  /** Makes the leader list the drained nodes soon. */
-  readonly onChange: () => void;
+  readonly beforeUndrain: (node: string) => Promise<void>;
+  readonly afterUndrain: (node: string) => Promise<SilenceOutcome>;
 }
 
 const slurmNotFound: SchedulerAccess = {
@@ -99,20 +94,20 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
   });
   addRoute("POST /v1/nodes/:id/drain", {
     ...common,
-    does: "Drains a node in the scheduler: no new jobs are scheduled, and running jobs continue. An existing drain is left unchanged.",
+    does: "Drains a node in the scheduler: no new jobs are scheduled, and running jobs continue. It replaces an automatic drain and cancels a repair. Any other drain is left unchanged.",
     role: "operator",
-    audit: ({ id }, result) => `Drain node ${id}${result?.changed === false ? " (already drained)" : ""}`,
+    audit: ({ id }, result) =>
+      `Drain node ${id}${result?.changed === false ? " (already drained)" : ""}${result?.canceledRepair ? " and cancel its repair" : ""}`,
     body: drainBody,
     handle: async ({ id, body: { reason, by, confirmed, others } }, context) => {
       const found = await nodeToChange(parts, id);
-      if (found.drain !== null) return await responseOf(found, id, false);
-      if (!confirmed) {
+      if (found.drain === null && !confirmed) {
         const nodes = new Set(overview.fleet().map((node) => node.id));
         const drains = (await inventory.drains(found.in)).filter(({ node }) => nodes.has(node));
         assertWithinDrainLimit(new Set([...drains.map(({ node }) => node), id, ...others]).size, nodes.size);
       }
-      await inventory.drain(found, { reason, by: operatorName(context, by), alert: null });
-      return await responseOf(found, id, true);
+      const result = await drainManually(parts, found, { reason, by: operatorName(context, by) });
+      return { schema: drainAnswerSchemaName, node: id, ...result };
     },
   });
   addRoute("POST /v1/nodes/:id/undrain", {
@@ -126,11 +121,11 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
       const found = await nodeToChange(parts, id);
       const isOut = found.drain !== null || found.down !== undefined;
       if (isOut) {
-        await parts.beforeUndrain?.(id);
+        await parts.beforeUndrain(id);
         await inventory.undrain(found);
       }
       // A node that is still down can accept jobs at any moment, so its silence ends too.
-      const silences = await parts.afterUndrain?.(id);
+      const silences = await parts.afterUndrain(id);
       return { ...(await responseOf(found, id, isOut)), ...silences };
     },
   });
@@ -141,30 +136,8 @@ async function accessTo(
   { isRepairEnabled }: DrainRouteParts,
 ): Promise<SchedulerAccess | null> {
   const access = await scheduler.access();
-  if (access?.problem !== null || isRepairEnabled?.() !== true) return access;
+  if (access?.problem !== null || !isRepairEnabled()) return access;
   return { ...access, rebootWarnings: await scheduler.rebootWarnings?.() };
-}
-
-/** @throws RingRiftError if no scheduler on this server manages the node */
-export async function nodeToChange({ overview, inventory }: DrainRouteParts, id: string): Promise<NodeRef> {
-  assertAgent(overview.orchestrator, id);
-  if (inventory.schedulers.length === 0)
-    throw new RingRiftError(
-      "This server cannot drain nodes: neither Slurm nor Kubernetes is available on it.",
-      {
-        code: "NO_SCHEDULER",
-        nextStep:
-          "Use a server with scheduler access, or the scheduler's own command. With the Helm chart, set servers.drain=true.",
-      },
-    );
-  const found = await inventory.read(id);
-  if (found !== null) return found;
-  const names = inventory.schedulers.map(({ scheduler }) => schedulerNames[scheduler]).join(" and ");
-  throw new RingRiftError(`Node ${id} was not found in ${names}.`, {
-    code: "NODE_NOT_SCHEDULED",
-    nextStep:
-      "Set RINGRIFT_NODE_ID on the agent to the node's name in the scheduler. A short name that fits another node too is not used.",
-  });
 }
 
 /** @throws RingRiftError `MANY_DRAINED` if more than 10% of all nodes would be drained */
@@ -181,5 +154,6 @@ const drainRefusals: Refusals = {
   MANY_DRAINED: { status: 409, title: "Confirmation required" },
   NODE_BUSY: { status: 409, title: "Validation still stopping" },
   NODE_CHANGED: { status: 409, title: "Concurrent change" },
+  REPAIR_UNCONFIRMED: { status: 409, title: "Repair not canceled" },
   SCHEDULER_FAILED: { status: 409, title: "Rejected by the scheduler" },
 };

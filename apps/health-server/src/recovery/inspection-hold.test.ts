@@ -136,3 +136,36 @@ it.each([
     expect(alertOf(server, "hardware_error")?.resolution).toBe(isHeld ? "removed" : "recovered");
   },
 );
+
+it("keeps the hold and its alerts when an operator takes over the drain", async () => {
+  const server = await serverWithFault("gpu_lost: { recovery: act }");
+  addMemoryError(server);
+  await server.tick(10, 3);
+  server.node.boot();
+  await server.tick(10, 8);
+  await server.request("POST", "nodes/gpu-1/drain", { reason: "ticket 12" });
+  server.elect();
+  await server.tick(60, 15);
+  const states = (): unknown[] =>
+    ["hardware_error", "inspection_required"].map((kind) => alertOf(server, kind)?.state);
+  expect(states()).toEqual(["firing", "firing"]);
+  await server.request("POST", "nodes/gpu-1/undrain");
+  await server.tick(10, 6);
+  expect(states()).toEqual(["resolved", "resolved"]);
+});
+
+it.each([
+  [3, false],
+  [8, true],
+])("after a takeover at tick %d of a repair, the next reboot starts a hold: %s", async (ticks, isHeld) => {
+  const server = await serverWithFault();
+  addMemoryError(server);
+  await server.tick(10, ticks);
+  await server.request("POST", "nodes/gpu-1/drain", { reason: "ticket 12" });
+  await server.tick(10);
+  server.node.boot();
+  await server.tick(60, 5);
+  expect([server.node.reboots, alertOf(server, "inspection_required")?.state]).toEqual(
+    isHeld ? [1, "firing"] : [0, undefined],
+  );
+});

@@ -1,13 +1,21 @@
 import { createFault } from "@ringrift/protocol";
 import type { Repair } from "@ringrift/protocol/internal";
-import { expect, it } from "vitest";
-import { type RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
+import { expect, it, vi } from "vitest";
+import { RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
 
 type Change = (server: RecoveryServer) => unknown;
 
 const repair = (server: RecoveryServer): Promise<unknown> =>
   server.request("POST", "nodes/gpu-1/repair", { by: "on-call" });
 const latest = ({ overview }: RecoveryServer): Repair | undefined => overview.recovery().repairs?.at(-1);
+
+function drainThreeTimes({ overview }: RecoveryServer): void {
+  const drainedAt = [1, 2, 3].map((days) => overview.wallSeconds() - days * 86_400);
+  overview.setRecovery(
+    { ...overview.recovery(), past: [{ node: "gpu-1", drainedAt, backAt: null, byPerson: false }] },
+    [],
+  );
+}
 
 async function finish(server: RecoveryServer, outcome: "passed" | "failed" = "passed"): Promise<void> {
   await server.tick(10, 7);
@@ -114,6 +122,9 @@ it.each([null, "new fans"])(
 it.each<[string, Change, number?]>([
   ["nothing changes", () => undefined, 1],
   ["a new leader is elected", (server) => server.elect(), 1],
+  ["the replicated state is unconfirmed", (server) => server.confirmDecisions(false)],
+  ["a server moves to the host", (server) => Object.assign(server, { serverUrl: "ws://gpu-1/mesh" })],
+  ["its drain turns out to be the third in 28 days", drainThreeTimes],
   ["a job is running", ({ slurm }) => slurm.jobs.set("gpu-1", ["7"])],
   ["the node has rebooted by itself", ({ node }) => node.boot()],
   ["it is canceled", (server) => server.request("POST", "nodes/gpu-1/repair/cancel")],
@@ -159,21 +170,93 @@ it.each<[string, Change]>([
   ["SERVER_TOO_OLD", (server) => Object.assign(server, { isUpgraded: false })],
   ["A health-server runs", (server) => Object.assign(server, { serverUrl: "ws://gpu-1/mesh" })],
   ["retired", (server) => server.request("POST", "nodes/gpu-1/retire")],
+  ["scheduler state is", ({ slurm }) => [slurm.set("gpu-1", ""), slurm.amend("gpu-1", { state: "down" })]],
+  ["needs a leader", (server) => server.elect(null)],
   ["2 of 2 nodes would be out of service", ({ slurm }) => slurm.set("gpu-2", "new fans")],
-  [
-    "drained 3 times",
-    ({ overview }) => {
-      const drainedAt = [1, 2, 3].map((days) => overview.wallSeconds() - days * 86_400);
-      overview.setRecovery(
-        { ...overview.recovery(), past: [{ node: "gpu-1", drainedAt, backAt: null, byPerson: false }] },
-        [],
-      );
-    },
-  ],
+  ["drained 3 times", drainThreeTimes],
 ])("refuses before it drains: %s", async (reason, change) => {
   const server = await serverWithFault("");
   await change(server);
   await server.tick(10);
   expect(JSON.stringify(await repair(server))).toContain(reason);
+  expect(server.slurm.calls.filter(({ act }) => act === "drain")).toEqual([]);
+});
+
+it("refuses before it drains if the replicated state is full", async () => {
+  const server = await serverWithFault("");
+  await server.tick(2);
+  server.confirmDecisions(true, JSON.stringify({ filler: "x".repeat(32_700) }));
+  expect([await repair(server), server.slurm.isDrained("gpu-1")]).toMatchObject([{ status: 409 }, false]);
+});
+
+it("counts the other nodes of a batch toward the limit", async () => {
+  const server = await serverWithFault("");
+  await server.tick(2);
+  expect(await server.request("POST", "nodes/gpu-1/repair", { others: ["gpu-2"] })).toMatchObject({
+    code: "MANY_DRAINED",
+  });
+});
+
+it("starts no repair if an operator replaces its new drain at once", async () => {
+  const server = await serverWithFault("");
+  await server.tick(2);
+  vi.spyOn(server.slurm, "drain").mockImplementation(async () => server.slurm.set("gpu-1", "do not reboot"));
+  expect(await repair(server)).toMatchObject({ code: "NODE_CHANGED" });
+  expect(server.overview.operatorDecisions().repairs?.size ?? 0).toBe(0);
+});
+
+it("a request for a node in service never revives the previous one", async () => {
+  const server = await serverWithFault("");
+  await repair(server);
+  server.slurm.set("gpu-1", null);
+  server.hasQuorum = false;
+  await repair(server);
   expect(server.slurm.isDrained("gpu-1")).toBe(false);
+});
+
+it("continues after a new leader has briefly lacked the request", async () => {
+  const server = await serverWithFault("");
+  await repair(server);
+  await server.tick(2, 2);
+  const value = server.overview.agreedValue();
+  for (const confirmed of [true, false]) server.confirmDecisions(confirmed, "");
+  server.elect();
+  await server.tick(10, 3);
+  server.confirmDecisions(true, value);
+  await finish(server);
+  expect([server.node.reboots, latest(server)?.state]).toEqual([1, "completed"]);
+});
+
+it.each([
+  ["Kill task failed", "gpu_lost: { recovery: act }", false],
+  ["Kill task failed", "", true],
+])(
+  "with the reason %j under the rules %j, a repair keeps the drain: %s",
+  async (reason, rules, keepsDrain) => {
+    const server = await serverWithFault(rules);
+    await server.tick(10);
+    server.slurm.set("gpu-1", reason);
+    expect(await repair(server)).toMatchObject({ drain: { manualRepair: { keepsDrain } } });
+  },
+);
+
+it.each<[string, object]>([
+  ["marks the node down", { state: "down" }],
+  ["replaces an automatic drain with the same text", { alert: null }],
+])("a repair ends if an operator %s", async (_, fields) => {
+  const server = await serverWithFault("gpu_lost: { recovery: act }");
+  await server.tick(10);
+  await repair(server);
+  await server.tick(2, 2);
+  server.slurm.amend("gpu-1", fields);
+  await server.tick(10, 8);
+  expect([server.node.reboots, latest(server)?.state]).toEqual([0, "canceled"]);
+});
+
+it("asks the client to retry until a restarted server has the node's report", async () => {
+  const server = await RecoveryServer.create();
+  await server.step(1, () => undefined);
+  expect(await repair(server)).toMatchObject({ status: 503, code: "REPORT_PENDING" });
+  await server.tick(1);
+  expect(await repair(server)).toMatchObject({ changed: true });
 });

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import { applyProposal, type Proposal, proposalText } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
-import { type Drain, type NodeHealth, RingRiftError } from "@ringrift/protocol";
+import { type Drain, type NodeHealth, RingRiftError, schedulerNames } from "@ringrift/protocol";
 import {
   type ManualRepair,
   manualRepairMark,
@@ -12,11 +12,14 @@ import {
 } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "@ringrift/recovery";
 import { planManualRepair } from "@ringrift/recovery/internal";
-import { drainFingerprint, type NodeRef } from "@ringrift/scheduler/internal";
+import { drainFingerprint, type NodeRef, type SchedulerInventory } from "@ringrift/scheduler/internal";
 import { assertAgent, propose } from "../decisions/proposals.ts";
-import { type DrainRouteParts, nodeToChange } from "./drain-routes.ts";
 
-export interface ManualRepairParts extends DrainRouteParts {
+export interface ManualRepairParts {
+  readonly inventory: SchedulerInventory;
+  readonly wallSeconds: () => number;
+  /** Makes the leader list the drained nodes soon. */
+  readonly onChange: () => void;
   readonly mesh: Pick<ServerMesh, "assertUpgraded" | "propose">;
   readonly overview: Overview;
   readonly limits: RecoveryLimits;
@@ -32,6 +35,28 @@ interface RepairRequest {
 }
 
 type Result = Pick<RepairAnswer, "changed" | "drain">;
+
+/** @throws RingRiftError if no scheduler on this server manages the node */
+export async function nodeToChange({ overview, inventory }: ManualRepairParts, id: string): Promise<NodeRef> {
+  assertAgent(overview.orchestrator, id);
+  if (inventory.schedulers.length === 0)
+    throw new RingRiftError(
+      "This server cannot drain nodes: neither Slurm nor Kubernetes is available on it.",
+      {
+        code: "NO_SCHEDULER",
+        nextStep:
+          "Use a server with scheduler access, or the scheduler's own command. With the Helm chart, set servers.drain=true.",
+      },
+    );
+  const found = await inventory.read(id);
+  if (found !== null) return found;
+  const names = inventory.schedulers.map(({ scheduler }) => schedulerNames[scheduler]).join(" and ");
+  throw new RingRiftError(`Node ${id} was not found in ${names}.`, {
+    code: "NODE_NOT_SCHEDULED",
+    nextStep:
+      "Set RINGRIFT_NODE_ID on the agent to the node's name in the scheduler. A short name that fits another node too is not used.",
+  });
+}
 
 /** A server whose replicated state may be outdated also trusts the last leader, so that it cancels no repair. */
 export function manualRepairOf(overview: Overview, node: string): ManualRepair | undefined {
@@ -51,6 +76,12 @@ export async function startManualRepair(
   const found = await nodeToChange(parts, node);
   if (overview.decided() === null)
     throw new RingRiftError("A repair needs a leader. No changes were made.", { code: "NO_LEADER" });
+  const health = overview.orchestrator.getNodeHealth(node);
+  if (health?.link === "alive" && health.reportAgeSeconds === null)
+    throw new RingRiftError(`This server has no report from ${node} yet. No changes were made.`, {
+      code: "REPORT_PENDING",
+      nextStep: "Try again in a few seconds.",
+    });
   const drains = request.confirmed ? [] : await parts.inventory.drains(found.in);
   const plan = planManualRepair({
     ...parts,
@@ -99,14 +130,6 @@ async function drainForRepair(
   throw new RingRiftError(`Someone else changed the drain of ${found.id}, so no repair was started.`, {
     code: "NODE_CHANGED",
   });
-}
-
-/** @throws RingRiftError */
-export async function cancelManualRepair(parts: ManualRepairParts, node: string): Promise<Result> {
-  assertAgent(parts.overview.orchestrator, node);
-  const request = manualRepairOf(parts.overview, node);
-  if (request !== undefined) await propose(parts, { type: "end_repair", node, id: request.id });
-  return { changed: request !== undefined, drain: null };
 }
 
 /** On the leader: removes each request whose repair has ended, or whose node or drain is gone. @throws RingRiftError */

@@ -3,8 +3,9 @@ import { operatorName } from "@ringrift/endpoints/internal";
 import { operatorSchema, reasonSchema } from "@ringrift/orchestrator";
 import { repairAnswerSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { decisionRefusals, emptyBody, refusedOrUndecided } from "../decisions/proposals.ts";
-import { cancelManualRepair, type ManualRepairParts, startManualRepair } from "./manual-repairs.ts";
+import { decisionRefusals, refusedOrUndecided } from "../decisions/proposals.ts";
+import { cancelRepair, type ManualDrainParts } from "./manual-drains.ts";
+import { startManualRepair } from "./manual-repairs.ts";
 
 const repairBody = z
   .strictObject({
@@ -18,10 +19,13 @@ const repairBody = z
   })
   .meta({ id: "RepairBody" });
 
-export function addRepairRoutes(app: EndpointsApp, parts: ManualRepairParts): void {
+const cancelBody = z.strictObject({ by: operatorSchema.default("") }).meta({ id: "CancelRepairBody" });
+
+export function addRepairRoutes(app: EndpointsApp, parts: ManualDrainParts): void {
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
     NO_SCHEDULER: { status: 503, title: "No scheduler available" },
+    REPORT_PENDING: { status: 503, title: "Currently unavailable", retryAfterSeconds: 1 },
     MANY_DRAINED: { status: 409, title: "Confirmation required" },
     default: { status: 409, title: "Rejected" },
   });
@@ -44,10 +48,11 @@ export function addRepairRoutes(app: EndpointsApp, parts: ManualRepairParts): vo
   });
   addRoute("POST /v1/nodes/:id/repair/cancel", {
     ...common,
-    does: "Cancels a manual repair, and leaves the node's drain unchanged.",
+    does: "Cancels a manual or automatic repair. The node stays drained until an operator undrains it.",
     audit: ({ id }, result) =>
       `Cancel the repair of node ${id}${result?.changed === false ? " (none was open)" : ""}`,
-    body: emptyBody,
-    handle: async ({ id }) => ({ schema, node: id, ...(await cancelManualRepair(parts, id)) }) as const,
+    body: cancelBody,
+    handle: async ({ id, body }, context) =>
+      ({ schema, node: id, ...(await cancelRepair(parts, id, operatorName(context, body.by))) }) as const,
   });
 }

@@ -15,8 +15,10 @@ export class RecoveryServer extends ScriptedLeader {
   /** The members besides this server and `node`. */
   readonly others: MemberView[] = [member("gpu-2")];
   hasLease = true;
+  hasQuorum = true;
   isWaking = false;
   isUpgraded = true;
+  hasOtherServers = false;
   serverUrl = "ws://server-1.invalid/mesh";
 
   static async create(nodeId: string = "gpu-1", env: Record<string, string> = {}): Promise<RecoveryServer> {
@@ -38,6 +40,7 @@ export class RecoveryServer extends ScriptedLeader {
           return await agent(id).receive(request.order);
         },
         propose: async (proposal) => {
+          assert(server.hasQuorum, "NO_LEADER");
           const agreed = {
             value: applyProposal(server.overview.agreedValue(), proposal),
             stamp: "1.2",
@@ -48,7 +51,10 @@ export class RecoveryServer extends ScriptedLeader {
         },
         assertLeader: () => assert(server.hasLease, "NOT_LEADER"),
         assertUpgraded: () => assert(server.isUpgraded, "SERVER_TOO_OLD"),
-        servers: () => [{ voter: "server-1", url: server.serverUrl }],
+        servers: () => [
+          { voter: "server-1", url: server.serverUrl },
+          ...(server.hasOtherServers ? [{ voter: "server-2", url: "ws://server-2.invalid/mesh" }] : []),
+        ],
         isWaking: () => server.isWaking,
       },
     });
@@ -59,6 +65,11 @@ export class RecoveryServer extends ScriptedLeader {
   /** @param entry A line in the `faults` section of the rules file. */
   loadRules(entry: string): void {
     this.server.loadRules(`faults:\n  ${entry}\n`);
+  }
+
+  /** False as just after an election, when the replicated state may be outdated. */
+  confirmDecisions(confirmed: boolean, value: string = this.overview.agreedValue()): void {
+    this.emit({ type: "agreed", agreed: { value, stamp: "1.2", confirmed } });
   }
 
   /** Advances time in steps of this length. The nodes report at each one. Recovery tasks are due every 2 s. */
@@ -92,4 +103,25 @@ export async function serverWithFault(
   await server.tick(600);
   server.node.loseGpu();
   return server;
+}
+
+/** The repair actions that have started: drain, support bundle, reboot, validation and undrain. */
+export const actionCount = ({ node, slurm }: RecoveryServer): number =>
+  node.reboots +
+  node.count("save_evidence") +
+  node.count("validate") +
+  slurm.calls.filter(({ act }) => act.endsWith("drain")).length;
+
+/** Plays the node's part of a repair until this many of its 5 actions have started. */
+export async function repairUntil(
+  server: RecoveryServer,
+  count: number,
+  seconds: number = 10,
+): Promise<void> {
+  const { node } = server;
+  for (let step = 0; step < 25 && actionCount(server) < count; step += 1) {
+    if (node.reboots > 0 && node.health().faults.length > 0) node.boot();
+    if (node.count("validate") > 0) node.finishValidation("passed");
+    await server.tick(seconds);
+  }
 }

@@ -171,3 +171,11 @@ it("a single server drains nothing until it can read its record of earlier actio
   await server.tick(10, 7);
   expect(server.slurm.isDrained("gpu-1")).toBe(true);
 });
+
+it("one of several servers drains although it cannot read its own record", async () => {
+  const server = await serverWithFault();
+  server.hasOtherServers = true;
+  server.disk.readProblem = "Input/output error.";
+  await server.tick(10, 12);
+  expect(server.slurm.isDrained("gpu-1")).toBe(true);
+});

@@ -17,7 +17,8 @@ import { sendAgentRequest } from "../nodes/daemon-routes.ts";
 import type { Task, TaskRunner } from "../tasks/task-runner.ts";
 import { AvailableRemedies } from "./available-remedies.ts";
 import { addDrainRoutes } from "./drain-routes.ts";
-import { type ManualRepairParts, removeEndedRequests } from "./manual-repairs.ts";
+import type { ManualDrainParts } from "./manual-drains.ts";
+import { removeEndedRequests } from "./manual-repairs.ts";
 import { PlannedWork } from "./planned-work.ts";
 import { rebootPostponement } from "./reboot-postponement.ts";
 import { recoveryOf } from "./recovery-policies.ts";
@@ -49,7 +50,7 @@ export interface RecoveryParts {
 /** Drains, validations and repairs: manual ones through any server, and automatic ones on the leader. */
 export class ServerRecovery {
   readonly automation: ServerAutomation;
-  readonly #manual: ManualRepairParts;
+  readonly #manual: ManualDrainParts;
   readonly #plannedWork: PlannedWork;
   readonly #parts: RecoveryParts;
   readonly #tasks = new Map<string, Task>();
@@ -99,7 +100,13 @@ export class ServerRecovery {
     });
     this.#recovery = new LeaderRecovery({ ...optionsFor("drains"), pollSeconds: parts.pollSeconds });
     overview.setUnknownDrains((node) => this.#recovery.mayHaveDrained(node));
-    this.#manual = { ...options, mesh, overview, onChange: () => this.#recovery.lookSoon() };
+    this.#manual = {
+      ...options,
+      mesh,
+      overview,
+      isLeader: () => this.#repairs !== null,
+      onChange: () => this.#recovery.lookSoon(),
+    };
     let requests = "";
     mesh.onEvent((event) => {
       if (event.type === "agreed") {
@@ -165,12 +172,10 @@ export class ServerRecovery {
   }
 
   addRoutes(app: EndpointsApp): void {
-    const { overview, rules, context } = this.#parts;
+    const { rules, context } = this.#parts;
     addDrainRoutes(app, {
-      overview,
-      inventory: this.#links.inventory,
+      ...this.#manual,
       wallSeconds: context.clock.wallSeconds,
-      onChange: () => this.#recovery.lookSoon(),
       isRepairEnabled: () => [...rules().faults.values()].some(({ mayRepair }) => mayRepair),
       afterUndrain: (node) => this.#plannedWork.end(node),
       beforeUndrain: (node) => stopTestsForUndrain(this.#links, node),

@@ -91,7 +91,7 @@ function nodeDoubt(alert: Alert, node: AlertNode, facts: AlertFacts): string | n
   if (alert.isHidden)
     return `${hasRebooted(alert, node) ? "A reboot only cleared the evidence" : "The error may only have expired"}. Unless the cause was fixed, the advice still applies: ${alert.action}`;
   if (alert.kind === "inspection_required")
-    return "The automatic drain has ended, or the original fault is reported again.";
+    return "The drain has ended, or the original fault is reported again.";
   if (alert.kind === "repair_failed")
     return facts.isRepairCompleted?.(node.id)
       ? null

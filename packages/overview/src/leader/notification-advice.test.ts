@@ -117,3 +117,20 @@ it("describes the members of a shared incident", () => {
   const { effects } = adviseOn({ ...notification, ...parent }, [parent, ...members], nodes, gate);
   expect(effects[0]).toBe("2 of them are unhealthy.");
 });
+
+it.each([
+  ["k3f9x2m1aa", true],
+  [null, false],
+])("under a drain for the alert %s, announces its repair: %s", (alert, isAnnounced) => {
+  const drains = [
+    { node: "b", scheduler: "slurm", by: "", reason: "", since: 0, alert, jobs: 0, jobIds: [] },
+  ] as const;
+  const repairs = [{ node: "b", alert: "k3f9x2m1aa", kind: null, state: "running", steps: [] }] as const;
+  const timed = { ...notification, since: 0, ageSeconds: 0 };
+  const { effects } = adviseOn(timed, [alertOf("b")], [node({ id: "b" })], gate, {
+    drains,
+    repairs,
+    undrained: [],
+  });
+  expect(effects.join().includes("repair is in progress")).toBe(isAnnounced);
+});

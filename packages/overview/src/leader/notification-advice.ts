@@ -16,10 +16,12 @@ import {
   stateText,
 } from "@ringrift/protocol";
 import {
+  asRepairDrain,
   drainTool,
   evidenceAdvice,
   type GroupMember,
   isSharedFault,
+  type Repair,
   repairSuggestion,
   schedulingText,
 } from "@ringrift/protocol/internal";
@@ -80,14 +82,10 @@ export function adviseOn(
 }
 
 /** The command of a notification is always the drain, which is safe to run without investigating. */
-function remedyTexts(
-  fault: Notification,
-  nodes: readonly string[],
-  { remedies, repairs = [] }: Scheduling,
-): readonly string[] {
-  const isRepairing = repairs.some(({ node, state }) => state === "running" && nodes.includes(node));
+function remedyTexts(fault: Notification, nodes: readonly string[], recovery: Scheduling): readonly string[] {
+  const isRepairing = runningRepairs(recovery).some(({ node }) => nodes.includes(node));
   if (nodes.length === 0 || isRepairing || !asksForDrain(fault)) return [];
-  const repair = repairSuggestion(fault, nodes, remedies);
+  const repair = repairSuggestion(fault, nodes, recovery.remedies);
   return [repair === null ? evidenceAdvice : `${repair.text} \`${repair.command}\`.`];
 }
 
@@ -114,9 +112,18 @@ function drainTexts(nodes: readonly NodeHealth[], recovery: Scheduling, now: num
   );
 }
 
-function repairTexts(nodes: readonly NodeHealth[], { repairs = [] }: Scheduling): readonly string[] {
-  const running = repairs.filter(
-    ({ node, state, isPaused }) => state === "running" && !isPaused && nodes.some(({ id }) => id === node),
+/** A repair whose drain was taken over is closed only at a later step, which a new leader delays. */
+function runningRepairs({ repairs = [], drains }: Scheduling): readonly Repair[] {
+  return repairs.filter(
+    ({ node, state, alert }) =>
+      state === "running" &&
+      !drains.some((drain) => drain.node === node && asRepairDrain(drain).alert !== alert),
+  );
+}
+
+function repairTexts(nodes: readonly NodeHealth[], recovery: Scheduling): readonly string[] {
+  const running = runningRepairs(recovery).filter(
+    ({ node, isPaused }) => !isPaused && nodes.some(({ id }) => id === node),
   );
   if (running.length === 0) return [];
   const where = nodes.length === 1 ? "" : ` on ${running.length} of them`;

@@ -10,6 +10,7 @@ import {
 } from "@ringrift/orchestrator";
 import {
   type Alert,
+  type Drain,
   type EventOccurrence,
   type LeaderView,
   type NodeHealth,
@@ -84,9 +85,23 @@ export class ClusterMemory {
   isDrainedAutomatically(node: string): boolean {
     const { isKnown, drains, past } = this.recovery;
     if (isKnown || drains.length > 0)
-      return drains.some((drain) => drain.node === node && holdsHiddenFaults(drain));
+      return drains.some(
+        (drain) => drain.node === node && (holdsHiddenFaults(drain) || this.#awaitsInspection(drain)),
+      );
     // A leader without scheduler access lists no drains.
     return past.some((each) => each.node === node && (each.drainedAt.at(-1) ?? 0) > (each.backAt ?? 0));
+  }
+
+  /** A hold continues when an operator takes over its drain, and so does the responsibility for a repair's reboot. */
+  #awaitsInspection({ node, state }: Drain): boolean {
+    const boot = this.repairOf(node)?.rebootFrom;
+    const isReason = (alert: Alert): boolean =>
+      alert.kind === "inspection_required" ||
+      (boot !== undefined && alert.boot === boot && needsInspection(alert));
+    return (
+      state === undefined &&
+      this.#alerts.some((alert) => alert.node === node && alert.goneSeconds === null && isReason(alert))
+    );
   }
 
   /** Whether an automatic repair ended this boot. The agent's approval survives a lost view update. */

@@ -4,6 +4,7 @@ import { drainSchema } from "../messages/recovery.ts";
 import { repairSchema } from "../messages/repair.ts";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
+import { drainWarningsSchema } from "./drains.ts";
 
 export const automationAnswerSchema = answer("AutomationAnswer", "ringrift.automation/1", {
   ...automationSchema.shape,
@@ -16,6 +17,7 @@ export const repairAnswerSchema = answer("RepairAnswer", "ringrift.repair/1", {
   changed: z.boolean().describe("False if the node was already in the requested state."),
   drain: drainSchema
     .nullable()
-    .describe("Its `manualRepair` describes the repair. Null after a cancellation."),
+    .describe("Its `manualRepair` describes the repair. Null if a cancellation left the drain unchanged."),
+  warnings: drainWarningsSchema,
 });
 export interface RepairAnswer extends Shape<typeof repairAnswerSchema> {}

@@ -30,11 +30,18 @@ export const drainListSchema = answer("DrainList", drainListSchemaName, {
 /** The answer of `GET /v1/drains`. */
 export interface DrainList extends Shape<typeof drainListSchema> {}
 
+export const drainWarningsSchema = z
+  .array(z.string())
+  .optional()
+  .describe("What can still happen to the drained node, such as a reboot that was already requested.");
+
 export const drainAnswerSchemaName = "ringrift.drain/1";
 export const drainAnswerSchema = answer("DrainAnswer", drainAnswerSchemaName, {
   node: z.string(),
   changed: z.boolean().describe("False if the node was already in the requested state."),
   drain: drainSchema.nullable().describe("Null if the node is in service."),
+  canceledRepair: z.boolean().optional().describe("True if the drain canceled a repair."),
+  warnings: drainWarningsSchema,
   unsilenced: z.boolean().optional().describe("True if the undrain ended the node's drain silence."),
   silence: silenceSchema
     .optional()

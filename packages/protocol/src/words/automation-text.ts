@@ -1,6 +1,7 @@
 // core: pure
 import type { RepairAnswer } from "../api/automation.ts";
 import type { Automation, AutomationPause, RecoveryPolicy } from "../messages/automation.ts";
+import { shellWord } from "../untrusted/shell-word.ts";
 import { runOnText } from "./drain-text.ts";
 
 export const pauseAlternative =
@@ -36,15 +37,20 @@ function policyText({ kinds, recovery, scope, matched }: RecoveryPolicy): string
   return `Automatic ${recovery === "act" ? "drain" : recovery} on ${scope}${count}: ${kinds.join(", ")}`;
 }
 
-export function repairAnswerText({ changed, drain }: RepairAnswer): string {
-  if (drain?.manualRepair === undefined)
+export function repairAnswerText({ node, changed, drain, warnings = [] }: RepairAnswer): string {
+  if (drain === null)
     return changed
-      ? "Manual repair canceled; the drain is unchanged. A reboot or validation that has already started continues."
-      : "No manual repair to cancel; no changes made.";
+      ? "Repair canceled; the drain is unchanged. A reboot or validation that has already started continues."
+      : "No repair was canceled; no changes made.";
+  if (drain.manualRepair === undefined)
+    return [
+      `Repair canceled. The node stays drained until you run: ringrift undrain ${shellWord(node)}`,
+      ...warnings,
+    ].join("\n");
   const start = changed ? "Repair started." : "A repair is already in progress; no changes made.";
   const jobs = drain.jobs ? ` ${runOnText(drain)} The reboot waits until the node is empty.` : "";
   const end = drain.manualRepair.keepsDrain
-    ? "The node's earlier drain stays in place afterward."
+    ? `The earlier drain${drain.by && ` by ${drain.by}`}${drain.reason && ` (${drain.reason})`} stays in place afterward.`
     : "The node returns to service if it passes validation.";
   return `${start}${jobs} ${end}`;
 }

@@ -2,8 +2,11 @@
 
 import type { DrainAnswer } from "../api/drains.ts";
 import type { Drain, Scheduler } from "../messages/recovery.ts";
-import { manualRepairMark } from "../messages/repair-drain.ts";
+import { isManagedDrain, manualRepairMark } from "../messages/repair-drain.ts";
 import { shellWord } from "../untrusted/shell-word.ts";
+
+const notTakenOver =
+  "This server is too old to take over the drain, so automation can still reboot or undrain the node. Repeat the command on an upgraded server, or pause automation.";
 
 export const schedulerNames: Readonly<Record<Scheduler, string>> = {
   slurm: "Slurm",
@@ -46,7 +49,14 @@ function downText(
  * @param timeText As in {@link drainText}.
  */
 export function drainAnswerText(
-  { changed, drain, unsilenced, silence }: Pick<DrainAnswer, "changed" | "drain" | "unsilenced" | "silence">,
+  {
+    changed,
+    drain,
+    unsilenced,
+    silence,
+    canceledRepair,
+    warnings = [],
+  }: Omit<DrainAnswer, "schema" | "node">,
   order: "drain" | "undrain",
   timeText: (seconds: number) => string,
 ): string {
@@ -60,7 +70,9 @@ export function drainAnswerText(
   const text = drainText(drain, timeText);
   if (order === "undrain")
     return `Still out of service. ${text}${unsilenced ? " Its silence has ended." : ""}`;
-  return changed ? text : `Already drained; no changes made. ${text}`;
+  const result = changed ? text : `Already drained; no changes made. ${text}`;
+  const outdated = isManagedDrain(drain) ? [notTakenOver] : [];
+  return [canceledRepair ? `Repair canceled. ${result}` : result, ...outdated, ...warnings].join("\n");
 }
 
 /**

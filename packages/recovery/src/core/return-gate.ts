@@ -9,6 +9,19 @@ export function isLaterBoot({ repairBoot }: Drain, bootId: string | null | undef
   return repairBoot !== unknownBoot && tag !== unknownBoot && tag !== repairBoot;
 }
 
+/** GPU servers can take 30 minutes to boot. */
+export const rebootTimeoutSeconds = 45 * 60;
+
+/** Whether a requested reboot has not happened yet. Canceling its repair does not cancel it. */
+export function isRebootPending(
+  { rebootAt, rebootFrom }: Repair,
+  bootId: string | null | undefined,
+  now: number,
+): boolean {
+  if (rebootAt === undefined || now - rebootAt >= rebootTimeoutSeconds) return false;
+  return [rebootFrom, unknownBoot].includes(bootTag(bootId));
+}
+
 export function isOpen({ state }: Repair): boolean {
   return state === "running" || state === "failed";
 }

@@ -8,6 +8,7 @@ import {
   type RecoveryMemory,
 } from "@ringrift/protocol";
 import { isInspectionHold, isWell, type RecoveryNode } from "./node-signs.ts";
+import { keepOwn } from "./own-drain.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 
 const mostDrainsKept = 20;
@@ -66,7 +67,11 @@ export function drainsWhileSettling(
     ({ node, alert, manualRepair }) => alert !== null || manualRepair || !nodes.has(node),
   );
   const keptNodes = new Set(kept.map(({ node }) => node));
-  return [...kept, ...listed.filter(({ node, alert }) => alert === null && !keptNodes.has(node))];
+  const known = new Map(before.map((drain) => [drain.node, drain]));
+  const others = listed
+    .filter(({ node }) => !keptNodes.has(node))
+    .map((drain) => keepOwn(drain, known.get(drain.node)));
+  return [...kept, ...others.filter(({ alert }) => alert === null)];
 }
 
 /** Renewed, so that the oldest are the first. */

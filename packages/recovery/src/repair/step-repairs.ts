@@ -246,12 +246,14 @@ function close(
     return { ...repair, state: "completed", isPaused: undefined, steps };
   }
   if (repair.state === "failed") return { ...repair, state: "canceled" };
-  const takeover = repair.manual
-    ? "An operator canceled the repair or changed the drain."
-    : "Someone else took over the drain.";
+  const takeover = "An operator canceled the repair or took over the drain.";
   const change =
     drain === undefined ? "The node was undrained." : (sharedRepairEnd(repair.alert, drain) ?? takeover);
   const cause = node === undefined ? "The node was retired or has left the cluster." : change;
-  const pending = isRebooting(repair) ? " The reboot had already been requested." : "";
+  const testing =
+    drain && validation?.result === null ? " The validation had already started, and continues." : "";
+  const pending = isRebooting(repair)
+    ? " The reboot had already been requested, and is not canceled."
+    : testing;
   return { ...withVerdict(repair, { state: "skipped", detail: cause + pending }, now), state: "canceled" };
 }

@@ -12,10 +12,14 @@ import {
   validationText,
 } from "@ringrift/protocol/internal";
 import { isInspectionHold, isWell, type RecoveryNode } from "../core/node-signs.ts";
-import { isLaterBoot, isTesting, isValidated, validationOf } from "../core/return-gate.ts";
+import {
+  isLaterBoot,
+  isTesting,
+  isValidated,
+  rebootTimeoutSeconds,
+  validationOf,
+} from "../core/return-gate.ts";
 
-/** GPU servers can take 30 minutes to boot. */
-const rebootTimeoutSeconds = 45 * 60;
 const stepTimeoutSeconds = 20 * 60;
 /** An agent records why a job ended about 15 s after its exit. */
 const jobRecordSeconds = 30;

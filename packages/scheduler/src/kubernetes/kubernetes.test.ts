@@ -160,3 +160,10 @@ it("a fresh read sees an uncordon during its job count", async () => {
   const kubernetes = createKubernetes({}, { workerLabels: ["slurmd"], countWorkerJobs });
   expect(await kubernetes.look("gpu-1")).toMatchObject({ drain: null });
 });
+
+it("replaces the mark of an automatic cordon with an operator's reason", async () => {
+  const { api, kubernetes, read } = kubernetesWith(nodeObject("ringrift"));
+  await kubernetes.drain(await read(), { alert: null, by: "anna", reason: "new fans" });
+  const annotations = { "ringrift.io/drained": expect.stringMatching(/Z new fans \(by anna\)$/) };
+  expect(api.patches).toMatchObject([{ metadata: { annotations }, spec: { unschedulable: true } }]);
+});

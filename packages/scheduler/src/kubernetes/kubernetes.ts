@@ -186,9 +186,9 @@ export function createKubernetes(
     allocations,
     topology,
     look,
-    drain: ({ name }, order) => {
+    drain: ({ name, drain }, order) => {
       const now = new Date().toISOString().replace(/\.\d+/, "");
-      return change(name, null, (node) => cordon(node, order, now));
+      return change(name, drain, (node) => cordon(node, order, now));
     },
     undrain: ({ name, drain }) => change(name, drain, uncordon),
     nodeApi: createNodeApi(env, { list: () => nodes.all(1), names: nodeNames }),

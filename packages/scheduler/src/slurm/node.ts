@@ -18,6 +18,7 @@ export interface SlurmNode {
   readonly reason: string;
   readonly user: string;
   readonly since: number | null;
+  readonly resumesAfter?: ScheduledNode["resumesAfter"];
 }
 
 export type SlurmNodes = ReadonlyMap<string, SlurmNode>;
@@ -29,15 +30,6 @@ const suffixFlags: Readonly<Record<string, string>> = {
   "@": "REBOOT_REQUESTED",
   "^": "REBOOT_ISSUED",
 };
-
-/** Recognized by their text and not by their user, because `SlurmUser` and operators can both be root. */
-const ownReasons =
-  /^(?:none$|gres\/|Low (?:CPUs|RealMemory|TmpDisk|socket)|Bad core count|CoreSpec differ|Could not unpack gres|Reported active features|Failed to (?:parse dynamic_conf|set topology)|Not responding|Node unexpectedly rebooted|[Rr]eboot (?:ASAP|requested|issued|complete|timed out)|ResumeTimeout|Kill task failed|Prolog(?: error|\/)|Epilog error|Duplicate jobid|[Bb]atch job complete failure|Job env setup error)/;
-
-/** Whether Slurm itself writes this reason, mostly for a node that has fewer resources than slurm.conf defines. */
-export function isSlurmReason(reason: string): boolean {
-  return ownReasons.test(reason);
-}
 
 /**
  * Parses a line of `scontrol --details --oneliner show nodes`, which unlike sinfo shows all state flags.
@@ -54,7 +46,12 @@ export function parseNode(line: string, marker: string): SlurmNode | null {
     new RegExp(`^ Reason=(.*) \\[([^[]*)@${marker}(\\d+)\\]`, "s").exec(text) ??
     /^ Reason=(.*)/.exec(text) ??
     [];
+  // `scontrol reboot ASAP` also sets a next state.
+  const resumesAfter = /^(?!$|DOWN)/.test(field("NextState"))
+    ? "reboot"
+    : field("ResumeAfterTime").startsWith(marker) && "timer";
   return {
+    ...(resumesAfter && { resumesAfter }),
     name: field("NodeName"),
     states: states.map((state) => suffixFlags[state] ?? state),
     configured: parseGres(field("Gres")),
@@ -109,10 +106,11 @@ export function isLeaving(node: SlurmNode): boolean {
 
 /** The job count is left unknown. */
 export function scheduledNode(node: SlurmNode): ScheduledNode {
-  const { name, reason, user, since } = node;
+  const { name, reason, user, since, resumesAfter } = node;
   const state = downState(node);
   const drain: Drain = { node: name, scheduler: "slurm", ...readReason(reason, user), since, ...unknownJobs };
-  if (hasState(node, "DRAIN")) return { name, drain, isDown: state !== null };
+  if (hasState(node, "DRAIN"))
+    return { name, drain, isDown: state !== null, ...(resumesAfter && { resumesAfter }) };
   if (state === null) return { name, drain: null, isDown: false };
   // Before version 23.11.6, a reboot timeout replaces a repair's drain.
   const { repairBoot, ...rest } = drain;

@@ -187,3 +187,26 @@ it("an idle node with allocated GPUs is not empty, even if no job is listed", as
   controller.start(7, { state: "SUSPENDED", isHidden: true });
   expect(await counts(controller)).toEqual([null, null]);
 });
+
+it("does not resume a node whose drain an operator has just taken over", async () => {
+  const controller = withState("IDLE+DRAIN");
+  const found = (await controller.slurm.look("n1")) ?? expect.fail();
+  controller.nodes.n1.reason = "hold for vendor";
+  await expect(controller.slurm.undrain(found)).rejects.toMatchObject({ code: "NODE_CHANGED" });
+  expect(controller.changes).toEqual([]);
+});
+
+it.each([
+  ["IDLE+DRAIN ResumeAfterTime=None", undefined],
+  ["IDLE+DRAIN ResumeAfterTime=<time>1800000600", "timer"],
+  ["MIXED+DRAIN+REBOOT_REQUESTED NextState=RESUME", "reboot"],
+  ["MIXED+DRAIN+REBOOT_REQUESTED NextState=DOWN", undefined],
+])("%s resumes after: %s, and a drain removes a timer", async (state, resumesAfter) => {
+  const { slurm, changes } = withState(state, "kernel update");
+  const found = (await slurm.look("n1")) ?? expect.fail();
+  await slurm.drain(found, { alert: null, by: "", reason: "hold" });
+  expect([found.resumesAfter, changes[0]?.endsWith("resumeafter=-1")]).toEqual([
+    resumesAfter,
+    resumesAfter === "timer",
+  ]);
+});

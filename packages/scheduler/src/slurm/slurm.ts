@@ -3,7 +3,7 @@ import type { Drain } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
 import { type Presence, type ScheduledNode, type SchedulerAdapter, uncached } from "../adapter.ts";
 import type { SchedulerAllocations } from "../allocations/allocation-source.ts";
-import { markedReason } from "../drain-mark.ts";
+import { isSameDrain, markedReason, nodeChanged } from "../drain-mark.ts";
 import { unlessSlow } from "../query-pacing.ts";
 import { notConfigured, slurmAccess } from "./access.ts";
 import { failedWith, runSlurm, type SlurmCall } from "./commands.ts";
@@ -79,7 +79,7 @@ export function createSlurm(
     await runSlurm(call, "scontrol", ...args).finally(() => nodeList.expire());
   }
 
-  async function undrain({ name }: ScheduledNode): Promise<void> {
+  async function undrain({ name, drain }: ScheduledNode): Promise<void> {
     const node = (await nodeList.read()).get(name);
     if (node === undefined) return;
     if (hasState(node, "INVALID_REG", "INVAL"))
@@ -92,6 +92,7 @@ export function createSlurm(
       );
     // A node that is only unresponsive returns by itself.
     if (!hasState(node, ...outOfService)) return;
+    if (drain !== null && !isSameDrain(scheduledNode(node).drain, drain)) throw nodeChanged(name, "slurm");
     // "resume" would cancel the reboot.
     await change("update", `nodename=${name}`, `state=${hasPendingReboot(node) ? "undrain" : "resume"}`);
     for (let attempt = 0; attempt < registration.attempts; attempt += 1) {
@@ -151,8 +152,10 @@ export function createSlurm(
     topology: () => readTopology(call),
     jobControl: createJobControl(call),
     look,
-    drain: ({ name }, order) =>
-      change("update", `nodename=${name}`, "state=drain", `reason=${markedReason(order)}`),
+    drain: ({ name, resumesAfter }, order) => {
+      const timer = resumesAfter === "timer" ? ["resumeafter=-1"] : [];
+      return change("update", `nodename=${name}`, "state=drain", `reason=${markedReason(order)}`, ...timer);
+    },
     undrain,
     rebootWarnings: async () => rebootWarnings(await runSlurm(call, "scontrol", "show", "config")),
     // A reason would replace our mark, and ASAP or a next state would return the node before its validation.

@@ -27,7 +27,8 @@ interface Props {
 
 const maxListed = 40;
 const explanations = {
-  drain: "No new jobs will be scheduled. Running jobs continue.",
+  drain:
+    "No new jobs will be scheduled until you undrain. Running jobs continue. This takes over an automatic drain, and cancels a repair.",
   silence: "Mutes all notifications for these nodes. Alerts remain visible, and jobs can still be scheduled.",
   repair:
     "Drains each node, waits for its jobs to finish, saves a support bundle, reboots it once and validates it. A pass returns it to service, unless it was already drained manually.",

@@ -42,7 +42,7 @@ export function drainedOf(nodes: readonly string[], reported: readonly Drain[]):
     const mine = own.get(node);
     if (mine === undefined) return drain ?? [];
     // From now on others may have changed it.
-    if ((mine === null) === (drain === null)) own.delete(node);
+    if ((mine && isManagedDrain(mine)) === (drain && isManagedDrain(drain))) own.delete(node);
     return mine ?? [];
   });
 }
@@ -101,7 +101,9 @@ function resultOf(
   if (action === "repair")
     return { done: [name + (answer.changed ? "Repair started." : "A repair is already in progress.")] };
   const texts = [name + drainAnswerText(answer, action, timeText)];
-  return (answer.drain === null) === (action === "undrain") ? { done: texts } : { problems: texts };
+  const isDone =
+    action === "undrain" ? answer.drain === null : answer.drain !== null && !isManagedDrain(answer.drain);
+  return isDone ? { done: texts } : { problems: texts };
 }
 
 async function silence(request: NodeRequest, drains: readonly Drain[]): Promise<Partial<Results>> {
@@ -113,7 +115,7 @@ async function silence(request: NodeRequest, drains: readonly Drain[]): Promise<
     const { timestamp, warnings = [] } = await post<SilenceList>("v1/silences", body);
     const end = `${timeText(timestamp + durationSeconds)}${endsWithDrain ? ", or until undrained" : ""}`;
     done.push(`Silenced ${counted(nodes.length, "node")} until ${end}.`);
-    // Until the silence existed, the leader was free to end its own drains.
+    // An older server keeps an automatic drain, which the leader was free to end until the silence existed.
     for (const { node } of drains.filter(isManagedDrain)) await postAction(request, node, []);
     return { done, problems: warnings };
   } catch (error) {

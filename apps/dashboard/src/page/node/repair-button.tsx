@@ -20,11 +20,11 @@ export function RepairButton({ node, repair }: { node: string; repair: Repair | 
       title: `Cancel the repair of ${node}`,
       verb: "Cancel repair",
       explanation:
-        "The node's drain is unchanged. A reboot or validation that has already started continues.",
+        "The node stays drained until you undrain it. A reboot or validation that has already started continues.",
       fields: [],
       send: () => change("POST", `${path}/cancel`, {}),
     });
-  const isRunning = repair?.state === "running" && repair.manual !== undefined;
+  const isRunning = repair?.state === "running";
   return (
     <button type="button" onClick={isRunning ? cancel : start}>
       {isRunning ? "Cancel repair" : "Repair"}…

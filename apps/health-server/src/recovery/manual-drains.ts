@@ -1,0 +1,154 @@
+import { type DrainAnswer, RingRiftError, schedulerNames } from "@ringrift/protocol";
+import { problemText, shellWord } from "@ringrift/protocol/internal";
+import { hasLastingDrain, isRebootPending, keepOwn } from "@ringrift/recovery/internal";
+import { manualReason, type NodeRef, nodeChanged } from "@ringrift/scheduler/internal";
+import { assertAgent, propose } from "../decisions/proposals.ts";
+import { type ManualRepairParts, manualRepairOf, nodeToChange } from "./manual-repairs.ts";
+
+export interface ManualDrainParts extends ManualRepairParts {
+  readonly isLeader: () => boolean;
+  /** Whether this fault kind has a policy that drains the node. */
+  readonly mayDrain: (kind: string, node: string) => boolean;
+}
+
+type Result = Pick<DrainAnswer, "changed" | "drain" | "canceledRepair" | "warnings">;
+
+interface DrainRequest {
+  readonly by: string;
+  readonly reason: string;
+}
+
+const maxWrites = 3;
+/** Slurm has no conditional updates, so a change that the leader has already sent can overwrite ours. */
+const leaderChangeMs = 2000;
+
+/**
+ * Gives the node a drain that only an operator ends, and cancels its repair. Another operator's or tool's drain is kept.
+ *
+ * @throws RingRiftError
+ */
+export async function drainManually(
+  parts: ManualDrainParts,
+  found: NodeRef,
+  request: DrainRequest,
+): Promise<Result> {
+  const { overview } = parts;
+  const { id } = found;
+  const { alert, manualRepair, repairBoot } = withMark(parts, found) ?? {};
+  const repair = overview.recovery().repairs?.find(({ node }) => node === id);
+  const hasEnded = repair?.alert === (manualRepair?.id ?? alert) && repair?.state !== "running";
+  const isRepairing = (manualRepair ?? repairBoot) !== undefined && !hasEnded;
+  const now = await writeDrain(parts, found, request);
+  const isReplaced = now !== found;
+  // A replaced drain has already canceled the repair, and the leader removes its request too.
+  if (manualRepair !== undefined && (isReplaced || isRepairing))
+    await propose(parts, { type: "end_repair", node: id, id: manualRepair.id }).catch((error: unknown) => {
+      if (now.drain?.manualRepair === undefined) return;
+      throw new RingRiftError(
+        `Node ${id} is drained, but its repair was not canceled. ${problemText(error)}`,
+        {
+          code: "REPAIR_UNCONFIRMED",
+          nextStep: `Run: ringrift repair --cancel ${shellWord(id)}`,
+        },
+      );
+    });
+  const drain = now.drain ?? now.down ?? null;
+  const warnings = drainWarnings(parts, now);
+  return {
+    changed: isReplaced || isRepairing,
+    drain: drain && { ...drain, node: id, ...(isRepairing && { manualRepair: undefined }) },
+    ...(isRepairing && { canceledRepair: true }),
+    ...(warnings.length > 0 && { warnings }),
+  };
+}
+
+/** The node stays drained. An automatic drain becomes a manual one, because its policy could start the repair again. */
+export async function cancelRepair(parts: ManualDrainParts, node: string, by: string): Promise<Result> {
+  const { overview, inventory } = parts;
+  assertAgent(overview.orchestrator, node);
+  const request = manualRepairOf(overview, node);
+  const isAutomatic = overview.recovery().drains.some((each) => each.node === node && each.alert !== null);
+  // A manual repair under a manual drain can be canceled without the scheduler.
+  const found = isAutomatic ? await nodeToChange(parts, node) : await inventory.read(node).catch(() => null);
+  const drain = found && withMark(parts, found);
+  const hold = async (ref: NodeRef, reason: string): Promise<Result> => {
+    const { canceledRepair: _, ...result } = await drainManually(parts, ref, { by, reason });
+    return result;
+  };
+  if (found && drain?.alert && (drain.manualRepair ?? drain.repairBoot) !== undefined)
+    return await hold(found, `Repair canceled: ${drain.reason}`);
+  if (request === undefined) return { changed: false, drain: null };
+  await propose(parts, { type: "end_repair", node, id: request.id });
+  if (found?.drain && !request.keepsDrain) {
+    // The repair's undrain may already have been on its way.
+    const now = await readAfterLeader(parts, found);
+    if (now.drain === null && now.down === undefined) return await hold(now, "Repair canceled");
+  }
+  return { changed: true, drain: null };
+}
+
+function withMark({ overview }: ManualDrainParts, { id, drain, down }: NodeRef): Result["drain"] {
+  const before = overview.recovery().drains.find(({ node }) => node === id);
+  return drain ? keepOwn(drain, before) : (down ?? null);
+}
+
+/** @returns the same reference if the node already had a lasting drain */
+async function writeDrain(
+  parts: ManualDrainParts,
+  first: NodeRef,
+  { by, reason }: DrainRequest,
+): Promise<NodeRef> {
+  const { overview, inventory } = parts;
+  const { id } = first;
+  const isLasting = (found: NodeRef): boolean =>
+    hasLastingDrain(found, overview.decided() && overview.recovery().drains.find(({ node }) => node === id));
+  let found = first;
+  for (let writes = 0; !isLasting(found); writes += 1) {
+    if (writes === maxWrites) {
+      if (found.drain === null) break;
+      throw nodeChanged(found.name, found.in.scheduler);
+    }
+    const conflict = await inventory
+      .drain(found, { reason: manualReason(reason), by, alert: null })
+      .catch((error: unknown) => {
+        if (error instanceof RingRiftError && error.code === "NODE_CHANGED") return error;
+        throw error;
+      });
+    found = await readAfterLeader(parts, found);
+    // Only automation is overruled. Another operator's drain stands.
+    if (conflict !== undefined && isLasting(found)) throw conflict;
+  }
+  if (found !== first) parts.onChange();
+  return found;
+}
+
+/** Reads a node again, after any change that the leader may have begun. On the leader, the inventory waits for it. */
+async function readAfterLeader(parts: ManualDrainParts, { id, drain, isDown }: NodeRef): Promise<NodeRef> {
+  const { overview, isLeader, mayDrain } = parts;
+  const faults = overview.orchestrator.getNodeHealth(id)?.faults ?? [];
+  const mayChange = drain !== null || isDown || faults.some(({ kind }) => mayDrain(kind, id));
+  if (mayChange && !isLeader()) await new Promise((resolve) => setTimeout(resolve, leaderChangeMs));
+  return await nodeToChange(parts, id);
+}
+
+function drainWarnings(
+  { overview }: ManualDrainParts,
+  { id, name, resumesAfter, in: from }: NodeRef,
+): string[] {
+  const { bootId, maintenance } = overview.orchestrator.getNodeHealth(id) ?? {};
+  const repair = overview.recovery().repairs?.find(({ node }) => node === id);
+  // The agent's approval precedes the leader's record of the request.
+  const isApproved =
+    repair?.rebootAt === undefined &&
+    repair?.state === "running" &&
+    maintenance?.reboot?.alert === repair.alert;
+  const mayReboot =
+    isApproved || (repair !== undefined && isRebootPending(repair, bootId, overview.wallSeconds()));
+  return [
+    mayReboot && "The repair had already requested a reboot, which is not canceled.",
+    maintenance?.validation?.result === null &&
+      `A validation is still running. To stop it: ringrift validate --abort ${shellWord(id)}`,
+    resumesAfter === "reboot" &&
+      `${schedulerNames[from.scheduler]} will remove this drain after the node's pending reboot. Drain it again afterward, or first run: scontrol cancel_reboot ${shellWord(name)}`,
+  ].filter((text) => typeof text === "string");
+}

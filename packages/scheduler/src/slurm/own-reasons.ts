@@ -1,0 +1,40 @@
+// core: pure
+
+/** Each is followed at most by details in parentheses. */
+const fixedReasons = [
+  "none",
+  "Low (?:CPUs|RealMemory|TmpDisk|socket\\*core\\*thread count)",
+  "Bad core count",
+  "CoreSpec differ",
+  "Could not unpack gres data",
+  "Not responding",
+  "Node unexpectedly rebooted",
+  "[Rr]eboot (?:ASAP|requested|issued|complete|timed out)",
+  "ResumeTimeout reached",
+  "Kill task failed",
+  "(?:Prolog|Epilog|Job env setup) error",
+  "Prolog/Epilog failure",
+  "Duplicate jobid",
+  "[Bb]atch job complete failure",
+  "SlurmdSpoolDir is full",
+];
+const fixedReason = new RegExp(`^(?:${fixedReasons.join("|")})(?: \\([^()]*[=<][^()]*\\))?$`);
+const similarReason = new RegExp(`^(?:gres/|(?:${fixedReasons.join("|")})\\b)`);
+/** These continue with text that varies. */
+const openReason =
+  /^(?:gres\/\S+ (?:count (?:too low|reported|changed)|type (?:\(|changed)|file count|GRES )|Reported active features \(|Failed to (?:parse dynamic_conf|set topology))/;
+
+/**
+ * Whether Slurm itself writes this reason. It is recognized by its text and not by its user, because `SlurmUser` and
+ * operators can both be root. An operator's reason can begin with the same words, so the whole text must match.
+ */
+export function isSlurmReason(reason: string): boolean {
+  const parts = reason.split(/ : |, /);
+  const openFrom = parts.findIndex((part) => openReason.test(part));
+  return (openFrom < 0 ? parts : parts.slice(0, openFrom)).every((part) => fixedReason.test(part));
+}
+
+/** Leaders of version 0.3.0 compare only the first words. */
+export function resemblesSlurmReason(reason: string): boolean {
+  return similarReason.test(reason) || isSlurmReason(reason);
+}
