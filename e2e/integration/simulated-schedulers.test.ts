@@ -44,7 +44,7 @@ describe("the Slurm commands of the demo", () => {
   });
 });
 
-it("a batch job of the demo is requeued, held and released through the Slurm adapter", async () => {
+it("a batch job of the demo is requeued through the Slurm adapter", async () => {
   const directory = mkdtempSync(join(tmpdir(), "ringrift-slurm-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const slurm = writeSlurm(directory, new Map([["gpu-01", [{ id: 6, name: "other", gpus: 4 }]]]));
@@ -56,11 +56,11 @@ it("a batch job of the demo is requeued, held and released through the Slurm ada
   if (!control || !job) throw new Error("the job is not listed");
   expect(job).toMatchObject({ state: "running", comment: "ringrift:requeue=3", nodes: ["gpu-01"] });
   expect(await control.conflict(job, null, 0)).toBeNull();
-  await control.requeueHeld(job);
-  expect(await control.read("7")).toMatchObject({ state: "completing", hasRequeueHold: true, restarts: 1 });
+  await control.requeue(job);
+  expect(await control.read("7")).toMatchObject({ state: "completing", restarts: 1 });
   batch.stop("PENDING");
-  expect(await control.read("7")).toMatchObject({ state: "held" });
-  await control.release(job);
+  await control.postpone(job);
+  await control.resume(job);
   expect(await control.read("7")).toMatchObject({ state: "pending" });
   expect(await control.read("6")).toMatchObject({ state: "running", restarts: 0, comment: "" });
   expect(await control.read("8")).toBeNull();

@@ -61,11 +61,11 @@ function fail(id: string): Promise<QueuedJob> {
 }
 
 async function restart(job: QueuedJob, exclude: string | null = null): Promise<QueuedJob> {
-  await control.requeueHeld(job);
-  const held = await until(job.id, "held");
-  await control.prepare(held, exclude);
-  await control.prepare(held, exclude);
-  await control.release(held);
+  await control.requeue(job);
+  await control.postpone(job, { exclude });
+  const queued = await until(job.id, "pending");
+  await control.postpone(queued, { exclude });
+  await control.resume(queued);
   return await until(job.id, "running");
 }
 
@@ -118,6 +118,10 @@ describe.each(["22.05", "24.11"] as const)("Slurm %s, as a non-root SlurmUser", 
     expect(next.excludedNodes.toSorted()).toEqual(["n1", "n2", ...absentNodes].toSorted());
     expect(Number(next.startedAt) - next.submittedAt).toBeLessThan(60);
     await expect.poll(() => attempts(job.id)).toBe(2);
+    await control.requeue(next);
+    await control.postpone(next, { exclude: "n3", readmit: ["n1"] });
+    const { excludedNodes } = await until(job.id, "pending");
+    expect(excludedNodes.toSorted()).toEqual(["n2", "n3", ...absentNodes].toSorted());
   });
 
   it("restarts a running job on its node without releasing its dependents", async () => {
@@ -134,48 +138,84 @@ describe.each(["22.05", "24.11"] as const)("Slurm %s, as a non-root SlurmUser", 
     expect(await slurm.ask("squeue", "--noheader", "--states=PENDING", "--format=%r")).toBe(
       "Dependency\n".repeat(4),
     );
-    await expect(control.prepare(job, "n2")).rejects.toMatchObject(rejected);
+    await expect(control.postpone(job, { exclude: "n2" })).rejects.toMatchObject(rejected);
     const copy = await submit(forever, "--job-name=chain");
     expect(await control.conflict(job, null, since)).toEqual({ kind: "successor", job: copy });
   });
 
-  it("counts a restart at once, and keeps a cancellation during COMPLETING or the hold", async () => {
-    const [job, canceled] = await Promise.all([start([], true), start([], true)]);
+  it("counts a restart at once, and undoes no cancellation", async () => {
+    const [job, early, late] = await Promise.all([start([], true), start([], true), start([], true)]);
     await nextSecond();
-    for (const each of [job, canceled]) await control.requeueHeld(each);
-    expect(await control.read(job.id)).toMatchObject({
-      state: "completing",
-      hasRequeueHold: true,
-      restarts: 1,
-      submittedAt: job.submittedAt,
-    });
-    await expect(control.requeueHeld(job)).rejects.toMatchObject(rejected);
-    await slurm.ask("scancel", canceled.id);
-    for (const { id } of [job, canceled]) writeFileSync(join(directory, `fail-${id}`), "");
-    expect(await until(canceled.id, "ended")).toMatchObject({ hasRequeueHold: false });
-    const held = await until(job.id, "held");
-    expect(held).toMatchObject({ restarts: 1, startedAt: null, endedAt: null, nodes: [] });
-    expect(held.submittedAt).toBeGreaterThan(job.submittedAt);
-    await expect(control.prepare(held, "unknown")).rejects.toMatchObject(rejected);
-    await slurm.ask("scancel", job.id);
-    await expect(control.prepare(held, null)).rejects.toMatchObject(rejected);
-    await expect(control.release(held)).rejects.toMatchObject(rejected);
-    // The caller has to check the state.
-    await control.requeueHeld(await until(job.id, "ended"));
-    await until(job.id, "held");
+    await slurm.ask("scancel", early.id);
+    for (const each of [job, job, early, late]) await control.requeue(each);
+    expect(await control.read(job.id)).toMatchObject({ state: "completing", restarts: 1 });
+    await control.postpone(job);
+    await slurm.ask("scancel", late.id);
+    for (const { id } of [job, early, late]) writeFileSync(join(directory, `fail-${id}`), "");
+    await until(early.id, "ended");
+    await control.requeue(early);
+    expect(await control.read(early.id)).toMatchObject({ state: "ended", restarts: 0 });
+    await expect(control.resume(await until(late.id, "ended"))).rejects.toMatchObject(rejected);
+    const queued = await until(job.id, "pending");
+    expect(queued).toMatchObject({ restarts: 1, startedAt: null, endedAt: null, nodes: [] });
+    expect(queued.eligibleAt).toBeGreaterThan(queued.submittedAt + 300);
+    await expect(control.postpone(queued, { exclude: "unknown" })).rejects.toMatchObject(rejected);
   });
 
-  it("distinguishes other holds where Slurm does", async () => {
+  it.each(["hold", "uhold"])("sees and keeps a %s at every stage", async (command) => {
+    const jobs = await Promise.all([start(), start(), start([], true), start()]);
+    const [running, failing, completing, queued] = jobs;
+    for (const { id } of [running, failing]) await slurm.ask("scontrol", command, id);
+    const failed = await fail(failing.id);
+    expect([await control.read(running.id), failed]).toMatchObject([
+      { hasOtherHold: true },
+      { hasOtherHold: true },
+    ]);
+    expect((await fail(queued.id)).hasOtherHold).toBeUndefined();
+    for (const job of [running, failed, completing, await until(queued.id, "failed")])
+      await control.requeue(job);
+    for (const { id } of [completing, queued]) await slurm.ask("scontrol", command, id);
+    writeFileSync(join(directory, `fail-${completing.id}`), "");
+    for (const { id } of jobs) {
+      const job = await until(id, "pending");
+      await control.postpone(job, { exclude: "n3" });
+      await control.resume(job);
+    }
+    await sleep(3000);
+    for (const { id } of jobs)
+      expect(await control.read(id)).toMatchObject({ state: "pending", hasOtherHold: true });
+  });
+
+  it("sees an administrator's hold on top of `requeuehold` where Slurm shows it", async () => {
+    const { id } = await start();
+    await slurm.ask("scontrol", "requeuehold", id);
+    const held = await until(id, "held");
+    await slurm.ask("scontrol", "hold", id);
+    expect((await control.read(id))?.state).toBe(version === "22.05" ? "held" : "pending");
+    await control.release(held);
+    expect(await control.read(id)).not.toHaveProperty("hasOtherHold");
+  });
+
+  it.each([
+    "--dependency=afterany:$SLURM_JOB_ID $0",
+    "--dependency=afterok:$SLURM_JOB_ID --wrap=true",
+    "--dependency=afternotok:$SLURM_JOB_ID --array=1-2 --wrap=true",
+    "--dependency=after:$SLURM_JOB_ID --job-name=$SLURM_JOB_NAME --wrap='sleep 900'",
+    "--dependency=singleton --job-name=$SLURM_JOB_NAME --wrap=true",
+  ])("finds the successor that a script queues with %s", async (options) => {
+    const { id } = await until(await submit(`sbatch ${options}; ${forever}`), "running");
+    const conflict = async (): Promise<unknown> =>
+      control.conflict(await until(id, "running"), null, await nextSecond());
+    await expect.poll(conflict).toMatchObject({ kind: "chain" });
+  });
+
+  it("ignores a dependent from the job's submit session, but not from another on its host", async () => {
     const job = await start();
-    const stateAfter = async (command: string): Promise<string | undefined> => {
-      await slurm.ask("scontrol", command, job.id);
-      return (await control.read(job.id))?.state;
-    };
-    await control.requeueHeld(job);
-    await until(job.id, "held");
-    expect(await stateAfter("uhold")).toBe("held");
-    expect(await stateAfter("hold")).toBe(version === "22.05" ? "held" : "pending");
-    for (const command of ["release", "uhold", "hold"]) expect(await stateAfter(command)).toBe("pending");
+    const options = [`--dependency=afterany:${job.id}`, "--output=/dev/null", "--wrap=true"];
+    await slurm.ask("sbatch", ...options);
+    expect(await control.conflict(job, null, await nextSecond())).toBeNull();
+    await slurm.ask("setsid", "--wait", "sbatch", ...options);
+    expect(await control.conflict(job, null, await nextSecond())).toMatchObject({ kind: "chain" });
   });
 
   it("changes only one array task, including the last", async () => {
@@ -209,8 +249,8 @@ describe.each(["22.05", "24.11"] as const)("Slurm %s, as a non-root SlurmUser", 
       { target: null },
     ]);
     for (const job of [fixed, interactive, ...parts, { ...fixed, target: "99999" }])
-      await expect(control.requeueHeld(job)).rejects.toMatchObject(rejected);
-    await expect(controlAs("nobody").requeueHeld(await start())).rejects.toMatchObject(rejected);
+      await expect(control.requeue(job)).rejects.toMatchObject(rejected);
+    await expect(controlAs("nobody").requeue(await start())).rejects.toMatchObject(rejected);
     expect(await control.read("99999")).toBeNull();
   });
 

@@ -50,7 +50,7 @@ it("a node that is rebooted twice, once with a GPU missing, is drained once and 
   const reboot = async (gpus: number, state: RegExp): Promise<void> => {
     await all.slurm.ask("scontrol", "reboot", "agent-2");
     await all.untilState("agent-2", /^reboot\^/);
-    await until(/Already drained/, "drain", "agent-2", "--reason=again");
+    await until(/Drained by RingRift Health/, "node", "agent-2");
     await all.slurm.boot("agent-2", gpus);
     await all.untilState("agent-2", state);
   };

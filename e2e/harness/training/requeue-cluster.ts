@@ -39,7 +39,7 @@ export interface RequeueCluster {
   records(job: string): Promise<readonly RequeueRecord[]>;
   /** The servers' scontrol commands. */
   commands(): readonly string[];
-  /** Kills the next server that gets to this moment, such as `after-release`. It starts again. */
+  /** Kills the next server that gets to this moment, such as `after-update`. It starts again. */
   killAt(moment: string): { hasHappened(): boolean };
   cli(...args: string[]): Promise<string>;
   describe(): Promise<string>;

@@ -14,7 +14,7 @@ const decisions = async (job: string): Promise<string> =>
 const requeued = (): string[] =>
   cluster
     .commands()
-    .flatMap((line) => /requeuehold (\S+)/.exec(line)?.[1] ?? [])
+    .flatMap((line) => /^requeue .*?(\S+)$/.exec(line)?.[1] ?? [])
     .sort();
 const notified = (type: string): string[] =>
   cluster.owners.calls
@@ -143,9 +143,7 @@ export function testRequeue(version: SlurmVersion): void {
 
   it("restarts a job exactly once if the leader is killed after each step", async () => {
     cluster = await startRequeueCluster(version, 3);
-    const kills = ["before-requeuehold", "after-requeuehold", "after-update", "after-release"].map(
-      cluster.killAt,
-    );
+    const kills = ["before-requeue", "after-requeue", "before-update", "after-update"].map(cluster.killAt);
     const job = await cluster.submit("hang", ...consent);
     await expect.poll(() => decisions(job), patiently).toBe("released");
     await expect.poll(() => notified("requeued"), patiently).toEqual([job]);
@@ -163,7 +161,7 @@ export function testRequeue(version: SlurmVersion): void {
     first.programs = released.programs;
     first.start({ RINGRIFT_RULES_FILE: undefined });
     await cluster.get("events");
-    expect(await cluster.cli("audit")).toContain(`Release job ${job}`);
+    expect(await cluster.cli("audit")).toContain(`Requeue job ${job}`);
     expect((await first.status()).faults.map(({ kind }) => kind)).not.toContain("decisions_unreadable");
     const policy = async (): Promise<string> =>
       (await fetch(`${cluster.servers[1]?.url}/v1/automation`)).text();

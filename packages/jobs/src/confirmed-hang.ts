@@ -1,9 +1,9 @@
 // core: pure
 import type { RunningJob } from "./running-jobs.ts";
 import { isProgressing } from "./runs/motion-by-steps.ts";
-import { isLost } from "./runs/placed-rank.ts";
+import { isLost, type PlacedRank } from "./runs/placed-rank.ts";
 
-type Doubt = "stale" | "rank_stopped" | "invalid_loss" | "progressing" | "rank_failed";
+type Doubt = "stale" | "rank_stopped" | "invalid_loss" | "progressing" | "rank_failed" | "finished";
 
 /** Ranks that report over HTTP have no PID, and any client can claim their job. */
 export function isObservedHang({ judged, run }: RunningJob): boolean {
@@ -17,5 +17,20 @@ export function hangDoubt({ run: { ranks } }: RunningJob, now: number): Doubt | 
   if (ranks.some(({ progress }) => typeof progress?.loss === "string")) return "invalid_loss";
   // One allocation can hold several runs. The ranks of one run stall a few seconds apart.
   if (ranks.some((rank) => rank.process !== "ended" && isProgressing(rank, now + 30))) return "progressing";
-  return ranks.some(isLost) ? "rank_failed" : null;
+  if (ranks.some(isLost)) return "rank_failed";
+  return hasFinished(ranks) ? "finished" : null;
+}
+
+/** Whether ranks have left their loop, and none waits for them in it. The others may save or evaluate the final model. */
+function hasFinished(ranks: readonly PlacedRank[]): boolean {
+  const all = ranks.flatMap(({ progress }) => progress ?? []);
+  const lastStep = Math.max(...all.flatMap(({ phase, step }) => (phase === "done" ? step : [])));
+  return (
+    Number.isFinite(lastStep) &&
+    !ranks.some(({ opensLoader }) => opensLoader) &&
+    all.every(
+      ({ phase, step }) =>
+        phase === "done" || ((phase === "checkpoint" || phase === "evaluation") && step >= lastStep),
+    )
+  );
 }

@@ -6,7 +6,7 @@ export interface QueuedJob {
   readonly target: string | null;
   readonly uid: number;
   /**
-   * `held`: still in the hold of a requeue, with its processes gone. `pending`: queued, or under any other hold.
+   * `held`: in the hold of `scontrol requeuehold`, with its processes gone. `pending`: queued, or under any other hold.
    * `ended`: any final state except FAILED. `other`: suspended, configuring and the like.
    *
    * A second hold on top of the requeue's is invisible, except for an administrator's in versions after 22.05.
@@ -14,7 +14,7 @@ export interface QueuedJob {
   readonly state: "running" | "completing" | "failed" | "held" | "pending" | "ended" | "other";
   /** True in the state `held`, and while the job is completing on its way there, even if it was canceled meanwhile. */
   readonly hasRequeueHold: boolean;
-  /** Its owner or an administrator holds it. */
+  /** It has any other hold. That of a running or failed job takes effect when it is requeued. */
   readonly hasOtherHold?: boolean;
   /** Includes a requeue whose processes are still exiting. */
   readonly restarts: number;
@@ -22,6 +22,8 @@ export interface QueuedJob {
   readonly submittedAt: number;
   /** Of the current attempt. Null from a requeue until the next start. */
   readonly startedAt: number | null;
+  /** The earliest start of a queued job. */
+  readonly eligibleAt?: number;
   /** Null unless it has failed or ended. */
   readonly endedAt: number | null;
   readonly isBatch: boolean;
@@ -39,12 +41,19 @@ export interface QueuedJob {
  * Why a requeue is unsafe.
  *
  * - `dependent`: another job depends on the failed one.
+ * - `chain`: the job has queued its own successor or dependent, and would do so again.
  * - `successor`: another job may have started, or been submitted, to continue its work.
  * - `no_spare_node`: the job could never start without the excluded node.
  */
 export type RequeueConflict =
-  | { readonly kind: "dependent" | "successor"; readonly job: string }
+  | { readonly kind: "dependent" | "chain" | "successor"; readonly job: string }
   | { readonly kind: "no_spare_node" };
+
+/** A change to a job's `--exclude` list. Other entries are kept. */
+export interface ExclusionChange {
+  readonly exclude: string | null;
+  readonly readmit?: readonly string[] | undefined;
+}
 
 /**
  * Requeues single jobs. Nothing is cached.
@@ -57,15 +66,21 @@ export interface JobControl {
   read(id: string): Promise<QueuedJob | null>;
   /** Downloads the whole queue. @param since When the job was interrupted. */
   conflict(job: QueuedJob, exclude: string | null, since: number): Promise<RequeueConflict | null>;
-  /** Kills the job and holds it in the queue, unless it is already queued. It sends no prior query. */
-  requeueHeld(job: QueuedJob): Promise<void>;
   /**
-   * Adds the node to the job's exclusions, and removes the start delay. It waits until the hold is 2 s old. Repeating it
-   * is harmless.
+   * Kills and requeues the job, which Slurm then delays by 2 minutes. It sends no prior query. It does nothing if a job
+   * that was read as running has since ended or been requeued.
    *
-   * @param job As read in the state `held`.
+   * It places no hold: Slurm can refuse to release one, and hides a user's hold on top of it.
+   */
+  requeue(job: QueuedJob): Promise<void>;
+  /** Keeps a requeued job from starting for 10 minutes. Repeating it is harmless. */
+  postpone(job: QueuedJob, change?: ExclusionChange): Promise<void>;
+  /**
+   * Removes the start delay, but no hold. It waits until the job's processes have been gone for 2 s.
+   *
    * @param after A job that must end before this one starts.
    */
-  prepare(job: QueuedJob, exclude: string | null, after?: string): Promise<void>;
+  resume(job: QueuedJob, after?: string): Promise<void>;
+  /** Only for the holds that version 0.3.0 placed. */
   release(job: QueuedJob): Promise<void>;
 }

@@ -4,7 +4,7 @@ import type { RunningJob } from "@ringrift/jobs";
 import { causingFault, describeHang, hangDoubt, isLost } from "@ringrift/jobs/internal";
 import type { StoredJob } from "@ringrift/overview/internal";
 import { faultRole } from "@ringrift/overview/internal";
-import type { AlertRow, OpenFault } from "@ringrift/protocol";
+import type { AlertRow, NodeHealth, OpenFault } from "@ringrift/protocol";
 import { hangText, isGroupAlert, jobOwnerOf, memberKindOf } from "@ringrift/protocol/internal";
 import type { Candidate, ObservedAttempt } from "@ringrift/recovery/internal";
 
@@ -41,6 +41,18 @@ function hasSharedFault(nodes: readonly string[], { faultsOf, inIncident }: Clus
   );
 }
 
+function canInterrupt(fault: OpenFault): boolean {
+  return ["hardware", "network", "storage"].includes(faultRole(fault) ?? "");
+}
+
+/** Whether the node reports, and has no fault for which a restart would exclude it. */
+export function isFitForJobs({ state, faults }: NodeHealth): boolean {
+  return (
+    (state === "healthy" || state === "degraded") &&
+    !faults.some((fault) => fault.severity !== "info" && canInterrupt(fault))
+  );
+}
+
 export function runningAttempt(
   { owner, nodes, run, judged, requeue }: RunningJob,
   aheadSeconds: number,
@@ -63,10 +75,7 @@ export function startCandidate(job: RunningJob, aheadSeconds: number): Candidate
 export function hangCandidate(job: RunningJob, cluster: ClusterFacts): Candidate {
   const { now, aheadSeconds } = cluster;
   const since = job.judged.since ?? now;
-  const nodeFaults = (node: string): readonly OpenFault[] =>
-    cluster
-      .faultsOf(node)
-      .filter((fault) => ["hardware", "network", "storage"].includes(faultRole(fault) ?? ""));
+  const nodeFaults = (node: string): readonly OpenFault[] => cluster.faultsOf(node).filter(canInterrupt);
   const found = causingFault(job, since, nodeFaults, now);
   const hit = job.run.ranks.filter(
     ({ node, gpu }) => node === found?.node && found.fault.subject === `gpu:${gpu}`,

@@ -1,5 +1,10 @@
-import type { NodeRank, NodeRun, OpenFault } from "@ringrift/protocol";
-import type { JobOutcome, JobRequeueAnswer } from "@ringrift/protocol/internal";
+import { createFault, type NodeRank, type NodeRun, type OpenFault } from "@ringrift/protocol";
+import {
+  type JobOutcome,
+  type JobRequeueAnswer,
+  type RequeueRecord,
+  SchedulerError,
+} from "@ringrift/protocol/internal";
 import type { JobControl, QueuedJob, RequeueConflict } from "@ringrift/scheduler/internal";
 import { now } from "../../sim/index.ts";
 import { RecoveryServer } from "../recovery/server-recovery.test.kit.ts";
@@ -14,6 +19,9 @@ export class RequeueScene {
   queued: QueuedJob;
   conflict: RequeueConflict | null = null;
   faults: OpenFault[] = [];
+  /** The faults of the other nodes that report. */
+  peers: Record<string, OpenFault[]> = {};
+  isReporting = true;
   rank: Partial<NodeRank> = {};
   /** Null after the ranks have exited. */
   run: Partial<NodeRun> | null = {};
@@ -22,14 +30,17 @@ export class RequeueScene {
   readonly slurm: JobControl = {
     read: async () => this.queued,
     conflict: async () => this.conflict,
-    requeueHeld: async () => {
+    requeue: async () => {
       this.run = null;
-      this.#apply("hold", { state: "held", hasRequeueHold: true, restarts: this.queued.restarts + 1 });
+      this.#apply("requeue", { state: "pending", startedAt: null, restarts: this.queued.restarts + 1 });
     },
-    prepare: async (_, node, after) =>
-      this.#apply(`exclude ${node}${after ? ` after ${after}` : ""}`, {
-        excludedNodes: node === null ? [] : [node],
-      }),
+    postpone: async (_, { exclude, readmit = [] } = { exclude: null }) => {
+      const kept = this.queued.excludedNodes.filter((node) => node !== exclude && !readmit.includes(node));
+      this.#apply(exclude === null ? "postpone" : `exclude ${exclude}`, {
+        excludedNodes: exclude === null ? kept : [...kept, exclude],
+      });
+    },
+    resume: async (_, after) => this.#apply(after ? `resume after ${after}` : "resume", {}),
     release: async () => this.#apply("release", { state: "pending", hasRequeueHold: false }),
   };
 
@@ -64,9 +75,15 @@ export class RequeueScene {
 
   async pass(seconds: number, step: number = 20): Promise<void> {
     for (let passed = 0; passed < seconds; passed += step)
-      await this.server.step(step, () =>
-        this.server.report("gpu-1", { faults: this.faults, runs: this.#runs() }),
-      );
+      await this.server.step(step, () => {
+        const labels = { rack: "r1" };
+        const hasOnlyWarnings =
+          this.faults.length > 0 && this.faults.every(({ severity }) => severity !== "critical");
+        const state = hasOnlyWarnings && ({ state: "degraded" } as const);
+        if (this.isReporting)
+          this.server.report("gpu-1", { faults: this.faults, ...state, labels, runs: this.#runs() });
+        for (const [id, faults] of Object.entries(this.peers)) this.server.report(id, { faults, labels });
+      });
   }
 
   /** Starts the next attempt, which hangs after 10 s. */
@@ -154,7 +171,7 @@ export class RequeueScene {
 
   #runs(): NodeRun[] {
     const run = {
-      ...{ ...owner, command: "train.py", seenAt: now(), startedAt: this.queued.startedAt, world: 1 },
+      ...{ ...owner, command: "train.py", seenAt: now(), startedAt: this.queued.startedAt ?? 0, world: 1 },
       requeue: { target: "7", appends: true, uid: 1000 },
       ranks: [{ ...this.stuckRank(), ...this.rank }],
     };
@@ -165,4 +182,51 @@ export class RequeueScene {
     this.commands.push(command);
     this.change(fields);
   }
+}
+
+export type Change = (scene: RequeueScene) => unknown;
+export const job =
+  (fields: Partial<RequeueScene["queued"]>): Change =>
+  (scene) =>
+    scene.change(fields);
+export const set =
+  (fields: Partial<RequeueScene>): Change =>
+  (scene) =>
+    Object.assign(scene, fields);
+export const pause: Change = ({ server }) => server.request("POST", "automation/pause", {});
+export const mode =
+  (name: string): Change =>
+  ({ server }) =>
+    server.server.loadRules(`requeue: ${name}\n`);
+export const secondRank =
+  (fields: (scene: RequeueScene) => object): Change =>
+  (scene) => {
+    scene.run = {
+      world: 2,
+      get ranks() {
+        return [scene.stuckRank(), { ...scene.stuckRank(), pid: 101, rank: 1, ...fields(scene) }];
+      },
+    };
+  };
+export const mountDown: OpenFault = {
+  ...createFault("network_mount_down", "server:nfs", "NFS is down"),
+  ageSeconds: 10,
+};
+export const rejected: Error = new SchedulerError("Access denied.", { code: "JOB_CHANGE_REJECTED" });
+export const unrecognized: Error = new SchedulerError("Unspecified error.", { code: "SCHEDULER_FAILED" });
+export const plainRestart: readonly string[] = ["requeue", "postpone", "resume"];
+export const restartElsewhere: readonly string[] = ["requeue", "exclude gpu-1", "resume"];
+
+export async function failedScene(...outcome: Parameters<RequeueScene["fail"]>): Promise<RequeueScene> {
+  const scene = await RequeueScene.create();
+  scene.fail(...outcome);
+  return scene;
+}
+
+/** A record of the job's first attempt. */
+export function earlierRecord(state: RequeueRecord["state"], at: number): RequeueRecord {
+  return {
+    ...{ job: owner, attempt: 0, startedAt: at, since: at, at, cause: "", exclude: null, checkpointAt: null },
+    ...{ state, reason: "", text: "", advice: [] },
+  };
 }

@@ -1,38 +1,20 @@
-import { createFault } from "@ringrift/protocol";
-import { SchedulerError } from "@ringrift/protocol/internal";
+import { createFault, type NodeRank } from "@ringrift/protocol";
 import { describe, expect, it, vi } from "vitest";
 import { now } from "../../sim/index.ts";
-import { RequeueScene } from "./server-requeues.test.kit.ts";
-
-type Change = (scene: RequeueScene) => unknown;
-const job =
-  (fields: Partial<RequeueScene["queued"]>): Change =>
-  (scene) =>
-    scene.change(fields);
-const set =
-  (fields: Partial<RequeueScene>): Change =>
-  (scene) =>
-    Object.assign(scene, fields);
-const pause: Change = ({ server }) => server.request("POST", "automation/pause", {});
-const mode =
-  (name: string): Change =>
-  ({ server }) =>
-    server.server.loadRules(`requeue: ${name}\n`);
-const secondRank =
-  (fields: (scene: RequeueScene) => object): Change =>
-  (scene) => {
-    scene.run = {
-      world: 2,
-      get ranks() {
-        return [scene.stuckRank(), { ...scene.stuckRank(), pid: 101, rank: 1, ...fields(scene) }];
-      },
-    };
-  };
-const mountDown = { ...createFault("network_mount_down", "server:nfs", "NFS is down"), ageSeconds: 10 };
-const rejected = new SchedulerError("Access denied.", { code: "JOB_CHANGE_REJECTED" });
-const unrecognized = new SchedulerError("Unspecified error.", { code: "SCHEDULER_FAILED" });
-const plainRestart = ["hold", "exclude null", "release"];
-const restartElsewhere = ["hold", "exclude gpu-1", "release"];
+import {
+  type Change,
+  failedScene,
+  job,
+  mode,
+  mountDown,
+  pause,
+  plainRestart,
+  RequeueScene,
+  rejected,
+  restartElsewhere,
+  secondRank,
+  set,
+} from "./server-requeues.test.kit.ts";
 
 describe("a hung job", () => {
   it("is announced, and restarted once after the grace period", async () => {
@@ -44,8 +26,8 @@ describe("a hung job", () => {
     await scene.pass(700, 100);
     expect(scene.server.overview.operatorDecisions().requeues).toEqual([]);
     expect(
-      JSON.stringify(await scene.server.request("GET", "audit")).match(/(Requeue|Release) job 7/g),
-    ).toHaveLength(2);
+      JSON.stringify(await scene.server.request("GET", "audit")).match(/(Requeue|Release|Update) job 7/g),
+    ).toEqual(["Requeue job 7"]);
   });
 
   it.each<[string, Change, string]>([
@@ -74,6 +56,8 @@ describe("a hung job", () => {
     ["its consent is malformed", job({ comment: "ringrift:requeue=no" }), "refused invalid_consent"],
     ["it is interactive", job({ isBatch: false }), "refused interactive"],
     ["it is heterogeneous", job({ target: null }), "refused heterogeneous"],
+    ["it is held", job({ hasOtherHold: true }), "refused on_hold"],
+    ["it has queued its successor", set({ conflict: { kind: "chain", job: "8" } }), "refused chain"],
     ["it is suspended", job({ state: "other" }), ""],
     ["its ranks belong to another user", job({ uid: 1001 }), ""],
     ["its ranks run outside its allocation", job({ nodes: ["gpu-2"] }), "refused unverified"],
@@ -104,7 +88,7 @@ describe("a hung job", () => {
     ],
     [
       "Slurm rejects the request",
-      ({ slurm }) => Object.assign(slurm, { requeueHeld: () => Promise.reject(rejected) }),
+      ({ slurm }) => Object.assign(slurm, { requeue: () => Promise.reject(rejected) }),
       "refused rejected",
     ],
   ])("is left alone if %s", async (_, change, decisions) => {
@@ -112,25 +96,6 @@ describe("a hung job", () => {
     await change(scene);
     await scene.pass(480, 40);
     expect([await scene.decisions(), scene.commands]).toEqual([decisions, []]);
-  });
-
-  it.each<[string, Change]>([
-    ["is canceled", job({ state: "ended" })],
-    ["loses its consent", job({ comment: "" })],
-    ["is requeued by its owner", job({ restarts: 1 })],
-    ["meets a pause", pause],
-    ["meets a changed policy", mode("advise")],
-    ["meets a lost lease", ({ server }) => Object.assign(server, { hasLease: false })],
-  ])("is left alone if it %s after the intent was replicated", async (_, change) => {
-    const scene = await RequeueScene.create();
-    let hasChanged = false;
-    scene.slurm.read = async () => {
-      hasChanged ||= Boolean(scene.server.overview.operatorDecisions().requeues?.length);
-      if (hasChanged) await change(scene);
-      return scene.queued;
-    };
-    for (let step = 0; step < 12 && !hasChanged; step += 1) await scene.pass(40, 40);
-    expect([hasChanged, scene.commands]).toEqual([true, []]);
   });
 
   it.each<[string, Change, Change]>([
@@ -197,6 +162,38 @@ describe("a hung job", () => {
     expect(scene.commands).toEqual(commands);
   });
 
+  it.each<[string, string, number, string]>([
+    ["done", "done", 400, "refused finished"],
+    ["evaluation", "done", 400, "refused finished"],
+    ["checkpoint", "done", 400, "refused finished"],
+    ["loader", "done", 400, "released"],
+    ["evaluation", "done", 500, "released"],
+    ["step", "done", 400, "released"],
+    ["data", "done", 300, "released"],
+  ])(
+    "in the phase %s, whose other rank exited (%s) at step %i, gets: %s",
+    async (phase, other, step, decisions) => {
+      const scene = await RequeueScene.create();
+      const rank = (fields: object): NodeRank => ({
+        ...scene.stuckRank(),
+        stops: { working: 0, inLoop: 0, outside: 0 },
+        progress: {
+          ...scene.stuckRank().progress,
+          longestEvaluationSeconds: 1,
+          longestCheckpointSeconds: 1,
+          ...fields,
+        },
+      });
+      const ranks = [
+        phase === "loader" ? { ...rank({ phase: "done" }), opensLoader: true } : rank({ phase }),
+        { ...rank({ phase: other, step }), pid: 101, rank: 1, process: "ended" as const },
+      ];
+      scene.run = { world: 2, meeting: "gpu-1:29500", ranks };
+      await scene.pass(720, 40);
+      expect(await scene.decisions()).toBe(decisions);
+    },
+  );
+
   it("costs one download of the queue in advise mode, however long it hangs", async () => {
     const scene = await RequeueScene.create("advise");
     const downloads = vi.spyOn(scene.slurm, "conflict");
@@ -225,12 +222,6 @@ describe("a hung job", () => {
 });
 
 describe("a failed job", () => {
-  async function failedScene(...outcome: Parameters<RequeueScene["fail"]>): Promise<RequeueScene> {
-    const scene = await RequeueScene.create();
-    scene.fail(...outcome);
-    return scene;
-  }
-
   it.each<[string, Change, string]>([
     ["it was canceled or completed", job({ state: "ended" }), ""],
     ["its script is still running", job({ state: "running" }), ""],
@@ -240,6 +231,7 @@ describe("a failed job", () => {
       "",
     ],
     ["it requires the node", job({ requiredNodes: ["gpu-1"] }), "refused required_node"],
+    ["it was held while it ran", job({ hasOtherHold: true }), "refused on_hold"],
     ["it has a dependent", set({ conflict: { kind: "dependent", job: "8" } }), "refused dependent"],
     ["it failed too long ago", (scene) => scene.change({ endedAt: now() - 121 }), "refused too_late"],
     ["a pause lasts for 2 minutes", pause, "refused paused"],
@@ -259,7 +251,7 @@ describe("a failed job", () => {
       scene.fail({ nodeId });
       await scene.pass(30, 10);
     }
-    expect(scene.commands).toEqual([...restartElsewhere, "hold", "exclude gpu-2", "release"]);
+    expect(scene.commands).toEqual([...restartElsewhere, "requeue", "exclude gpu-2", "resume"]);
   });
 
   it("is left alone if its loss was NaN", async () => {
@@ -287,129 +279,11 @@ describe("a failed job", () => {
     expect([await scene.decisions(), downloads.mock.calls]).toEqual(["waiting slow_scheduler", []]);
   });
 
-  it("is requeued once if the request takes effect after its timeout", async () => {
-    const scene = await failedScene();
-    const hold = scene.slurm.requeueHeld;
-    scene.slurm.requeueHeld = async (queued) => {
-      setTimeout(hold, 18_000, queued);
-      throw new Error("timed out");
-    };
-    await scene.pass(48, 4);
-    expect(scene.commands).toEqual(restartElsewhere);
-  });
-
   it("is left alone if only its log blames the node", async () => {
     const scene = await failedScene({ faults: [], logs: [[{ rule: "gpu_ecc", line: 1, rank: 0 }]] });
     await scene.pass(60);
     expect((await scene.server.overview.pastJobs()).jobs[0]?.diagnosis?.verdict).toBe("node");
     expect(scene.commands).toEqual([]);
-  });
-
-  it("is released despite a lost response, a new term and a pause, and alerts while it cannot exit", async () => {
-    const scene = await failedScene();
-    const { slurm, server } = scene;
-    const hold = slurm.requeueHeld;
-    slurm.requeueHeld = async (queued) => {
-      await hold(queued);
-      scene.change({ state: "completing" });
-      throw new Error("timed out");
-    };
-    const firing = (): unknown =>
-      server.overview.alerts()?.flatMap(({ kind, state }) => (state === "firing" ? kind : []));
-    await scene.pass(20);
-    server.elect();
-    await pause(scene);
-    mode("off")(scene);
-    await scene.pass(280);
-    expect(firing()).not.toContain("requeue_stalled");
-    await scene.pass(60);
-    expect(firing()).toContain("requeue_stalled");
-    scene.change({ state: "held" });
-    await scene.pass(200);
-    expect([await scene.decisions(), scene.commands]).toEqual(["released", restartElsewhere]);
-    expect(firing()).not.toContain("requeue_stalled");
-  });
-
-  it.each<[string, Change]>([
-    ["canceled", job({ state: "ended", hasRequeueHold: false })],
-    ["held by its owner", job({ state: "pending", hasRequeueHold: false, hasOtherHold: true })],
-    ["requeued and held again", job({ restarts: 2 })],
-  ])("is not released if it was %s meanwhile", async (_, change) => {
-    const scene = await failedScene();
-    await scene.pass(20);
-    change(scene);
-    await scene.pass(40);
-    expect([await scene.decisions(), scene.commands]).toEqual(["abandoned", ["hold"]]);
-  });
-
-  it("waits for a copy that its script submitted on being requeued", async () => {
-    const scene = await failedScene();
-    await scene.pass(20);
-    scene.conflict = { kind: "successor", job: "8" };
-    await scene.pass(20);
-    expect(scene.commands).toEqual(["hold", "exclude gpu-1 after 8", "release"]);
-    expect((await scene.page()).records[0]?.text).toContain("job 8");
-  });
-
-  it("waits for its copy even if Slurm rejects the exclusion", async () => {
-    const scene = await failedScene();
-    await scene.pass(20);
-    scene.conflict = { kind: "successor", job: "8" };
-    vi.spyOn(scene.slurm, "prepare").mockRejectedValueOnce(rejected);
-    await scene.pass(20);
-    expect(scene.commands).toEqual(["hold", "exclude null after 8", "release"]);
-  });
-
-  it.each([rejected, unrecognized])("stays held beside a copy that it cannot wait for: %s", async (error) => {
-    const scene = await failedScene();
-    await scene.pass(20);
-    scene.conflict = { kind: "successor", job: "8" };
-    scene.slurm.prepare = () => Promise.reject(error);
-    await scene.pass(320, 40);
-    expect([await scene.decisions(), scene.commands]).toEqual(["stalled", ["hold"]]);
-    scene.conflict = null;
-    await scene.pass(160, 40);
-    expect(scene.commands).toEqual(["hold", "release"]);
-  });
-
-  it("is released even if the queue cannot be read", async () => {
-    const scene = await failedScene();
-    await scene.pass(20);
-    scene.slurm.conflict = () => Promise.reject(new Error("timed out"));
-    await scene.pass(120);
-    expect(scene.commands).toEqual(restartElsewhere);
-  });
-
-  it.each([rejected, unrecognized])("is released if the exclusion fails with %s", async (error) => {
-    const scene = await failedScene();
-    scene.slurm.prepare = () => Promise.reject(error);
-    await scene.pass(60, 4);
-    expect(scene.commands).toEqual(["hold", "release"]);
-    expect((await scene.page()).records).toMatchObject([
-      { exclude: null, text: expect.stringContaining("gpu-1 could not be excluded") },
-    ]);
-  });
-
-  it("avoids the faulty node in spite of a transient error after a long wait", async () => {
-    const scene = await failedScene();
-    await scene.pass(20);
-    scene.change({ state: "completing" });
-    await scene.pass(120);
-    vi.spyOn(scene.slurm, "prepare").mockRejectedValueOnce(unrecognized);
-    scene.change({ state: "held" });
-    await scene.pass(60);
-    expect(scene.commands).toEqual(restartElsewhere);
-  });
-
-  it("backs off while its release fails, and is released once that works", async () => {
-    const scene = await failedScene();
-    const downloads = vi.spyOn(scene.slurm, "conflict");
-    const release = vi.spyOn(scene.slurm, "release").mockRejectedValue(unrecognized);
-    await scene.pass(400, 10);
-    expect(downloads.mock.calls.length).toBeLessThan(12);
-    release.mockRestore();
-    await scene.pass(140);
-    expect(await scene.decisions()).toBe("released");
   });
 });
 
@@ -418,6 +292,10 @@ describe("a healthy job", () => {
     [job({}), "covered", /0 of 3/, ""],
     [job({ comment: "" }), "not_covered", /scontrol update job=7 Comment=ringrift:requeue=3/, ""],
     [job({ isRequeueable: false }), "not_covered", /SBATCH --requeue/, "not_covered no_requeue"],
+    [job({ hasOtherHold: true }), "not_covered", /scontrol release/, "not_covered on_hold"],
+    [job({ excludedNodes: ["gpu-2"] }), "covered", /0 of 3\.".*job=7 Comment="/, ""],
+    [job({ excludedNodes: ["gone"] }), "covered", /^(?!.*scontrol).*name gone, .*cancel the job/, ""],
+    [job({ requiredNodes: ["gone"], comment: "" }), "not_covered", /"command":null/, ""],
     [pause, "not_covered", /paused/, ""],
     [mode("off"), "off", /Not enabled/, ""],
     [

@@ -25,6 +25,7 @@ import { automationState } from "../recovery/server-automation.ts";
 import type { RecoveryParts } from "../recovery/server-recovery.ts";
 import type { Task, TaskRunner } from "../tasks/task-runner.ts";
 import { CandidateScan } from "./candidate-scan.ts";
+import { isFitForJobs } from "./candidates.ts";
 import { RequeueRecords } from "./requeue-records.ts";
 import { addRequeueRoute } from "./requeue-route.ts";
 
@@ -76,6 +77,15 @@ export class ServerRequeues {
       candidates: () =>
         this.#mode() === "off" || !overview.isSettled() ? [] : (this.#term?.scan.candidates() ?? []),
       readJob: (attempt) => this.#readJob(attempt),
+      isDrained: (node) =>
+        parts.schedulers.inventory.read(node, [this.#slurm().scheduler]).then(
+          (found) => Boolean(found?.drain),
+          () => false,
+        ),
+      hasRecovered: async (name) => {
+        const id = await parts.schedulers.inventory.idOf(this.#slurm().scheduler, name);
+        return overview.orchestrator.getNodes().some((node) => node.id === id && isFitForJobs(node));
+      },
       isDiagnosisSaved: (candidate) => this.#isDiagnosisSaved(candidate),
       intents: () => overview.operatorDecisions().requeues ?? [],
       propose: (type, intent) => propose(parts, { type, intent }),
@@ -151,7 +161,7 @@ export class ServerRequeues {
     const requeue = this.#policy();
     if (JSON.stringify(requeue) !== JSON.stringify(overview.recovery().requeue))
       overview.setRecovery({ ...overview.recovery(), requeue }, []);
-    // First, so that an unreadable history leaves no job held.
+    // First, so that an unreadable history leaves no job waiting.
     if (overview.areDecisionsCurrent()) await term.open.advance();
     if (requeue.mode !== "off" || this.#links.intents().length > 0) await this.#records.update();
     if (requeue.mode !== "off") await term.scan.update();
@@ -195,6 +205,7 @@ export class ServerRequeues {
 
   async #readJob({ job, nodes }: ObservedAttempt): Promise<JobFacts | null> {
     const { scheduler, jobControl } = this.#slurm();
+    const { inventory } = this.#parts.schedulers;
     const queued = await jobControl.read(job.id);
     if (queued === null) return null;
     const known = [
@@ -203,10 +214,15 @@ export class ServerRequeues {
     ];
     // Slurm can reuse a job ID.
     const earlier = known.filter(({ attempt }) => attempt < queued.restarts);
+    const named = [...queued.excludedNodes, ...queued.requiredNodes];
+    const listed = new Set(named.length === 0 ? [] : await inventory.names(scheduler));
     return {
       queued,
-      names: await this.#parts.schedulers.inventory.namesAmong(scheduler, queued.nodes, nodes),
-      restarts: [...new Map(earlier.map((each) => [each.attempt, each])).values()],
+      missingNodes: named.filter((node) => listed.size > 0 && !listed.has(node)),
+      names: await inventory.namesAmong(scheduler, queued.nodes, nodes),
+      restarts: [...new Map(earlier.map((each) => [each.attempt, each])).values()].sort(
+        (a, b) => a.attempt - b.attempt,
+      ),
       isHistoryComplete: this.#records.incomplete() === undefined,
     };
   }

@@ -21,11 +21,9 @@ END {
 }`;
 
 /** Branches for the `case` statement of the simulated commands. */
-export const jobCommands: string = `  "scontrol requeuehold "*)
-    printf '%s\\n' "RestartCnt=$(grep -c ^RestartCnt "jobs/$2")
-State=COMPLETING
-Reason=job requeued in held state" >>"jobs/$2" ;;
-  "scontrol release "*) echo Reason=None >>"jobs/$2" ;;
+export const jobCommands: string = `  "scontrol requeue Incomplete "*)
+    printf '%s\\n' "RestartCnt=$(grep -c ^RestartCnt "jobs/$3")
+State=COMPLETING" >>"jobs/$3" ;;
   squeue*--Format=JobID:*) id='*'
     for arg; do case $arg in --Format=*) format=\${arg#*=} ;; --jobs=*) id=\${arg#*=} ;; esac; done
     for file in jobs/$id; do

@@ -20,7 +20,14 @@ const interruptedAttempt = z.object({
   startedAt: z.number().describe("When the attempt's ranks started."),
   since: z.number().describe("When progress stopped. Equal to `startedAt` in the state `not_covered`."),
   cause: z.string().describe("The hang or the node fault. Empty in the state `not_covered`."),
-  exclude: z.string().nullable().describe("Slurm's name for the faulty node, if there is one."),
+  exclude: z
+    .string()
+    .nullable()
+    .describe("Slurm's name for the faulty node. After a requeue, null unless the job excludes it."),
+  exclusions: z
+    .array(z.string())
+    .optional()
+    .describe("The entries of the job's exclusion list that this restart or an earlier one added."),
   checkpointAt: z.number().nullable(),
   at: z.number(),
 });
@@ -41,7 +48,7 @@ export const requeueRecordSchema = interruptedAttempt
       ])
       .catch("waiting")
       .describe(
-        "`not_covered`: a healthy job's consent has no effect. `held`, `stalled`: requeued, and not yet released. `released`: the restart is complete, and Slurm can start the job. `abandoned`: it was canceled, released or held by someone else after the requeue.",
+        "`not_covered`: a healthy job's consent has no effect. `held`, `stalled`: requeued, and not yet allowed to start. `released`: the restart is complete, and Slurm can start the job. `abandoned`: someone canceled or held it after the requeue.",
       ),
     reason: z.string().describe("Identifies the obstacle, such as `truncates`. Empty if there is none."),
     text: z.string().describe("The decision in words, without the job's name or the cause."),
@@ -60,8 +67,18 @@ export const requeueIntentSchema = interruptedAttempt.extend({
   /** This is restart `number` of at most `limit`. */
   number: z.int(),
   limit: z.int(),
-  /** `planned`: Slurm may or may not have received the requeue. */
+  /** `planned`: Slurm may or may not have received the requeue. `held`: the job is requeued, and its start postponed. */
   stage: z.enum(["planned", "held", "released", "abandoned"]),
+  /** Absent if version 0.3.0 began the restart, with a hold that must be released. */
+  hasNoHold: z.boolean().optional(),
+  /** The job was found requeued after a request whose outcome is unknown. */
+  isUnconfirmed: z.boolean().optional(),
+  /** The `exclusions` to remove, because their nodes have recovered. */
+  readmit: z.array(z.string()).optional(),
+  /** Slurm rejected the removal of the start delay. */
+  isDelayed: z.boolean().optional(),
+  /** A successor that the job submitted when it was killed, and cannot wait for. */
+  duplicate: z.string().optional(),
   /** The copy of itself that the job submitted when it was killed, and now waits for. */
   after: z.string().optional(),
   /** Slurm rejected the exclusion. */

@@ -145,4 +145,8 @@ it("advises a manual restart only if none of ours is pending or done", () => {
   expect(remainingAdvice(advice, timeline([], stuck, released))).toEqual([inspect]);
   expect(remainingAdvice(advice, timeline([], stuck, { ...released, state: "waiting" }))).toEqual(advice);
   expect(remainingAdvice(advice, timeline([hung], second, released))).toEqual(advice);
+  const forks = { ...released, state: "refused", reason: "chain" } as const;
+  const requeue = { text: "Restart the job.", command: "scontrol requeue 7" };
+  expect(remainingAdvice(advice, timeline([hung], null, forks))).toEqual([inspect]);
+  expect(remainingAdvice([inspect, requeue], timeline([], stuck, forks))).toEqual([inspect]);
 });

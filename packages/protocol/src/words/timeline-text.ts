@@ -99,7 +99,8 @@ function factsOf(attempt: TimelineAttempt, now: number): TimelineEntry["facts"] 
 
 /**
  * The advice for a job's latest attempt that still applies. After our requeue, or before a pending one of a failed job,
- * a manual restart would kill the next attempt or run the job twice, so only the node inspection remains.
+ * a manual restart would kill the next attempt or run the job twice, so only the node inspection remains. A restart
+ * that was refused as harmful is not advised either.
  */
 export function remainingAdvice(
   advice: readonly JobAdvice[],
@@ -107,6 +108,10 @@ export function remainingAdvice(
 ): readonly JobAdvice[] {
   const { decision, endedAt } = attempts.at(-1) ?? {};
   const isPending = endedAt !== null && (decision?.state === "scheduled" || decision?.state === "waiting");
-  if (!isRequeued(decision) && !isPending) return advice;
+  const isHarmful =
+    decision?.state === "refused" && ["chain", "successor", "finished"].includes(decision.reason);
+  if (isHarmful && endedAt === null)
+    return advice.filter(({ command }) => !command?.startsWith("scontrol requeue "));
+  if (!isRequeued(decision) && !isPending && !isHarmful) return advice;
   return advice.filter(({ command }) => command?.startsWith("ringrift node "));
 }

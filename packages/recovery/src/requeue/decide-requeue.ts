@@ -1,7 +1,7 @@
 // core: pure
 import { durationText } from "@ringrift/protocol";
 import type { RequeueIntent, RequeuePolicy, RequeueRecord } from "@ringrift/protocol/internal";
-import type { QueuedJob } from "@ringrift/scheduler/internal";
+import type { QueuedJob, RequeueConflict } from "@ringrift/scheduler/internal";
 import { allowedRestarts } from "./consent.ts";
 import {
   type JobFacts,
@@ -17,6 +17,7 @@ export const clusterLimit = { restarts: 5, seconds: 600 } as const;
 const maxIntents = 20;
 /** Slurm forgets a failed job after 5 minutes by default, and its owner may resubmit it. */
 export const failureWindowSeconds = 120;
+const lastDecisionSeconds = 20;
 const clockSkewSeconds = 30;
 
 /** A job that may need a decision. `start`: it is healthy, and only its consent is checked. */
@@ -93,7 +94,8 @@ function interruptionObstacle(candidate: Candidate, facts: DecisionFacts, now: n
   const { kind, obstacle } = candidate;
   const { queued, activeAt } = facts;
   const exclude = excludedNode(candidate, facts);
-  if (obstacle === "rank_failed" || obstacle === "invalid_loss") return { reason: obstacle };
+  if (obstacle === "rank_failed" || obstacle === "invalid_loss" || obstacle === "finished")
+    return { reason: obstacle };
   if (lacksNewCheckpoint(candidate, facts)) return { reason: "no_checkpoint" };
   if (exclude !== null && queued.requiredNodes.includes(exclude))
     return { reason: "required_node", detail: exclude };
@@ -103,20 +105,20 @@ function interruptionObstacle(candidate: Candidate, facts: DecisionFacts, now: n
 }
 
 function decideTime({ kind, obstacle }: Candidate, facts: DecisionFacts): Decision {
-  const { mode, queued, graceSeconds } = facts;
+  const { mode, graceSeconds } = facts;
   const isDue = kind === "failure" || graceSeconds <= 0;
   if (mode === "advise") return isDue && obstacle === null ? "restart" : "ignore";
   const delay = obstacle === null ? facts.clusterObstacle : { reason: obstacle };
   if (delay !== null) {
     const waiting = notice("waiting", delay);
-    return kind === "hang" ? { ...waiting, advice: [withdrawalAdvice(queued)] } : waiting;
+    return kind === "hang" ? { ...waiting, advice: [withdrawalAdvice(facts)] } : waiting;
   }
   if (isDue) return "restart";
   return {
     state: "scheduled",
     reason: "",
     text: `Will be restarted unless it resumes within ${durationText(graceSeconds < 60 ? Math.round(graceSeconds) : 60 * Math.round(graceSeconds / 60))}.`,
-    advice: [withdrawalAdvice(queued)],
+    advice: [withdrawalAdvice(facts)],
   };
 }
 
@@ -129,6 +131,23 @@ const openings = {
 export function notice(state: keyof typeof openings, obstacle: Obstacle): Notice {
   const text = `${openings[state]}: ${obstacleText(obstacle)}.`;
   return { state, reason: obstacle.reason, text, advice: obstacleAdvice(obstacle) };
+}
+
+/** @param stillFaulty The job's earlier nodes that restarts have excluded. One of them may soon be a spare again. */
+export function conflictNotice(
+  conflict: RequeueConflict,
+  candidate: Candidate,
+  facts: JobFacts,
+  stillFaulty: readonly string[],
+  now: number,
+): Notice {
+  if ("job" in conflict) return notice("refused", { reason: conflict.kind, detail: conflict.job });
+  // The last decision within the window gives the real reason.
+  const hasTime = now - (facts.queued.endedAt ?? now) < failureWindowSeconds - lastDecisionSeconds;
+  if (stillFaulty.length === 0 || !hasTime)
+    return notice("refused", { reason: conflict.kind, detail: excludedNode(candidate, facts) ?? "" });
+  const waiting = notice("waiting", { reason: "faulty_spare", detail: stillFaulty.join(" or ") });
+  return candidate.kind === "hang" ? { ...waiting, advice: [withdrawalAdvice(facts)] } : waiting;
 }
 
 export const advisedNotice: Notice = {

@@ -22,14 +22,30 @@ export interface JobFacts {
   readonly queued: QueuedJob;
   /** Slurm's names for the attempt's nodes, by node ID. */
   readonly names: ReadonlyMap<string, string>;
-  /** The job's earlier automatic restarts. */
-  readonly restarts: readonly Pick<RequeueRecord, "since" | "checkpointAt">[];
+  /** The job's excluded and required nodes that Slurm no longer lists. Since 23.02, it then rejects every update. */
+  readonly missingNodes: readonly string[];
+  /** The job's earlier automatic restarts, oldest first. */
+  readonly restarts: readonly Pick<
+    RequeueRecord,
+    "attempt" | "since" | "checkpointAt" | "exclude" | "exclusions"
+  >[];
   readonly isHistoryComplete: boolean;
 }
 
 /** Without a complete history, every requeue in Slurm may have been ours. */
 export function usedRestarts({ queued, restarts, isHistoryComplete }: JobFacts): number {
   return isHistoryComplete ? restarts.length : queued.restarts;
+}
+
+/** The entries of the job's exclusion list that its restarts added. In doubt, an entry is the owner's. */
+export function ownExclusions({ queued, restarts, isHistoryComplete }: JobFacts): readonly string[] {
+  if (!isHistoryComplete && restarts.at(-1)?.attempt !== queued.restarts - 1) return [];
+  // Version 0.3.0 recorded no list, and never removed an entry.
+  const lastList = restarts.findLastIndex(({ exclusions }) => exclusions !== undefined);
+  const added = restarts
+    .slice(Math.max(0, lastList))
+    .flatMap(({ exclude, exclusions }) => exclusions ?? exclude ?? []);
+  return queued.excludedNodes.filter((node) => added.includes(node));
 }
 
 /** What rules out a restart of this attempt, whatever interrupts it. */
@@ -47,6 +63,7 @@ export function jobObstacles(attempt: ObservedAttempt, facts: JobFacts): readonl
     limit === 0 && { reason: "no_consent" },
     limit === null && { reason: "invalid_consent" },
     !queued.isRequeueable && { reason: "no_requeue" },
+    queued.hasOtherHold === true && { reason: "on_hold" },
     !isVerified && { reason: "unverified" },
     isVerified && !appends && { reason: "truncates" },
     usedRestarts(facts) >= (limit || Number.POSITIVE_INFINITY) && {
@@ -64,7 +81,12 @@ export function lacksNewCheckpoint(attempt: ObservedAttempt, { restarts }: JobFa
   return restarts.filter(({ since }) => since + 1 >= savedAt).length >= maxRestartsPerCheckpoint;
 }
 
-export function withdrawalAdvice({ target }: QueuedJob): JobAdvice {
+export function withdrawalAdvice({ queued: { target }, missingNodes: [missing] }: JobFacts): JobAdvice {
+  if (missing !== undefined)
+    return {
+      text: `To prevent restarts, cancel the job. Slurm can reject a change to its comment, because it no longer lists the node ${missing}.`,
+      command: null,
+    };
   return {
     text: "To prevent restarts, clear the job's comment.",
     command: `scontrol update job=${target} Comment=`,
@@ -77,6 +99,7 @@ export function describeCoverage(
   cluster: { readonly mode: RequeuePolicy["mode"]; readonly obstacle: Obstacle | null },
 ): RequeueCoverage {
   const { queued } = facts;
+  const [missing] = facts.missingNodes;
   const obstacles: Obstacle[] = [...jobObstacles(attempt, facts)];
   if (obstacles.length === 0 && lacksNewCheckpoint(attempt, facts))
     obstacles.push({ reason: "no_checkpoint" });
@@ -88,7 +111,9 @@ export function describeCoverage(
   const consent: JobAdvice = {
     text: "If the job resumes from its checkpoints, add `#SBATCH --comment=ringrift:requeue=3`.",
     command:
-      obstacles.length === 1 ? `scontrol update job=${queued.target} Comment=ringrift:requeue=3` : null,
+      obstacles.length === 1 && missing === undefined
+        ? `scontrol update job=${queued.target} Comment=ringrift:requeue=3`
+        : null,
   };
   if (reasons.length > 0)
     return {
@@ -100,9 +125,13 @@ export function describeCoverage(
     text: "To cover hangs too, instrument the script.",
     command: "ringrift manual training",
   };
+  const caveat =
+    missing === undefined
+      ? ""
+      : ` Its node lists name ${missing}, which Slurm no longer lists, so a restart may take 2 minutes longer and return to a faulty node.`;
   return {
     state: "covered",
-    text: `Covered: the job is restarted after a ${attempt.isInstrumented ? "hang or a " : ""}node fault. Restarts used: ${usedRestarts(facts)} of ${allowedRestarts(queued.comment)}.`,
-    advice: [...(attempt.isInstrumented ? [] : [instrument]), withdrawalAdvice(queued)],
+    text: `Covered: the job is restarted after a ${attempt.isInstrumented ? "hang or a " : ""}node fault. Restarts used: ${usedRestarts(facts)} of ${allowedRestarts(queued.comment)}.${caveat}`,
+    advice: [...(attempt.isInstrumented ? [] : [instrument]), withdrawalAdvice(facts)],
   };
 }

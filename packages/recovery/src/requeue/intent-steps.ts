@@ -6,12 +6,7 @@ import type { QueuedJob } from "@ringrift/scheduler/internal";
 export const stallSeconds = 300;
 
 /** `unchanged`: the requeue has not arrived, but still can. `superseded`: Slurm or another user changed the job first. */
-type IntentStep =
-  | "unchanged"
-  | "superseded"
-  | "wait"
-  | "release"
-  | Exclude<RequeueIntent["stage"], "planned">;
+type IntentStep = "unchanged" | "superseded" | "wait" | "resume" | Exclude<RequeueIntent["stage"], "planned">;
 
 export function isOpen({ stage }: RequeueIntent): boolean {
   return stage === "planned" || stage === "held";
@@ -20,17 +15,35 @@ export function isOpen({ stage }: RequeueIntent): boolean {
 /** What follows from the job's state for an open intent. No step repeats the requeue, which would kill the next attempt. */
 export function nextStep(intent: RequeueIntent, found: QueuedJob | null): IntentStep {
   const job = found?.uid === intent.uid ? found : null;
-  const isOwnHold = job?.hasRequeueHold === true && job.restarts === intent.attempt + 1;
+  const isOwn = job?.restarts === intent.attempt + 1 && job.hasRequeueHold === !intent.hasNoHold;
   if (intent.stage === "planned") {
-    if (isOwnHold) return "held";
+    if (isOwn) return "held";
     return job?.restarts === intent.attempt && job.submittedAt === intent.submittedAt
       ? "unchanged"
       : "superseded";
   }
-  if (isOwnHold) return job.state === "held" ? "release" : "wait";
-  if (job === null || job.restarts <= intent.attempt || job.hasRequeueHold || job.hasOtherHold)
-    return "abandoned";
-  return job.state === "ended" || job.state === "completing" ? "abandoned" : "released";
+  if (job === null || job.restarts <= intent.attempt || job.state === "ended") return "abandoned";
+  if (isOwn) {
+    if (job.state === "completing") return "wait";
+    if (job.state === "pending" || job.state === "held") return "resume";
+  }
+  return finalStage(job);
+}
+
+export function finalStage(job: QueuedJob): "released" | "abandoned" {
+  return job.hasRequeueHold || job.hasOtherHold || job.state === "completing" ? "abandoned" : "released";
+}
+
+/** Keeps only the changes that the job's exclusion list confirms. */
+export function withExclusionsOf(job: QueuedJob | null, intent: RequeueIntent): RequeueIntent {
+  const isListed = (node: string): boolean => job?.excludedNodes.includes(node) === true;
+  const { exclude, exclusions, readmit } = intent;
+  return {
+    ...intent,
+    ...(exclude !== null && !isListed(exclude) && { keepsNode: true }),
+    ...(exclusions && { exclusions: exclusions.filter(isListed) }),
+    ...(readmit && { readmit: readmit.filter((node) => job !== null && !isListed(node)) }),
+  };
 }
 
 function isStalled(intent: RequeueIntent, now: number): boolean {
@@ -39,20 +52,34 @@ function isStalled(intent: RequeueIntent, now: number): boolean {
 
 /** Null until the job is known to have been requeued. */
 export function intentRecord(intent: RequeueIntent, now: number): RequeueRecord | null {
-  const { stage, job, attempt, startedAt, since, cause, exclude, checkpointAt, keepsNode } = intent;
+  const { stage, job, attempt, startedAt, since, cause, exclude, exclusions, checkpointAt, keepsNode } =
+    intent;
   if (stage === "planned") return null;
   const state = isStalled(intent, now) ? "stalled" : stage;
   const exclusion = keepsNode ? `, but ${exclude} could not be excluded` : `, excluding ${exclude}`;
   const ending = {
-    held: ", and held until its processes have exited",
-    stalled: ", but still held after 5 minutes. It is released as soon as Slurm allows it",
+    held: ", and waiting for its processes to exit",
+    stalled: ", but still unable to start after 5 minutes",
     released: exclude === null ? "" : exclusion,
-    abandoned: ", and then canceled or changed in Slurm",
+    abandoned: ", and then canceled, held or changed in Slurm",
   }[state];
-  const copy = intent.after
-    ? ` It waits for job ${intent.after}, a copy that was submitted meanwhile. Cancel one of them.`
-    : "";
-  const text = `Requeued (restart ${intent.number} of ${intent.limit})${ending}.${copy}`;
+  const { isUnconfirmed, readmit = [], isDelayed, after, duplicate } = intent;
+  const text = [
+    `Requeued (restart ${intent.number} of ${intent.limit})${ending}.`,
+    isUnconfirmed && "Slurm's response was lost, so someone else may have requeued it.",
+    state === "stalled" &&
+      !intent.hasNoHold &&
+      "If Slurm refuses to release it, cancel it and submit it again.",
+    state === "released" && readmit.length > 0 && `It no longer excludes ${readmit.join(", ")}.`,
+    state === "released" &&
+      isDelayed &&
+      "Slurm did not accept changes to the job, which delays its start by up to 10 minutes.",
+    after && `It waits for job ${after}, a copy that was submitted meanwhile. Cancel one of them.`,
+    duplicate &&
+      `It appears to have submitted job ${duplicate} meanwhile, so its work may run twice. Cancel one of them.`,
+  ]
+    .filter(Boolean)
+    .join(" ");
   const excluded = keepsNode ? null : exclude;
   return {
     job,
@@ -61,6 +88,7 @@ export function intentRecord(intent: RequeueIntent, now: number): RequeueRecord 
     since,
     cause,
     exclude: excluded,
+    ...(exclusions && { exclusions }),
     checkpointAt,
     at: now,
     state,

@@ -5,6 +5,7 @@ import {
   advisedNotice,
   type Candidate,
   clusterObstacle,
+  conflictNotice,
   type Decision,
   decideRequeue,
   excludedNode,
@@ -12,8 +13,8 @@ import {
   type Notice,
   notice,
 } from "./decide-requeue.ts";
-import { type JobFacts, usedRestarts } from "./eligibility.ts";
-import { isOpen } from "./intent-steps.ts";
+import { type JobFacts, ownExclusions, usedRestarts } from "./eligibility.ts";
+import { isOpen, nextStep } from "./intent-steps.ts";
 import type { Obstacle } from "./obstacles.ts";
 import { auditSummary, isRejected } from "./open-requeues.ts";
 import type { RequeueLinks } from "./requeue-links.ts";
@@ -141,21 +142,26 @@ export class LeaderRequeues {
       if (links.nowSeconds() - readAt > freshSeconds) return notice("waiting", { reason: "slow_scheduler" });
       if (!(await links.isDiagnosisSaved(candidate))) return notice("waiting", { reason: "unsaved" });
     } else if (this.#lastRecord(candidate, facts)?.state === "advised") return advisedNotice;
-    const conflict = await links.slurm().conflict(queued, attempt.exclude, candidate.since);
+    const nodes = await this.#planExclusions(candidate, facts);
+    const excludedNodes = queued.excludedNodes.filter((node) => !nodes.readmit?.includes(node));
+    const conflict = await links
+      .slurm()
+      .conflict({ ...queued, excludedNodes }, attempt.exclude, candidate.since);
+    const stillFaulty =
+      mode === "act" ? ownExclusions(facts).filter((node) => excludedNodes.includes(node)) : [];
     if (conflict !== null)
-      return notice("refused", {
-        reason: conflict.kind,
-        detail: "job" in conflict ? conflict.job : (attempt.exclude ?? ""),
-      });
+      return conflictNotice(conflict, candidate, facts, stillFaulty, links.wallSeconds());
     if (mode !== "act") return advisedNotice;
     const intent: RequeueIntent = {
       ...attempt,
+      ...nodes,
       at: links.wallSeconds(),
       uid: queued.uid,
       submittedAt: queued.submittedAt,
       number: usedRestarts(facts) + 1,
       limit: allowedRestarts(queued.comment) ?? 0,
       stage: "planned",
+      hasNoHold: true,
     };
     links.assertLeader();
     try {
@@ -165,6 +171,23 @@ export class LeaderRequeues {
       return notice("refused", { reason: "unavailable", detail: "Their replicated state is full." });
     }
     return await this.#requeue(watched, intent);
+  }
+
+  /** An exclusion uses up a spare node, and makes Slurm reject every update of the job once its node is deleted. */
+  async #planExclusions(
+    candidate: Candidate,
+    facts: JobFacts,
+  ): Promise<Pick<RequeueIntent, "exclude" | "exclusions" | "readmit">> {
+    const links = this.#links;
+    const faulty = excludedNode(candidate, facts);
+    const exclude = faulty === null || (await links.isDrained(candidate.faultyNode ?? "")) ? null : faulty;
+    const own = ownExclusions(facts);
+    const readmit = [];
+    for (const node of own)
+      if (facts.missingNodes.includes(node) || (node !== faulty && (await links.hasRecovered(node))))
+        readmit.push(node);
+    const isNew = exclude !== null && !facts.queued.excludedNodes.includes(exclude);
+    return { exclude, exclusions: isNew ? [...own, exclude] : [...own], readmit };
   }
 
   /** If it throws, the intent remains planned, and `OpenRequeues` finds out what happened. */
@@ -180,7 +203,7 @@ export class LeaderRequeues {
       return isFresh ? "restart" : notice("waiting", { reason: "slow_scheduler" });
     }
     try {
-      await links.slurm().requeueHeld(facts.queued);
+      await links.slurm().requeue(facts.queued);
     } catch (error) {
       if (!isRejected(error)) throw error;
       links.onError(intent.job.id, error);
@@ -188,7 +211,11 @@ export class LeaderRequeues {
       await links.propose("end_requeue", intent);
       return notice("refused", { reason: "rejected", detail: error.message });
     }
-    await links.propose("requeue", { ...intent, stage: "held" });
+    // Slurm also reports success if it skipped the job, because it had just ended or been requeued.
+    const isOwn = nextStep(intent, await links.slurm().read(intent.job.id)) === "held";
+    await (isOwn
+      ? links.propose("requeue", { ...intent, stage: "held" })
+      : links.propose("end_requeue", intent));
     return "restart";
   }
 

@@ -2,7 +2,7 @@ import { jobText, RingRiftError } from "@ringrift/protocol";
 import { isRequeued, type RequeueIntent } from "@ringrift/protocol/internal";
 import type { QueuedJob } from "@ringrift/scheduler/internal";
 import { clusterLimit } from "./decide-requeue.ts";
-import { intentRecord, isOpen, nextStep } from "./intent-steps.ts";
+import { finalStage, intentRecord, isOpen, nextStep, withExclusionsOf } from "./intent-steps.ts";
 import type { RequeueLinks } from "./requeue-links.ts";
 
 /** A request that timed out, or that a dead leader sent, has arrived once Slurm has been responding for this long. */
@@ -11,8 +11,8 @@ const inFlightSeconds = 20;
 const maxReadSeconds = 30;
 /** A job is read at every tick at first, and then at this interval. */
 const slowPoll = { afterSeconds: 90, seconds: 10 } as const;
-/** The try after this many failures releases the job even if the queue is unreadable or the exclusion fails. */
-const maxPrepareFailures = 3;
+/** The try after this many failures lets the job start even if the queue is unreadable or an update fails. */
+const maxFailures = 3;
 /** Each try downloads the whole queue. */
 const maxBackoffSeconds = 120;
 
@@ -20,9 +20,11 @@ const maxBackoffSeconds = 120;
 interface Poll {
   at?: number;
   unchangedSince?: number | undefined;
-  /** Tries to release the job that failed although Slurm had just responded to a read. */
+  /** Tries to update the job that failed although Slurm had just responded to a read. */
   failures: number;
   retryAt?: number;
+  /** Whether Slurm accepted the postponement. Undefined until it has been tried. */
+  isPostponed?: boolean | undefined;
 }
 
 export function isRejected(error: unknown): error is RingRiftError {
@@ -31,6 +33,19 @@ export function isRejected(error: unknown): error is RingRiftError {
 
 export function auditSummary({ job, cause }: RequeueIntent): string {
   return `Requeue ${jobText(job)} of ${job.user}: ${cause}`;
+}
+
+/** Null if the finished restart changed nothing else that lasts. */
+function updateSummary(intent: RequeueIntent): string | null {
+  const { job, stage, hasNoHold, exclude, keepsNode, readmit = [], after } = intent;
+  const changes = [
+    ...(exclude === null || keepsNode ? [] : [`excluding ${exclude}`]),
+    ...readmit.map((node) => `no longer excluding ${node}`),
+    ...(after === undefined ? [] : [`waiting for job ${after}`]),
+  ];
+  const isRelease = !hasNoHold && stage === "released";
+  if (isOpen(intent) || (changes.length === 0 && !isRelease)) return null;
+  return [`${isRelease ? "Release" : "Update"} ${jobText(job)}`, ...changes].join(", ");
 }
 
 /** Finishes the restarts that this or an earlier leader began, regardless of the policy and the pause. */
@@ -71,12 +86,10 @@ export class OpenRequeues {
         .find((each) => each.attempt === intent.attempt && each.since === intent.since);
       if (last?.state !== record.state) {
         links.assertLeader();
-        if (last === undefined || !isRequeued(last)) links.audit(auditSummary(intent), "succeeded");
-        if (record.state === "released")
-          links.audit(
-            `Release ${jobText(intent.job)}${record.exclude ? `, excluding ${record.exclude}` : ""}`,
-            "succeeded",
-          );
+        if (last === undefined || !isRequeued(last))
+          links.audit(auditSummary(intent), intent.isUnconfirmed ? "unknown" : "succeeded");
+        const update = updateSummary(intent);
+        if (update !== null) links.audit(update, "succeeded");
         links.record(record);
       } else if (!isOpen(intent) && Math.abs(record.at - intent.at) > clusterLimit.seconds)
         await links.propose("end_requeue", intent);
@@ -96,59 +109,64 @@ export class OpenRequeues {
     if (step === "unchanged" || step === "superseded") {
       await links.propose("end_requeue", intent);
       links.audit(auditSummary(intent), step === "unchanged" ? "failed" : "unknown");
-    } else if (step === "release") {
-      await this.#release(intent, job as QueuedJob, poll.failures >= maxPrepareFailures).catch(
-        (error: unknown) => {
-          poll.failures += 1;
-          poll.retryAt = links.nowSeconds() + Math.min(maxBackoffSeconds, 2 ** poll.failures);
-          throw error;
-        },
-      );
-    } else if (step !== "wait") await this.#setStage(intent, step, job);
+    } else if (step === "held") {
+      await links.propose("requeue", { ...intent, stage: step, isUnconfirmed: intent.hasNoHold === true });
+    } else if (step === "wait" || step === "resume") {
+      await this.#update(intent, job as QueuedJob, poll).catch((error: unknown) => {
+        poll.isPostponed = undefined;
+        poll.failures += 1;
+        poll.retryAt = links.nowSeconds() + Math.min(maxBackoffSeconds, 2 ** poll.failures);
+        throw error;
+      });
+    } else await this.#finish(intent, step, job);
     return undefined;
   }
 
-  async #release(intent: RequeueIntent, held: QueuedJob, isLastResort: boolean): Promise<void> {
+  async #update(intent: RequeueIntent, job: QueuedJob, poll: Poll): Promise<void> {
     const links = this.#links;
     const slurm = links.slurm();
-    const after = await this.#prepare(intent, held, isLastResort);
-    const readAt = links.nowSeconds();
-    const job = await slurm.read(held.id);
-    if (links.nowSeconds() - readAt > maxReadSeconds) return;
-    if (job === null || nextStep(intent, job) !== "release") return;
-    links.assertLeader();
-    await slurm.release(job);
-    await this.#setStage({ ...intent, after }, "released", job);
-  }
-
-  /** A script can resubmit itself on SIGTERM, and two jobs must not write one checkpoint. @returns That copy. */
-  async #prepare(intent: RequeueIntent, held: QueuedJob, isLastResort: boolean): Promise<string | undefined> {
-    const links = this.#links;
-    const conflict = await links
-      .slurm()
-      .conflict(held, null, intent.at)
-      .catch((error: unknown) => {
-        // A queue that is too large to download must not keep the job held.
-        if (!isLastResort) throw error;
-        links.onError(held.id, error);
-        return null;
-      });
-    const after = conflict?.kind === "successor" ? conflict.job : undefined;
-    try {
-      await links.slurm().prepare(held, intent.exclude, after);
-    } catch (error) {
-      // A job that may return to the faulty node is better than one that never starts.
+    const isLastResort = poll.failures >= maxFailures;
+    /** A job that may return to the faulty node is better than one that never starts. */
+    const tolerate = (error: unknown): null => {
       if (!isRejected(error) && !isLastResort) throw error;
-      links.onError(held.id, error);
-      // The dependency is not optional. If this fails too, the job stays held.
-      if (after !== undefined) await links.slurm().prepare(held, null, after);
-    }
-    return after;
+      links.onError(job.id, error);
+      return null;
+    };
+    const succeeds = (change: () => Promise<void>): Promise<boolean> => {
+      links.assertLeader();
+      return change().then(
+        () => true,
+        (error: unknown) => tolerate(error) ?? false,
+      );
+    };
+    poll.isPostponed ??=
+      (await succeeds(() => slurm.postpone(job, intent))) || (await succeeds(() => slurm.postpone(job)));
+    if (job.state === "completing") return;
+    // A script can resubmit itself on SIGTERM, and two jobs must not write one checkpoint.
+    const conflict = await slurm.conflict(job, null, intent.at).catch(tolerate);
+    const copy = conflict !== null && "job" in conflict ? conflict.job : undefined;
+    // The dependency is not optional while the job can be kept from starting.
+    const canWait = conflict?.kind === "successor" && (poll.isPostponed || !intent.hasNoHold);
+    links.assertLeader();
+    if (canWait) await slurm.resume(job, copy);
+    const isDelayed = !canWait && !(await succeeds(() => slurm.resume(job)));
+    await this.#confirm({ ...intent, isDelayed, ...(canWait ? { after: copy } : { duplicate: copy }) });
   }
 
-  #setStage(intent: RequeueIntent, stage: RequeueIntent["stage"], job: QueuedJob | null): Promise<unknown> {
-    const keepsNode =
-      stage !== "held" && intent.exclude !== null && !job?.excludedNodes.includes(intent.exclude);
-    return this.#links.propose("requeue", { ...intent, stage, ...(keepsNode && { keepsNode }) });
+  async #confirm(intent: RequeueIntent): Promise<void> {
+    const links = this.#links;
+    const readAt = links.nowSeconds();
+    const job = await links.slurm().read(intent.job.id);
+    const step = nextStep(intent, job);
+    if (links.nowSeconds() - readAt > maxReadSeconds) return;
+    links.assertLeader();
+    if (step === "released" || step === "abandoned") return await this.#finish(intent, step, job);
+    if (job === null || step !== "resume") return;
+    if (!intent.hasNoHold) await links.slurm().release(job);
+    await this.#finish(intent, intent.hasNoHold ? finalStage(job) : "released", job);
+  }
+
+  async #finish(intent: RequeueIntent, stage: RequeueIntent["stage"], job: QueuedJob | null): Promise<void> {
+    await this.#links.propose("requeue", { ...withExclusionsOf(job, intent), stage });
   }
 }

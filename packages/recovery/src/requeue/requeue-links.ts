@@ -17,6 +17,10 @@ export interface RequeueLinks {
   candidates(): readonly Candidate[];
   /** Reads the job from Slurm. Null if it does not exist. */
   readJob(attempt: ObservedAttempt): Promise<JobFacts | null>;
+  /** Takes a node ID. False if that is unknown. */
+  isDrained(node: string): Promise<boolean>;
+  /** Takes Slurm's name for a node. False if that is unknown. */
+  hasRecovered(name: string): Promise<boolean>;
   isDiagnosisSaved(candidate: Candidate): Promise<boolean>;
   intents(): readonly RequeueIntent[];
   propose(type: "requeue" | "end_requeue", intent: RequeueIntent): Promise<unknown>;

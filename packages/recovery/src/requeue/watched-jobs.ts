@@ -7,7 +7,7 @@ const sameTimeSeconds = 10;
 const obstacleSeconds = 60;
 const pollSeconds = { ending: 4, usual: 60, most: 300 } as const;
 /** These appear only when a restart is due. Retrying would announce it again and again. */
-const lateRefusals = ["rejected", "unavailable", "no_spare_node", "dependent", "successor"];
+const lateRefusals = ["rejected", "unavailable", "no_spare_node", "dependent", "chain", "successor"];
 
 /** What one leader knows about a candidate. Times are monotonic, except for `activeAt`. */
 export interface WatchedJob {

@@ -2,7 +2,7 @@ import { isOutage, type SlurmCall, slurmRecords } from "../commands.ts";
 import { scope } from "../queries.ts";
 
 /**
- * Whether an administrator has held a job on top of a requeue's hold. Only JSON output shows that, so it is false
+ * Whether an administrator has held a job on top of `requeuehold`. Only JSON output shows that, so it is false
  * without Slurm's JSON plugin. Before Slurm 23.02, the query would download the whole queue.
  */
 export async function hasAdminHold(call: SlurmCall, id: string): Promise<boolean> {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import type { JobControl, QueuedJob } from "../../job-control.ts";
 import * as output from "../command-output.ts";
@@ -59,7 +59,10 @@ beforeEach(() => {
     yield Buffer.from(print(line, env.SLURM_TIME_FORMAT ?? ""));
   });
 });
-afterEach(() => vi.restoreAllMocks());
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.useRealTimers();
+});
 
 const read = async (): Promise<QueuedJob> => (await control.read("7")) ?? expect.unreachable();
 
@@ -67,7 +70,7 @@ it("reads any comment verbatim in one query, without an effect on other fields",
   const plain = await read();
   expect(commands).toEqual([expect.stringContaining("--jobs=7")]);
   const unit = fc.oneof(fc.constantFrom("|", "\n", "10|=", "7|", "RUNNING", "é"), fc.string());
-  const property = fc.asyncProperty(fc.string({ unit }), async (Comment) => {
+  const property = fc.property(fc.string({ unit }), async (Comment) => {
     queue = [unrelated, own, unrelated].map((row) => ({ ...row, Comment }));
     expect(await read()).toEqual({ ...plain, comment: Comment });
   });
@@ -110,15 +113,93 @@ it("merges the task's exclusions on Slurm 22.05, and starts it 2 s after the req
   };
   const job = await read();
   expect(job.excludedNodes).toEqual(["n2", "n3"]);
-  await control.prepare(job, "n1");
+  await control.postpone(job, { exclude: "n1" });
+  expect(commands.at(-1)).toMatch(/^scontrol update JobId=7_3 StartTime=\S+ ExcNodeList=n\[2-3\],n1$/);
+  await control.resume(job, "8");
   expect(commands.at(-1)).toBe(
-    "scontrol update JobId=7_3 StartTime=1970-01-01T00:00:12 ExcNodeList=n[2-3],n1",
+    "scontrol update JobId=7_3 StartTime=1970-01-01T00:00:12 Dependency=afterany:8",
   );
+});
+
+it.each<[string, string | null, string[], string]>([
+  ["a[1,3],n[1-3]", "n4", ["n2"], " ExcNodeList=a[1,3],n1,n3,n4"],
+  ["n1", null, ["n1"], " ExcNodeList="],
+  ["n[1-2]", "n1", ["n3"], ""],
+])("changes the exclusions %s by adding %s and removing %j", async (list, exclude, readmit, change) => {
+  vi.useFakeTimers({ now: 0, toFake: ["Date"] });
+  responses = { "%x": `7|${list}\n` };
+  await control.postpone(await read(), { exclude, readmit });
+  expect(commands.at(-1)).toBe(`scontrol update JobId=7_3 StartTime=1970-01-01T00:10:00${change}`);
+});
+
+it.each<[Row, string, boolean]>([
+  [{ ExcNodes: "n[1-2]" }, "NodeName=n1 \nNodeName=n2 State=FUTURE\n", true],
+  [{ ExcNodes: "n[1-2]" }, "", true],
+  [{ ExcNodes: "n[1-2]" }, "NodeName=n1 \n", false],
+  [{ ReqNodes: "n[1-2]" }, "NodeName=n1 \n", false],
+])("with %j and the nodes %j, sends an update: %s", async (fields, nodes, isSent) => {
+  queue = [{ ...own, ...fields }];
+  responses = { "--future": nodes };
+  const error = await control.postpone(await read()).catch(({ code }: { code: string }) => code);
+  expect([error, commands.at(-1)?.startsWith("scontrol update")]).toEqual(
+    isSent ? [undefined, true] : ["JOB_CHANGE_REJECTED", false],
+  );
+});
+
+it("keeps a start time that the owner has deferred", async () => {
+  queue = [{ ...own, State: "PENDING", EligibleTime: String(Math.round(Date.now() / 1000) + 3600) }];
+  await control.postpone(await read());
+  await control.resume(await read());
+  expect(commands.filter((line) => line.startsWith("scontrol"))).toEqual([]);
+});
+
+it.each([
+  ["RUNNING", "scontrol requeue Incomplete 7_3"],
+  ["FAILED", "scontrol requeue 7_3"],
+])("requeues a %s job with `%s`", async (State, command) => {
+  queue = [{ ...own, State }];
+  await control.requeue(await read());
+  expect(commands.at(-1)).toBe(command);
+});
+
+it.each<[Row, object]>([
+  [
+    { PriorityLong: "1" },
+    { uid: 1000, restarts: 0, submittedAt: 10, startedAt: 20, endedAt: 200, nodes: ["n1"] },
+  ],
+  [
+    { BatchFlag: "0", Requeue: "0" },
+    { isBatch: false, isRequeueable: false },
+  ],
+  [
+    { BatchFlag: "2", Requeue: "1" },
+    { isBatch: true, isRequeueable: true },
+  ],
+  [
+    { RestartCnt: "2", ReqNodes: "n[1-2]", ExcNodes: "n3" },
+    { restarts: 2, requiredNodes: ["n1", "n2"], excludedNodes: ["n3"] },
+  ],
+  [{ State: "RUNNING" }, { state: "running", endedAt: null }],
+  [{ State: "PENDING" }, { state: "pending", startedAt: null }],
+  [{ State: "TIMEOUT" }, { state: "ended" }],
+])("reads %j as %j", async (fields, expected) => {
+  queue = [{ ...own, ...fields }];
+  expect(await read()).toMatchObject(expected);
+});
+
+it.each([
+  ["RUNNING", "None", "1", undefined],
+  ["RUNNING", "JobHeldUser", "0", true],
+  ["FAILED", "NonZeroExitCode", "0", true],
+  ["PENDING", hold, "0", undefined],
+])("with %s (%s) and the priority %s, another hold is %s", async (State, Reason, PriorityLong, expected) => {
+  queue = [{ ...own, State, Reason, PriorityLong }];
+  expect((await read()).hasOtherHold).toBe(expected);
 });
 
 it.each(["7+0", "7_[3-9]"])("never changes %s", async (JobArrayID) => {
   queue = [{ ...own, JobArrayID }];
-  await expect(control.requeueHeld(await read())).rejects.toMatchObject({ code: "JOB_CHANGE_REJECTED" });
+  await expect(control.requeue(await read())).rejects.toMatchObject({ code: "JOB_CHANGE_REJECTED" });
 });
 
 it.each([
@@ -127,7 +208,7 @@ it.each([
   ["Unexpected message received for job 7", "SCHEDULER_FAILED"],
 ])("reports %j as %s", async (message, code) => {
   responses = { scontrol: new output.CommandFailure(message) };
-  await expect(control.requeueHeld(await read())).rejects.toMatchObject({ code });
+  await expect(control.requeue(await read())).rejects.toMatchObject({ code });
 });
 
 const resubmitted = { ...common, SubmitTime: "100" };
@@ -151,6 +232,7 @@ it.each<[Row, ifFailed?: string, ifRunning?: string]>([
   [{ Name: "train", Reason: "JobHeldUser" }, "successor"],
   [resubmitted, "successor", "successor"],
   [{ ...resubmitted, Name: "retry" }, "successor"],
+  [{ ...resubmitted, Dependency: "afterok:5(unfulfilled)" }, "successor"],
   [{ ...resubmitted, State: "CANCELLED" }],
   [{ ...resubmitted, RestartCnt: "1" }],
 ])("classifies the job %j", async (fields, ifFailed, ifRunning) => {
@@ -161,6 +243,81 @@ it.each<[Row, ifFailed?: string, ifRunning?: string]>([
   }
 });
 
+const withSbatch = "#!/bin/sh\n[ $# = 0 ] && sbatch next.sh\n";
+const withoutSbatch = "#!/bin/sh\n#SBATCH -N 2\n # Submit it with sbatch.\nsrun cat train.sbatch\n";
+const afterAny = { Dependency: "afterany:7_*(unfulfilled)" };
+const fromNode = { AllocNodes: "n1.example" };
+it.each<[Row, string, boolean]>([
+  [{ ...afterAny, ...fromNode }, withoutSbatch, true],
+  [{ ...afterAny, ...fromNode, JobArrayID: "9_[1-4]" }, withoutSbatch, true],
+  [{ ...fromNode, Name: "train", Dependency: "singleton(unfulfilled)" }, withoutSbatch, true],
+  [{ ...fromNode, Command: "/train.sh", State: "RUNNING" }, withoutSbatch, true],
+  [{ Command: "/var/spool/slurmd/job00007/slurm_script" }, withoutSbatch, true],
+  [{ ...afterAny, AllocNodes: "n1-ib0" }, withoutSbatch, true],
+  [{ ...afterAny, AllocNodes: "10.1.0.7" }, withoutSbatch, true],
+  [{ ...afterAny, AllocNodes: "n10" }, withoutSbatch, false],
+  [{ ...afterAny, AllocNodes: "login1" }, withoutSbatch, false],
+  [afterAny, withSbatch, true],
+  [afterAny, "", true],
+  [afterAny, withoutSbatch, false],
+  [{ Command: "/var/spool/slurmd/job00017/slurm_script" }, withSbatch, false],
+  [{ ...afterAny, AllocSID: "40" }, withSbatch, false],
+  [{ ...afterAny, SubmitTime: "19" }, withSbatch, false],
+  [{ ...afterAny, UserID: "5" }, withSbatch, false],
+  [{ ...afterAny, State: "CANCELLED" }, withSbatch, false],
+  [{ ...fromNode, Name: "train", JobArrayID: "7_4" }, withSbatch, false],
+  [{ ...fromNode, Name: "train", RestartCnt: "1" }, withSbatch, false],
+  [fromNode, withSbatch, false],
+])("takes %j for a successor that the script %j submitted: %s", async (fields, script, isChain) => {
+  const login = { AllocNodes: "login", AllocSID: "40" };
+  queue = [
+    { ...own, ...login, State: "RUNNING" },
+    { ...unrelated, ...login, AllocSID: "41", SubmitTime: "20", ...fields },
+  ];
+  responses = { batch_script: script };
+  expect(await control.conflict(await read(), null, 100)).toEqual(
+    isChain ? { kind: "chain", job: "9" } : null,
+  );
+});
+
+it("suspects any dependent from its own node, even if the job was submitted there too", async () => {
+  for (const AllocNodes of ["n1", "localhost"])
+    for (const Name of ["train", "evaluate"]) {
+      queue = [
+        { ...own, State: "RUNNING", AllocNodes },
+        { ...unrelated, ...afterAny, SubmitTime: "20", AllocSID: "41", AllocNodes, Name },
+      ];
+      responses = { batch_script: withoutSbatch };
+      expect((await control.conflict(await read(), null, 100))?.kind).toBe("chain");
+    }
+});
+
+it("finds a resubmission after a failure that the agents date later than Slurm", async () => {
+  queue = [own, { ...unrelated, Name: "train", SubmitTime: "201", EligibleTime: "201" }];
+  expect(await control.conflict(await read(), null, 205)).toEqual({ kind: "successor", job: "9" });
+});
+
+it("suspects a script that Slurm withholds, and does not guess during an outage", async () => {
+  queue = [own, { ...unrelated, Name: "train", SubmitTime: "20", AllocSID: "41" }];
+  responses = { batch_script: new output.CommandFailure("Access/permission denied") };
+  expect(await control.conflict(await read(), null, 100)).toMatchObject({ kind: "chain" });
+  responses = { batch_script: new output.CommandFailure("Socket timed out") };
+  await expect(control.conflict(await read(), null, 100)).rejects.toThrow("not responding");
+});
+
+it.each<[Row, string?]>([
+  [{ Name: "train" }, "successor"],
+  [afterAny, "chain"],
+  [{ ...afterAny, SubmitTime: "99" }],
+])("classifies %j, which the job submitted when it was killed", async (fields, kind) => {
+  queue = [
+    { ...own, State: "PENDING", StartTime: "700" },
+    { ...unrelated, AllocSID: "41", SubmitTime: "100", ...fields },
+  ];
+  responses = { batch_script: withSbatch };
+  expect((await control.conflict(await read(), null, 100.5))?.kind).toBe(kind);
+});
+
 it.each<[Row, boolean]>([
   [{ "tres-per-node": "gres/gpu:8" }, true],
   [{ "tres-per-node": "gres/gpu:h100:8" }, false],
@@ -168,8 +325,8 @@ it.each<[Row, boolean]>([
   [{ ExcNodes: "n2" }, false],
   [{ NodeList: "n[1-2]" }, false],
 ])("finds a spare node for %j: %s", async (fields, hasSpare) => {
-  queue = [{ ...own, ...fields }];
-  responses = { sinfo: "n1 ib,rack1,gpu:h100:8(S:0-1)\nn2 (null),gpu:a100:8\n" };
+  queue = [{ ...own, Partition: "gpu", ...fields }];
+  responses = { "--partition=gpu ": "n1 ib,rack1,gpu:h100:8(S:0-1)\nn2 (null),gpu:a100:8\n" };
   expect(await control.conflict(await read(), "n1", 100)).toEqual(
     hasSpare ? null : { kind: "no_spare_node" },
   );

@@ -1,9 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorText } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
-import type { JobControl, QueuedJob, RequeueConflict } from "../../job-control.ts";
+import type { ExclusionChange, JobControl, QueuedJob, RequeueConflict } from "../../job-control.ts";
 import { failedWith, runSlurm, type SlurmCall } from "../commands.ts";
 import { hasAdminHold } from "./admin-hold.ts";
+import { findDeletedNode } from "./deleted-node.ts";
+import { ownSuccessor } from "./own-successor.ts";
 import { queueRows, readExclusions, readRow, unknownField } from "./queue-rows.ts";
 import { jobFields, nodesOf, queuedJob } from "./queued-job.ts";
 import { mayBeRelated, type RelationRow, relatedJob, relationFields } from "./related-jobs.ts";
@@ -15,6 +17,9 @@ const rejection =
 const maxJobId = 2 ** 31 - 1;
 /** An attempt that is launched in the second in which its node ended the previous one fails at once. */
 const restartDelaySeconds = 2;
+/** Long enough for a failover. If no leader returns, the job starts by itself. */
+const postponeSeconds = 600;
+const clockSkewSeconds = 60;
 
 export function createJobControl(call: SlurmCall): JobControl {
   /** Slurm 22.05 prints exclusions only with `--format`, which has no restart count. */
@@ -45,7 +50,7 @@ export function createJobControl(call: SlurmCall): JobControl {
     if (own === null) return null;
     const others: RelationRow[] = [];
     for await (const row of queueRows(call, relationFields)) if (mayBeRelated(own, row)) others.push(row);
-    return relatedJob(own, others, since);
+    return relatedJob(own, others, since) ?? (await ownSuccessor(call, own, others, since));
   }
 
   async function change(...args: string[]): Promise<void> {
@@ -58,9 +63,34 @@ export function createJobControl(call: SlurmCall): JobControl {
   }
 
   /** The update replaces the list, which the owner may have changed since the job was read. */
-  async function exclusion({ id }: QueuedJob, node: string): Promise<readonly string[]> {
+  async function exclusions(id: string, { exclude, readmit = [] }: ExclusionChange): Promise<string[]> {
+    if (exclude === null && readmit.length === 0) return [];
     const list = await readExclusions(call, id);
-    return nodesOf(list).includes(node) ? [] : [`ExcNodeList=${list === "" ? node : `${list},${node}`}`];
+    // Only the affected ranges are expanded, because the owner's can be huge.
+    const terms = (list.match(/(?:\[[^[\]]*\]|[^,])+/g) ?? []).flatMap((term) => {
+      const nodes = nodesOf(term);
+      const kept = nodes.filter((node) => !readmit.includes(node));
+      return kept.length === nodes.length ? term : kept;
+    });
+    if (exclude !== null && !nodesOf(list).includes(exclude)) terms.push(exclude);
+    return terms.join() === list ? [] : [`ExcNodeList=${terms.join()}`];
+  }
+
+  async function update(job: QueuedJob, startMs: number, fields: readonly string[]): Promise<void> {
+    // Since 23.02, Slurm would reject the update, and then ignore all of the job's exclusions.
+    const deleted = hasExclusionField ? await findDeletedNode(call, job) : undefined;
+    if (deleted !== undefined)
+      throw new SchedulerError(
+        `Slurm cannot update job ${job.id}, which names the deleted node ${deleted}.`,
+        {
+          code: "JOB_CHANGE_REJECTED",
+        },
+      );
+    // Only a user can have chosen a later start than ours.
+    const isDeferred = (job.eligibleAt ?? 0) > Date.now() / 1000 + postponeSeconds + clockSkewSeconds;
+    const start = isDeferred ? [] : [`StartTime=${new Date(startMs).toISOString().slice(0, 19)}`];
+    if (start.length + fields.length > 0)
+      await change("update", `JobId=${targetOf(job)}`, ...start, ...fields);
   }
 
   return {
@@ -70,18 +100,15 @@ export function createJobControl(call: SlurmCall): JobControl {
       return isOverruled ? { ...job, state: "pending", hasRequeueHold: false, hasOtherHold: true } : job;
     },
     conflict,
-    requeueHeld: async (job) => await change("requeuehold", targetOf(job)),
-    async prepare(job, exclude, after) {
+    requeue: async (job) =>
+      await change("requeue", ...(job.state === "failed" ? [] : ["Incomplete"]), targetOf(job)),
+    postpone: async (job, nodes = { exclude: null }) =>
+      await update(job, Date.now() + postponeSeconds * 1000, await exclusions(job.id, nodes)),
+    async resume(job, after) {
       const startMs = (job.submittedAt + restartDelaySeconds) * 1000;
-      const update = [
-        "update",
-        `JobId=${targetOf(job)}`,
-        `StartTime=${new Date(startMs).toISOString().slice(0, 19)}`,
-        ...(after === undefined ? [] : [`Dependency=afterany:${after}`]),
-      ];
-      // A release triggers a scheduling pass. A job that is not eligible by then waits for the periodic one.
+      // An update triggers a scheduling pass. A job that is not eligible by then waits for the periodic one.
       await sleep(Math.max(0, Math.min(startMs - Date.now(), restartDelaySeconds * 1000)));
-      await change(...update, ...(exclude === null ? [] : await exclusion(job, exclude)));
+      await update(job, startMs, after === undefined ? [] : [`Dependency=afterany:${after}`]);
     },
     release: async (job) => await change("release", targetOf(job)),
   };

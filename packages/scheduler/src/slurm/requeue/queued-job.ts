@@ -8,8 +8,10 @@ export const jobFields = [
   "UserID",
   "State",
   "Reason",
+  "PriorityLong",
   "RestartCnt",
   "SubmitTime",
+  "EligibleTime",
   "StartTime",
   "EndTime",
   "BatchFlag",
@@ -35,11 +37,15 @@ export function queuedJob(row: JobRow, excluded: string): QueuedJob {
     uid: Number(row.UserID),
     state,
     hasRequeueHold,
-    ...(row.Reason.startsWith("JobHeld") && { hasOtherHold: true }),
+    // A failure replaces the reason, but keeps the hold.
+    ...((row.Reason.startsWith("JobHeld") || (row.PriorityLong === "0" && !hasRequeueHold)) && {
+      hasOtherHold: true,
+    }),
     restarts: Number(row.RestartCnt),
     submittedAt: Number(row.SubmitTime),
     // For a queued job, Slurm prints an estimate.
     startedAt: hasRequeueHold || state === "pending" ? null : timeOf(row.StartTime),
+    eligibleAt: timeOf(row.EligibleTime) ?? 0,
     endedAt: finalStates.test(row.State) ? timeOf(row.EndTime) : null,
     // Slurm increments the flag when it retries a launch.
     isBatch: Number(row.BatchFlag) > 0,

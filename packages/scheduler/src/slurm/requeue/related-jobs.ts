@@ -17,6 +17,9 @@ export const relationFields = [
   "Dependency",
   "Name",
   "Command",
+  "NodeList",
+  "AllocNodes",
+  "AllocSID",
 ] as const;
 export type RelationRow = Readonly<Record<(typeof relationFields)[number], string>>;
 
@@ -50,7 +53,7 @@ export function relatedJob(
   return successor === undefined ? null : { kind: "successor", job: displayId(successor) };
 }
 
-function dependsOn(own: RelationRow, other: RelationRow): boolean {
+export function dependsOn(own: RelationRow, other: RelationRow): boolean {
   if (finalStates.test(other.State) && other.Reason !== "DependencyNeverSatisfied") return false;
   const names = [own.JobID, own.JobArrayID, arrayOf(own), `${arrayOf(own)}_*`];
   const isNamesake =
@@ -60,13 +63,16 @@ function dependsOn(own: RelationRow, other: RelationRow): boolean {
   );
 }
 
+export function isSameWork(own: RelationRow, other: RelationRow): boolean {
+  return other.Name === own.Name || (own.Command !== "" && other.Command === own.Command);
+}
+
 function followsFailure(own: RelationRow, other: RelationRow, since: number): boolean {
   const [submittedAt, endedAt] = [Number(other.SubmitTime), Number(own.EndTime)];
-  const isSameWork = other.Name === own.Name || (own.Command !== "" && other.Command === own.Command);
   // A hold or a start time hides when a dependency was satisfied.
-  if (other.State === "PENDING" && /^(?:JobHeld|BeginTime)/.test(other.Reason)) return isSameWork;
+  if (other.State === "PENDING" && /^(?:JobHeld|BeginTime)/.test(other.Reason)) return isSameWork(own, other);
   const wasReleased = submittedAt <= endedAt && Number(other.EligibleTime) >= endedAt;
-  return wasReleased || (isSameWork && submittedAt >= since);
+  return wasReleased || (isSameWork(own, other) && submittedAt >= since);
 }
 
 /** A requeue does not satisfy dependencies, so a job that has one keeps waiting. */
@@ -75,10 +81,10 @@ function replacesRunning(own: RelationRow, other: RelationRow, since: number): b
   return isCopy && Number(other.SubmitTime) >= since && other.Dependency === "";
 }
 
-function arrayOf({ JobArrayID }: RelationRow): string {
+export function arrayOf({ JobArrayID }: RelationRow): string {
   return JobArrayID.replace(/\D.*/, "");
 }
 
-function displayId({ JobArrayID }: RelationRow): string {
+export function displayId({ JobArrayID }: RelationRow): string {
   return JobArrayID.replace(/_\[.*/, "");
 }
