@@ -1,8 +1,9 @@
 import { after, now } from "@ringrift/health-server/test-kit";
-import fc from "fast-check";
-import { BatchJob, type JobScript } from "./world/batch-job.ts";
+import * as fc from "fast-check";
+import { BatchJob, type JobScript, ownerCommands } from "./world/batch-job.ts";
 import { type FaultName, faultTypes, outage } from "./world/faults.ts";
 import type { Host } from "./world/host.ts";
+import { acknowledgeRack } from "./world/rack-acknowledgement.ts";
 import { receiverNames } from "./world/receivers.ts";
 import { TrainingJob } from "./world/training.ts";
 import type { World } from "./world/world.ts";
@@ -27,6 +28,8 @@ const seconds = fc.constantFrom(2, 8, 40, 90, 200, 500, 1200, 86_400);
 const mode = fc.constantFrom("refuses", "timesOut");
 const fault = fc.constantFrom(...(Object.keys(faultTypes) as FaultName[]));
 const component = fc.nat(2);
+/** An operator can use the words of Slurm. */
+const reason = fc.constantFrom("new fans", "new fans", "Kill task failed");
 
 function hostsFrom(world: World, { node, count }: { node: number; count: number }): Host[] {
   return [...new Set(Array.from({ length: count }, (_, index) => world.host(node + index)))];
@@ -65,7 +68,7 @@ export const restartActions: Readonly<Record<string, Action>> = {
   ),
   owner: action(
     {
-      command: fc.constantFrom("cancel", "complete", "withdraw", "hold", "release", "requeue", "requeuehold"),
+      command: fc.oneof(fc.constantFrom("hold", "cancel"), fc.constantFrom(...ownerCommands)),
     },
     ({ scheduler: { queue } }, { command }) => now() > queue.stalledUntil && queue.jobs.at(-1)?.obey(command),
   ),
@@ -185,6 +188,7 @@ export const actions: Readonly<Record<string, Action>> = {
     ownerReceiver.outage.begin(mode, Math.min(seconds, 200)),
   ),
   acknowledge: action({ index: fc.nat(3) }, ({ operator }, { index }) => operator.acknowledge(index)),
+  acknowledgeRack: action({ node }, (world, { node }) => acknowledgeRack(world, world.host(node).rack)),
   silence: action(
     { node, by: fc.constantFrom("node", "rack", "gpu_lost", "node_down"), seconds },
     (world, { node, by, seconds }) => {
@@ -196,41 +200,20 @@ export const actions: Readonly<Record<string, Action>> = {
     },
   ),
   unsilence: action({}, ({ operator }) => operator.unsilence()),
-  drain: action({ node, count }, async (world, step) => {
-    for (const { id } of hostsFrom(world, step).slice(0, 3))
-      await world.operator.request("POST", `/v1/nodes/${id}/drain`, { reason: "new fans", confirmed: true });
+  drain: action({ node, count, reason }, async (world, step) => {
+    for (const host of hostsFrom(world, step).slice(0, 3)) await world.commands.drain(host, step.reason);
   }),
-  undrain: action({ node }, async (world, { node }) => {
-    world.scheduler.operatorTarget = world.host(node);
-    await world.operator.request("POST", `/v1/nodes/${world.host(node).id}/undrain`);
-    world.scheduler.operatorTarget = null;
-  }),
+  undrain: action({ node }, (world, { node }) => world.commands.undrain(world.host(node))),
   pause: action({}, ({ operator }) => operator.pause()),
   resume: action({}, ({ operator }) => operator.resume()),
-  repair: action({ node }, async (world, { node }) => {
-    const { scheduler, operator } = world;
-    const host = world.host(node);
-    const keepsDrain = scheduler.drainOf(host)?.reason === "new fans";
-    const response = await operator.request<{ changed: boolean }>("POST", `/v1/nodes/${host.id}/repair`, {
-      confirmed: true,
-    });
-    const request = {
-      bootId: host.bootId,
-      keepsDrain,
-      reason: scheduler.drainOf(host)?.reason,
-      isCanceled: false,
-    };
-    if (response?.changed) scheduler.repairRequests.set(host, request);
-  }),
-  cancelRepair: action({ node }, async (world, { node }) => {
-    const host = world.host(node);
-    const request = world.scheduler.repairRequests.get(host);
-    if (request && (await world.operator.request("POST", `/v1/nodes/${host.id}/repair/cancel`)))
-      request.isCanceled = true;
-  }),
-  scontrol: action({ node, reason: fc.constantFrom(null, "new fans") }, (world, { node, reason }) =>
-    world.scheduler.setDrain(world.host(node), reason),
+  repair: action({ node }, (world, { node }) => world.commands.repair(world.host(node))),
+  cancelRepair: action({ node }, (world, { node }) => world.commands.cancelRepair(world.host(node))),
+  abortValidation: action({ node }, (world, { node }) => world.commands.abortValidation(world.host(node))),
+  scontrol: action(
+    { node, reason: fc.constantFrom(null, "new fans", "Not responding since Monday") },
+    (world, { node, reason }) => world.commands.scontrol(world.host(node), reason),
   ),
+  slowUpdates: action({}, ({ scheduler }) => Object.assign(scheduler, { updateSeconds: 0.5 })),
   toggleRetired: action({ node }, async (world, { node }) => {
     const host = world.host(node);
     if (

@@ -34,8 +34,8 @@ async function expectRestarts(
 test.each<[string, Step["after"]]>([
   ["crashLeader", "lastRead"],
   ["crashLeader", "requeue"],
-  ["crashLeader", "prepare"],
-  ["crashLeader", "release"],
+  ["crashLeader", "postpone"],
+  ["crashLeader", "resume"],
   ["freezeLeader", "lastRead"],
   ["stallSlurm", "requeueRequest"],
   ["pause", "requeue"],
@@ -48,14 +48,23 @@ test.each<[string, Step["after"]]>([
 test.each<[string, Step[], number]>([
   ["a pause just before the request", [hang, { after: "lastRead", action: "pause" }], 0],
   ["withdrawn consent", [hang, owner("conflictCheck", "withdraw")], 0],
-  ["a cancellation", [hang, owner("conflictCheck", "cancel")], 0],
-  ["the owner's own requeue and hold", [hang, owner("conflictCheck", "requeuehold")], 0],
-  ["another hold just before the release", [submit(), owner("prepare", "hold")], 1],
+  ["a suspension", [hang, owner("conflictCheck", "suspend")], 0],
+  ...["cancel", "hold", "requeuehold"].flatMap((command): [string, Step[], number][] => [
+    [`${command} during the replication`, [hang, owner("conflictCheck", command)], 0],
+    [`${command} after the last read`, [hang, owner("lastRead", command)], Number(command === "hold")],
+  ]),
+  ...["cancel", "hold"].flatMap((command) =>
+    (["requeue", "postpone"] as const).map((stage): [string, Step[], number] => [
+      `${command} after the ${stage}`,
+      [hang, owner(stage, command)],
+      1,
+    ]),
+  ),
   [
-    "another hold while the only server is frozen",
+    "a hold while the only server is frozen",
     [
-      submit(),
-      { after: "prepare", action: "resume" },
+      hang,
+      { after: "postpone", action: "resume" },
       { after: 0.07, action: "freezeLeader", seconds: 40 },
       owner(10, "hold"),
     ],
@@ -77,6 +86,11 @@ test.each<[string, number, Step, number]>([
   ["a cluster with 7 hung jobs", 5, submit({ problem: "hang" }, 7), 200],
 ])("%s gets %i restarts", (_, count, step, seconds) =>
   expectRestarts([step], { requeues: count, starts: count }, seconds),
+);
+
+test.each<Step["after"]>(["conflictCheck", "requeue", "postpone"])(
+  "a job runs again if Slurm rejects its updates from the %s on",
+  (after) => expectRestarts([submit(), owner(after, "deleteNode")], { requeues: 1, starts: 1 }, 620),
 );
 
 test("a requeued job is not reported as ended during a slow epilog", async () => {

@@ -71,6 +71,16 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     guarantee: 4,
     edits: [["../apps/health-server/src/recovery/recovery-policies.ts", "return scope.elsewhere", ""]],
   },
+  "ignored-drain": {
+    guarantee: 4,
+    edits: [
+      ["../apps/health-server/src/recovery/manual-drains.ts", "!isLasting(found);", "found.drain === null;"],
+    ],
+  },
+  "ignored-cancellation": {
+    guarantee: 4,
+    edits: [["../apps/health-server/src/recovery/manual-drains.ts", "found && drain?.alert &&", "false &&"]],
+  },
   "removed-manual-drain": {
     guarantee: 5,
     edits: [
@@ -105,14 +115,18 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     edits: [
       [
         "recovery/src/requeue/open-requeues.ts",
-        "const step =",
-        'if (job && intent.stage === "planned") await links.slurm().requeueHeld(job); const step =',
+        "const step = nextStep(intent, job);\n    links",
+        'if (job && intent.stage === "planned") await links.slurm().requeue({ ...job, state: "failed" }); const step = nextStep(intent, job); links',
       ],
     ],
   },
-  "leftover-hold": {
+  "unfinished-restart": {
     guarantee: 10,
-    edits: [["recovery/src/requeue/intent-steps.ts", 'if (isOwnHold) return "held";', ""]],
+    edits: [["recovery/src/requeue/intent-steps.ts", 'if (isOwn) return "held";', ""]],
+  },
+  "lifted-job-hold": {
+    guarantee: 10,
+    edits: [["recovery/src/requeue/open-requeues.ts", "if (!intent.hasNoHold) await", "await"]],
   },
 };
 

@@ -5,10 +5,11 @@ import { actions } from "./actions.ts";
 import { automation } from "./guarantees/automation.ts";
 import { delivery } from "./guarantees/delivery.ts";
 import { confirmFaults } from "./guarantees/expectations.ts";
-import type { Guarantee, Sample } from "./guarantees/guarantee.ts";
+import { allOf, type Guarantee, type Sample } from "./guarantees/guarantee.ts";
 import { handover } from "./guarantees/handover.ts";
 import { jobOutcomes } from "./guarantees/job-outcomes.ts";
 import { jobRestarts } from "./guarantees/job-restarts.ts";
+import { operatorCommands } from "./guarantees/operator-commands.ts";
 import { quiet } from "./guarantees/quiet.ts";
 import { resolution } from "./guarantees/resolution.ts";
 import { safeReturn } from "./guarantees/safe-return.ts";
@@ -22,7 +23,7 @@ export const guarantees: Readonly<Record<string, Guarantee>> = {
   "1 Delivery": delivery,
   "2 No false green": status,
   "3 No forgotten fault": resolution,
-  "4 Contained automation": automation,
+  "4 Contained automation": allOf(automation, operatorCommands),
   "5 Safe return": safeReturn,
   "6 Quiet": quiet,
   "7 Storage handover": handover,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { actions, restartActions } from "./actions.ts";
 import { type Effect, jobEffects } from "./world/environment.ts";
 import type { Setup } from "./world/world.ts";
@@ -54,7 +54,7 @@ const soon: fc.Arbitrary<Step["after"]> = fc.oneof(
 const anyTime = fc.oneof(soon, soon, soon, fc.nat(250), fc.nat(700));
 const duringRepair: fc.Arbitrary<Step["after"]> = fc.oneof(
   soon,
-  fc.constantFrom<Step["after"]>("drain", "approval", "reboot", "boot", "validation", "undrain"),
+  fc.constantFrom<Step["after"]>("drain", "order", "approval", "reboot", "boot", "validation", "undrain"),
   anyTime,
 );
 
@@ -101,7 +101,7 @@ const stopWhileNotifying = (steps: Step[]): Step[] =>
         ]
       : step,
   );
-const muting = "acknowledge silence unsilence";
+const muting = "acknowledge acknowledgeRack silence unsilence";
 const absences =
   "fault recover shutDown shutDown shutDownRack cutPower cutPower disconnect depart drain forget toggleRetired";
 const whileRepairing = "hardwareError hardwareError fault recover silence cutPower shutDown schedulerOutage";
@@ -163,6 +163,15 @@ export const scenarios: fc.Arbitrary<Scenario> = fc.oneof(
     [1, 3],
     [450],
   ),
+  profile(
+    repair(
+      `drain drain drain cancelRepair cancelRepair abortValidation scontrol scontrol undrain repair crashLeader`,
+      "loseGpu loseGpu loseGpu repair",
+      "startJob slowUpdates slowUpdates slowUpdates hardwareError",
+    ),
+    [1, 3],
+    [450],
+  ),
   profile(repair(whileRepairing), [1], [450]),
   profile(repair(`${whileRepairing} ${failovers}`), [1, 3], [450, 1100]),
   profile(
@@ -179,10 +188,14 @@ const restart = (aimed: string, following: string): fc.Arbitrary<Step[]> =>
   fc
     .tuple(
       steps("submit", soon, 1, 1),
-      steps(aimed, fc.constantFrom(...jobEffects.slice(0, -1)), 1, 1),
+      steps(aimed, fc.constantFrom("ownerNotification", ...jobEffects.slice(0, -1)), 1, 1),
       steps(following, fc.oneof(fc.nat(3), soon, fc.constantFrom(...jobEffects)), 3),
     )
     .map((parts) => parts.flat());
+const withEligibleHang = (steps: Step[]): Step[] =>
+  steps.map((step) =>
+    step.action === "submit" ? { ...step, consent: 3, obstacle: null, problem: "hang" } : step,
+  );
 const aroundRestarts = `submit owner owner owner pause resume cutPower disconnect ${slurmTrouble} ${leaderLosses}`;
 
 export const restartScenarios: fc.Arbitrary<Scenario> = fc
@@ -190,6 +203,7 @@ export const restartScenarios: fc.Arbitrary<Scenario> = fc
     fc.oneof(
       profile(restart(leaderLosses, `owner owner pause ${leaderLosses}`), [1, 3, 3], [300]),
       profile(restart("owner owner pause", "owner submit resume"), [1], [300, 700]),
+      profile(restart("owner", `owner owner ${leaderLosses}`).map(withEligibleHang), [1, 3], [300]),
       profile(restart(slurmTrouble, aroundRestarts), [1, 3], [450]),
       profile(steps(`${"submit ".repeat(12)}${aroundRestarts}`, soon, 8, 3), [1, 1, 3], [700]),
     ),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { runScenario } from "./run-scenario.ts";
 import type { Scenario } from "./scenario.ts";
 
@@ -32,7 +32,7 @@ export async function search({
   const exercised = new Map<string, number>();
   const deadline = Date.now() + seconds * 1000;
   let failure: string | null = null;
-  const property = fc.asyncProperty(scenarios, async (scenario) => {
+  const property = fc.property(scenarios, async (scenario) => {
     const outcome = await runScenario(scenario, checked);
     if (outcome.violation !== null) failure = report(scenario, outcome.timeline);
     if (failure === null)
@@ -41,15 +41,17 @@ export async function search({
   });
   let done = 0;
   for (; done < runs && Date.now() < deadline; done += 1) {
-    const result = await fc.check(property, {
-      seed: seed + done,
-      numRuns: 1,
-      unbiased: true,
-      endOnFailure: !shrinks,
-    });
-    if (!result.failed) continue;
-    if (failure === null) throw result.errorInstance;
-    return { runs: done + 1, exercised, failure: `Seed ${seed + done} failed:\n${failure}` };
+    try {
+      await fc.assert(property, {
+        seed: seed + done,
+        numRuns: 1,
+        plugins: [fc.unbiased()],
+        endOnFailure: !shrinks,
+      });
+    } catch (error) {
+      if (failure === null) throw error;
+      return { runs: done + 1, exercised, failure: `Seed ${seed + done} failed:\n${failure}` };
+    }
   }
   return { runs: done, exercised, failure: null };
 }

@@ -4,10 +4,11 @@ import { runCommand } from "../simulation/run-command.ts";
 
 /** Shortcuts to a scenario that finds a rare bug. After a change to the generator, the search continues from there. */
 const firstSeeds: Readonly<Record<string, number>> = {
-  "missed-notification": 49,
+  "missed-notification": 39,
   "silenced-reboot": 124,
-  "removed-manual-drain": 283,
-  "repeated-notification": 296,
+  "ignored-cancellation": 295,
+  "removed-manual-drain": 126,
+  "repeated-notification": 34,
 };
 
 test.each(Object.entries(plantedBugs))(

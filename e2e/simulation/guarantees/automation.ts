@@ -1,6 +1,7 @@
 import { now } from "@ringrift/health-server/test-kit";
 import type { Fault } from "../world/faults.ts";
 import type { Host } from "../world/host.ts";
+import type { RepairRequest } from "../world/scheduler.ts";
 import type { Guarantee, Sample } from "./guarantee.ts";
 
 /** Neither a scheduler nor a report can take back a request that is already on its way. */
@@ -26,6 +27,13 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
   const isSilenced = (host: Host): boolean => operator.silencedUntil(host) > now();
   const isBusy = ({ jobs, strayProcesses }: Host): boolean => jobs + strayProcesses > 0;
 
+  /** An order can already be on its way when an operator replaces the drain. */
+  const requestOf = (host: Host): RepairRequest | undefined => {
+    const request = scheduler.repairRequests.get(host);
+    const isJustReplaced = request?.isCanceled === false && now() - scheduler.changedAt(host) < raceSeconds;
+    return isJustReplaced ? request : scheduler.manualRepairOf(host);
+  };
+
   function checkDrain(host: Host): string | false {
     const faults = host.faults.filter(
       (fault) => policyOf(fault, host) !== "advise" && now() - (fault.clearedAt ?? now()) < raceSeconds,
@@ -35,7 +43,7 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
   }
 
   function checkReboot(host: Host): string | false {
-    const request = scheduler.manualRepairOf(host);
+    const request = requestOf(host);
     if (request === undefined) return checkAutomaticReboot(host);
     exercised("manual reboots", request);
     if (usedRequests.has(request) || request.bootId !== host.bootId)
@@ -76,7 +84,7 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
   return {
     onEffect: (effect) => {
       if (!("node" in effect)) return;
-      const isAutomatic = effect.type === "drain" || !scheduler.manualRepairOf(world.host(effect.node));
+      const isAutomatic = effect.type === "drain" || !requestOf(world.host(effect.node));
       if (operator.isPaused && isAutomatic && ["drain", "undrain", "order"].includes(effect.type))
         violated(`Automatic ${effect.type} for ${effect.node} during a pause.`);
       if (!(effect.type in checks)) return;

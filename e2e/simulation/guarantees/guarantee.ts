@@ -25,3 +25,21 @@ interface Checker {
 
 /** Derives what must happen from the world alone. The servers' output is only ever the thing that is checked. */
 export type Guarantee = (world: World, verdicts: Verdicts) => Checker;
+
+/** A guarantee with several independent parts. */
+export function allOf(...parts: readonly Guarantee[]): Guarantee {
+  return (world, verdicts) => {
+    const checkers = parts.map((part) => part(world, verdicts));
+    return {
+      onSample: (sample) => {
+        for (const checker of checkers) checker.onSample?.(sample);
+      },
+      onEffect: (effect) => {
+        for (const checker of checkers) checker.onEffect?.(effect);
+      },
+      onEnd: async () => {
+        for (const checker of checkers) await checker.onEnd?.();
+      },
+    };
+  };
+}

@@ -8,7 +8,7 @@ import type { Guarantee } from "./guarantee.ts";
 /** Until a job without progress counts as stuck. */
 const stuckSeconds = 60;
 const restartSeconds = 60;
-const releaseSeconds = 60;
+const resumeSeconds = 60;
 const clusterLimit = { restarts: 5, seconds: 600 };
 
 interface Restart {
@@ -18,18 +18,26 @@ interface Restart {
   readonly at: number;
 }
 
-/** Only eligible jobs are restarted: once for each interruption, within the limits, and to the end. */
+/** When the command was given, or null unless it is in force: no later command of a person has lifted it. */
+function inForce({ commands }: BatchJob, given: readonly string[], lifted: readonly string[]): number | null {
+  const last = commands.findLast(({ name }) => given.includes(name) || lifted.includes(name));
+  return last !== undefined && given.includes(last.name) ? last.at : null;
+}
+const heldAt = (job: BatchJob): number | null => inForce(job, ["hold", "requeuehold"], ["release"]);
+const canceledAt = (job: BatchJob): number | null => inForce(job, ["cancel"], ["requeue", "requeuehold"]);
+
+/** Only eligible jobs are restarted: once for each interruption, within the limits, and to the end. A hold or cancellation wins. */
 export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
   const { operator, servers, setup } = world;
   const { queue } = world.scheduler;
   const hangSeconds = stuckSeconds + (setup.hangGraceSeconds ?? 300);
   const restarts: Restart[] = [];
-  const released = new Set<Attempt>();
+  const resumed = new Set<Attempt>();
   /** When a server last decided to restart each job. */
   const plannedAt = new Map<BatchJob, number>();
   const restartsOf = (job: BatchJob): Restart[] => restarts.filter((each) => each.job === job);
   const restartsSince = (time: number): number => restarts.filter(({ sentAt }) => sentAt > time).length;
-  /** Slurm has no conditional commands, so a change after the last read goes unnoticed. */
+  /** A requeue cannot depend on the comment or a suspension, so a change after the last read goes unnoticed. */
   const isRace = ({ changedAt }: BatchJob, sentAt: number): boolean =>
     changedAt > sentAt - queue.latencySeconds - raceSeconds;
   const hasNewLeader = (since: number): boolean =>
@@ -53,7 +61,14 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
     return earlier.length >= 2 && !script.savesCheckpoints && "it has no newer checkpoint";
   }
 
-  function currentObstacle({ consent, state, attempt: { interruption } }: BatchJob): string | false {
+  function currentObstacle(job: BatchJob): string | false {
+    const {
+      consent,
+      state,
+      attempt: { interruption },
+    } = job;
+    if (heldAt(job) !== null) return "it is held";
+    if (job.isSuspended) return "it is suspended";
     if (consent === 0) return "the owner has withdrawn consent";
     if (state !== "running" && state !== "failed") return `its state is ${state}`;
     if (interruption === null) return "it has neither a hang nor a node fault";
@@ -63,35 +78,49 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
   function checkRequeue(job: BatchJob, sentAt: number): string | false {
     const { attempt } = job;
     const isOverLimit = restartsSince(sentAt - clusterLimit.seconds) >= clusterLimit.restarts;
-    const mistake = fixedObstacle(job) || (!isRace(job, sentAt) && currentObstacle(job));
+    // Only the requeue of a failed job is unconditional, and its owner must requeue it to cancel it.
+    const hasFailed = job.training.history.some(
+      ({ state, at }) => state === "failed" && at >= attempt.startedAt,
+    );
+    const isUndone = canceledAt(job) !== null && !(hasFailed && isRace(job, sentAt));
+    const mistake =
+      (isUndone && "it was canceled") || fixedObstacle(job) || (!isRace(job, sentAt) && currentObstacle(job));
     restarts.push({ job, attempt, sentAt, at: now() });
     exercised(`restarts after ${job.script.problem}`, attempt);
     return mistake || (isOverLimit && "the cluster has reached its limit");
   }
 
-  function checkRelease(job: BatchJob, sentAt: number): string | false {
-    released.add(job.attempt);
-    const planned = plannedAt.get(job) ?? now();
-    if (hasNewLeader(planned)) exercised("restarts finished by another leader", job.attempt);
+  function checkResume(job: BatchJob): false {
+    resumed.add(job.attempt);
+    if (hasNewLeader(plannedAt.get(job) ?? now()))
+      exercised("restarts finished by another leader", job.attempt);
     if (operator.isPaused) exercised("restarts finished during a pause", job.attempt);
-    if (job.hold === null || job.hold === "serverRequeue" || isRace(job, sentAt)) return false;
-    // After an interrupted request, the owner's identical command cannot be told from it.
-    const isAmbiguous = job.hold === "ownerRequeue" && wasInterrupted(planned);
-    return !isAmbiguous && "its owner holds it";
+    return false;
   }
 
   function checkStart(job: BatchJob): string | false {
-    const previous = restartsOf(job).find(({ attempt }) => attempt === job.attempts.at(-2))?.attempt;
-    if (previous?.interruption?.cause !== "gpuFault" || job.changedAt > previous.startedAt) return false;
-    exercised("moves off a faulty node", previous);
-    return previous.host === job.attempt.host && "it is on the faulty node again";
+    const previous = restartsOf(job).find(({ attempt }) => attempt === job.attempts.at(-2));
+    if (previous?.attempt.interruption?.cause !== "gpuFault") return false;
+    const { attempt, at } = previous;
+    // Without a leader or Slurm, the job starts after Slurm's own delay.
+    const isUnattended = !resumed.has(attempt) && wasInterrupted(at - restartSeconds);
+    if (job.changedAt > attempt.startedAt || job.rejectsUpdates || isUnattended) return false;
+    exercised("moves off a faulty node", attempt);
+    const isFaulty = attempt.host.activeFaults.some(({ type }) => type.kind === "gpu_lost");
+    return isFaulty && attempt.host === job.attempt.host && "it is on the faulty node again";
   }
 
-  function checkHold(job: BatchJob): void {
-    if (job.hold === null) return;
-    if (job.hold !== "serverRequeue") exercised("holds of owners", job.attempt);
-    else if (calmSeconds(job.completingUntil, restartsOf(job).at(-1)?.at ?? 0) > releaseSeconds)
-      violated(`Job ${job.id} is left in the hold of its restart.`);
+  function checkCommands(job: BatchJob): void {
+    const held = heldAt(job);
+    const restart = restartsOf(job).find(({ attempt }) => attempt === job.attempt);
+    const stage = (at: number): string =>
+      `${restart !== undefined && restart.at <= at ? "after" : "before"} a requeue`;
+    for (const { name, at } of job.commands) if (plannedAt.has(job)) exercised(`${name} ${stage(at)}`, job);
+    if (held !== null && job.hold === null) violated(`The hold of job ${job.id} was lifted.`);
+    if (held === null && job.hold !== null) violated(`Job ${job.id} is left in a hold.`);
+    if (restart === undefined || job.state !== "pending" || job.rejectsUpdates) return;
+    if (job.eligibleAt > now() && calmSeconds(job.completingUntil, restart.at) > resumeSeconds)
+      violated(`The start of job ${job.id} is still postponed.`);
   }
 
   function checkOverdue(job: BatchJob): void {
@@ -108,7 +137,9 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
     if (obstacle) exercised(`no restart because ${obstacle}`, attempt);
     // Requeues by the owner or by Slurm can count toward the job's limits.
     if (obstacle || attempt.number > restartsOf(job).length) return;
-    const calm = calmSeconds(host.agent.reportingSince, operator.resumedAt);
+    // A refused job is read again within 5 minutes.
+    const lifted = job.commands.flatMap(({ name, at }) => (/release|unsuspend/.test(name) ? at + 300 : []));
+    const calm = calmSeconds(host.agent.reportingSince, operator.resumedAt, ...lifted);
     // A hang starts a new grace period after a disturbance, but a failed job has only one chance.
     const isObserved = calm > (state === "running" ? hangSeconds + restartSeconds : now() - startedAt);
     if (isObserved && calmSeconds(dueAt) > restartSeconds && queue.latencySeconds < 1)
@@ -116,37 +147,37 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
   }
 
   async function checkRecord({ job, attempt, sentAt, at }: Restart): Promise<void> {
-    if (calmSeconds(at, job.completingUntil) < releaseSeconds) return;
+    if (calmSeconds(at, job.completingUntil) < resumeSeconds) return;
     const response = await operator.request<JobRequeueAnswer>("GET", `/v1/jobs/${job.id}/requeue`);
     const state = response?.records.find((record) => record.attempt === attempt.number)?.state;
-    // Without a confirmed request, only the hold proves the requeue, and the owner has removed it.
-    if (state === undefined && job.changedAt >= at && !released.has(attempt) && wasInterrupted(sentAt))
-      return;
+    // Without a confirmed request, only the restart count proves the requeue, and the owner has raised it again.
+    const isHidden = job.commands.some((command) => command.name.startsWith("requeue") && command.at >= at);
+    if (state === undefined && isHidden && wasInterrupted(sentAt)) return;
     exercised("recorded restarts", attempt);
     if (state !== "released" && !(state === "abandoned" && job.changedAt > 0))
       violated(`The restart of attempt ${attempt.number} of job ${job.id} is recorded as ${state}.`);
-    if (state === "released" && job.attempt === attempt && job.hold === "owner" && !released.has(attempt))
-      violated(`Job ${job.id} is recorded as released, but only its owner has changed its hold.`);
+    if (state === "released" && job.attempt === attempt && (heldAt(job) ?? now()) < at + 1)
+      violated(`Job ${job.id} is recorded as released, although it was held.`);
   }
 
   const checks: Partial<Record<JobEffect, (job: BatchJob, sentAt: number) => string | false>> = {
     requeueRequest: () => operator.isPaused && "automation is paused",
     requeue: checkRequeue,
-    release: checkRelease,
+    resume: checkResume,
     jobStart: checkStart,
   };
   return {
     onEffect: (effect) => {
       if (!("job" in effect)) return;
       const job = queue.job(effect.job) as BatchJob;
-      // Conflicts are checked again before the release.
-      if (effect.type === "conflictCheck" && (job.hold === null || !plannedAt.has(job)))
+      // Conflicts are checked again after the requeue.
+      if (effect.type === "conflictCheck" && (job.state !== "pending" || !plannedAt.has(job)))
         plannedAt.set(job, now());
       const mistake = checks[effect.type]?.(job, effect.sentAt);
       if (mistake) violated(`Unexpected ${effect.type} of job ${job.id}: ${mistake}.`);
     },
     onSample: () => {
-      queue.jobs.forEach(checkHold);
+      queue.jobs.forEach(checkCommands);
       queue.jobs.forEach(checkOverdue);
     },
     onEnd: async () => {

@@ -64,7 +64,7 @@ function occurrences({ hosts }: World, node: string | null, kind: string): numbe
 }
 
 /** Whether anything but routine operations has happened to a repair of this host. */
-function wasRepairDisturbed({ scheduler, servers }: World, host: Host): boolean {
+function wasRepairDisturbed({ scheduler, servers, commands }: World, host: Host): boolean {
   const { faults, absences, failsUnderLoad, strayProcesses, removedAt } = host;
   const hasClearedItself = faults.some(
     ({ clearedAt }) => clearedAt !== null && clearedAt !== host.boots[0]?.at,
@@ -75,6 +75,7 @@ function wasRepairDisturbed({ scheduler, servers }: World, host: Host): boolean 
   return (
     !(isCurable || (faults.length === 0 && !failsUnderLoad)) ||
     disturbances > 0 ||
+    commands.aborted.has(host) ||
     absences.some(({ isPlanned }) => !isPlanned)
   );
 }
@@ -87,6 +88,7 @@ function lastTrouble(world: World): number {
     // Alerts cannot resolve while the node is unreachable.
     ...host.absences.map(({ until }) => (host.faults.length > 0 ? until : 0)),
     host.failsUnderLoad ||
+    (world.scheduler.drainOf(host) !== null && host.faults.some(({ type }) => type.reboot === "hides")) ||
     world.scheduler.drainOf(host)?.alert != null ||
     (world.scheduler.isInRepair(host) && wasRepairDisturbed(world, host))
       ? null

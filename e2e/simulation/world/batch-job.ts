@@ -35,25 +35,33 @@ export interface Attempt {
   interruption: { readonly cause: "hang" | "gpuFault"; readonly at: number } | null;
 }
 
-/** `scontrol requeuehold` looks the same whoever runs it, unlike the owner's `scontrol hold`. */
-type Hold = "serverRequeue" | "ownerRequeue" | "owner";
-export type OwnerCommand =
-  | "cancel"
-  | "complete"
-  | "withdraw"
-  | "hold"
-  | "release"
-  | "requeue"
-  | "requeuehold";
+/** What the owner or an administrator does in Slurm. `deleteNode` deletes a node that the job excludes. */
+export const ownerCommands = [
+  "cancel",
+  "complete",
+  "withdraw",
+  "hold",
+  "release",
+  "requeue",
+  "requeuehold",
+  "suspend",
+  "unsuspend",
+  "deleteNode",
+] as const;
+type OwnerCommand = (typeof ownerCommands)[number];
 
-/** Slurm's record of a training job. Like Slurm, it obeys any command in any state. */
+/** Slurm's record of a training job. Like Slurm, it requeues even a canceled job. */
 export class BatchJob {
   readonly script: JobScript;
   readonly training: TrainingJob;
   readonly attempts: Attempt[] = [];
   readonly excludedNodes: Set<string> = new Set();
   state: "running" | "pending" | "failed" | "ended" = "pending";
-  hold: Hold | null = null;
+  hold: "hold" | "requeuehold" | null = null;
+  /** The commands that Slurm accepted, oldest first. */
+  readonly commands: { readonly name: OwnerCommand; readonly at: number }[] = [];
+  isSuspended = false;
+  rejectsUpdates = false;
   consent: number;
   eligibleAt = 0;
   /** When the last requeued attempt leaves COMPLETING. */
@@ -113,7 +121,8 @@ export class BatchJob {
     this.#begin(host);
   }
 
-  requeue(hold: Hold | null): void {
+  /** It keeps a hold. */
+  requeue(): void {
     if (this.state === "running") {
       const { attempt, script } = this;
       this.completingUntil = now() + script.completingSeconds + (script.epilogSeconds ?? 0);
@@ -121,28 +130,41 @@ export class BatchJob {
     }
     if (this.state !== "pending") this.#restarts += 1;
     this.state = "pending";
-    this.hold = hold;
+    this.isSuspended = false;
     this.#submittedAt = now();
-    this.eligibleAt = now() + requeueDelaySeconds;
+    this.eligibleAt = Math.max(now(), this.completingUntil) + requeueDelaySeconds;
   }
 
   obey(command: OwnerCommand): void {
-    if (this.isPurged) return;
+    if (this.isPurged || !this.#accepts(command)) return;
     this.changedAt = now();
+    this.commands.push({ name: command, at: now() });
     if (command === "withdraw") this.consent = 0;
     else if (command === "release") this.hold = null;
-    else if (command === "hold" && this.state === "pending") this.hold = "owner";
-    else if (command === "complete" && this.state === "running") this.training.become("completed");
-    else if (command === "cancel" && !this.#hasEnded) {
+    else if (command === "hold") this.hold ??= command;
+    else if (command === "complete") this.training.become("completed");
+    else if (command === "deleteNode") this.rejectsUpdates = true;
+    else if (command.endsWith("suspend")) this.isSuspended = command === "suspend";
+    else if (command === "cancel") {
       this.#end("ended");
       this.training.become("canceled");
-    } else if (command.startsWith("requeue") && this.state !== "pending")
-      this.requeue(command === "requeue" ? null : "ownerRequeue");
+    } else {
+      this.requeue();
+      if (command === "requeuehold") this.hold = command;
+    }
+  }
+
+  #accepts(command: OwnerCommand): boolean {
+    if (command === "deleteNode") return true;
+    if (command.startsWith("requeue")) return this.state !== "pending";
+    if (command === "complete" || command.endsWith("suspend")) return this.state === "running";
+    return !this.#hasEnded && (command === "cancel" || !this.rejectsUpdates);
   }
 
   describe(): QueuedJob {
-    const hasRequeueHold = this.hold !== null && this.hold !== "owner";
     const isQueued = this.state === "pending";
+    const hasRequeueHold = isQueued && this.hold === "requeuehold";
+    const state = hasRequeueHold ? "held" : this.isSuspended ? "other" : this.state;
     return {
       ...{
         id: this.id,
@@ -151,9 +173,9 @@ export class BatchJob {
         isBatch: true,
         requiredNodes: [],
         hasRequeueHold,
-        hasOtherHold: this.hold === "owner",
+        hasOtherHold: this.hold !== null && !hasRequeueHold,
       },
-      state: isQueued && this.#isCompleting ? "completing" : hasRequeueHold ? "held" : this.state,
+      state: isQueued && this.#isCompleting ? "completing" : state,
       restarts: this.#restarts,
       submittedAt: Math.floor(this.#submittedAt),
       startedAt: isQueued ? null : Math.floor(this.attempt.startedAt),
@@ -211,12 +233,12 @@ export class BatchJob {
     if (attempt.host.isPowered) return;
     // Slurm itself requeues the jobs of a node that goes down.
     this.changedAt = now();
-    if (this.script.obstacle !== "noRequeue") this.requeue(null);
+    if (this.script.obstacle !== "noRequeue") this.requeue();
   }
 
   #end(state: "failed" | "ended"): void {
     this.state = state;
-    this.hold = null;
+    this.isSuspended = false;
     this.#endedAt = now();
   }
 }

@@ -42,8 +42,8 @@ export const jobEffects = [
   "lastRead",
   "requeueRequest",
   "requeue",
-  "prepare",
-  "release",
+  "postpone",
+  "resume",
   "jobStart",
 ] as const;
 export type JobEffect = (typeof jobEffects)[number];

@@ -22,13 +22,7 @@ const lostGpu = {
 } as const;
 
 export type FaultName =
-  | "lostGpu"
-  | "deadGpu"
-  | "stuckGpu"
-  | "memoryError"
-  | "corruptFileSystem"
-  | "portDown"
-  | "fullDisk";
+  "lostGpu" | "deadGpu" | "stuckGpu" | "memoryError" | "corruptFileSystem" | "portDown" | "fullDisk";
 
 export const faultTypes: Readonly<Record<FaultName, FaultType>> = {
   lostGpu: { ...lostGpu, reboot: "fixes" },

@@ -8,6 +8,7 @@ import type { ServiceOutage } from "./outage.ts";
 
 const responseSeconds = 0.03;
 const timeoutSeconds = 10;
+const postponeSeconds = 600;
 
 /** A server process, as Slurm's client. */
 export interface SlurmClient {
@@ -61,18 +62,22 @@ export class JobQueue {
     const checked = new Set<string>();
     const record = (type: JobEffect, job: string, sentAt: number = now()): void =>
       this.#environment.record({ type, job, sentAt });
-    const change = async (type: JobEffect, id: string, apply: (job: BatchJob) => void): Promise<void> => {
-      const sentAt = now();
+    const send = async (id: string, apply: (job: BatchJob) => boolean): Promise<void> => {
       const isAccepted = await this.#call(client, () => {
         const job = this.job(id);
-        if (job === undefined || job.isPurged || (type !== "requeue" && job.state !== "pending"))
-          return false;
+        return job !== undefined && !job.isPurged && apply(job);
+      });
+      if (!isAccepted)
+        throw new SchedulerError("Slurm rejected the change.", { code: "JOB_CHANGE_REJECTED" });
+    };
+    const update = (type: JobEffect, id: string, apply: (job: BatchJob) => void): Promise<void> => {
+      const sentAt = now();
+      return send(id, (job) => {
+        if (job.state !== "pending" || job.rejectsUpdates) return false;
         record(type, id, sentAt);
         apply(job);
         return true;
       });
-      if (!isAccepted)
-        throw new SchedulerError("Slurm rejected the change.", { code: "JOB_CHANGE_REJECTED" });
     };
     return {
       read: (id) =>
@@ -88,16 +93,26 @@ export class JobQueue {
           checked.add(id);
           return null;
         }),
-      requeueHeld: ({ id }) => {
+      requeue: ({ id, state }) => {
+        const sentAt = now();
         if (client.isRunning()) record("requeueRequest", id);
-        return change("requeue", id, (job) => job.requeue("serverRequeue"));
+        return send(id, (job) => {
+          // `scontrol requeue Incomplete`
+          if (state !== "failed" && job.state !== "running") return true;
+          if (job.state === "pending") return false;
+          record("requeue", id, sentAt);
+          job.requeue();
+          return true;
+        });
       },
-      prepare: ({ id }, exclude) =>
-        change("prepare", id, (job) => {
+      postpone: ({ id }, { exclude, readmit = [] } = { exclude: null }) =>
+        update("postpone", id, (job) => {
+          for (const node of readmit) job.excludedNodes.delete(node);
           if (exclude !== null) job.excludedNodes.add(exclude);
-          job.eligibleAt = now();
+          job.eligibleAt = Math.max(job.eligibleAt, now() + postponeSeconds);
         }),
-      release: ({ id }) => change("release", id, (job) => Object.assign(job, { hold: null })),
+      resume: ({ id }) => update("resume", id, (job) => Object.assign(job, { eligibleAt: now() })),
+      release: ({ id }) => update("resume", id, (job) => Object.assign(job, { hold: null })),
     };
   }
 

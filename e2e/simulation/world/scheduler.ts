@@ -34,6 +34,8 @@ export class SimulatedScheduler {
   readonly leaving: Set<Host> = new Set();
   /** The host that an operator's request is changing. */
   operatorTarget: Host | null = null;
+  /** How long an automatic drain or undrain takes to reach the controller, which lets an operator overtake it. */
+  updateSeconds = 0;
   /** The latest one of each host. */
   readonly repairRequests: Map<Host, RepairRequest> = new Map();
   /** When each host last approved a reboot or started a validation. */
@@ -42,6 +44,7 @@ export class SimulatedScheduler {
   readonly #hosts: ReadonlyMap<string, Host>;
   readonly #reasons = new Map<Host, { readonly text: string; readonly since: number }>();
   readonly #changedAt = new Map<Host, number>();
+  readonly #updating = new Set<Host>();
   readonly #environment: Environment;
 
   constructor(hosts: readonly Host[], environment: Environment) {
@@ -94,6 +97,11 @@ export class SimulatedScheduler {
     return this.drainOf(host)?.alert != null || this.manualRepairOf(host)?.keepsDrain === false;
   }
 
+  /** Whether an automatic drain or undrain is on its way. */
+  isUpdating(host: Host): boolean {
+    return this.#updating.has(host);
+  }
+
   /** When the node was last drained or undrained. */
   changedAt(host: Host): number {
     return this.#changedAt.get(host) ?? 0;
@@ -129,6 +137,21 @@ export class SimulatedScheduler {
       call(() => action(this.#hosts.get(name) as Host));
     const nodes = (): ScheduledNode[] => [...this.#hosts].map(([name, host]) => this.#node(name, host));
     const { record } = this.#environment;
+    const update = async (node: ScheduledNode, text: string | null, isAutomatic: boolean): Promise<void> => {
+      const host = this.#hosts.get(node.name) as Host;
+      const delaySeconds = isAutomatic ? this.updateSeconds : 0;
+      let arrival: Promise<void> | undefined;
+      await call(() => {
+        if (isAutomatic) record({ type: text === null ? "undrain" : "drain", node: host.id });
+        if (delaySeconds === 0) return this.setDrain(host, text);
+        this.#updating.add(host);
+        arrival = sleep(delaySeconds).then(() => {
+          this.#updating.delete(host);
+          this.setDrain(host, text);
+        });
+      });
+      await arrival;
+    };
     return {
       scheduler: "slurm",
       jobControl: this.queue.control(client),
@@ -152,16 +175,8 @@ export class SimulatedScheduler {
               ]),
             ),
         ),
-      drain: (node, order) =>
-        change(node, (host) => {
-          if (order.alert !== null) record({ type: "drain", node: host.id });
-          this.setDrain(host, markedReason(order));
-        }),
-      undrain: (node) =>
-        change(node, (host) => {
-          if (host !== this.operatorTarget) record({ type: "undrain", node: host.id });
-          this.setDrain(host, null);
-        }),
+      drain: (node, order) => update(node, markedReason(order), order.alert !== null),
+      undrain: (node) => update(node, null, this.#hosts.get(node.name) !== this.operatorTarget),
       reboot: (node) =>
         change(node, (host) => {
           record({ type: "order", node: host.id });

@@ -2,6 +2,7 @@ import { now, SimulatedMesh } from "@ringrift/health-server/test-kit";
 import { recoveryLimits } from "@ringrift/recovery";
 import type { Effect, Environment } from "./environment.ts";
 import { Host } from "./host.ts";
+import { NodeCommands } from "./node-commands.ts";
 import { Operator } from "./operator.ts";
 import { alertText, receiverNames, receiverRules, SimulatedReceiver } from "./receivers.ts";
 import { SimulatedScheduler } from "./scheduler.ts";
@@ -32,6 +33,7 @@ export class World {
   readonly ownerReceiver: SimulatedReceiver;
   readonly servers: Servers;
   readonly operator: Operator;
+  readonly commands: NodeCommands;
   readonly timeline: string[] = [];
   /** The time of the timeline's last entry. */
   changedAt = 0;
@@ -62,6 +64,7 @@ export class World {
     this.ownerReceiver = new SimulatedReceiver("owners", environment);
     this.servers = new Servers({ ...environment, ids, rules, limits, scheduler: this.scheduler, onError });
     this.operator = new Operator(this.servers);
+    this.commands = new NodeCommands(this.operator, this.scheduler);
     this.onEffect((effect) => {
       if (effect.type === "approval" || effect.type === "validation")
         this.scheduler.repairBegunAt.set(this.host(effect.node), now());
