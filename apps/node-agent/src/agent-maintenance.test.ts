@@ -6,6 +6,7 @@ import { setImmediate } from "node:timers/promises";
 import { makeUnreadable, scratchDirectory } from "@ringrift/files/test-kit";
 import * as maintenance from "@ringrift/maintenance/internal";
 import { createClock } from "@ringrift/program";
+import { createFault, type Fault } from "@ringrift/protocol";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { createAgentMaintenance } from "./agent-maintenance.ts";
 import { createStateFiles } from "./state-files.ts";
@@ -24,7 +25,7 @@ function setUp() {
   const bootFile = join(hostRoot, "proc/sys/kernel/random/boot_id");
   mkdirSync(dirname(bootFile), { recursive: true });
   writeFileSync(bootFile, "first\n");
-  const state = { now: 0, isTesting: false };
+  const state = { now: 0, isTesting: false, faults: [] as Fault[] };
   const actions: maintenance.HostActions = {
     inspect: async () => ({ occupied: null, scheduler: "slurm", hostsServer: false, hasRebootCommand: true }),
     validate: async (_, signal) => {
@@ -40,7 +41,7 @@ function setUp() {
   vi.spyOn(maintenance, "createValidationCheck").mockReturnValue(() => state.isTesting);
   const clock = { ...createClock(), nowSeconds: () => state.now };
   const startAgent = (dataDir: string = hostRoot) => {
-    const host = { set: vi.fn(), setFaults: vi.fn(), emit: vi.fn(), report: { faults: () => [] } };
+    const host = { set: vi.fn(), setFaults: vi.fn(), emit: vi.fn(), report: { faults: () => state.faults } };
     const memory = { files: createStateFiles(dataDir, { clock, onProblem: vi.fn() }) };
     return {
       host,
@@ -65,6 +66,43 @@ it("stores a reboot approval before it responds, so that a restart allows no sec
   await expect(restarted.answer(reboot)).rejects.toMatchObject({ code: "REBOOT_UNAVAILABLE" });
   await agent.answer(reboot);
   expect(actions.reboot).toHaveBeenCalledExactlyOnceWith("first");
+});
+
+it("stores a cancellation before it responds, so that a restart allows a new approval", async () => {
+  const { startAgent } = setUp();
+  const agent = startAgent();
+  await agent.answer(approve);
+  await agent.answer({ type: "cancel_reboot", alert: "a1" });
+  expect(await startAgent().answer(approve)).toMatchObject({ rebootBy: "node" });
+});
+
+it("approves no reboot for the previous boot", async () => {
+  const { startAgent, bootFile } = setUp();
+  writeFileSync(bootFile, "second\n");
+  await expect(startAgent().answer(approve)).rejects.toMatchObject({ code: "REBOOT_REPEATED" });
+});
+
+it("lists the Slurm jobs of its own host", async () => {
+  const { startAgent, bootFile } = setUp();
+  const step = join(bootFile, "../../../../7");
+  mkdirSync(step);
+  writeFileSync(`${step}/stat`, `7 (slurmstepd) S 1 7 7${" 0".repeat(20)}`);
+  writeFileSync(`${step}/cmdline`, "slurmstepd: [42.0]");
+  expect(await startAgent().answer({ type: "list_slurm_jobs" })).toMatchObject({ slurmJobs: ["42"] });
+});
+
+it.each([
+  ["passed", []],
+  ["failed", [createFault("nvlink_errors", "node", "NVLink errors", { severity: "critical" })]],
+])("a validation whose tests pass has %s with the agent's faults (%#)", async (outcome, faults) => {
+  const { startAgent, state, actions } = setUp();
+  state.faults = faults;
+  vi.spyOn(actions, "validate").mockResolvedValue({ outcome: "passed", summary: "", tests: [], gpus: [] });
+  const agent = startAgent();
+  await agent.answer(validate);
+  await setImmediate();
+  await agent.stop();
+  expect(agent.host.emit.mock.lastCall?.[1].data.result.outcome).toBe(outcome);
 });
 
 it("approves no reboot without a writable data directory", async () => {

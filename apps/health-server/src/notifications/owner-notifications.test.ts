@@ -27,13 +27,21 @@ function attempt(fields: Partial<PastJob> = {}, stored: Partial<StoredJob> = {})
 /** The events that a leader queues for these attempts, newest first. */
 async function queued(
   attempts: readonly StoredJob[],
-  { protocol = 7, tokenToRead = false, outcome = "", records = [] as object[] } = {},
+  {
+    protocol = 7,
+    tokenToRead = false,
+    outcome = "",
+    records = [] as object[],
+    isSettled = true,
+    ofNodes = {} as Record<string, number | undefined>,
+  } = {},
 ) {
   let state: OwnerState = { since: 0, queues: [] };
   const tasks: ((task: object) => unknown)[] = [];
   const overview = {
     orchestrator: { getNodes: () => [] },
     jobsAtRisk: () => [],
+    isSettled: () => isSettled,
     endedAttempts: async () => attempts,
     ownerState: () => state,
     setOwnerState: (next: OwnerState) => {
@@ -43,7 +51,7 @@ async function queued(
   const mesh = {
     statusOfServers: () => ({ isLeader: true }),
     isWaking: () => false,
-    protocolOf: () => protocol,
+    protocolOf: (node: string) => (node in ofNodes ? ofNodes[node] : protocol),
   };
   const clock = { nowSeconds: () => 130, wallSeconds: () => 130 };
   const requeues = { outcomeOf: () => outcome, recordsSince: () => records };
@@ -60,6 +68,11 @@ async function queued(
     every: (...given: never[]) => tasks.push(given[2] as never),
   } as never);
   for (const task of tasks) await task({});
+  if (!isSettled) {
+    // The agents have connected by the next scan.
+    ofNodes = {};
+    for (const task of tasks) await task({});
+  }
   return state.queues.flatMap(({ user, pending }) =>
     pending.map(({ latest, count }) => ({ ...latest, user, count })),
   );
@@ -129,3 +142,43 @@ it.each([
     types.map((type) => ({ type, count: 1 })),
   );
 });
+
+it.each([
+  ["an old agent", { ofNodes: { "gpu-2": 6 } }, 0],
+  ["an agent that is gone", { ofNodes: { "gpu-2": undefined } }, 1],
+  [
+    "an agent that connects to a new leader and is current",
+    { ofNodes: { "gpu-2": undefined }, isSettled: false },
+    1,
+  ],
+  [
+    "an agent that connects to a new leader and is old",
+    { ofNodes: { "gpu-1": undefined, "gpu-2": undefined }, isSettled: false, protocol: 6 },
+    0,
+  ],
+])("trusts a job's user according to all of its nodes, one with %s", async (_, options, count) => {
+  expect(await queued([attempt({ nodes: ["gpu-1", "gpu-2"] })], options)).toHaveLength(count);
+});
+
+it.each<[string, Partial<PastJob>, number]>([
+  ["had failed", {}, 1],
+  ["was stuck", { hungSince: 50 }, 0],
+  ["had an invalid loss", { loss: "NaN" }, 0],
+])(
+  "notifies a canceled job only of a failure that its owner has not seen: it %s",
+  async (_, fields, count) => {
+    expect(await queued([attempt(fields, { stoppedAs: "cancelled" })])).toHaveLength(count);
+  },
+);
+
+it.each<[PastJob["kind"], string, string[]]>([
+  ["slurm", "", ["failed", "restarted"]],
+  ["slurm", "undecided", ["restarted"]],
+  ["user", "", ["failed"]],
+])(
+  "takes a later %s run for a restart only within a scheduler (requeue: %j)",
+  async (kind, outcome, types) => {
+    const attempts = [attempt({ kind, startedAt: 60 }), attempt({ kind, endedAt: 50 })];
+    expect((await queued(attempts, { outcome })).map(({ type }) => type)).toEqual(types);
+  },
+);

@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { type RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
 
 const silence = (server: RecoveryServer, fields: object = {}): Promise<unknown> =>
@@ -40,6 +40,31 @@ it("ends the drain silence of a node that was undrained in the scheduler", async
   await server.tick(10, 3);
   expect(silenced(server)).toEqual(["gpu-2"]);
 });
+
+it.each<[string, number, boolean, (server: RecoveryServer) => unknown]>([
+  ["nothing else applies", 9, false, () => undefined],
+  ["it is less than a minute old", 4, true, () => undefined],
+  ["the replicated state is unconfirmed", 9, true, (server) => server.confirmDecisions(false)],
+  [
+    "the listings predate a new drain",
+    9,
+    true,
+    ({ slurm }) => {
+      vi.spyOn(slurm, "drains").mockResolvedValue([]);
+      vi.spyOn(slurm, "inService").mockResolvedValue(["gpu-2"]);
+      slurm.set("gpu-2", "new PDU");
+    },
+  ],
+])(
+  "if a node with a drain silence is listed as in service and %s, after %d ticks the silence remains: %s",
+  async (_, ticks, remains, change) => {
+    const server = await start();
+    await silence(server, { node: "gpu-2" });
+    change(server);
+    await server.tick(10, ticks);
+    expect(silenced(server)).toEqual(remains ? ["gpu-2"] : []);
+  },
+);
 
 it("replaces a repeated drain silence, but never shortens one", async () => {
   const server = await start();

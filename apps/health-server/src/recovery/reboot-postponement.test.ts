@@ -76,3 +76,13 @@ it.each([
   await server.tick(10, 3);
   expect(node.reboots).toBe(reboots);
 });
+
+it("waits without a timeout while the silences are unconfirmed", async () => {
+  const server = await serverWithFault();
+  await server.tick(10, 3);
+  server.confirmDecisions(false);
+  await server.tick(600, 4);
+  server.confirmDecisions(true);
+  await server.tick(10, 2);
+  expect(server.node.reboots).toBe(1);
+});

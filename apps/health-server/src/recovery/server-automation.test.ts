@@ -1,24 +1,18 @@
 import { applyProposal, missingProposals, proposalText, readDecisions } from "@ringrift/orchestrator";
+import { createFault } from "@ringrift/protocol";
 import { expect, it, vi } from "vitest";
-import { RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
+import { actionCount, RecoveryServer, repairUntil, serverWithFault } from "./server-recovery.test.kit.ts";
 
 const pause = (server: RecoveryServer, by: string = "on-call"): Promise<unknown> =>
   server.request("POST", "automation/pause", { by, reason: "fabric upgrade" });
 
-const actionCount = ({ node, slurm }: RecoveryServer): number =>
-  node.reboots +
-  node.count("save_evidence") +
-  node.count("validate") +
-  slurm.calls.filter(({ act }) => act.endsWith("drain")).length;
-
-/** Plays the node's part of a repair until this many of its 5 actions have started. */
-async function repairUntil(server: RecoveryServer, count: number, seconds: number = 10): Promise<void> {
-  const { node } = server;
-  for (let step = 0; step < 25 && actionCount(server) < count; step += 1) {
-    if (node.reboots > 0 && node.health().faults.length > 0) node.boot();
-    if (node.count("validate") > 0) node.finishValidation("passed");
-    await server.tick(seconds);
-  }
+/** Runs `change` during the last scheduler query before the next action. For a reboot, that follows the approval. */
+function beforeLastQuery(server: RecoveryServer, count: number, change: () => unknown): void {
+  const look = server.slurm.look.bind(server.slurm);
+  vi.spyOn(server.slurm, "look").mockImplementation(async (name) => {
+    if (count !== 2 || server.node.count("approve_reboot") > 0) await change();
+    return await look(name);
+  });
 }
 
 it.each([0, 1, 2, 3, 4])(
@@ -40,10 +34,48 @@ it.each([0, 1, 2, 3, 4])(
 it.each([0, 1, 2, 3, 4])("a pause during the scheduler query before action %d prevents it", async (count) => {
   const server = await serverWithFault();
   await repairUntil(server, count);
-  const look = server.slurm.look.bind(server.slurm);
-  vi.spyOn(server.slurm, "look").mockImplementation(async (name) => {
-    if (count !== 2 || server.node.count("approve_reboot") > 0) await pause(server);
-    return await look(name);
+  beforeLastQuery(server, count, () => pause(server));
+  await repairUntil(server, 5);
+  expect(actionCount(server)).toBe(count);
+});
+
+it.each([0, 1, 2, 3, 4])(
+  "a leader that may be missing a pause starts nothing after %d actions",
+  async (count) => {
+    const server = await serverWithFault();
+    await repairUntil(server, count);
+    server.confirmDecisions(false);
+    await repairUntil(server, 5);
+    expect(actionCount(server)).toBe(count);
+    server.confirmDecisions(true);
+    await repairUntil(server, 5);
+    expect(actionCount(server)).toBe(5);
+  },
+);
+
+it.each([0, 1, 2, 3, 4])("a pause after %d actions outlasts a leader change", async (count) => {
+  const server = await serverWithFault();
+  await repairUntil(server, count);
+  await pause(server);
+  server.elect();
+  await repairUntil(server, 5, 60);
+  expect(actionCount(server)).toBe(count);
+});
+
+it.each(
+  [0, 1, 2, 3, 4].flatMap(
+    (count) =>
+      [
+        [count, "loses its lease"],
+        [count, "may be missing a pause"],
+      ] as const,
+  ),
+)("action %d does not start if, during its scheduler query, the leader %s", async (count, change) => {
+  const server = await serverWithFault();
+  await repairUntil(server, count);
+  beforeLastQuery(server, count, () => {
+    if (change === "loses its lease") server.hasLease = false;
+    else server.confirmDecisions(false);
   });
   await repairUntil(server, 5);
   expect(actionCount(server)).toBe(count);
@@ -109,4 +141,20 @@ it.each([
 ])("rejects the policy %s", async (fields, message) => {
   const server = await RecoveryServer.create();
   expect(() => server.loadRules(`gpu_lost: { ${fields} }`)).toThrow(message);
+});
+
+it("waits to rule out a shared incident under a scoped policy too", async () => {
+  const server = await RecoveryServer.create();
+  server.loadRules("port_down: { recovery: repair, label: rack=r2 }");
+  await server.tick(600);
+  const fault = { ...createFault("port_down", "port:mlx5_0/1", "Port mlx5_0/1 is down"), signs: 2 };
+  const rebootsAt = async (ageSeconds: number): Promise<unknown> => {
+    server.node.report({ labels: { rack: "r2" }, state: "unhealthy", faults: [{ ...fault, ageSeconds }] });
+    await server.tick(10, 8);
+    return [server.slurm.isDrained("gpu-1"), server.node.reboots];
+  };
+  expect([await rebootsAt(60), await rebootsAt(400)]).toEqual([
+    [true, 0],
+    [true, 1],
+  ]);
 });

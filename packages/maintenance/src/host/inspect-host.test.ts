@@ -170,6 +170,7 @@ it.each<[string, ...HostChange[]]>([
 it.each([
   [80_000, gpuHolder],
   [80_000, hiddenProcesses],
+  [80_000, hiddenFiles],
   [10_000, {}],
 ])(
   "waits up to %i ms for nvidia-smi, depending on what /proc leaves open (%#)",

@@ -50,7 +50,7 @@ function startAgent({ bootId = "first", diskProblem, record = { version: 1 }, ..
     },
   });
   return {
-    ...{ state, host, tests, bundle, onFinished },
+    ...{ state, host, tests, bundle, onFinished, maintenance },
     /** Resolves with the response, or with the code of the refusal. */
     execute: (order: MaintenanceOrder): Promise<string | undefined> =>
       maintenance
@@ -182,6 +182,10 @@ describe("a reboot", () => {
     expect(await startAgent(host).execute({ ...approve, isNameInferred: true })).toBe(result);
   });
 
+  it("needs no slurmd on the host for a name that was not inferred", async () => {
+    expect(await startAgent({ hasRebootCommand: false, scheduler: null }).execute(approve)).toBe("scheduler");
+  });
+
   it("is reported and not approved again if it fails", async () => {
     const { execute, host, state } = startAgent();
     host.reboot.mockRejectedValue(new Error("inhibited"));
@@ -208,6 +212,27 @@ it.each([approve, validate])("refuses $type if the host cannot be inspected", as
   const { execute, host, state } = startAgent();
   host.inspect.mockRejectedValue({ code: "WORKER_FAILED" });
   expect([await execute(order), state.record]).toEqual(["WORKER_FAILED", { version: 1 }]);
+});
+
+it.each([
+  [validate, approve],
+  [validate, validate],
+  [approve, validate],
+])("does not reuse the inspection of $type for the next order (%#)", async (first, second) => {
+  const { execute, host, tests } = startAgent();
+  tests.resolve(passed);
+  await execute(first);
+  host.inspect.mockResolvedValue({ ...(await host.inspect()), occupied: "A job is running." });
+  expect(await execute(second)).toBe("NODE_BUSY");
+});
+
+it("closes the interrupted operations of a record that becomes readable", async () => {
+  for (const order of [validate, saveEvidence]) {
+    const [earlier, agent] = [startAgent(), startAgent()];
+    await earlier.execute(order);
+    agent.maintenance.restore(earlier.state.record);
+    expect(await agent.execute(approve)).toBe("node");
+  }
 });
 
 describe("a slow inspection", () => {
@@ -287,6 +312,14 @@ describe("a validation", () => {
   it("starts once, even if two leaders ask at once", async () => {
     const { execute, host } = startAgent();
     expect(await Promise.all([validate, validate].map(execute))).toEqual([undefined, undefined]);
+    expect(host.validate).toHaveBeenCalledOnce();
+  });
+
+  it("is joined by a new leader's order, although its tests occupy the host", async () => {
+    const { execute, host } = startAgent();
+    await execute(validate);
+    host.inspect.mockResolvedValue({ ...(await host.inspect()), occupied: "A validation is running." });
+    expect(await execute({ ...validate, request: { ...request, id: "v2" } })).toBeUndefined();
     expect(host.validate).toHaveBeenCalledOnce();
   });
 

@@ -174,3 +174,24 @@ it("announces a restart within a minute while further jobs hang, without advisin
   expect(first?.second).toBe(60);
   expect(first?.lines.join()).not.toContain("scontrol");
 });
+
+it.each([
+  [false, 1],
+  [true, 0],
+])("a failure that was muted (%s) is not notified later", (isMuted, count) => {
+  const failures = (second: number): OwnerFailure[] => [
+    { ...failure("5", 1), isMuted: isMuted && second < 50 },
+  ];
+  expect(run(200, (second) => ({ failures: failures(second) })).count).toBe(count);
+});
+
+it("does not report a job as resumed while its failure is being diagnosed", () => {
+  const failed = failure("5", 60);
+  const hang = { ...failed, event: { ...failed.event, type: "hang" as const, at: start + 55 } };
+  const { sent } = run(400, (second) => ({
+    problems: second < 60 ? [hang] : [],
+    failures: [{ ...failed, isSettled: second >= 300 }],
+    resolutionOf: () => ({ resolution: "recovered", resolutionReason: "It resumed." }),
+  }));
+  expect(sent.flatMap(({ events = [] }) => events.map(({ type }) => type))).toEqual(["hang", "failed"]);
+});

@@ -49,3 +49,56 @@ it("a job that a lost GPU blocks is notified only if it outlasts that fault", ()
   leader.run(2);
   expect(leader.listed()).toEqual(["new gpu", "grown hang"]);
 });
+
+it.each<[string, Partial<Alert>, string[]]>([
+  ["is a pending warning", { state: "pending", severity: "warning" }, ["new child"]],
+  ["may become an outage", { kind: "many_nodes_silent", node: null, severity: "warning" }, []],
+])("a critical alert waits only for a parent that can be critical, when it %s", (_, fields, expected) => {
+  const leader = new Leader();
+  leader.rules = { ...slackRules, severity: "critical" };
+  leader.fire({ ...parent, ...fields }, child);
+  leader.run(10);
+  expect(leader.listed()).toEqual(expected);
+});
+
+it.each<[string, Partial<Alert>]>([
+  ["node's outage", {}],
+  ["shared incident", { kind: "shared_fault", subject: "gpu_overheating@rack=r1", node: null }],
+])("a %s that was delivered as a warning does not cover a critical alert", (_, fields) => {
+  const leader = new Leader();
+  leader.fire({ ...parent, ...fields, severity: "warning" });
+  leader.run(10);
+  leader.fire(child);
+  leader.run(10);
+  expect(leader.listed()).toEqual(["new parent", "new child"]);
+});
+
+it("a silenced parent covers nothing in a cluster whose only receiver is an Alertmanager", () => {
+  const leader = new Leader();
+  leader.receivers = [];
+  leader.handled = new Set(["parent"]);
+  leader.fire(parent, child);
+  leader.run(10);
+  expect(leader.alerts.filter(({ notification }) => notification !== null)).toMatchObject([{ id: "child" }]);
+});
+
+it("a rack outage covers the components of its silenced nodes", () => {
+  const leader = new Leader();
+  leader.handled = new Set(["parent"]);
+  const rack = alert(null, { id: "rack", kind: "nodes_down_together", subject: "nodes:a" });
+  leader.fire(rack, { ...parent, explainedBy: "rack" }, child);
+  leader.run(100);
+  expect(leader.listed()).toEqual(["new rack"]);
+});
+
+it("a hang is notified once its cause is no longer the fault in its group", () => {
+  const leader = new Leader();
+  leader.sharesCause = true;
+  leader.fire(alert("a", { id: "gpu" }));
+  leader.run(100);
+  leader.fire(alert(null, { id: "hang", kind: "job_stuck", subject: "job:slurm:7" }));
+  leader.run(100);
+  leader.sharesCause = false;
+  leader.run(2);
+  expect(leader.listed()).toEqual(["new gpu", "grown hang,gpu"]);
+});
