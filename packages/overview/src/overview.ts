@@ -42,6 +42,8 @@ export interface Overview extends LeaderStep, NotificationSource, Answers {
   operatorDecisions(): OperatorDecisions;
   /** @internal False while a newer decision may exist that this server has not confirmed or cannot read. */
   areDecisionsCurrent(): boolean;
+  /** @internal Newer decisions that this server has stored, but that it does not know to be on a majority. */
+  unconfirmedDecisions(): OperatorDecisions | null;
   /** The same as the text that the servers agree on. */
   agreedValue(): string;
   /** The leader's last decision; null where none has come for 5 s. */
@@ -92,6 +94,7 @@ export function createOverview(options: OverviewOptions): Overview {
     wasGateAsked: () => questions.wasAsked(nowSeconds()),
     operatorDecisions: () => operators.decisions,
     areDecisionsCurrent: () => operators.areCurrent,
+    unconfirmedDecisions: () => operators.unconfirmed,
     agreedValue: () => operators.text,
     decided: () => decision.fresh(nowSeconds()),
     toSave: () => ({

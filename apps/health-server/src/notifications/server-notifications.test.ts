@@ -240,6 +240,44 @@ it.each([
   },
 );
 
+describe("a receiver that is stored, but not confirmed", () => {
+  async function withUnconfirmedReceiver(): Promise<Scene> {
+    const scene = await Scene.create();
+    scene.server.loadRules("{}");
+    await scene.server.request("POST", "/v1/receivers", {
+      name: "new",
+      type: "webhook",
+      target: "http://new/",
+    });
+    const value = scene.overview.agreedValue();
+    scene.emit({ type: "agreed", agreed: { value: "", stamp: "1.3", confirmed: true } });
+    scene.emit({ type: "agreed", agreed: { value, stamp: "1.4", confirmed: false } });
+    return scene;
+  }
+
+  it("gets the no_leader notification", async () => {
+    const scene = await withUnconfirmedReceiver();
+    scene.elect(null);
+    await scene.pass(80);
+    expect(scene.sentTo("new")).toEqual([expect.stringContaining("no_leader")]);
+  });
+
+  it("gets no alert from a leader", async () => {
+    const scene = await withUnconfirmedReceiver();
+    scene.faults.push(lostGpu);
+    await scene.pass(80);
+    expect(scene.requests).toEqual([]);
+  });
+
+  it("gets nothing once its change is retracted", async () => {
+    const scene = await withUnconfirmedReceiver();
+    scene.emit({ type: "agreed", agreed: { value: "", stamp: "1.5", confirmed: true } });
+    scene.elect(null);
+    await scene.pass(80);
+    expect(scene.requests).toEqual([]);
+  });
+});
+
 it("the server's own disk error is the cause in the no_leader notification", async () => {
   const scene = await Scene.create();
   const evidence = "This server cannot save its vote to disk in /data (ENOSPC: no space left on device).";

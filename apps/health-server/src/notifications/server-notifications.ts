@@ -39,10 +39,13 @@ export class ServerNotifications {
   /** Starts sending notifications after every evaluation. */
   start(overview: Overview, rules: () => AlertRules): AlertMessages {
     const { config, clock, meshUrl, mesh, file, warn } = this.#parts;
-    this.#settings = memoized(
-      () => [rules().receivers, overview.operatorDecisions().receivers],
-      allReceivers,
-    );
+    const added = (): readonly ReceiverSettings[] => {
+      const unconfirmed = overview.unconfirmedDecisions();
+      // A leader can fail between a successful change and the heartbeat that confirms it to its followers.
+      const isUsed = unconfirmed !== null && mesh.statusOfServers().leaderId === null;
+      return (isUsed ? unconfirmed : overview.operatorDecisions()).receivers;
+    };
+    this.#settings = memoized(() => [rules().receivers, added()], allReceivers);
     const notifier = new AlertMessages({
       cluster: config.clusterId,
       nodeId: config.nodeId,

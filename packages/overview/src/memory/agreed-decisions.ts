@@ -14,10 +14,16 @@ export class AgreedDecisions {
   #fault: string | null = null;
   #text = "";
   #decisions = readDecisions("");
+  #unconfirmed: OperatorDecisions | null = null;
 
   /** The newest ones that can be read. */
   get decisions(): OperatorDecisions {
     return this.#decisions;
+  }
+
+  /** A newer value that this server has stored, but that it does not know to be on a majority. */
+  get unconfirmed(): OperatorDecisions | null {
+    return this.#unconfirmed;
   }
 
   /** The same as the servers agree on them. */
@@ -46,10 +52,13 @@ export class AgreedDecisions {
   /** @returns false where nothing changed */
   take(agreed: AgreedView): boolean {
     this.#isLatestConfirmed = agreed.confirmed;
-    // What a leader has just begun to write may yet come to nothing.
-    if (!agreed.confirmed && this.#confirmed) return false;
     const stamp = numbers(agreed.stamp);
-    if (stamp[0] < this.#stamp[0] || (stamp[0] === this.#stamp[0] && stamp[1] < this.#stamp[1])) return false;
+    const lead = stamp[0] - this.#stamp[0] || stamp[1] - this.#stamp[1];
+    if (lead < 0) return false;
+    // A write that has just begun can still be lost.
+    const isPending = !agreed.confirmed && this.#confirmed;
+    this.#unconfirmed = isPending && lead > 0 ? readable(agreed.value) : null;
+    if (isPending) return false;
     try {
       this.#decisions = readDecisions(agreed.value);
       this.#text = agreed.value;
@@ -63,6 +72,15 @@ export class AgreedDecisions {
       this.#stamp = stamp;
       this.#confirmed = agreed.confirmed;
     }
+  }
+}
+
+function readable(value: string): OperatorDecisions | null {
+  try {
+    return readDecisions(value);
+  } catch (error) {
+    if (error instanceof RingRiftError) return null;
+    throw error;
   }
 }
 
