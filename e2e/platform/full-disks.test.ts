@@ -139,6 +139,7 @@ it("the no_leader notification names the disks that prevent an election", async 
   const outages = () =>
     sink.calls.map(({ text }) => JSON.parse(text).data).filter(({ kind }) => kind === "no_leader");
   await eventually(() => expect(outages()).toHaveLength(2), 90_000);
+  expect(outages()[0].id).toBe(outages()[1].id);
   for (const outage of outages()) {
     expect(outage.lines[0]).toMatch(/cannot save its vote to disk in .*ENOSPC/);
     expect(JSON.stringify(outage)).not.toContain("servers voting");

@@ -295,3 +295,13 @@ it.each([1, 2, 3, 4])("loses no stored change and applies no rejected one (seed 
   expect(new Set(values()).size).toBe(1);
   expect(possible).toContain(values()[0]);
 });
+
+it.each(unwritable)("a server that restarts on a %s disk keeps the cluster's epoch", async (fault) => {
+  const [leader] = await startCluster(3);
+  const { epoch } = server(leader).view();
+  fail(voters, fault);
+  kill(leader);
+  await start(leader);
+  pass(5_000);
+  expect(server(leader).view()).toMatchObject({ epoch, leader: null, cannotSave: true });
+});

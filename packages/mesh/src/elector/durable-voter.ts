@@ -13,6 +13,7 @@ import {
   compareStamps,
   createJoiningVoter,
   type ElectorKind,
+  type Epoch,
   firstTermAt,
   holdsAll,
   isOneCluster,
@@ -28,6 +29,7 @@ import { MeshError } from "@ringrift/mesh-link";
 import { type MeshLog, refusalLastsMs } from "@ringrift/mesh-link/internal";
 import { type AgreedCopy, type ElectionMessage, errorText, type ServerList } from "@ringrift/protocol";
 import { diskAdvice, diskText } from "./disk-errors.ts";
+import { keptEpoch } from "./generation.ts";
 import { openVoteFile } from "./vote-file.ts";
 import { kindOfList, VoterFiles } from "./voter-files.ts";
 
@@ -79,6 +81,8 @@ export abstract class DurableVoter {
   protected declined: { readonly error: unknown; readonly at: number } | null = null;
   /** A copy to read from while the disk fails. It is never acknowledged or sent. */
   protected readOnlyCopy: AgreedCopy | undefined;
+  /** The saved epoch, while the disk prevents its start as a voter. */
+  protected readOnlyEpoch: Epoch = { generation: 0, term: 0 };
   /** The term whose leader it has followed with everything saved. */
   #followedTerm = -1;
   protected damagedFiles: readonly string[] = [];
@@ -127,11 +131,13 @@ export abstract class DurableVoter {
     else this.#beginVoting(files, files.vote, now());
   }
 
-  /** Its receivers must learn that there is no leader, even if the disk takes no writes. */
+  /** Its receivers must learn that there is no leader, under the same ID as from the others, even if the disk takes no writes. */
   #readCopy(): void {
     const { dataDir, self } = this.options;
     try {
-      this.readOnlyCopy = openVoteFile(dataDir, self, () => undefined).read()?.copy;
+      const vote = openVoteFile(dataDir, self, () => undefined).read();
+      this.readOnlyCopy = vote?.copy;
+      if (vote !== null) this.readOnlyEpoch = { generation: keptEpoch(dataDir).generation, term: vote.term };
     } catch {
       // The failure of the disk is already reported.
     }

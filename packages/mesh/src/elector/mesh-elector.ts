@@ -40,10 +40,10 @@ export class MeshElector extends DurableVoter implements Elector {
     const known = leader !== null && (leader === self ? quorum.held : this.linked.has(leader));
     return {
       leader: known ? leader : null,
-      epoch: {
-        generation: this.voting?.files.generation.value ?? 0,
-        term: this.voting?.state?.term ?? 0,
-      },
+      epoch:
+        this.voting === null
+          ? this.readOnlyEpoch
+          : { generation: this.voting.files.generation.value, term: this.voting.state?.term ?? 0 },
       quorum,
       leaseAgeMs: state === null ? null : leaseAgeMs(state, this.options.now()),
       detail: this.#detail(quorum),
