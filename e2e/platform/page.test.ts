@@ -147,6 +147,8 @@ describe("the page", () => {
     await page.keyboard.press("Enter");
     await text(page, /^Acknowledged by Kim$/);
     await row.getByRole("button", { name: "Unacknowledge" }).click();
+    // The row moves, which can swallow a click.
+    await row.getByRole("button", { name: "Acknowledge", exact: true }).waitFor();
     await row.getByRole("button", { name: "Silence…" }).click();
     await dialog.getByRole("button", { name: "Custom reason…" }).click();
     await dialog.getByLabel("Reason").fill("being repaired");
