@@ -253,6 +253,7 @@ describe("the page", () => {
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { name: "gpu-02" }).waitFor();
     await page.keyboard.press("h");
+    await page.getByRole("link", { name: "Configure notifications" }).waitFor();
     await page.getByRole("button", { name: "Skip to content" }).press("Enter");
     await page.keyboard.press("Tab");
     expect(await page.evaluate("document.activeElement.textContent")).toBe("Configure notifications");
