@@ -145,6 +145,9 @@ importers:
       '@ringrift/mesh':
         specifier: workspace:*
         version: link:../../packages/mesh
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../../packages/presentation
       '@ringrift/probes':
         specifier: workspace:*
         version: link:../../packages/probes
@@ -175,6 +178,9 @@ importers:
 
   apps/dashboard:
     dependencies:
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../../packages/presentation
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
@@ -227,6 +233,9 @@ importers:
       '@ringrift/overview':
         specifier: workspace:*
         version: link:../../packages/overview
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../../packages/presentation
       '@ringrift/program':
         specifier: workspace:*
         version: link:../../packages/program
@@ -685,6 +694,9 @@ importers:
 
   packages/jobs:
     dependencies:
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -730,6 +742,9 @@ importers:
       '@ringrift/files':
         specifier: workspace:*
         version: link:../files
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit
@@ -872,6 +887,9 @@ importers:
       '@ringrift/pipeline':
         specifier: workspace:*
         version: link:../pipeline
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -897,11 +915,20 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
 
+  packages/presentation:
+    dependencies:
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+
   packages/probe-kit:
     dependencies:
       '@ringrift/files':
         specifier: workspace:*
         version: link:../files
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -920,6 +947,9 @@ importers:
       '@ringrift/kernel-log':
         specifier: workspace:*
         version: link:../kernel-log
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit
@@ -1008,6 +1038,9 @@ importers:
       '@ringrift/kubernetes-client':
         specifier: workspace:*
         version: link:../kubernetes-client
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -1044,6 +1077,9 @@ importers:
       '@ringrift/jobs':
         specifier: workspace:*
         version: link:../jobs
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol

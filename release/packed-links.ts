@@ -1,6 +1,6 @@
 import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { manualName } from "../packages/protocol/src/words/manual-name.ts";
+import { manualName } from "../packages/presentation/src/manual/page-name.ts";
 
 /** Code comes first, so that link syntax inside it is skipped. */
 const codeOrLink = /(`+).*?\1|!?\[((?:`[^`]+`|[^[\]`])*)\]\(([^)\s]+)\)/gs;

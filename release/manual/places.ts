@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { manualName } from "../../packages/protocol/src/words/manual-name.ts";
+import { manualName } from "../../packages/presentation/src/manual/page-name.ts";
 
 /** Where a server has a file or a folder of the repository. */
 export interface Place {

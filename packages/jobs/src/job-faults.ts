@@ -1,5 +1,6 @@
 // core: pure
 
+import { slowdownText } from "@ringrift/presentation/internal";
 import {
   createFault,
   type Fault,
@@ -10,7 +11,7 @@ import {
   rateText,
   stopsWork,
 } from "@ringrift/protocol";
-import { jobUser, slowdownText } from "@ringrift/protocol/internal";
+import { jobUser } from "@ringrift/protocol/internal";
 import type { RunningJob } from "./running-jobs.ts";
 import { jobAdvice } from "./runs/job-advice.ts";
 import { isAlertDeferred } from "./suspected-hangs.ts";

@@ -1,5 +1,6 @@
 // core: pure
 
+import type { MonitoredSource } from "@ringrift/presentation/internal";
 import {
   type CheckReport,
   createFault,
@@ -8,7 +9,6 @@ import {
   type Reading,
   type SignalState,
 } from "@ringrift/protocol";
-import type { MonitoredSource } from "@ringrift/protocol/internal";
 import { distinctFaults, noResult, reasonOfFaults, stateOfFaults } from "./check-faults.ts";
 
 /** Whether a check had access to a source that needs privileges or the host's namespaces. */

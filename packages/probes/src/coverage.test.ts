@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { unmonitoredSources } from "@ringrift/presentation/internal";
 import { createHostParts, type ProbeOutcome, runProbe } from "@ringrift/probe-kit";
 import type { Judgement } from "@ringrift/probe-kit/internal";
 import { createCoverage, toFinding } from "@ringrift/probe-kit/test-kit";
@@ -10,7 +11,6 @@ import {
   type WatchedHost,
   watchedHost,
 } from "@ringrift/probes-host/test-kit";
-import { unmonitoredSources } from "@ringrift/protocol/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { ProbeOptions } from "./agent-host.ts";
 import { createProbes } from "./registry.ts";

@@ -11,6 +11,7 @@ export {
   tokenListSchema,
   tokenNameSchema,
 } from "./api/access.ts";
+export { type ArrayOutcome, arrayIdOf, arrayOutcomes, singleJobId } from "./api/array-tasks.ts";
 export {
   type AuditCategory,
   type AuditEntry,
@@ -48,6 +49,7 @@ export {
   revocationAnswerSchema,
   revocationSchemaName,
 } from "./api/revocation.ts";
+export type { SetupNote } from "./api/setup-note.ts";
 export {
   type JobStacks,
   jobStacksSchema,
@@ -69,13 +71,20 @@ export {
   usageSchema,
   usageSchemaName,
 } from "./api/usage.ts";
+export { type UsageClass, type UsageGrouping, usageClasses, usageGroupings } from "./api/usage-classes.ts";
 export {
   type ValidationAnswer,
   type ValidationList,
   validationAnswerSchema,
   validationListSchema,
 } from "./api/validations.ts";
-export { blocksUndrain, drainAdviceOf, isRepairable, needsInspection } from "./faults/drain-advice.ts";
+export {
+  type AdvisedFault,
+  blocksUndrain,
+  drainAdviceOf,
+  isRepairable,
+  needsInspection,
+} from "./faults/drain-advice.ts";
 export { clip, maxTextLength } from "./faults/fault.ts";
 export { directReportText, procedureOf } from "./faults/runbook.ts";
 export {
@@ -95,6 +104,7 @@ export { readSeconds } from "./input/duration.ts";
 export { matchesGlob } from "./input/glob.ts";
 export { expandNodeList } from "./input/node-list.ts";
 export { matchNodeList, matchNodes, selectNodes } from "./input/node-selection.ts";
+export { priceFormat, readPrice } from "./input/price.ts";
 export { readBoolean, readNumber } from "./input/scalar.ts";
 export { readServerAddress } from "./input/server-address.ts";
 export { tokenFlaw } from "./input/token-strength.ts";
@@ -110,7 +120,9 @@ export {
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
 export { decodeLabelSets } from "./messages/frame-codec.ts";
+export { gpuIdentities } from "./messages/gpu-identities.ts";
 export type { GpuInventory, InventoryGpu } from "./messages/gpu-inventory.ts";
+export { gpuNumbers } from "./messages/gpu-numbers.ts";
 export type { HistoryState, StoredStart } from "./messages/history-message.ts";
 export type { JobHang } from "./messages/job-hang.ts";
 export {
@@ -141,8 +153,7 @@ export {
   type MaintenanceOrder,
   maintenanceSchema,
 } from "./messages/maintenance.ts";
-export type { StorageReport } from "./messages/node-report.ts";
-export { maxChecksPerReport } from "./messages/node-report.ts";
+export { maxChecksPerReport, type StorageReport } from "./messages/node-report.ts";
 export type { LogProgress, RankResources, RankStack } from "./messages/node-run.ts";
 export {
   type Departures,
@@ -160,6 +171,7 @@ export {
   ownerEventTypes,
   ownerProblemKinds,
 } from "./messages/owner-queue.ts";
+export { podJobId, podJobName, rendezvousName } from "./messages/pod-job.ts";
 export { encodeTimes, type ReadingTimes, timeDecoder } from "./messages/reading-times.ts";
 export { maxRepairable, type SchedulableNode, schedulers } from "./messages/recovery.ts";
 export {
@@ -184,8 +196,8 @@ export {
   type ReportUpdate,
   toReportUpdate,
 } from "./messages/report-update.ts";
-export type { AlertResolution } from "./messages/resolution.ts";
 export {
+  type AlertResolution,
   decodeResolution,
   encodeResolution,
   isJobEnd,
@@ -232,88 +244,19 @@ export { maskSecrets } from "./untrusted/mask-secrets.ts";
 export { plainText } from "./untrusted/plain-text.ts";
 export { shellWord } from "./untrusted/shell-word.ts";
 export { singleLine } from "./untrusted/single-line.ts";
-export {
-  type ArrayOutcome,
-  arrayHeadline,
-  arrayIdOf,
-  arrayOutcomes,
-  arrayOutcomeTones,
-  singleJobId,
-} from "./words/array-text.ts";
-export { hangText, restartText } from "./words/attempt-text.ts";
-export { attemptTimeline, maxTimelineAttempts, type TimelineAttempt } from "./words/attempt-timeline.ts";
-export {
-  automationWarnings,
-  noAutomationText,
-  pauseAlternative,
-  pauseText,
-  policyTexts,
-  repairAnswerText,
-} from "./words/automation-text.ts";
+export { hangText } from "./words/attempt-text.ts";
 export { pendingFaultText } from "./words/concerns.ts";
 export { runOnText } from "./words/drain-text.ts";
-export { describeElection } from "./words/election-text.ts";
 export { rankEnds } from "./words/end-text.ts";
-export {
-  type FaultSection,
-  faultHistoryNotes,
-  faultSections,
-  pastFaultCells,
-} from "./words/fault-history-text.ts";
-export { gpuIdentities } from "./words/gpu-identities.ts";
-export { gpuNumbers } from "./words/gpu-numbers.ts";
-export { jobAliases, jobOwnerOf, jobUser, partialExitText, trainingTone } from "./words/job-text.ts";
-export { labelTexts } from "./words/label-text.ts";
-export {
-  bandwidthText,
-  gpuSpeedText,
-  outcomeLabels,
-  problemText,
-  repairStepLabels,
-  validationText,
-} from "./words/maintenance-text.ts";
-export { manualName } from "./words/manual-name.ts";
+export { jobAliases, jobOwnerOf, jobUser, trainingTone } from "./words/job-text.ts";
+export { outcomeLabels, problemText, repairStepLabels, validationText } from "./words/maintenance-text.ts";
 export { namedAction } from "./words/named-action.ts";
 export { drainTool } from "./words/next-command.ts";
-export { byNodeSeverity } from "./words/node-order.ts";
-export { podJobId, podJobName, rendezvousName } from "./words/pod-job.ts";
-export { logSourceText, slowdownText, stepText } from "./words/progress-text.ts";
+export { stepText } from "./words/progress-text.ts";
 export { isOwnerReceiver } from "./words/receiver-text.ts";
-export { evidenceAdvice, repairAdvice, repairSuggestion } from "./words/repair-advice.ts";
-export { repairCause, repairTimeline, repairTitle } from "./words/repair-timeline.ts";
-export { coverageTones, isRequeued, requeuePath, unknownCoverage } from "./words/requeue-text.ts";
-export { schedulingText } from "./words/scheduling-text.ts";
-export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } from "./words/setup-note.ts";
 export {
   drainSilencePrefix,
   isDrainSilence,
   isScheduled,
   recordedSilenceText,
 } from "./words/silence-text.ts";
-export { createTextSearch, type SearchSection } from "./words/text-search.ts";
-export {
-  hasCurrentDecision,
-  recentTimelineEntries,
-  remainingAdvice,
-  timelineEntries,
-} from "./words/timeline-text.ts";
-export { undrainWarnings } from "./words/undrain-warnings.ts";
-export {
-  amountText,
-  costText,
-  jobLostWorkText,
-  jobPeriodText,
-  jobUsageClasses,
-  lostWorkText,
-  periodText,
-  priceFormat,
-  readPrice,
-  shareText,
-  type UsageClass,
-  type UsageGrouping,
-  usageClasses,
-  usageGroupings,
-  usageHints,
-  usageLabel,
-  usageOrder,
-} from "./words/usage-text.ts";

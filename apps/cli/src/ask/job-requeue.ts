@@ -1,10 +1,6 @@
+import { requeuePath, unknownCoverage } from "@ringrift/presentation/internal";
 import { type JobOwner, RingRiftError } from "@ringrift/protocol";
-import {
-  type JobRequeueAnswer,
-  jobRequeueAnswerSchema,
-  requeuePath,
-  unknownCoverage,
-} from "@ringrift/protocol/internal";
+import { type JobRequeueAnswer, jobRequeueAnswerSchema } from "@ringrift/protocol/internal";
 import type { CommandLine } from "../command-line.ts";
 import { getAnswer } from "./client.ts";
 

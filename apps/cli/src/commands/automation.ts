@@ -1,4 +1,5 @@
-import { automationAnswerSchema, pauseAlternative } from "@ringrift/protocol/internal";
+import { pauseAlternative } from "@ringrift/presentation/internal";
+import { automationAnswerSchema } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { getAnswer, postJson } from "../ask/client.ts";
 import { byOption } from "../ask/operator-name.ts";

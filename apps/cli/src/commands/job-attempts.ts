@@ -1,5 +1,5 @@
+import { attemptTimeline, hasCurrentDecision, type TimelineAttempt } from "@ringrift/presentation/internal";
 import type { JobOwner, JobRow, PastJobList } from "@ringrift/protocol";
-import { attemptTimeline, hasCurrentDecision, type TimelineAttempt } from "@ringrift/protocol/internal";
 import { fetchRequeue, type RequeueStatus } from "../ask/job-requeue.ts";
 import type { CommandLine } from "../command-line.ts";
 import { attemptsScreen, coverageScreen } from "../screens/attempts-screen.ts";

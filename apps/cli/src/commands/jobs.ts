@@ -1,3 +1,4 @@
+import { isRequeued, maxTimelineAttempts, remainingAdvice } from "@ringrift/presentation/internal";
 import {
   isJobCalled,
   type JobOwner,
@@ -10,14 +11,7 @@ import {
   pastJobListSchema,
   RingRiftError,
 } from "@ringrift/protocol";
-import {
-  arrayIdOf,
-  expandNodeList,
-  isRequeued,
-  jobUser,
-  maxTimelineAttempts,
-  remainingAdvice,
-} from "@ringrift/protocol/internal";
+import { arrayIdOf, expandNodeList, jobUser } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { filteredNodes } from "../ask/node-names.ts";

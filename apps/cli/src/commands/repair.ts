@@ -1,5 +1,6 @@
+import { repairAnswerText } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
-import { repairAnswerSchema, repairAnswerText, shellWord } from "@ringrift/protocol/internal";
+import { repairAnswerSchema, shellWord } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { confirmingOnce } from "../ask/confirmation.ts";
 import { type LabelOption, labelOption } from "../ask/node-label.ts";

@@ -1,3 +1,4 @@
+import { undrainWarnings } from "@ringrift/presentation/internal";
 import { exitCodes } from "@ringrift/program";
 import {
   alertListSchema,
@@ -6,7 +7,6 @@ import {
   errorText,
   nodeListSchema,
 } from "@ringrift/protocol";
-import { undrainWarnings } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { confirmAnyway } from "../ask/confirmation.ts";

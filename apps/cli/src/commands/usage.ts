@@ -1,7 +1,7 @@
+import { periodText } from "@ringrift/presentation/internal";
 import { exitCodes } from "@ringrift/program";
 import { RingRiftError } from "@ringrift/protocol";
 import {
-  periodText,
   priceFormat,
   readPrice,
   type Usage,

@@ -1,5 +1,6 @@
 import { type HttpClient, readBody } from "@ringrift/http-client";
 import type { RefusalReason, ServerAddress } from "@ringrift/mesh";
+import { describeElection } from "@ringrift/presentation/internal";
 import {
   type CheckReport,
   drainListSchema,
@@ -8,7 +9,7 @@ import {
   type SchedulerAccess,
   type ServerClock,
 } from "@ringrift/protocol";
-import { describeElection, type ElectionStatus, readServerAddress } from "@ringrift/protocol/internal";
+import { type ElectionStatus, readServerAddress } from "@ringrift/protocol/internal";
 
 const maxAnswerBytes = 4 * 1024 * 1024;
 /** An answer has its time in whole seconds. So many questions within one second give it to a sixth of a second. */

@@ -1,4 +1,4 @@
-import type { SearchSection } from "@ringrift/protocol/internal";
+import type { SearchSection } from "@ringrift/presentation/internal";
 import { wrap } from "../screens/table.ts";
 import { anchorsOf, type Block } from "./markdown.ts";
 

@@ -1,4 +1,6 @@
 // core: pure
+
+import { schedulingText } from "@ringrift/presentation/internal";
 import {
   isDrill,
   joinGpuFaults,
@@ -7,7 +9,6 @@ import {
   type StatusNode,
   stateText,
 } from "@ringrift/protocol";
-import { schedulingText } from "@ringrift/protocol/internal";
 
 /** The answer of a monitoring plugin: one line with performance data, and an exit code. */
 export interface PluginAnswer {

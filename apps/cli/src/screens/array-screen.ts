@@ -1,4 +1,5 @@
-import { amountText, arrayHeadline, arrayOutcomeTones, type JobArray } from "@ringrift/protocol/internal";
+import { amountText, arrayHeadline, arrayOutcomeTones } from "@ringrift/presentation/internal";
+import type { JobArray } from "@ringrift/protocol/internal";
 import { columnTable, signed, wrap } from "./table.ts";
 
 /** The tasks of a job array by outcome. */

@@ -1,10 +1,10 @@
 import {
   coverageTones,
-  type RequeueCoverage,
   recentTimelineEntries,
   type TimelineAttempt,
   timelineEntries,
-} from "@ringrift/protocol/internal";
+} from "@ringrift/presentation/internal";
+import type { RequeueCoverage } from "@ringrift/protocol/internal";
 import { adviceText } from "./job-screen.ts";
 import { dateTime, signed, tint, wrap } from "./table.ts";
 

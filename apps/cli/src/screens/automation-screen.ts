@@ -1,13 +1,15 @@
 import {
-  type Automation,
-  type AutomationAnswer,
   automationWarnings,
   noAutomationText,
   pauseText,
   policyTexts,
+  repairTitle,
+} from "@ringrift/presentation/internal";
+import {
+  type Automation,
+  type AutomationAnswer,
   type Repair,
   repairStepLabels,
-  repairTitle,
 } from "@ringrift/protocol/internal";
 import { dateTime, signed, table, wrap } from "./table.ts";
 

@@ -1,11 +1,10 @@
 import {
-  type FaultHistory,
   type FaultSection,
   faultHistoryNotes,
   faultSections,
-  type PastFault,
   pastFaultCells,
-} from "@ringrift/protocol/internal";
+} from "@ringrift/presentation/internal";
+import type { FaultHistory, PastFault } from "@ringrift/protocol/internal";
 import { type Column, columnTable, dateTime, table, wrap } from "./table.ts";
 
 const defaultRows = 5;

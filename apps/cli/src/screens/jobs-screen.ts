@@ -1,3 +1,4 @@
+import { partialExitText, restartText, slowdownText } from "@ringrift/presentation/internal";
 import {
   figureText,
   heldUpText,
@@ -8,7 +9,7 @@ import {
   jobState,
   jobText,
 } from "@ringrift/protocol";
-import { jobUser, partialExitText, restartText, slowdownText } from "@ringrift/protocol/internal";
+import { jobUser } from "@ringrift/protocol/internal";
 import {
   age,
   columnTable,

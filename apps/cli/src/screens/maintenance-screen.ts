@@ -1,11 +1,6 @@
+import { repairCause, repairTimeline, repairTitle } from "@ringrift/presentation/internal";
 import type { NodeHealth } from "@ringrift/protocol";
-import {
-  type Repair,
-  repairCause,
-  repairTimeline,
-  repairTitle,
-  validationText,
-} from "@ringrift/protocol/internal";
+import { type Repair, validationText } from "@ringrift/protocol/internal";
 import { dateTime, signed, wrap } from "./table.ts";
 import { validationScreen } from "./validation-screen.ts";
 

@@ -1,5 +1,5 @@
+import { describeElection } from "@ringrift/presentation/internal";
 import { durationText, type LeaderAnswer, type MemberList, type StatusMesh } from "@ringrift/protocol";
-import { describeElection } from "@ringrift/protocol/internal";
 import { leaderText } from "./election-text.ts";
 import { revokedLines } from "./revocation-screen.ts";
 import { age, stateWord, table, tint, wrap } from "./table.ts";

@@ -1,6 +1,7 @@
 // core: pure
+
+import { byNodeSeverity } from "@ringrift/presentation/internal";
 import { isDrill, type StatusNode } from "@ringrift/protocol";
-import { byNodeSeverity } from "@ringrift/protocol/internal";
 
 /** The same order as the dashboard's node table. */
 export function worstNodesFirst(nodes: readonly StatusNode[]): readonly StatusNode[] {

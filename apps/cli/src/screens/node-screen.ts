@@ -1,4 +1,12 @@
 import {
+  evidenceAdvice,
+  labelTexts,
+  repairAdvice,
+  repairSuggestion,
+  schedulingText,
+  unmonitoredSources,
+} from "@ringrift/presentation/internal";
+import {
   asksForDrain,
   type Drain,
   durationText,
@@ -10,17 +18,7 @@ import {
   runText,
   shownFault,
 } from "@ringrift/protocol";
-import {
-  evidenceAdvice,
-  gpuNumbers,
-  jobUser,
-  labelTexts,
-  repairAdvice,
-  repairSuggestion,
-  schedulingText,
-  shellWord,
-  unmonitoredSources,
-} from "@ringrift/protocol/internal";
+import { gpuNumbers, jobUser, shellWord } from "@ringrift/protocol/internal";
 import { worstFirst } from "../scan/checks.ts";
 import { faultTone } from "./fault-tone.ts";
 import { gpuCells, gpuHeading, gpuName, powerText, renumberingNote, withStableIndices } from "./gpu-cells.ts";

@@ -1,5 +1,6 @@
+import { restartText } from "@ringrift/presentation/internal";
 import { durationText, figureText, jobText, type PastJob, type PastJobList } from "@ringrift/protocol";
-import { type JobDiagnosis, jobUser, restartText } from "@ringrift/protocol/internal";
+import { type JobDiagnosis, jobUser } from "@ringrift/protocol/internal";
 import { adviceText, counted, nameText } from "./job-screen.ts";
 import { age, columnTable, dateTime, signed, wrap } from "./table.ts";
 

@@ -1,3 +1,4 @@
+import { schedulingText } from "@ringrift/presentation/internal";
 import {
   durationText,
   joinGpuFaults,
@@ -7,7 +8,7 @@ import {
   type StatusRetirement,
   worstFaultText,
 } from "@ringrift/protocol";
-import { pendingFaultText, schedulingText } from "@ringrift/protocol/internal";
+import { pendingFaultText } from "@ringrift/protocol/internal";
 import { gpusText } from "./gpu-cells.ts";
 import { worstNodesFirst } from "./node-order.ts";
 import { age, dateTime, hasRoom, megabytes, stateWord, table } from "./table.ts";

@@ -1,5 +1,5 @@
+import { setupNote, unmonitoredSources } from "@ringrift/presentation/internal";
 import type { CheckReport } from "@ringrift/protocol";
-import { setupNote, unmonitoredSources } from "@ringrift/protocol/internal";
 import { glyphs, stateWord, tint, wrap } from "./table.ts";
 
 /** The setup note as one block of a screen, or no block. @param nodes The unmonitored sources of each node. */

@@ -1,4 +1,10 @@
 import {
+  describeElection,
+  repairAdvice,
+  repairSuggestion,
+  schedulingText,
+} from "@ringrift/presentation/internal";
+import {
   type AlertRow,
   type Cause,
   jobOfSubject,
@@ -10,14 +16,7 @@ import {
   type StatusDocument,
   type StatusNode,
 } from "@ringrift/protocol";
-import {
-  describeElection,
-  drainTool,
-  repairAdvice,
-  repairSuggestion,
-  schedulingText,
-  shellWord,
-} from "@ringrift/protocol/internal";
+import { drainTool, shellWord } from "@ringrift/protocol/internal";
 import { automationNotice, policyLines } from "./automation-screen.ts";
 import { causeName, clusterName, concernText, isOfConcern } from "./concern-text.ts";
 import { leaderText, problemText } from "./election-text.ts";

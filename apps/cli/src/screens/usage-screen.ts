@@ -7,13 +7,11 @@ import {
   lostWorkText,
   periodText,
   shareText,
-  type Usage,
-  type UsageAmounts,
-  type UsageRow,
   usageHints,
   usageLabel,
   usageOrder,
-} from "@ringrift/protocol/internal";
+} from "@ringrift/presentation/internal";
+import type { Usage, UsageAmounts, UsageRow } from "@ringrift/protocol/internal";
 import { arrayScreen } from "./array-screen.ts";
 import { counted, nameText } from "./job-screen.ts";
 import { numberTable } from "./number-table.ts";

@@ -1,11 +1,6 @@
+import { bandwidthText, gpuSpeedText } from "@ringrift/presentation/internal";
 import { durationText } from "@ringrift/protocol";
-import {
-  bandwidthText,
-  gpuSpeedText,
-  outcomeLabels,
-  type ValidationOutcome,
-  type ValidationResult,
-} from "@ringrift/protocol/internal";
+import { outcomeLabels, type ValidationOutcome, type ValidationResult } from "@ringrift/protocol/internal";
 import { columnTable, signed, table, wrap } from "./table.ts";
 
 const tones = { passed: "ok", failed: "critical", could_not_test: "warning" } as const;

@@ -1,5 +1,5 @@
+import { schedulingText } from "@ringrift/presentation/internal";
 import { jobText, joinGpuFaults } from "@ringrift/protocol";
-import { schedulingText } from "@ringrift/protocol/internal";
 import { gpuName, withStableIndices } from "../screens/gpu-cells.ts";
 import { faultText } from "../screens/node-screen.ts";
 import { dateTime, stateWord, table, wrap } from "../screens/table.ts";

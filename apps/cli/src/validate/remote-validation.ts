@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { bandwidthText } from "@ringrift/presentation/internal";
 import { exitCodes } from "@ringrift/program";
 import { RingRiftError } from "@ringrift/protocol";
 import {
-  bandwidthText,
   outcomeLabels,
   problemText,
   shellWord,

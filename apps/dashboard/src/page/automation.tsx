@@ -1,4 +1,9 @@
-import { automationWarnings, noAutomationText, pauseText, policyTexts } from "@ringrift/protocol/internal";
+import {
+  automationWarnings,
+  noAutomationText,
+  pauseText,
+  policyTexts,
+} from "@ringrift/presentation/internal";
 import type { JSX } from "preact";
 import { Advice } from "./advice.tsx";
 import { change } from "./ask.ts";

@@ -1,5 +1,6 @@
+import { schedulingText } from "@ringrift/presentation/internal";
 import type { Drain, LiveNeed } from "@ringrift/protocol";
-import { isManagedDrain, schedulingText } from "@ringrift/protocol/internal";
+import { isManagedDrain } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { openActionDialog } from "./node-actions/action-dialog.tsx";
 import { actionVerbs, drainedOf } from "./node-actions/requests.ts";

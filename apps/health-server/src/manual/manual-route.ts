@@ -1,5 +1,5 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import { createTextSearch, manualName } from "@ringrift/protocol/internal";
+import { createTextSearch, manualName } from "@ringrift/presentation/internal";
 import type { Context } from "hono";
 import { etag } from "hono/etag";
 import { notice } from "../api/plain-page.ts";

@@ -1,5 +1,5 @@
 // core: pure
-import type { SearchSection } from "@ringrift/protocol/internal";
+import type { SearchSection } from "@ringrift/presentation/internal";
 import { escapeHtml, type PlainPage } from "../api/plain-page.ts";
 import type { Manual } from "./manual.ts";
 

@@ -1,5 +1,5 @@
+import { repairAdvice } from "@ringrift/presentation/internal";
 import { type AlertRow, createFault, type OpenFault } from "@ringrift/protocol";
-import { repairAdvice } from "@ringrift/protocol/internal";
 import { expect, it, vi } from "vitest";
 import { type RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
 

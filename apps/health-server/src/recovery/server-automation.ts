@@ -5,12 +5,12 @@ import type { MetricFamily } from "@ringrift/metrics";
 import { type AlertRules, operatorSchema, reasonSchema } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
 import { shownRepairs } from "@ringrift/overview/internal";
+import { pauseAlternative } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import {
   type Automation,
   type AutomationAnswer,
   automationAnswerSchema,
-  pauseAlternative,
   type RecoveryPolicy,
 } from "@ringrift/protocol/internal";
 import { z } from "zod";

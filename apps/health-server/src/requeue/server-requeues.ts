@@ -1,10 +1,10 @@
 import type { EndpointsApp } from "@ringrift/endpoints";
 import { hangEvents, readHang } from "@ringrift/jobs/internal";
 import type { StoredJob } from "@ringrift/overview/internal";
+import { isRequeued } from "@ringrift/presentation/internal";
 import { errorText, type OpenFault, RingRiftError } from "@ringrift/protocol";
 import {
   type AuditRecord,
-  isRequeued,
   type RequeuePolicy,
   type RequeueRecord,
   SchedulerError,

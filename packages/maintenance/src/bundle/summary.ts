@@ -1,4 +1,6 @@
 // core: pure
+
+import { bandwidthText } from "@ringrift/presentation/internal";
 import { partsMemorySchema } from "@ringrift/probe-kit/internal";
 import { parseSmi, type SmiReport } from "@ringrift/probes-gpu/internal";
 import {
@@ -10,7 +12,6 @@ import {
   readOccurrence,
 } from "@ringrift/protocol";
 import {
-  bandwidthText,
   maintenanceSchema,
   outcomeLabels,
   singleLine,

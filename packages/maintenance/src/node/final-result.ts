@@ -1,7 +1,8 @@
 // core: pure
+
+import { bandwidthText } from "@ringrift/presentation/internal";
 import type { Fault } from "@ringrift/protocol";
 import {
-  bandwidthText,
   blocksUndrain,
   clip,
   type PeerBandwidth,

@@ -2,6 +2,7 @@
 
 import type { PlacedRank, RunningJob } from "@ringrift/jobs";
 import { concernsJob, isListed, jobAdvice, waitingBetweenBatches } from "@ringrift/jobs/internal";
+import { partialExitText, restartText } from "@ringrift/presentation/internal";
 import {
   type AlertRow,
   type GpuStatus,
@@ -14,7 +15,6 @@ import {
   type RankWork,
   type StateTone,
 } from "@ringrift/protocol";
-import { partialExitText, restartText } from "@ringrift/protocol/internal";
 import { type HeadlineFacts, jobHeadline } from "./job-headline.ts";
 
 const shownSeconds = 1800;

@@ -1,5 +1,6 @@
 // core: pure
 import type { RunningJob } from "@ringrift/jobs";
+import { logSourceText, slowdownText } from "@ringrift/presentation/internal";
 import {
   durationText,
   type JobDetail,
@@ -9,7 +10,7 @@ import {
   motionTones,
   type NodeHealth,
 } from "@ringrift/protocol";
-import { logSourceText, slowdownText, stepText, trainingTone } from "@ringrift/protocol/internal";
+import { stepText, trainingTone } from "@ringrift/protocol/internal";
 import { jobParts } from "./without-steps/job-parts.ts";
 import { loadHeadline, lossHeadline } from "./without-steps/known-headline.ts";
 import { composeWithoutSteps } from "./without-steps/without-steps.ts";

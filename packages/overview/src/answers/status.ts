@@ -4,6 +4,7 @@ import { gpuCounts } from "@ringrift/cluster-monitor";
 import { hitJobs } from "@ringrift/jobs/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { gateText } from "@ringrift/pipeline";
+import { describeElection, unmonitoredSources } from "@ringrift/presentation/internal";
 import {
   type AlertRow,
   type FirstRun,
@@ -21,7 +22,6 @@ import {
   statusSchemaName,
   type ThresholdValues,
 } from "@ringrift/protocol";
-import { describeElection, unmonitoredSources } from "@ringrift/protocol/internal";
 import { electionOf } from "../memory/election.ts";
 import type { CurrentGate } from "../memory/last-decision.ts";
 import type { Identity } from "../options.ts";

@@ -1,5 +1,5 @@
+import { evidenceAdvice } from "@ringrift/presentation/internal";
 import type { Alert, Notification } from "@ringrift/protocol";
-import { evidenceAdvice } from "@ringrift/protocol/internal";
 import { node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
 import { lostGpu } from "../overview.test.kit.ts";

@@ -3,6 +3,7 @@
 import { byRoleAndId, isAvailable, schedulerOf } from "@ringrift/cluster-monitor";
 import { hitJobs, mostHitJobs } from "@ringrift/jobs/internal";
 import { inertText } from "@ringrift/notify/internal";
+import { evidenceAdvice, repairSuggestion, schedulingText } from "@ringrift/presentation/internal";
 import {
   type Alert,
   asksForDrain,
@@ -18,12 +19,9 @@ import {
 import {
   asRepairDrain,
   drainTool,
-  evidenceAdvice,
   type GroupMember,
   isSharedFault,
   type Repair,
-  repairSuggestion,
-  schedulingText,
 } from "@ringrift/protocol/internal";
 import { holdsTraining } from "../memory/gate-questions.ts";
 

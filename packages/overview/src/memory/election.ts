@@ -1,7 +1,8 @@
 // core: pure
 import type { MeshStatus } from "@ringrift/mesh";
+import { describeElection } from "@ringrift/presentation/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { describeElection, type ElectionStatus } from "@ringrift/protocol/internal";
+import type { ElectionStatus } from "@ringrift/protocol/internal";
 
 type Link = MeshStatus["links"][number];
 type Links = Partial<Pick<MeshStatus, "links" | "servers">>;

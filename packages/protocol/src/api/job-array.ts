@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
-import { arrayOutcomes } from "../words/array-text.ts";
+import { arrayOutcomes } from "./array-tasks.ts";
 
 const taskGroup = z.object({
   outcome: z.enum(arrayOutcomes).catch("unknown"),

@@ -6,7 +6,6 @@ import { clusterScoreSchema, nodeCountsSchema } from "../messages/leader-view.ts
 import { drainSchema, remediesSchema, schedulableSchema } from "../messages/recovery.ts";
 import { repairSchema } from "../messages/repair.ts";
 import type { Shape } from "../shape.ts";
-import { setupNoteSchema } from "../words/setup-note.ts";
 import { stateTones } from "../words/state-text.ts";
 import { alertRowSchema } from "./alerts.ts";
 import { statusClusterSchema } from "./cluster.ts";
@@ -14,6 +13,7 @@ import { statusDaemonSchema } from "./daemons.ts";
 import { firstRunSchema } from "./first-run.ts";
 import { statusNodeSchema } from "./nodes.ts";
 import { statusPipelineSchema } from "./pipeline.ts";
+import { setupNoteSchema } from "./setup-note.ts";
 
 /** Version of the `/status` document; a reader refuses another major. */
 export const statusSchemaName = "ringrift.status/1";

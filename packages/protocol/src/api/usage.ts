@@ -2,9 +2,9 @@ import { z } from "zod";
 import { verdicts } from "../messages/log-finding.ts";
 import { jobOwnerSchema } from "../messages/node-job.ts";
 import type { Shape } from "../shape.ts";
-import { usageGroupings } from "../words/usage-text.ts";
 import { answer } from "./answer.ts";
 import { jobArraySchema } from "./job-array.ts";
+import { usageGroupings } from "./usage-classes.ts";
 
 const hours = z
   .object({

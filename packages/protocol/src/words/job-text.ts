@@ -56,13 +56,6 @@ export function jobOwnerOf({ kind, id, name, user, arrayId }: JobOwner): JobOwne
   return { kind, id, name, user, ...(arrayId !== undefined && { arrayId }) };
 }
 
-/** "8 of 64 ranks exited", while the others are still running. Empty if none has exited. */
-export function partialExitText({ exitedRanks, progress }: Pick<JobRow, "exitedRanks" | "progress">): string {
-  if (exitedRanks === undefined) return "";
-  const total = Math.max(progress?.world ?? 0, exitedRanks + (progress?.ranks ?? 0));
-  return `${exitedRanks} of ${total} ranks exited`;
-}
-
 /** What is wrong on a node of a job; where the job has ended there, the fault that began then. Empty for nothing. */
 export function jobFaultText({ endedAt, fault }: Pick<JobNode, "endedAt" | "fault">): string {
   if (fault === null) return "";

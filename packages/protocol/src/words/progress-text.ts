@@ -82,22 +82,6 @@ export function stepText({ step, stepsPerMinute, log, speed }: JobProgress): str
   return `${log?.epoch == null ? "" : `epoch ${log.epoch}, `}step ${step}${rate}`;
 }
 
-/** "from log, 12 s ago". Empty unless the value is known and comes from the job's log. */
-export function logSourceText(progress: JobProgress | null, value: "step" | "loss", now: number): string {
-  if (progress?.log === undefined || progress[value] === null) return "";
-  const at = value === "step" ? progress.stepAt : progress.log.lossAt;
-  return at === null ? "from log" : `from log, ${durationText(Math.max(1, Math.round(now - at)))} ago`;
-}
-
-/** "38% slower for 12 min: rank 12 on gpu-07 is waiting for data", with the duration only if `now` is given. Empty if not slow. */
-export function slowdownText(progress: JobProgress | null, now?: number): string {
-  const speed = progress?.speed;
-  if (speed?.slowSince == null) return "";
-  const percent = Math.min(99, Math.round(100 * (1 - speed.stepsPerMinute / speed.usualStepsPerMinute)));
-  const lasting = now === undefined ? "" : ` for ${durationText(Math.max(0, now - speed.slowSince))}`;
-  return `${percent}% slower${lasting}: ${speed.cause?.text ?? "no cause identified"}`;
-}
-
 /** "step 400, 1.5 steps a second, loss 1.93": how far a job is on one node; empty if unknown. */
 export function runText(runs: readonly NodeRun[], { kind, id }: Pick<JobOwner, "kind" | "id">): string {
   const { ranks = [], log, seenAt = 0 } = runs.find((run) => run.kind === kind && run.id === id) ?? {};

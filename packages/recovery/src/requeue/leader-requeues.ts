@@ -1,5 +1,6 @@
+import { isRequeued } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
-import { isRequeued, type RequeueIntent, type RequeueRecord } from "@ringrift/protocol/internal";
+import type { RequeueIntent, RequeueRecord } from "@ringrift/protocol/internal";
 import { allowedRestarts } from "./consent.ts";
 import {
   advisedNotice,

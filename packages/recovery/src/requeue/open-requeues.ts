@@ -1,5 +1,6 @@
+import { isRequeued } from "@ringrift/presentation/internal";
 import { jobText, RingRiftError } from "@ringrift/protocol";
-import { isRequeued, type RequeueIntent } from "@ringrift/protocol/internal";
+import type { RequeueIntent } from "@ringrift/protocol/internal";
 import type { QueuedJob } from "@ringrift/scheduler/internal";
 import { clusterLimit } from "./decide-requeue.ts";
 import { finalStage, intentRecord, isOpen, nextStep, withExclusionsOf } from "./intent-steps.ts";

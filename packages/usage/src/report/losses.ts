@@ -1,5 +1,6 @@
 // core: pure
-import { amountText, type UsageLoss } from "@ringrift/protocol/internal";
+import { amountText } from "@ringrift/presentation/internal";
+import type { UsageLoss } from "@ringrift/protocol/internal";
 import { nodeOfRow, overflowKey, type Row, sumOf } from "../ledger/rows.ts";
 import { costOf, faultSeconds, nodeLink, type ReportContext, rowOf, toHours } from "./amounts.ts";
 

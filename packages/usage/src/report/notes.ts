@@ -1,6 +1,8 @@
 // core: pure
+
+import { amountText } from "@ringrift/presentation/internal";
 import { durationText } from "@ringrift/protocol";
-import { amountText, type UsageNote } from "@ringrift/protocol/internal";
+import type { UsageNote } from "@ringrift/protocol/internal";
 import { isFolded } from "../ledger/folded-days.ts";
 import { daySeconds, hourlyDays, hourlySince, retainedSince } from "../ledger/periods.ts";
 import type { Amounts } from "../ledger/rows.ts";

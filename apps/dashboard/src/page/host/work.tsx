@@ -1,5 +1,5 @@
+import { slowdownText } from "@ringrift/presentation/internal";
 import { figureText, jobText, type LiveJob, signs } from "@ringrift/protocol";
-import { slowdownText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { jobLink } from "../address.ts";
 import { Plot } from "../curve/plot.tsx";

@@ -1,4 +1,5 @@
-import { amountText, arrayOutcomeTones, type JobArray } from "@ringrift/protocol/internal";
+import { amountText, arrayOutcomeTones } from "@ringrift/presentation/internal";
+import type { JobArray } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { link } from "../address.ts";
 import { Sign } from "../sign.tsx";

@@ -1,14 +1,13 @@
-import type { PastJobList } from "@ringrift/protocol";
 import {
   coverageTones,
   hasCurrentDecision,
-  type JobRequeueAnswer,
-  type RequeueCoverage,
   recentTimelineEntries,
   type TimelineAttempt,
   timelineEntries,
   unknownCoverage,
-} from "@ringrift/protocol/internal";
+} from "@ringrift/presentation/internal";
+import type { PastJobList } from "@ringrift/protocol";
+import type { JobRequeueAnswer, RequeueCoverage } from "@ringrift/protocol/internal";
 import { Fragment, type JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Advice } from "../advice.tsx";

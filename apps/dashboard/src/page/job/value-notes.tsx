@@ -1,5 +1,5 @@
+import { logSourceText } from "@ringrift/presentation/internal";
 import { figureText, type JobProgress } from "@ringrift/protocol";
-import { logSourceText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { dataTime } from "../live.ts";
 

@@ -1,6 +1,6 @@
 import { type Signal, signal } from "@preact/signals";
+import { undrainWarnings } from "@ringrift/presentation/internal";
 import { type AlertList, type Drain, drainsText, type NodeList } from "@ringrift/protocol";
-import { undrainWarnings } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { getAsOperator } from "../ask.ts";
 import { close, Dialog } from "../dialog.tsx";

@@ -1,11 +1,11 @@
-import type { LiveNodePage } from "@ringrift/protocol";
 import {
-  type FaultHistory,
   type FaultSection,
   faultHistoryNotes,
   faultSections,
   pastFaultCells,
-} from "@ringrift/protocol/internal";
+} from "@ringrift/presentation/internal";
+import type { LiveNodePage } from "@ringrift/protocol";
+import type { FaultHistory } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useAnswer } from "../ask.ts";
 import { Table } from "../table.tsx";

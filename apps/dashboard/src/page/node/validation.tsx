@@ -1,8 +1,7 @@
+import { bandwidthText, gpuSpeedText } from "@ringrift/presentation/internal";
 import type { EventList, LiveHost } from "@ringrift/protocol";
 import {
-  bandwidthText,
   type GpuResult,
-  gpuSpeedText,
   outcomeLabels,
   type TestResult,
   type Validation,

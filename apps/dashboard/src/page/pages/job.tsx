@@ -1,4 +1,15 @@
 import {
+  arrayHeadline,
+  attemptTimeline,
+  isRequeued,
+  maxTimelineAttempts,
+  remainingAdvice,
+  requeuePath,
+  restartText,
+  type TimelineAttempt,
+  usageHints,
+} from "@ringrift/presentation/internal";
+import {
   doingText,
   groupRanks,
   type JobDetail,
@@ -12,20 +23,11 @@ import {
   signs,
 } from "@ringrift/protocol";
 import {
-  arrayHeadline,
   arrayIdOf,
-  attemptTimeline,
-  isRequeued,
   type JobArray,
   type JobRequeueAnswer,
   jobUser,
-  maxTimelineAttempts,
-  remainingAdvice,
-  requeuePath,
-  restartText,
-  type TimelineAttempt,
   type Usage,
-  usageHints,
 } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";

@@ -1,3 +1,4 @@
+import { partialExitText, restartText, slowdownText } from "@ringrift/presentation/internal";
 import {
   figureText,
   heldUpText,
@@ -11,7 +12,7 @@ import {
   type PastJobList,
   signs,
 } from "@ringrift/protocol";
-import { jobUser, partialExitText, restartText, slowdownText } from "@ringrift/protocol/internal";
+import { jobUser } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { jobLink, nodeLink } from "../address.ts";

@@ -1,6 +1,6 @@
 import { computed } from "@preact/signals";
+import { byNodeSeverity } from "@ringrift/presentation/internal";
 import { type LiveNode, stateText } from "@ringrift/protocol";
-import { byNodeSeverity } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { useTitle } from "../frame/tab.ts";

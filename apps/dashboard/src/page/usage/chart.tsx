@@ -1,4 +1,5 @@
-import { amountText, periodText, type Usage, usageLabel, usageOrder } from "@ringrift/protocol/internal";
+import { amountText, periodText, usageLabel, usageOrder } from "@ringrift/presentation/internal";
+import type { Usage } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { TimePointer } from "../curve/time-pointer.tsx";

@@ -1,12 +1,5 @@
-import {
-  amountText,
-  costText,
-  lostWorkText,
-  type Usage,
-  type UsageRow,
-  usageLabel,
-  usageOrder,
-} from "@ringrift/protocol/internal";
+import { amountText, costText, lostWorkText, usageLabel, usageOrder } from "@ringrift/presentation/internal";
+import type { Usage, UsageRow } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { localLink } from "../address.ts";
 import { type Column, Table } from "../table.tsx";

@@ -1,4 +1,5 @@
-import { jobLostWorkText, jobPeriodText, jobUsageClasses, type Usage } from "@ringrift/protocol/internal";
+import { jobLostWorkText, jobPeriodText, jobUsageClasses } from "@ringrift/presentation/internal";
+import type { Usage } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { link } from "../address.ts";
 import { Advice } from "../advice.tsx";

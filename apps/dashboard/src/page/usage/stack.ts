@@ -1,5 +1,6 @@
 // core: pure
-import { type Usage, type UsageAmounts, type UsageClass, usageOrder } from "@ringrift/protocol/internal";
+import { usageOrder } from "@ringrift/presentation/internal";
+import type { Usage, UsageAmounts, UsageClass } from "@ringrift/protocol/internal";
 
 export interface Step {
   readonly from: number;

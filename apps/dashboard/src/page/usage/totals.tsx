@@ -3,12 +3,10 @@ import {
   costText,
   lostWorkText,
   shareText,
-  type Usage,
-  type UsageAmounts,
-  type UsageClass,
   usageHints,
   usageLabel,
-} from "@ringrift/protocol/internal";
+} from "@ringrift/presentation/internal";
+import type { Usage, UsageAmounts, UsageClass } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { capitalized, count } from "../words.ts";
 

@@ -1,13 +1,5 @@
-import {
-  amountText,
-  costText,
-  periodText,
-  type Usage,
-  type UsageAmounts,
-  usageGroupings,
-  usageHints,
-  usageOrder,
-} from "@ringrift/protocol/internal";
+import { amountText, costText, periodText, usageHints, usageOrder } from "@ringrift/presentation/internal";
+import { type Usage, type UsageAmounts, usageGroupings } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { localLink, setQuery, view } from "../address.ts";

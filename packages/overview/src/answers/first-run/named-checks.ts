@@ -1,6 +1,7 @@
 // core: pure
+
+import { unmonitoredSources } from "@ringrift/presentation/internal";
 import type { NamedCheck, NodeHealth, SignalState } from "@ringrift/protocol";
-import { unmonitoredSources } from "@ringrift/protocol/internal";
 
 /** Where the name of the check, read as words, would say too little. */
 const names: Readonly<Record<string, string>> = {

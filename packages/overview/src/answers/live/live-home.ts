@@ -3,6 +3,7 @@
 import { isGpuBusy } from "@ringrift/cluster-monitor";
 import { jobKey } from "@ringrift/jobs";
 import type { JobCurves } from "@ringrift/jobs/internal";
+import { setupNote, unmonitoredSources } from "@ringrift/presentation/internal";
 import {
   type AlertRow,
   type GpuStatus,
@@ -14,7 +15,7 @@ import {
   naturalOrder,
   needsPerson,
 } from "@ringrift/protocol";
-import { setupNote, trainingTone, unmonitoredSources } from "@ringrift/protocol/internal";
+import { trainingTone } from "@ringrift/protocol/internal";
 import { homeSteps, type OwnHost } from "../first-run/next-steps.ts";
 import { liveHost } from "./live-host.ts";
 import { isSilent } from "./live-node.ts";

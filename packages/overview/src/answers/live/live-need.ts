@@ -1,6 +1,7 @@
 // core: pure
 
 import { hitJobs } from "@ringrift/jobs/internal";
+import { repairAdvice, repairSuggestion } from "@ringrift/presentation/internal";
 import {
   type AlertRow,
   asksForDrain,
@@ -19,13 +20,7 @@ import {
   type Scheduler,
   shownFault,
 } from "@ringrift/protocol";
-import {
-  drainTool,
-  isGroupAlert,
-  type Repair,
-  repairAdvice,
-  repairSuggestion,
-} from "@ringrift/protocol/internal";
+import { drainTool, isGroupAlert, type Repair } from "@ringrift/protocol/internal";
 import { costOf, messagesOf, type Receivers } from "./need-effects.ts";
 import { stepsOf } from "./need-steps.ts";
 

@@ -1,5 +1,6 @@
 // core: pure
 
+import { labelTexts, setupNote, unmonitoredSources } from "@ringrift/presentation/internal";
 import {
   isDrill,
   type JobRow,
@@ -10,7 +11,7 @@ import {
   liveNodePageSchemaName,
   type NodeHealth,
 } from "@ringrift/protocol";
-import { isSharedFault, labelTexts, setupNote, unmonitoredSources } from "@ringrift/protocol/internal";
+import { isSharedFault } from "@ringrift/protocol/internal";
 import { namedChecks } from "../first-run/named-checks.ts";
 import { type JobFacts, liveJob } from "./live-home.ts";
 import { liveHost, readingsOf } from "./live-host.ts";

@@ -1,5 +1,5 @@
+import { byNodeSeverity } from "@ringrift/presentation/internal";
 import { createFault } from "@ringrift/protocol";
-import { byNodeSeverity } from "@ringrift/protocol/internal";
 import { node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
 import { liveNode } from "./live-node.ts";

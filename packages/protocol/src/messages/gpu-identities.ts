@@ -1,7 +1,7 @@
 // core: pure
-import type { InventoryGpu } from "../messages/gpu-inventory.ts";
-import type { GpuStatus } from "../messages/node-report.ts";
+import type { InventoryGpu } from "./gpu-inventory.ts";
 import { gpuNumbers } from "./gpu-numbers.ts";
+import type { GpuStatus } from "./node-report.ts";
 
 /** Sorted by bus ID, and unaffected by the loss of a GPU. */
 export function gpuIdentities(gpus: readonly GpuStatus[]): InventoryGpu[] {

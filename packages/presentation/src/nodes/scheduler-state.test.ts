@@ -1,6 +1,7 @@
+import type { Drain } from "@ringrift/protocol";
+import type { SchedulableNode } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
-import type { Drain, SchedulableNode } from "../messages/recovery.ts";
-import { schedulingText } from "./scheduling-text.ts";
+import { schedulingText } from "./scheduler-state.ts";
 
 const open = (node: string, state: SchedulableNode["state"] = "evicted"): SchedulableNode => ({
   node,

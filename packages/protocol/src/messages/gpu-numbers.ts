@@ -1,5 +1,5 @@
 // core: pure
-import type { GpuStatus } from "../messages/node-report.ts";
+import type { GpuStatus } from "./node-report.ts";
 
 /**
  * The display number of each of a node's GPUs, by bus ID. The driver numbers GPUs in bus order and closes the gap when

@@ -1,6 +1,5 @@
+import { type Repair, repairStepLabels, repairSteps } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
-import { type Repair, repairSteps } from "../messages/repair.ts";
-import { repairStepLabels } from "./maintenance-text.ts";
 import { repairTimeline } from "./repair-timeline.ts";
 
 const repair: Repair = {

@@ -1,8 +1,6 @@
 // core: pure
-import type { JobProgress } from "../api/jobs.ts";
-import type { PastJob } from "../api/past-jobs.ts";
-import { durationText } from "./duration.ts";
-import { figureText } from "./figure-text.ts";
+import type { JobProgress, PastJob } from "@ringrift/protocol";
+import { durationText, figureText } from "@ringrift/protocol";
 
 /** What an interruption cost. A part is null if it is unknown, and absent if it does not apply. */
 export interface LostTime {

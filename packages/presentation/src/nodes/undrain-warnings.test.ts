@@ -1,6 +1,6 @@
+import type { Drain } from "@ringrift/protocol";
+import { createFault } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { createFault } from "../faults/fault.ts";
-import type { Drain } from "../messages/recovery.ts";
 import { type UndrainFacts, undrainWarnings } from "./undrain-warnings.ts";
 
 const fault = { ...createFault("gpu_lost", "gpu:5", "GPU 5 is lost"), ageSeconds: 60 };

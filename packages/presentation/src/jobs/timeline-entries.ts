@@ -1,14 +1,12 @@
 // core: pure
 
-import type { JobAdvice } from "../api/job-detail.ts";
-import type { RequeueRecord } from "../messages/job-requeue.ts";
-import { shellWord } from "../untrusted/shell-word.ts";
+import type { JobAdvice, StateTone } from "@ringrift/protocol";
+import { durationText, naturalOrder } from "@ringrift/protocol";
+import type { RequeueRecord } from "@ringrift/protocol/internal";
+import { shellWord } from "@ringrift/protocol/internal";
 import type { TimelineAttempt } from "./attempt-timeline.ts";
-import { durationText } from "./duration.ts";
 import { lostTimeText } from "./lost-time.ts";
-import { naturalOrder } from "./natural-order.ts";
-import { isRequeued } from "./requeue-text.ts";
-import type { StateTone } from "./state-text.ts";
+import { isRequeued } from "./requeue-status.ts";
 
 const maxNamedNodes = 8;
 /** Older entries are shown on request. */

@@ -1,12 +1,9 @@
 // core: pure
-import type { JobRow } from "../api/jobs.ts";
-import type { PastJob } from "../api/past-jobs.ts";
-import type { RequeueRecord } from "../messages/job-requeue.ts";
-import { jobState } from "./job-text.ts";
+import type { JobRow, PastJob, StateTone } from "@ringrift/protocol";
+import { heldUpText, jobState } from "@ringrift/protocol";
+import type { RequeueRecord } from "@ringrift/protocol/internal";
 import { type LostTime, lostByEnded, lostByRunning, unknownLoss } from "./lost-time.ts";
-import { heldUpText } from "./progress-text.ts";
-import { isRequeued } from "./requeue-text.ts";
-import type { StateTone } from "./state-text.ts";
+import { isRequeued } from "./requeue-status.ts";
 
 /** How many ended attempts the CLI and the dashboard request, so that both number them alike. */
 export const maxTimelineAttempts = 50;

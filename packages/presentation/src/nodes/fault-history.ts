@@ -1,6 +1,7 @@
 // core: pure
-import type { FaultHistory, GpuHistory, PastFault } from "../api/fault-history.ts";
-import { durationText } from "./duration.ts";
+
+import { durationText } from "@ringrift/protocol";
+import type { FaultHistory, GpuHistory, PastFault } from "@ringrift/protocol/internal";
 
 export interface FaultSection extends Pick<GpuHistory, "faults" | "faultCount"> {
   readonly title: string;

@@ -1,7 +1,6 @@
 // core: pure
-import type { FaultSeverity } from "../faults/fault-severity.ts";
-import type { NodeRole, NodeState } from "../health/health.ts";
-import { naturalOrder } from "./natural-order.ts";
+import type { FaultSeverity, NodeRole, NodeState } from "@ringrift/protocol";
+import { naturalOrder } from "@ringrift/protocol";
 
 interface RankedNode {
   readonly id: string;

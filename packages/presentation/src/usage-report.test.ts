@@ -1,5 +1,6 @@
+import { readPrice } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
-import { jobPeriodText, lostWorkText, readPrice, shareText } from "./usage-text.ts";
+import { jobPeriodText, lostWorkText, shareText } from "./usage-report.ts";
 
 it.each([
   [null, 0, 0, "-"],

@@ -1,11 +1,15 @@
 // core: pure
 
-import { type AdvisedFault, asksForDrain, isRepairable, needsInspection } from "../faults/drain-advice.ts";
-import type { Fault } from "../faults/fault.ts";
-import type { RecoveryMemory } from "../messages/recovery.ts";
-import type { Repair } from "../messages/repair.ts";
-import { shellWord } from "../untrusted/shell-word.ts";
-import { repairStepLabels } from "./maintenance-text.ts";
+import type { Fault, RecoveryMemory } from "@ringrift/protocol";
+import { asksForDrain } from "@ringrift/protocol";
+import type { Repair } from "@ringrift/protocol/internal";
+import {
+  type AdvisedFault,
+  isRepairable,
+  needsInspection,
+  repairStepLabels,
+  shellWord,
+} from "@ringrift/protocol/internal";
 
 /** What to show instead of a fault's advice to drain and reboot, while a repair does both. Otherwise null. */
 export function repairAdvice(fault: Fault, repair: Repair | undefined): string | null {

@@ -1,7 +1,6 @@
 // core: pure
-import { z } from "zod";
-import type { CheckReport } from "../messages/check-report.ts";
-import type { Shape } from "../shape.ts";
+import type { CheckReport } from "@ringrift/protocol";
+import type { SetupNote } from "@ringrift/protocol/internal";
 
 /** The sources that a setup note can name, the most important first, with what goes undetected without them. */
 const undetected = {
@@ -13,10 +12,6 @@ const undetected = {
 } as const;
 export type MonitoredSource = keyof typeof undetected;
 const allSources = Object.keys(undetected) as MonitoredSource[];
-
-export const setupNoteSchema = z.object({ title: z.string(), text: z.string() });
-/** What an agent lacks the access to monitor. It is not a fault. */
-export interface SetupNote extends Shape<typeof setupNoteSchema> {}
 
 /** The sources that these checks name in `details.notMonitored`, which older servers pass on unchanged. */
 export function unmonitoredSources(checks: readonly Pick<CheckReport, "details">[]): string[] {

@@ -1,6 +1,7 @@
 // core: pure
-import type { RecoveryMemory, SchedulableNode } from "../messages/recovery.ts";
-import { drainsText, schedulerNames } from "./drain-text.ts";
+import type { RecoveryMemory } from "@ringrift/protocol";
+import { drainsText, schedulerNames } from "@ringrift/protocol";
+import type { SchedulableNode } from "@ringrift/protocol/internal";
 
 /**
  * The scheduler state of the nodes of one fault: which are drained, and which can still get jobs. It is empty if no

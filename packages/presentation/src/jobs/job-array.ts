@@ -1,19 +1,8 @@
 // core: pure
-import type { JobOwner } from "../messages/node-job.ts";
-import type { StateTone } from "./state-text.ts";
-import { amountText } from "./usage-text.ts";
 
-/** In display order. */
-export const arrayOutcomes = [
-  "failed",
-  "stuck",
-  "preempted",
-  "canceled",
-  "unknown",
-  "running",
-  "completed",
-] as const;
-export type ArrayOutcome = (typeof arrayOutcomes)[number];
+import type { StateTone } from "@ringrift/protocol";
+import { type ArrayOutcome, arrayOutcomes } from "@ringrift/protocol/internal";
+import { amountText } from "../usage-report.ts";
 
 export const arrayOutcomeTones: Readonly<Record<ArrayOutcome, StateTone>> = {
   failed: "critical",
@@ -24,11 +13,6 @@ export const arrayOutcomeTones: Readonly<Record<ArrayOutcome, StateTone>> = {
   running: "ok",
   completed: "ok",
 };
-
-/** The ID of the array that a task belongs to. */
-export function arrayIdOf({ arrayId }: Pick<JobOwner, "arrayId">): string | undefined {
-  return arrayId?.split("_")[0];
-}
 
 interface ArrayCounts {
   readonly id: string;
@@ -54,9 +38,4 @@ export function arrayHeadline({ id, tasks, groups, truncated }: ArrayCounts): {
     title: `Job array ${id}: ${counts.join(", ")}`,
     text: truncated ? `${total} The counts are incomplete: only part of the history was searched.` : total,
   };
-}
-
-/** The ID that selects only this job. One task of an array shares its job ID with the array. */
-export function singleJobId(job: Pick<JobOwner, "id" | "arrayId">): string {
-  return (arrayIdOf(job) === job.id ? job.arrayId : undefined) ?? job.id;
 }

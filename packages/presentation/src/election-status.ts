@@ -1,7 +1,7 @@
 // core: pure
-import type { StatusCluster } from "../api/cluster.ts";
-import type { ElectionStatus } from "../api/election.ts";
-import { durationText } from "./duration.ts";
+import type { StatusCluster } from "@ringrift/protocol";
+import { durationText } from "@ringrift/protocol";
+import type { ElectionStatus } from "@ringrift/protocol/internal";
 
 interface Obstacle {
   readonly summary: string;

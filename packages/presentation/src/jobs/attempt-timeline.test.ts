@@ -1,9 +1,8 @@
+import type { JobProgress, JobRow, PastJob } from "@ringrift/protocol";
+import type { RequeueRecord } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
-import type { JobProgress, JobRow } from "../api/jobs.ts";
-import type { PastJob } from "../api/past-jobs.ts";
-import type { RequeueRecord } from "../messages/job-requeue.ts";
 import { attemptTimeline, type TimelineAttempt } from "./attempt-timeline.ts";
-import { hasCurrentDecision, remainingAdvice, timelineEntries } from "./timeline-text.ts";
+import { hasCurrentDecision, remainingAdvice, timelineEntries } from "./timeline-entries.ts";
 
 const now = 6000;
 const job = { kind: "slurm", id: "7", name: "llama", user: "ada" } as const;

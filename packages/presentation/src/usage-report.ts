@@ -1,12 +1,5 @@
 // core: pure
-import { readNumber } from "../input/scalar.ts";
-
-/** A GPU-second counts in the first class that fits. */
-export const usageClasses = ["unknown", "unavailable", "free", "hung", "idle", "inUse"] as const;
-export type UsageClass = (typeof usageClasses)[number];
-
-export const usageGroupings = ["job", "user", "node", "fault"] as const;
-export type UsageGrouping = (typeof usageGroupings)[number];
+import type { UsageClass } from "@ringrift/protocol/internal";
 
 const usageLabels: Readonly<Record<UsageClass, string>> = {
   unknown: "Unknown",
@@ -106,13 +99,3 @@ export const usageHints = {
   ledgerOnly:
     "Only GPU usage is available for this job. Either no GPU process was observed, or it is no longer in the 30-day job history.",
 } as const;
-
-const maxPrice = 1_000_000;
-/** Describes the input of {@link readPrice}, for messages. */
-export const priceFormat: string = `a number from 0 to ${maxPrice} without a currency symbol, such as 2.50`;
-
-/** Parses a price per GPU-hour; null if it is invalid. */
-export function readPrice(text: string): number | null {
-  const price = readNumber(text);
-  return price !== null && price >= 0 && price <= maxPrice ? price : null;
-}

@@ -1,8 +1,6 @@
 // core: pure
-import type { RepairAnswer } from "../api/automation.ts";
-import type { Automation, AutomationPause, RecoveryPolicy } from "../messages/automation.ts";
-import { shellWord } from "../untrusted/shell-word.ts";
-import { runOnText } from "./drain-text.ts";
+import type { Automation, AutomationPause, RecoveryPolicy, RepairAnswer } from "@ringrift/protocol/internal";
+import { runOnText, shellWord } from "@ringrift/protocol/internal";
 
 export const pauseAlternative =
   "To stop automatic drains, reboots and job restarts now, set `requeue` and every `recovery` to `advise` in the rules file of each server, and reload them with SIGHUP.";

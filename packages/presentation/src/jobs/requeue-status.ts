@@ -1,8 +1,7 @@
 // core: pure
-import type { RequeueCoverage } from "../api/job-requeue.ts";
-import type { RequeueRecord } from "../messages/job-requeue.ts";
-import type { JobOwner } from "../messages/node-job.ts";
-import type { StateTone } from "./state-text.ts";
+
+import type { JobOwner, StateTone } from "@ringrift/protocol";
+import type { RequeueCoverage, RequeueRecord } from "@ringrift/protocol/internal";
 
 /** Without the leading slash. Null for a job that is never restarted automatically. */
 export function requeuePath({ kind, id }: JobOwner): string | null {

@@ -1,7 +1,5 @@
 // core: pure
-import type { AlertRow } from "../api/alerts.ts";
-import type { StatusNode } from "../api/nodes.ts";
-import type { Drain } from "../messages/recovery.ts";
+import type { AlertRow, Drain, StatusNode } from "@ringrift/protocol";
 
 type OpenAlert = Pick<AlertRow, "node" | "kind" | "subject" | "severity" | "summary" | "state">;
 

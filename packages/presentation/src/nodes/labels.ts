@@ -1,5 +1,5 @@
 // core: pure
-import type { NodeHealth } from "../api/nodes.ts";
+import type { NodeHealth } from "@ringrift/protocol";
 
 const sourceNames: ReadonlyMap<string, string> = new Map([
   ["slurm", "Slurm"],

@@ -1,7 +1,8 @@
 // core: pure
-import type { Repair, RepairStepName } from "../messages/repair.ts";
-import { repairStepLabels } from "./maintenance-text.ts";
-import type { StateTone } from "./state-text.ts";
+
+import type { StateTone } from "@ringrift/protocol";
+import type { Repair, RepairStepName } from "@ringrift/protocol/internal";
+import { repairStepLabels } from "@ringrift/protocol/internal";
 
 export interface TimelineRow {
   readonly label: string;

@@ -1,0 +1,1 @@
+export { describeElection } from "./election-status.ts";

@@ -1,0 +1,50 @@
+// For RingRift packages only. These names can change in any version.
+
+export { describeElection } from "./election-status.ts";
+export { attemptTimeline, maxTimelineAttempts, type TimelineAttempt } from "./jobs/attempt-timeline.ts";
+export { arrayHeadline, arrayOutcomeTones } from "./jobs/job-array.ts";
+export { logSourceText, partialExitText, restartText, slowdownText } from "./jobs/job-details.ts";
+export { coverageTones, isRequeued, requeuePath, unknownCoverage } from "./jobs/requeue-status.ts";
+export {
+  hasCurrentDecision,
+  recentTimelineEntries,
+  remainingAdvice,
+  timelineEntries,
+} from "./jobs/timeline-entries.ts";
+export { manualName } from "./manual/page-name.ts";
+export { createTextSearch, type SearchSection } from "./manual/text-search.ts";
+export {
+  automationWarnings,
+  noAutomationText,
+  pauseAlternative,
+  pauseText,
+  policyTexts,
+  repairAnswerText,
+} from "./nodes/automation.ts";
+export {
+  type FaultSection,
+  faultHistoryNotes,
+  faultSections,
+  pastFaultCells,
+} from "./nodes/fault-history.ts";
+export { labelTexts } from "./nodes/labels.ts";
+export { byNodeSeverity } from "./nodes/node-order.ts";
+export { evidenceAdvice, repairAdvice, repairSuggestion } from "./nodes/repair-advice.ts";
+export { repairCause, repairTimeline, repairTitle } from "./nodes/repair-timeline.ts";
+export { schedulingText } from "./nodes/scheduler-state.ts";
+export { type MonitoredSource, setupNote, unmonitoredSources } from "./nodes/setup-note.ts";
+export { bandwidthText, gpuSpeedText } from "./nodes/test-results.ts";
+export { undrainWarnings } from "./nodes/undrain-warnings.ts";
+export {
+  amountText,
+  costText,
+  jobLostWorkText,
+  jobPeriodText,
+  jobUsageClasses,
+  lostWorkText,
+  periodText,
+  shareText,
+  usageHints,
+  usageLabel,
+  usageOrder,
+} from "./usage-report.ts";
