@@ -47,14 +47,14 @@ describe("the floor plan", () => {
       "index.ts": 'import { a } from "@ringrift/scorer";\n',
     });
     expect(found()).toEqual([
-      expect.stringContaining("packages/config/package.json:4 @ringrift/config (rank 1) may not depend on"),
-      expect.stringContaining("packages/config/src/index.ts:1 @ringrift/config (rank 1) may not depend on"),
+      expect.stringContaining("packages/config/package.json:4 @ringrift/config (rank 2) may not depend on"),
+      expect.stringContaining("packages/config/src/index.ts:1 @ringrift/config (rank 2) may not depend on"),
     ]);
   });
 
   it("refuses a dependency on an app", () => {
     addPackage("packages/orchestrator", "@ringrift/orchestrator", ["@ringrift/cli"], { "index.ts": "" });
-    expect(found()).toEqual([expect.stringContaining("may not depend on @ringrift/cli (rank 7)")]);
+    expect(found()).toEqual([expect.stringContaining("may not depend on @ringrift/cli (rank 8)")]);
   });
 
   it("refuses a package without a rank", () => {

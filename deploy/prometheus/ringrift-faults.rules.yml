@@ -34,7 +34,7 @@ groups:
         for: 10s
         labels: { severity: critical }
         annotations:
-          summary: "GPU memory errors: GPU {{ $labels.gpu }} on {{ $labels.node }}"
+          summary: "Uncorrectable GPU memory errors: GPU {{ $labels.gpu }} on {{ $labels.node }}"
           description: "The GPU reported uncorrectable ECC memory errors. Remediation: Drain the node, then reset the GPU. Notify the job owners: their results may be corrupted."
           runbook_url: http://ringrift:8790/runbooks/gpu_memory_errors
       - alert: GpuRepairPending
@@ -66,7 +66,7 @@ groups:
         for: 300s
         labels: { severity: warning }
         annotations:
-          summary: "GPU PCIe slow: GPU {{ $labels.gpu }} on {{ $labels.node }}"
+          summary: "GPU PCIe link speed degraded: GPU {{ $labels.gpu }} on {{ $labels.node }}"
           description: "Under load, the GPU's PCIe link is running below its maximum generation. Remediation: Drain the node and reseat the GPU or its riser. Then check the PCIe settings in the BIOS."
           runbook_url: http://ringrift:8790/runbooks/gpu_pcie_slow
       - alert: NvlinkFabricError
@@ -146,7 +146,7 @@ groups:
         for: 60s
         labels: { severity: warning }
         annotations:
-          summary: "Disk filling: {{ $labels.mount }} on {{ $labels.node }}"
+          summary: "Disk filling up: {{ $labels.mount }} on {{ $labels.node }}"
           description: "A file system is projected to fill up within 4 hours, based on its growth over the last hour. Remediation: Identify the writing process (du, lsof +D) and free up space."
           runbook_url: http://ringrift:8790/runbooks/disk_filling
       - alert: InodesLow
@@ -162,7 +162,7 @@ groups:
         for: 60s
         labels: { severity: critical }
         annotations:
-          summary: "Network mount down: {{ $labels.mount }} on {{ $labels.node }}"
+          summary: "Network file system unavailable: {{ $labels.mount }} on {{ $labels.node }}"
           description: "A network file system has been unresponsive for 45 s or is denying access to this node. Processes that use it hang or fail. For an unresponsive mount, the alert fires after another 10 s. The severity is warning if the only evidence is in the kernel log. Remediation: Check the file server and the network path to it. If other nodes can reach it, remount it on this node (umount -l MOUNT, mount MOUNT)."
           runbook_url: http://ringrift:8790/runbooks/network_mount_down
       - alert: FilesystemReadOnly
@@ -171,7 +171,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "File system read-only: {{ $labels.node }}"
-          description: "The kernel remounted a file system read-only or shut it down after an error. The severity is warning if only pods use the drive. Remediation: Drain the node, check dmesg for I/O errors, then run fsck on the file system."
+          description: "The kernel remounted a file system read-only or shut it down after an error. The severity is warning if only pods use the drive. Remediation: Drain the node and check dmesg for I/O errors, then run fsck on the file system."
           runbook_url: http://ringrift:8790/runbooks/filesystem_read_only
       - alert: FilesystemDamaged
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"filesystem_error"}[15m]))) > 0'
@@ -186,7 +186,7 @@ groups:
         for: 300s
         labels: { severity: warning }
         annotations:
-          summary: "Disk slow: {{ $labels.disk }} on {{ $labels.node }}"
+          summary: "High disk latency: {{ $labels.disk }} on {{ $labels.node }}"
           description: "Average disk latency exceeds 0.5 s, measured over at least 20 requests. Remediation: Check the drive (smartctl -a, nvme smart-log) and look for heavy writers (iotop)."
           runbook_url: http://ringrift:8790/runbooks/disk_slow
       - alert: DiskErrors
@@ -194,7 +194,7 @@ groups:
         for: 60s
         labels: { severity: warning }
         annotations:
-          summary: "Disk errors: {{ $labels.node }}"
+          summary: "Disk I/O errors: {{ $labels.node }}"
           description: "A disk is returning read or write errors. Remediation: Check the drive (smartctl -a, nvme smart-log), its cable and its controller. Move the data to another drive."
           runbook_url: http://ringrift:8790/runbooks/disk_errors
       - alert: ArrayDegraded
@@ -202,7 +202,7 @@ groups:
         for: 60s
         labels: { severity: warning }
         annotations:
-          summary: "Array degraded: {{ $labels.node }}"
+          summary: "RAID array degraded: {{ $labels.node }}"
           description: "A RAID array or ZFS pool has lost a drive and is running degraded or on a spare. The severity is critical if the data is unreadable. Remediation: Replace the drive soon: another failure could cause data loss."
           runbook_url: http://ringrift:8790/runbooks/array_degraded
       - alert: DiskPressure
@@ -210,7 +210,7 @@ groups:
         for: 300s
         labels: { severity: warning }
         annotations:
-          summary: "Disk pressure: {{ $labels.node }}"
+          summary: "I/O pressure: {{ $labels.node }}"
           description: "All non-idle tasks were stalled on I/O for more than 80% of the last minute. Remediation: Find the heaviest I/O workload (pidstat -d 5) and move it."
           runbook_url: http://ringrift:8790/runbooks/disk_pressure
       - alert: PortErrors
@@ -218,7 +218,7 @@ groups:
         for: 60s
         labels: { severity: warning }
         annotations:
-          summary: "Port errors: {{ $labels.interface }} on {{ $labels.node }}"
+          summary: "Network port errors: {{ $labels.interface }} on {{ $labels.node }}"
           description: "Since the previous check, more than 0.1% of a port's packets (at least 10) had errors, or more than 5% (at least 100) were dropped. Receive drops are evaluated from 10,000 packets. For InfiniBand, the threshold is 1 link-down, link recovery or link integrity event, or 100 other errors. Errors that recur 3 times within 6 hours keep the fault open until there are none for 3 hours. Sustained growth in mlx5 or EFA RDMA transport error counters also raises this fault; in that case the cause may be a peer or a switch. Remediation: Check the cable, transceiver and switch port (ethtool -S, mlxlink)."
           runbook_url: http://ringrift:8790/runbooks/port_errors
       - alert: PortHung
@@ -226,7 +226,7 @@ groups:
         for: 60s
         labels: { severity: warning }
         annotations:
-          summary: "Port hung: {{ $labels.node }}"
+          summary: "Network transmit timeout: {{ $labels.node }}"
           description: "A network port hit a transmit timeout and was reset by its driver. Jobs that use it may hang or fail. Remediation: Check for pause frames from the switch (ethtool -S PORT | grep pause). If the fault recurs, update the NIC driver and firmware."
           runbook_url: http://ringrift:8790/runbooks/port_hung
       - alert: PortFlapping
@@ -234,7 +234,7 @@ groups:
         for: 60s
         labels: { severity: warning }
         annotations:
-          summary: "Port flapping: {{ $labels.node }}"
+          summary: "Network link flapping: {{ $labels.node }}"
           description: "A network link went down 3 times, within 1 hour for InfiniBand or at most 10 minutes apart for other links, or on separate occasions within 6 hours. The severity is critical while a flapping InfiniBand port is down. Remediation: Check the cable, transceiver and switch port (ethtool, mlxlink)."
           runbook_url: http://ringrift:8790/runbooks/port_flapping
       - alert: ConnectionsLow
@@ -274,7 +274,7 @@ groups:
         for: 180s
         labels: { severity: warning }
         annotations:
-          summary: "Process stuck: {{ $labels.node }}"
+          summary: "Processes in uninterruptible sleep: {{ $labels.node }}"
           description: "Processes are stuck in uninterruptible sleep (D state) and cannot be killed. Remediation: Check where the processes are blocked (cat /proc/PID/stack): usually a disk, a network mount or the GPU driver."
           runbook_url: http://ringrift:8790/runbooks/process_stuck
       - alert: ManyZombies
@@ -322,7 +322,7 @@ groups:
         for: 10s
         labels: { severity: critical }
         annotations:
-          summary: "Kernel fault: {{ $labels.node }}"
+          summary: "Kernel error: {{ $labels.node }}"
           description: "The kernel reported an internal error or a CPU lockup. The severity is warning if the only evidence is the kernel taint mask (bit 4, 5, 7 or 14). Remediation: Save the output of dmesg. Drain the node, then reboot it."
           runbook_url: http://ringrift:8790/runbooks/kernel_fault
       - alert: HardwareError
@@ -346,7 +346,7 @@ groups:
         for: 300s
         labels: { severity: warning }
         annotations:
-          summary: "Metric file stale: {{ $labels.file }} on {{ $labels.node }}"
+          summary: "Stale metric file: {{ $labels.file }} on {{ $labels.node }}"
           description: "A metric file is stale, malformed or too large, so its metrics are not exported. Remediation: Check the process that writes the file. It should write a temporary file and rename it into place."
           runbook_url: http://ringrift:8790/runbooks/metric_file_stale
       - alert: NodeDown
@@ -386,7 +386,7 @@ groups:
         for: 30s
         labels: { severity: warning }
         annotations:
-          summary: "Loss invalid: {{ $labels.id }}"
+          summary: "Invalid loss: {{ $labels.id }}"
           description: "The training loss is NaN or infinite. Further steps will not improve the model. Remediation: Resume from a checkpoint saved before the loss became invalid, and verify that its weights are finite. Lower the learning rate, or skip the bad data."
           runbook_url: http://ringrift:8790/runbooks/loss_invalid
       - alert: DaemonCrashLoop
@@ -418,6 +418,6 @@ groups:
         for: 60s
         labels: { severity: warning }
         annotations:
-          summary: "Daemon stuck: {{ $labels.daemon }} on {{ $labels.node }}"
+          summary: "Daemon cannot be killed: {{ $labels.daemon }} on {{ $labels.node }}"
           description: "A daemon process cannot be killed, typically because of a hung driver. The severity is critical if the daemon is marked critical. Remediation: Drain the node, then reboot it."
           runbook_url: http://ringrift:8790/runbooks/daemon_stuck

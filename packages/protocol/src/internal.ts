@@ -11,6 +11,7 @@ export {
   tokenListSchema,
   tokenNameSchema,
 } from "./api/access.ts";
+export type { AdviceStep } from "./api/advice.ts";
 export { type ArrayOutcome, arrayIdOf, arrayOutcomes, singleJobId } from "./api/array-tasks.ts";
 export {
   type AuditCategory,
@@ -78,14 +79,18 @@ export {
   validationAnswerSchema,
   validationListSchema,
 } from "./api/validations.ts";
+export type { CatalogEntry, JobEffect } from "./faults/cataloged-fault.ts";
 export {
   type AdvisedFault,
   blocksUndrain,
-  drainAdviceOf,
   isRepairable,
   needsInspection,
 } from "./faults/drain-advice.ts";
-export { clip, maxTextLength } from "./faults/fault.ts";
+export { clip, maxTextLength, withRemedy } from "./faults/fault.ts";
+export { catalogEntry } from "./faults/fault-catalog.ts";
+export { drainAdviceOf } from "./faults/legacy-advice.ts";
+export { adviceOf, type FaultAdvice, remedyOf } from "./faults/remedy.ts";
+export { advise, isRestart, type Remedy, type RemedyStep, remedyText } from "./faults/remedy-step.ts";
 export { directReportText, procedureOf } from "./faults/runbook.ts";
 export {
   domainLabels,
@@ -93,7 +98,6 @@ export {
   isShareable,
   isSharedFault,
   memberKindOf,
-  type ShareableKind,
   sharedWindowSeconds,
 } from "./faults/shared-fault.ts";
 export { EventSubscribers } from "./health/event-subscribers.ts";

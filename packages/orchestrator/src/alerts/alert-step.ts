@@ -103,8 +103,8 @@ function mostSpecific(alert: Alert, fault: OpenFault): Fault {
   const isSame =
     fault.severity === alert.severity && (fault.parts === alert.parts || fault.backSeconds !== undefined);
   if (!isClearing || !isSame || alert.goneSeconds !== null) return textOf(fault);
-  const { summary, action, evidence, signs, needsInspection } = alert;
-  return { ...textOf(fault), summary, action, evidence, signs, needsInspection };
+  const { summary, action, drainAdvice, remedy, xid, evidence, signs, needsInspection } = alert;
+  return { ...textOf(fault), summary, action, drainAdvice, remedy, xid, evidence, signs, needsInspection };
 }
 
 /** The alert as if its fault had begun so many seconds ago. */

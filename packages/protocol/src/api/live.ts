@@ -8,9 +8,9 @@ import { jobOwnerSchema } from "../messages/node-job.ts";
 import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
 import { stateTones } from "../words/state-text.ts";
+import { adviceStepSchema } from "./advice.ts";
 import { alertRowSchema } from "./alerts.ts";
 import { firstRunSchema } from "./first-run.ts";
-import { jobDetailSchema } from "./job-detail.ts";
 
 const text = z.string();
 const seconds = z.number();
@@ -72,8 +72,8 @@ export const liveNeedSchema = z.object({
   /** Null while no person handles it. */
   handled: handling.nullable(),
   // Older servers do not tell the rest.
-  /** The action as one step after the other. */
-  steps: jobDetailSchema.shape.advice.optional(),
+  /** The recommended actions, in order. */
+  steps: z.array(adviceStepSchema).optional(),
   /** The first of its other faults, with their actions. */
   also: z.array(faultSchema.pick({ severity: true, summary: true, action: true })).optional(),
   /** How many faults `others` stands for. */

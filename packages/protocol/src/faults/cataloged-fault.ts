@@ -1,5 +1,6 @@
 // core: pure
 import type { FaultSeverity } from "./fault-severity.ts";
+import { isRestart, type Remedy, releasedAdvice } from "./remedy-step.ts";
 
 /** What the catalogue says of one kind of fault. */
 export interface CatalogedFault {
@@ -32,9 +33,51 @@ export interface CatalogedFault {
   readonly explains?: "node" | "nodes";
 }
 
-/** The faults of one part of the system. Their keys are the kinds. */
+/**
+ * How a fault can end a job:
+ *
+ * - `hardware` kills the jobs that use the component.
+ * - `network` and `storage` kill a job only if it uses the port or mount, which its output must show.
+ * - `oom` is a kill by the kernel's OOM killer.
+ * - `application` is a GPU error that the job's own code raised.
+ * - `related` is listed as evidence, but never decides a verdict.
+ */
+export type JobEffect = "hardware" | "network" | "storage" | "oom" | "application" | "related" | "none";
+
+/** Everything about a fault kind. The released fields that follow from `remedy` are derived. */
+interface FaultDefinition extends Omit<CatalogedFault, "action" | "drainAdvice" | "rebootMayFix"> {
+  /** The display name. */
+  readonly title: string;
+  /** Applies unless a check gives its own. */
+  readonly remedy: Remedy;
+  readonly jobEffect: JobEffect;
+  /** What the ranks of a job wait for when the fault makes it hang. */
+  readonly blocks?: "storage" | "collective";
+  /** The slowdown causes that it can produce. Omit `node_fault` if a heavier phase of a job can raise the fault. */
+  readonly slows?: readonly ("gpu_throttled" | "data_loader" | "cpu_contention" | "node_fault")[];
+  /** Processes that use the component are stuck in uninterruptible sleep. */
+  readonly holdsProcesses?: true;
+  /** When a healthy node can show it. */
+  readonly expectedDuring?: "boot" | "load_test";
+  /** Completes "3 of 8 GPUs …". Faults of this kind on several GPUs of a node are one fault. */
+  readonly plural?: string;
+  /** Present if a switch, a cooling loop or a power feed can cause it on many nodes. `ofPort` follows a port name. */
+  readonly shared?: { readonly symptom: string; readonly ofPort?: string; readonly remedy: Remedy };
+  /** For the runbook: when a check reports it without the kind's own alert delay (see `saidOutright`). */
+  readonly directReport?: string;
+}
+
+export type CatalogEntry = FaultDefinition & CatalogedFault;
+
+/** The catalog entries for one part of the system, by kind. */
 export function faultsOfPart<Kind extends string>(
-  faults: Record<Kind, CatalogedFault>,
-): Readonly<Record<Kind, CatalogedFault>> {
-  return faults;
+  definitions: Record<Kind, FaultDefinition>,
+): Readonly<Record<Kind, CatalogEntry>> {
+  const entries = Object.entries<FaultDefinition>(definitions).map(([kind, definition]) => {
+    const { remedy } = definition;
+    const advice = releasedAdvice(remedy);
+    const rebootMayFix = advice.drainAdvice === "drain" && remedy.some(isRestart);
+    return [kind, { ...definition, ...advice, ...(rebootMayFix && { rebootMayFix }) }];
+  });
+  return Object.fromEntries(entries);
 }

@@ -1,9 +1,10 @@
 import { expect, it } from "vitest";
 import { nextCommand } from "../words/next-command.ts";
 import { shownFault } from "../words/shown-fault.ts";
-import { asksForDrain, drainAdviceOf } from "./drain-advice.ts";
+import { asksForDrain } from "./drain-advice.ts";
 import { createFault, faultSchema } from "./fault.ts";
 import { faultCatalog } from "./fault-catalog.ts";
+import { drainAdviceOf } from "./legacy-advice.ts";
 
 const lost = createFault("gpu_lost", "gpu:0000:3b:00.0", "GPU 5 fell off the bus");
 

@@ -1,19 +1,9 @@
 // core: pure
 import type { Fault } from "./fault.ts";
-import { type FaultKind, faultCatalog } from "./fault-catalog.ts";
-
-/**
- * Alert rules, released agents and stored faults have no `drainAdvice`. For them the action carries it, by
- * the convention that released servers apply: a sentence that starts with "Drain", or `ringrift accept`.
- */
-export function drainAdviceOf({
-  action,
-  drainAdvice,
-}: Pick<Fault, "action" | "drainAdvice">): Fault["drainAdvice"] {
-  if (drainAdvice !== undefined) return drainAdvice;
-  if (/^Drain\b|\. Drain\b/.test(action)) return "drain";
-  return /\bringrift accept\b/.test(action) ? "keep_drained" : undefined;
-}
+import { catalogEntry } from "./fault-catalog.ts";
+import { drainAdviceOf } from "./legacy-advice.ts";
+import { type FaultAdvice, remedyOf } from "./remedy.ts";
+import { isRestart } from "./remedy-step.ts";
 
 /** True for a fault whose node should get no new jobs. */
 export function asksForDrain(fault: Pick<Fault, "action" | "drainAdvice">): boolean {
@@ -28,16 +18,18 @@ export function blocksUndrain(fault: Fault): boolean {
 
 /** True for a fault that a reboot can hide, but not fix. */
 export function needsInspection(fault: Pick<Fault, "kind" | "needsInspection">): boolean {
-  return fault.needsInspection ?? faultCatalog[fault.kind as FaultKind]?.needsInspection ?? false;
+  return fault.needsInspection ?? catalogEntry(fault.kind)?.needsInspection ?? false;
 }
 
-export type AdvisedFault = Pick<Fault, "kind" | "action" | "drainAdvice" | "needsInspection">;
+export type AdvisedFault = FaultAdvice & Pick<Fault, "kind" | "needsInspection">;
 
 /** True for a fault that a drain and a reboot may fix. */
 export function isRepairable(fault: AdvisedFault): boolean {
   return (
-    faultCatalog[fault.kind as FaultKind]?.rebootMayFix === true &&
+    catalogEntry(fault.kind)?.rebootMayFix === true &&
     asksForDrain(fault) &&
+    // A check can ask for more than a repair does, such as a power cycle.
+    remedyOf(fault).some(isRestart) &&
     !needsInspection(fault)
   );
 }

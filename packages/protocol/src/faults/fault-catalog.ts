@@ -1,5 +1,5 @@
 // core: pure
-import type { CatalogedFault } from "./cataloged-fault.ts";
+import type { CatalogEntry, CatalogedFault } from "./cataloged-fault.ts";
 import { clusterFaults } from "./cluster-faults.ts";
 import { daemonFaults } from "./daemon-faults.ts";
 import { diskFaults } from "./disk-faults.ts";
@@ -30,7 +30,12 @@ export type FaultKind = { [Part in keyof Parts]: keyof Parts[Part] }[keyof Parts
 
 /** Every kind of fault that the programs know, by the part of the system. */
 export const faultsByPart: Readonly<Record<string, Readonly<Record<string, CatalogedFault>>>> = parts;
-export const faultCatalog: Readonly<Record<FaultKind, CatalogedFault>> = Object.assign(
+export const faultCatalog: Readonly<Record<FaultKind, CatalogEntry>> = Object.assign(
   {},
   ...Object.values(parts),
 );
+
+/** Undefined for a custom kind, or one from a newer version. */
+export function catalogEntry(kind: string): CatalogEntry | undefined {
+  return Object.hasOwn(faultCatalog, kind) ? faultCatalog[kind as FaultKind] : undefined;
+}

@@ -2,12 +2,20 @@ import { z } from "zod";
 import type { HealthStatus } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
 import type { CatalogedFault } from "./cataloged-fault.ts";
-import { type FaultKind, faultCatalog } from "./fault-catalog.ts";
+import { catalogEntry, type FaultKind, faultCatalog } from "./fault-catalog.ts";
 import { type FaultSeverity, faultSeverities, worstSeverity } from "./fault-severity.ts";
+import { type Remedy, releasedAdvice, remedyStepTypes } from "./remedy-step.ts";
 
 const maxSummaryLength = 80;
 export const maxTextLength = 500;
 const maxAlertAfterSeconds = 86_400;
+const maxRemedySteps = 12;
+
+const remedyStepSchema = z.object({
+  type: z.enum(remedyStepTypes),
+  text: z.string().max(maxTextLength),
+  command: z.string().max(maxTextLength).optional(),
+});
 
 export const faultSchema = z.object({
   /** A name of the catalogue, or `custom:NAME`. A newer version may send more kinds. */
@@ -24,6 +32,14 @@ export const faultSchema = z.object({
     .optional()
     .catch(undefined)
     .describe("`drain`: the node should be drained. `keep_drained`: the fault blocks automatic undraining."),
+  remedy: z
+    .array(remedyStepSchema)
+    .max(maxRemedySteps)
+    .optional()
+    .catch(undefined)
+    .describe("The typed steps of `action`, if they differ from those of the fault kind."),
+  gpuIndex: z.int().min(0).optional().catch(undefined).describe("The index of the affected GPU, if known."),
+  xid: z.int().min(0).optional().catch(undefined).describe("The NVIDIA Xid that reported the fault."),
   needsInspection: z
     .boolean()
     .optional()
@@ -68,11 +84,41 @@ export function createFault(
   kind: FaultKind,
   subject: string,
   summary: string,
-  more: Partial<Pick<Fault, "severity" | "action" | "drainAdvice" | "needsInspection" | "evidence">> = {},
+  more: Partial<
+    Pick<
+      Fault,
+      "severity" | "action" | "drainAdvice" | "remedy" | "needsInspection" | "evidence" | "gpuIndex" | "xid"
+    >
+  > = {},
 ): Fault {
   const { severity, action, drainAdvice, alertAfterSeconds: own } = faultCatalog[kind];
   const advice = more.action === undefined ? { action, drainAdvice } : { action: more.action };
-  return toFault({ kind, subject, summary, severity, alertAfterSeconds: own, ...advice, ...more });
+  const fault = toFault({ kind, subject, summary, severity, alertAfterSeconds: own, ...advice, ...more });
+  return more.remedy === undefined ? fault : withRemedy(fault, more.remedy);
+}
+
+type AdviceField = "action" | "drainAdvice" | "remedy";
+
+/** The fault with another remedy, and the action and drain advice that follow from it. */
+export function withRemedy<Own extends Fault>(
+  fault: Own,
+  steps: Remedy,
+): Omit<Own, AdviceField> & Pick<Fault, AdviceField> {
+  const { action, drainAdvice, remedy: _, ...rest } = fault;
+  // A truncated command could do something else.
+  const remedy = steps.slice(0, maxRemedySteps).map(({ type, text, command }) => ({
+    type,
+    text: clip(text, maxTextLength),
+    ...(command !== undefined && command.length <= maxTextLength && { command }),
+  }));
+  const advice = releasedAdvice(remedy);
+  const isUsual = JSON.stringify(remedy) === JSON.stringify(catalogEntry(fault.kind)?.remedy);
+  return {
+    ...rest,
+    ...advice,
+    action: clip(advice.action, maxTextLength),
+    ...(!isUsual && { remedy }),
+  };
 }
 
 /** A fault that a user's own check found; its severity and texts are the check's. */
@@ -90,6 +136,8 @@ function toFault(fault: Fault): Fault {
     action: clip(action, maxTextLength),
     ...(drainAdvice === undefined ? {} : { drainAdvice }),
     ...(fault.needsInspection === undefined ? {} : { needsInspection: fault.needsInspection }),
+    ...(fault.gpuIndex === undefined ? {} : { gpuIndex: fault.gpuIndex }),
+    ...(fault.xid === undefined ? {} : { xid: fault.xid }),
     ...(evidence === undefined ? {} : { evidence: clip(evidence, maxTextLength) }),
     alertAfterSeconds: own ?? secondsOfSeverity(severity),
   };

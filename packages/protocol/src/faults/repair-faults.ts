@@ -1,15 +1,21 @@
 // core: pure
 import { faultsOfPart } from "./cataloged-fault.ts";
+import { advise } from "./remedy-step.ts";
 
 export const repairFaults = faultsOfPart({
   validation_failed: {
+    title: "Validation failed",
     severity: "warning",
     meaning:
       "The node failed an active test, or a health check before or after it. The fault blocks automatic undraining, and lasts until a validation passes or an operator runs `ringrift accept NODE`.",
     howToTell: "`ringrift node NODE` shows the result of each test and GPU.",
-    action:
-      "Drain the node and repair it, then run `ringrift validate NODE`. For a vendor ticket, run `sudo ringrift bundle` on the node.",
-    drainAdvice: "drain",
+    remedy: [
+      advise.drain(),
+      advise.service("Fix the component that failed the test."),
+      advise.validate(),
+      advise.note("For a vendor ticket, run `sudo ringrift bundle` on the node."),
+    ],
+    jobEffect: "none",
   },
   repair_failed: {
     title: "Repair failed",
@@ -17,24 +23,34 @@ export const repairFaults = faultsOfPart({
     meaning:
       "A repair has stopped. The node remains drained and will not be rebooted again. It returns to service after a passed validation, unless it has been drained manually or repeatedly.",
     howToTell: "`ringrift node NODE` shows the repair's steps and the cause.",
-    action:
-      "Fix the cause, then run `ringrift validate NODE`. For a vendor ticket, run `sudo ringrift bundle` on the node.",
+    remedy: [
+      advise.service("Fix the cause of the failure."),
+      advise.validate(),
+      advise.note("For a vendor ticket, run `sudo ringrift bundle` on the node."),
+    ],
+    jobEffect: "none",
     // An undrain aborts the validation, and the leader may see it only at its next poll.
     alertAfterSeconds: 30,
     explains: "node",
   },
   inspection_required: {
+    title: "Inspection required",
     severity: "warning",
     meaning:
       "An automatically drained node had a fault that needs an inspection or fsck. A reboot, or the expiry of the logged error, cleared only the evidence, so the node remains drained, even if it passes a validation.",
     howToTell: "`ringrift alerts` lists the original fault and its recommended action.",
-    action: "Fix the original fault, then run `ringrift undrain NODE`.",
+    remedy: [advise.service("Fix the original fault."), advise.undrain()],
+    jobEffect: "none",
     alertAfterSeconds: 30,
   },
   node_rebooting: {
+    title: "Node rebooting",
     severity: "info",
     meaning: "The node is offline because a repair is rebooting it.",
     howToTell: "`ringrift node NODE` shows when the reboot was requested.",
-    action: "No action is needed. An alert fires if the node has not returned after 45 minutes.",
+    remedy: [
+      advise.note("No action is needed. An alert fires if the node has not returned after 45 minutes."),
+    ],
+    jobEffect: "none",
   },
 });

@@ -2,7 +2,7 @@
 import { durationText } from "../words/duration.ts";
 import type { CatalogedFault } from "./cataloged-fault.ts";
 import { alertAfterSeconds, alertDelaySeconds } from "./fault.ts";
-import { type FaultKind, faultCatalog } from "./fault-catalog.ts";
+import { catalogEntry, type FaultKind, faultCatalog } from "./fault-catalog.ts";
 
 /**
  * What a person reads when an alert wakes them. Words between backquotes are commands and names.
@@ -19,11 +19,11 @@ export interface Runbook {
  * runbookOf("gpu_lost").title; // "GPU lost"
  */
 export function runbookOf(kind: FaultKind): Runbook {
-  const fault: CatalogedFault = faultCatalog[kind];
+  const fault = faultCatalog[kind];
   const { meaning, howToTell, action, explains } = fault;
   const follows = explains === undefined ? [] : [{ heading: "Inhibited alerts", text: followText[explains] }];
   return {
-    title: fault.title ?? faultTitle(kind),
+    title: fault.title,
     parts: [
       { heading: "Meaning", text: meaning },
       { heading: "Diagnosis", text: howToTell },
@@ -34,22 +34,6 @@ export function runbookOf(kind: FaultKind): Runbook {
     ],
   };
 }
-
-/** `gpu_lost` for people: "GPU lost". */
-function faultTitle(kind: string): string {
-  const words = kind.split("_").map((word) => ownSpelling[word] ?? word);
-  const title = words.join(" ");
-  return title.charAt(0).toUpperCase() + title.slice(1);
-}
-
-const ownSpelling: Readonly<Record<string, string>> = {
-  acs: "ACS",
-  gpu: "GPU",
-  gpus: "GPUs",
-  inforom: "infoROM",
-  nvlink: "NVLink",
-  pcie: "PCIe",
-};
 
 const followText = {
   node: "This alert inhibits all other alerts for the node. While it is firing, the state of the node's components is unknown.",
@@ -104,23 +88,9 @@ function urgencyText(kind: string, fault: CatalogedFault): string {
   ].join(" ");
 }
 
-const inKernelLog = "If the kernel log reports it";
-/** Kinds with their own alert delay that a check can also report outright (see `saidOutright`). */
-const directReports: Readonly<Record<string, string>> = {
-  gpu_lost: `${inKernelLog} (Xid 79)`,
-  gpu_overheating: inKernelLog,
-  nvlink_fabric_error: inKernelLog,
-  disk_full: inKernelLog,
-  kernel_limit: inKernelLog,
-  process_stuck: inKernelLog,
-  port_down: inKernelLog,
-  disk_hung: "If a file system query has remained blocked across several check runs",
-  network_mount_down: "If a query to the file server has remained blocked across several check runs",
-} satisfies Partial<Record<FaultKind, string>>;
-
 /** The sentence about a kind's second, shorter alert delay; empty if it has only one. */
 export function directReportText(kind: string, { severity }: CatalogedFault): string[] {
-  const condition = directReports[kind];
+  const condition = catalogEntry(kind)?.directReport;
   if (condition === undefined || severity === "info") return [];
   return [
     `${condition}, no further confirmation is needed and a ${severity} alert fires after ${durationText(alertAfterSeconds[severity])}.`,

@@ -115,7 +115,7 @@ export function packView(view: LeaderView): PackedView {
   const faults = packFaults(view.faults.slice(0, 100), null);
   const notifications = view.notifications
     .slice(0, maxNotifications)
-    .map(({ members, droppedMembers, ...each }): Shape<typeof notification> => {
+    .map(({ members, droppedMembers, remedy, ...each }): Shape<typeof notification> => {
       const { kind, subject, severity, summary, action, evidence, alertAfterSeconds, parts, signs, ...rest } =
         each;
       texts.length += JSON.stringify(rest).length;

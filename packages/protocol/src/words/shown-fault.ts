@@ -14,6 +14,7 @@ export function shownFault<Shown extends Worded>(fault: Shown): Shown {
     summary: `${back} (was: ${summary})`,
     action: "",
     drainAdvice: undefined,
+    remedy: undefined,
     evidence: undefined,
   };
 }

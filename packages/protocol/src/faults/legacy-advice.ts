@@ -1,0 +1,49 @@
+// core: pure
+// The only parser of advice. It reads the faults of older versions, and those of user rules and checks.
+import type { Fault } from "./fault.ts";
+import { advise, type Remedy, type RemedyStep } from "./remedy-step.ts";
+
+type Advice = Pick<Fault, "action" | "drainAdvice">;
+
+/** Without the field, the convention of released servers applies: a sentence that starts with "Drain", or `ringrift accept`. */
+export function drainAdviceOf({ action, drainAdvice }: Advice): Fault["drainAdvice"] {
+  if (drainAdvice !== undefined) return drainAdvice;
+  if (/^Drain\b|\. Drain\b/.test(action)) return "drain";
+  return /\bringrift accept\b/.test(action) ? "keep_drained" : undefined;
+}
+
+/** The steps of an action, one per sentence. */
+export function parseRemedy(fault: Advice): Remedy {
+  const sentences = fault.action
+    .replace("Original advice: ", "")
+    .replace(
+      /(?<=\bDrain the node(?: when convenient)?)(?:, then|,| and) (\w)|; (?=if )(\w)/g,
+      (_, next?: string, other?: string) => `. ${(next ?? other ?? "").toUpperCase()}`,
+    )
+    .split(/(?<=\.) (?=[A-Z](?:[^`]*`[^`]*`)*[^`]*$)/)
+    .filter((text) => text !== "");
+  const drainAt = sentences.findIndex((text) => /^Drain\b/.test(text));
+  const isDrainImplied = drainAt < 0 && fault.drainAdvice === "drain";
+  const steps = sentences.map((text, index) =>
+    parseStep(text, isDrainImplied || (drainAt >= 0 && index > drainAt)),
+  );
+  return isDrainImplied ? [advise.drain(), ...steps] : steps;
+}
+
+const remark = /^(?:If|Otherwise|For a vendor ticket|No action|This is|A reboot or expiry)\b/;
+/** They remove a node or server, so they must never be offered before that is certain. */
+const removal = /\bringrift (?:retire|forget|servers (?:replace|remove|reset))\b/;
+
+function parseStep(text: string, isAfterDrain: boolean): RemedyStep {
+  if (/^Drain\b/.test(text)) return { type: "drain", text };
+  if (/\bringrift accept\b/.test(text)) return { type: "accept", text };
+  if (remark.test(text) || removal.test(text)) return advise.note(text);
+  if (/\bringrift undrain\b/.test(text)) return { type: "undrain", text };
+  if (isAfterDrain && /^Reboot\b/.test(text))
+    return { type: "reboot", text: text.replace(/^Reboot it\b/, "Reboot the node") };
+  if (isAfterDrain) return /^Reset\b/.test(text) ? advise.resetGpu(text) : advise.service(text);
+  const [, command] = /`([^`]+)`/.exec(text) ?? [];
+  // Released versions mention it only as the step after a fix.
+  if (command === undefined || command.startsWith("ringrift validate ")) return advise.task(text);
+  return advise.task(text.replace(/^([^`]*): `[^`]+`\.?$/, "$1:"), command);
+}
