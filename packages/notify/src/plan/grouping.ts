@@ -2,6 +2,7 @@
 
 import { type Alert, causeOf, type Fault, isDrill, type Notification } from "@ringrift/protocol";
 import { isSharedFault } from "@ringrift/protocol/internal";
+import { adviceFields } from "./advice-fields.ts";
 import { isHang } from "./hang-groups.ts";
 import { rankOf } from "./notification-log.ts";
 import { groupOfIncident } from "./shared-faults.ts";
@@ -103,6 +104,8 @@ export function openGroup(alert: Alert, id: string): Group {
   return { notification, alerts: [] };
 }
 
-export function textOf({ kind, subject, severity, summary, action, evidence }: Fault): Fault {
-  return { kind, subject, severity, summary, action, evidence };
+/** What a notification takes from the alert that it describes. */
+export function textOf(fault: Fault): Fault {
+  const { kind, subject, severity, summary, evidence } = fault;
+  return { kind, subject, severity, summary, evidence, ...adviceFields(fault) };
 }

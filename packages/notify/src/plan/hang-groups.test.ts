@@ -1,4 +1,5 @@
 import { type Alert, createFault, type Notification, notificationSchema } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { dueMessage } from "./due-message.ts";
 import { stepNotifications } from "./step-notifications.ts";
@@ -39,4 +40,14 @@ it("the first message about a hang waits 5 s for further jobs", () => {
 it("a notification of many jobs with long names remains valid for the other servers", () => {
   const alerts = Array.from({ length: 50 }, (_, index) => hangOf(`${index}${"x".repeat(150)}`));
   expect(notificationOf(alerts).summary).toMatch(/^50 jobs stalled/);
+});
+
+it("a notification of hung jobs has the remedy of the node fault that blocks them", () => {
+  const remedy = [advise.drain(), advise.reboot()];
+  const fault = createFault("nvlink_down", "gpu:0000:3b:00.0", "NVLink down", { remedy, xid: 74 });
+  const cause = { ...hangOf("cause"), ...fault, node: "gpu-1" };
+  expect(notificationOf([hangOf("a"), cause])).toMatchObject({ remedy, drainAdvice: "drain", xid: 74 });
+  expect(notificationOf([hangOf("a"), hangOf("b")]).remedy).toMatchObject([
+    { command: "ringrift jobs --bad" },
+  ]);
 });

@@ -9,12 +9,16 @@ import {
   jobText,
   type Notification,
 } from "@ringrift/protocol";
-import { isSharedFault, maxTextLength } from "@ringrift/protocol/internal";
+import { advise, isSharedFault, maxTextLength, remedyText } from "@ringrift/protocol/internal";
+import { adviceFields } from "./advice-fields.ts";
 
 /** Whether the hang of a job has the same cause as another hang or a node's alert. */
 export type SharesCause = (hang: Alert, other: Alert) => boolean;
 
 const maxNamedJobs = 10;
+const checkSharedResources = [
+  advise.task("Check the storage and network that the jobs share. List the jobs:", "ringrift jobs --bad"),
+];
 
 export function isHang({ kind }: Pick<Fault, "kind">): boolean {
   return kind === "job_stuck" || kind === "job_may_be_stuck";
@@ -92,12 +96,10 @@ export function withHangText(notification: Notification, alerts: readonly Alert[
       ? {
           summary: `${jobs} stalled at the same time with the same symptom`,
           evidence: `${stalled}. For example, ${first.summary}`,
-          action: "Check the storage and network that the jobs share. List the jobs: `ringrift jobs --bad`",
         }
       : {
           summary: `${jobs} stalled: ${cause.summary}`,
           evidence: [stalled, cause.evidence ?? ""].filter((part) => part !== "").join("; "),
-          action: cause.action,
         };
   const severity = notification.severity === "critical" ? "critical" : worst.severity;
   return {
@@ -106,7 +108,7 @@ export function withHangText(notification: Notification, alerts: readonly Alert[
     kind,
     subject,
     severity,
-    action: text.action,
+    ...adviceFields(cause ?? { action: remedyText(checkSharedResources), remedy: checkSharedResources }),
     summary: text.summary.slice(0, maxTextLength),
     evidence: text.evidence.slice(0, maxTextLength),
   };

@@ -1,3 +1,4 @@
+import { advise } from "@ringrift/protocol/internal";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { alert } from "../notification.test.kit.ts";
@@ -187,4 +188,16 @@ it("after any sequence of faults, each node with a critical alert is named withi
     expect(critical.filter(({ id }) => !delivered.has(id))).toEqual([]);
   });
   await fc.assert(property, { seed: 1, numRuns: 300 });
+});
+
+it("a notification has the advice of the alert that provides its text, and of no earlier one", () => {
+  const advice = { drainAdvice: "drain", remedy: [advise.drain()], xid: 63, gpuIndex: 5 } as const;
+  const leader = new Leader();
+  leader.fire(alert("a", { severity: "warning", ...advice }));
+  leader.run(10);
+  expect(leader.notifications).toMatchObject([advice]);
+  const none = { drainAdvice: undefined, remedy: undefined, xid: undefined, gpuIndex: undefined };
+  leader.change(alert("a").id, { severity: "critical", ...none });
+  leader.run(1);
+  expect(leader.notifications).toMatchObject([none]);
 });

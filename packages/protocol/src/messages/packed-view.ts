@@ -115,9 +115,10 @@ export function packView(view: LeaderView): PackedView {
   const faults = packFaults(view.faults.slice(0, 100), null);
   const notifications = view.notifications
     .slice(0, maxNotifications)
-    .map(({ members, droppedMembers, remedy, ...each }): Shape<typeof notification> => {
-      const { kind, subject, severity, summary, action, evidence, alertAfterSeconds, parts, signs, ...rest } =
-        each;
+    .map((each): Shape<typeof notification> => {
+      const rest = Object.fromEntries(
+        Object.entries(each).filter(([field]) => field in notificationFields.shape),
+      ) as Shape<typeof notificationFields>;
       texts.length += JSON.stringify(rest).length;
       return [texts.place(each, each.node), rest];
     });
