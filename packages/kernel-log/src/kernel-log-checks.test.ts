@@ -32,6 +32,17 @@ describe("the checks of the kernel log", () => {
     return { xids, faults };
   }
 
+  it("report the Xid and the display number of the GPU", async () => {
+    const { folder, log } = emptyHost();
+    const roster = createGpuRoster();
+    roster.update({ busId: "0000:3b:00.0", index: 2, uuid: "", recoveryAction: undefined, seenAt: 0 });
+    roster.setNumbers(new Map([["0000:3b:00.0", 3]]));
+    const roots = { procRoot: join(folder, "proc"), sysRoot: join(folder, "sys") };
+    const [xids] = openProbes({ log, memoryFile: null, expectedGpus: 1, roster, ...roots, nowSeconds });
+    write(log, xid(79));
+    expect(xids && (await runProbe(xids, nowSeconds)).faults).toMatchObject([{ gpuIndex: 3, xid: 79 }]);
+  });
+
   it("do not apply without GPUs, tell of an error at once, and of nothing twice", async () => {
     const { folder, log } = emptyHost();
     const { xids, faults } = checks(log, folder);

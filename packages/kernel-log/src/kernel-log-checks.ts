@@ -5,6 +5,7 @@ import {
   reading,
   type SourceAccess,
   type Started,
+  withGpuIndexes,
 } from "@ringrift/probe-kit/internal";
 import { readGpuHardware } from "@ringrift/probes-gpu/internal";
 import { hostFaultKinds } from "./core/host-fault.ts";
@@ -55,7 +56,7 @@ export const xidCheck: Check<LogNeeds> = {
       changesOf: ({ faults }) => faults.changes.gpu + roster.changes,
       countOf: ({ faults }) => faults.counted.gpu,
       judge: (view, logWanted, now) => ({
-        judgement: judgeXids(view, { logWanted, gpus }, roster, now),
+        judgement: withGpuIndexes(judgeXids(view, { logWanted, gpus }, roster, now), roster.numberOf),
         gpuErrors: view.faults.errors(now),
       }),
     });
@@ -95,7 +96,7 @@ export const kernelLogCheck: Check<LogNeeds> = {
       changesOf: ({ faults }) => faults.changes.host,
       countOf: ({ faults }) => faults.counted.host,
       judge: (view, logWanted, now) => ({
-        judgement: judgeKernelLog(view, { logWanted }, now),
+        judgement: withGpuIndexes(judgeKernelLog(view, { logWanted }, now), host.roster.numberOf),
         oomKills: view.faults.oomKills(),
       }),
     }),

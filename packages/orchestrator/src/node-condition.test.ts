@@ -236,6 +236,17 @@ describe("a node's faults", () => {
     expect(summaries(condition, start + 60)).toEqual([["/data is read-only", 60]]);
   });
 
+  it("keep the GPU index and Xid that only one of two checks knows, also after a restart", () => {
+    const condition = new NodeCondition(HealthThresholds);
+    const lost = (more: Pick<Fault, "gpuIndex" | "xid">) => [createFault("gpu_lost", "gpu:00", "lost", more)];
+    condition.observe({ check: "gpu", state: "unhealthy", faults: lost({ gpuIndex: 0 }) }, start);
+    condition.observe({ check: "xid", state: "unhealthy", faults: lost({ xid: 79 }) }, start);
+    const { checks } = savedConditionSchema.parse({ version: 1, checks: condition.save() });
+    expect(new NodeCondition(HealthThresholds, checks).faults(start)).toMatchObject([
+      { gpuIndex: 0, xid: 79 },
+    ]);
+  });
+
   it("are as the surer of two checks says, and wait only as long", () => {
     const condition = new NodeCondition(HealthThresholds);
     condition.observe(run("unhealthy", { ...full, alertAfterSeconds: 60 }), start);

@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   byUrgency,
   endedJobSchema,
@@ -17,6 +18,7 @@ import {
   type ThresholdValues,
   worstSeverity,
 } from "@ringrift/protocol";
+import { withGpuFields } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 /** One run of one check. */
@@ -265,7 +267,7 @@ function joined(a: DatedFault, b: DatedFault): DatedFault {
   const worse = a.severity === b.severity ? surer : worstSeverity([a, b]) === a.severity ? a : b;
   const { alertAfterSeconds } = surer;
   return {
-    ...worse,
+    ...withGpuFields(worse, worse === a ? b : a),
     signs: (a.signs ?? 1) + (b.signs ?? 1),
     since: Math.min(a.since, b.since),
     backAt: a.backAt === undefined || b.backAt === undefined ? undefined : Math.max(a.backAt, b.backAt),

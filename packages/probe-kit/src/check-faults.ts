@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   createFault,
   type Fault,
@@ -7,6 +8,7 @@ import {
   statusOfFaults,
   worstSignal,
 } from "@ringrift/protocol";
+import { withGpuFields } from "@ringrift/protocol/internal";
 
 /** More summaries than this make no readable reason. The faults themselves are complete. */
 const maxSummaries = 3;
@@ -53,7 +55,7 @@ export function distinctFaults(faults: readonly Fault[]): Fault[] {
   for (const fault of [...faults].sort((a, b) => urgency(b) - urgency(a))) {
     const key = faultKey(fault);
     const first = distinct.get(key);
-    distinct.set(key, first === undefined ? fault : withEvidence(first, fault.summary));
+    distinct.set(key, first === undefined ? fault : withEvidence(withGpuFields(first, fault), fault.summary));
   }
   return [...distinct.values()];
 }

@@ -1,5 +1,8 @@
 // core: pure
-import type { GpuStatus } from "@ringrift/protocol";
+
+import type { Fault, GpuStatus } from "@ringrift/protocol";
+import { withGpuFields } from "@ringrift/protocol/internal";
+import type { Judgement } from "./judgement.ts";
 
 /** A GPU as faults name it: for programs by its bus id, for people by its index. */
 export interface NamedGpu {
@@ -15,4 +18,16 @@ export function nameGpu({
   busId,
 }: Pick<GpuStatus, "index" | "busId"> & { readonly number?: number | undefined }): NamedGpu {
   return { subject: `gpu:${busId}`, name: `GPU ${number ?? index ?? busId}` };
+}
+
+/** Sets `gpuIndex` on the faults of GPUs. `indexOf` returns the display number for a bus ID. */
+export function withGpuIndexes(
+  judgement: Judgement,
+  indexOf: (busId: string) => number | null | undefined,
+): Judgement {
+  const indexed = (fault: Fault): Fault =>
+    fault.subject.startsWith("gpu:")
+      ? withGpuFields(fault, { gpuIndex: indexOf(fault.subject.slice("gpu:".length)) ?? undefined })
+      : fault;
+  return { ...judgement, faults: judgement.faults.map(indexed) };
 }

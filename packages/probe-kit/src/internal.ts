@@ -13,7 +13,7 @@ export {
 export { noValues } from "./confirmed-gpu.ts";
 export { CounterHistory, recurrence } from "./counter-history.ts";
 export { earlierRunsLeft } from "./earlier-runs.ts";
-export { type NamedGpu, nameGpu } from "./gpu-name.ts";
+export { type NamedGpu, nameGpu, withGpuIndexes } from "./gpu-name.ts";
 export { createHost, type Host, startChecks } from "./host.ts";
 export type { Checked } from "./host-probe.ts";
 export { followLinks, gpuProcessRoot, type HostTrees, hostTrees, readFirstProcess } from "./host-root.ts";

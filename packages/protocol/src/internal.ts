@@ -86,7 +86,7 @@ export {
   isRepairable,
   needsInspection,
 } from "./faults/drain-advice.ts";
-export { clip, maxTextLength, withRemedy } from "./faults/fault.ts";
+export { clip, maxTextLength, withGpuFields, withRemedy } from "./faults/fault.ts";
 export { catalogEntry } from "./faults/fault-catalog.ts";
 export { drainAdviceOf } from "./faults/legacy-advice.ts";
 export { adviceOf, type FaultAdvice, remedyOf } from "./faults/remedy.ts";

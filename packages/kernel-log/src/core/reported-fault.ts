@@ -62,7 +62,7 @@ export function reportedGpuFault(kept: KeptFault, roster: GpuRoster): Fault {
   const name = `GPU ${roster.nameOf(kept.subject)}`;
   const kind = kindOf(Number(code), entry, kept);
   const summary = kept.summary?.replace("GPU %", name) ?? gpuSummary(name, Number(code), entry, kept);
-  return createFault(kind, `gpu:${kept.subject}`, summary, parts);
+  return createFault(kind, `gpu:${kept.subject}`, summary, { ...parts, xid: Number(code) });
 }
 
 /** A GPU on which program after program fails. */

@@ -55,7 +55,10 @@ export function judgeGpuMemory(gpus: readonly GpuFacts[], view: ProcessView): Ju
       const { subject, name } = nameGpu(facts);
       const summary = `${name} has ${byteText(verdict.unownedBytes ?? 0)} allocated with no owning process`;
       const evidence = verdict.reason === "" ? {} : { evidence: verdict.reason };
-      return createFault("gpu_memory_held", subject, summary, evidence);
+      return createFault("gpu_memory_held", subject, summary, {
+        ...evidence,
+        gpuIndex: facts.number ?? facts.index,
+      });
     }),
     ...(without === undefined
       ? { reason: `All used memory on ${count} belongs to running processes.` }

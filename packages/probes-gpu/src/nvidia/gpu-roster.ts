@@ -51,6 +51,8 @@ export interface GpuRoster {
   labels(busId: string): { readonly gpu: string; readonly uuid: string };
   /** For people: the GPU's number, with its bus id where another GPU got that number later. */
   nameOf(busId: string): string;
+  /** The number in `nameOf`; undefined for a GPU that nvidia-smi has never listed. */
+  numberOf(busId: string): number | undefined;
   /** Sets the numbers that `nameOf` uses, by bus ID. */
   setNumbers(numbers: ReadonlyMap<string, number>): void;
   /**
@@ -89,7 +91,12 @@ export function createGpuRoster(): GpuRoster {
     const gpu = gpus.get(busKey(busId));
     return gpu !== undefined && gpu.index !== null && gpu.seenAt - lastAt >= settleSeconds;
   };
+  const numberOf = (busId: string): number | undefined => {
+    const index = gpus.get(busKey(busId))?.index ?? null;
+    return index === null ? undefined : (numbers.get(busKey(busId)) ?? index);
+  };
   return {
+    numberOf,
     hasWrongLibraries: false,
     withWorkingTwin: [],
     isOneBoard: false,
@@ -138,7 +145,7 @@ export function createGpuRoster(): GpuRoster {
       const isTaken = [...gpus.values()].some(
         ({ index, seenAt }) => index === gpu.index && seenAt > gpu.seenAt,
       );
-      const number = numbers.get(busKey(busId)) ?? gpu.index;
+      const number = numberOf(busId);
       return isTaken || number !== gpu.index ? `${number} (${busId})` : String(number);
     },
     setNumbers: (next) => {

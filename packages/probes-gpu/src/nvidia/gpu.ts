@@ -8,6 +8,7 @@ import {
   withWholeText,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type FaultKind } from "@ringrift/protocol";
+import { advise, type Remedy } from "@ringrift/protocol/internal";
 import { alikeGpus, differences, type LackingParts, lackingParts } from "./alike-gpus.ts";
 import { fabricFault, hasUnfamiliarState } from "./fabric.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
@@ -96,18 +97,21 @@ function driverFaults({ fault, recoveryAction }: GpuFacts, { subject, name }: Na
   if (fault === "requires_reset") return [createFault("gpu_needs_reset", subject, `${name} needs a reset`)];
   if (recoveryAction === null) return [];
   const summary = `${name} needs recovery: the driver asks for "${recoveryAction}"`;
-  // Newer drivers have more words than any list.
-  const advice = /reboot|bus reset/i.test(recoveryAction)
-    ? { action: "Drain the node, then reboot it.", drainAdvice: "drain" as const }
-    : /reset|drain/i.test(recoveryAction)
-      ? {}
-      : {
-          action:
-            "Check the kernel log. For an IMEX domain error, restart nvidia-imex on all nodes in the domain.",
-        };
   const isUrgent = /reset|reboot/i.test(recoveryAction) && !/drain/i.test(recoveryAction);
   const kind = isUrgent ? "gpu_needs_reset" : "gpu_repair_pending";
-  return [createFault(kind, subject, summary, advice)];
+  return [createFault(kind, subject, summary, { remedy: recoveryRemedy(recoveryAction) })];
+}
+
+/** Undefined where the catalog's remedy applies. Newer drivers have more recovery actions than any list. */
+function recoveryRemedy(recoveryAction: string): Remedy | undefined {
+  // After a GPU is lost, the driver requests a reboot for all others. `joinGpuFaults` recognizes that by this step.
+  if (/reboot/i.test(recoveryAction)) return [advise.drain(), advise.reboot()];
+  if (/bus reset/i.test(recoveryAction)) return [advise.drain(), advise.resetGpu("Reboot the node.")];
+  if (/reset|drain/i.test(recoveryAction)) return undefined;
+  return [
+    advise.task("Check the kernel log."),
+    advise.note("For an IMEX domain error, restart nvidia-imex on all nodes in the domain."),
+  ];
 }
 
 const startLinks =

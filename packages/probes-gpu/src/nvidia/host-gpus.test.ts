@@ -1,6 +1,7 @@
 import type { ProgramRun } from "@ringrift/probe-kit/internal";
 import { bySource, conclusionOf, readCapture, toFinding } from "@ringrift/probe-kit/test-kit";
 import { checkReportSchema } from "@ringrift/protocol";
+import { remedyOf } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { busKey } from "./bus-id.ts";
 import { type GpuObservation, judgeHostGpus } from "./host-gpus.ts";
@@ -305,5 +306,34 @@ describe("the PCI bus", () => {
 
   it("has one key for both spellings of a bus id", () => {
     expect(busKey("00000000:9B:00.0")).toBe(busKey("0000:9b:00.0"));
+  });
+});
+
+describe("GPU fault fields", () => {
+  const requesting = (action: string) =>
+    observe({
+      stdout: hostXml(1)
+        .replace("</gpu>", "")
+        .replace(/<gpu_recovery_action>.*/, "")
+        .replace(
+          "</nvidia_smi_log>",
+          `<gpu_recovery_action>${action}</gpu_recovery_action></gpu></nvidia_smi_log>`,
+        ),
+    }).judgement.faults;
+
+  it("include the index of a lost GPU", () => {
+    const { seen } = observe({ stdout: hostXml(2) });
+    const { faults } = observe({ stdout: hostXml(1), seen }).judgement;
+    expect(faults).toMatchObject([{ kind: "gpu_lost", gpuIndex: 1 }]);
+  });
+
+  it.each([
+    ["Reboot", "reboot"],
+    ["Reset", "reset_gpu"],
+    ["Bus Reset", "reset_gpu"],
+  ])("map the recovery action %s to a %s step", (action, type) => {
+    const faults = requesting(action);
+    expect(faults).toMatchObject([{ kind: "gpu_needs_reset", gpuIndex: 0 }]);
+    expect(faults.flatMap(remedyOf)).toMatchObject([{ type: "drain" }, { type }]);
   });
 });

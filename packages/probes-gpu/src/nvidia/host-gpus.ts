@@ -5,6 +5,7 @@ import {
   noResult,
   type ProgramRun,
   withEvidence,
+  withGpuIndexes,
   withWholeText,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type GpuStatus, type OpenFault } from "@ringrift/protocol";
@@ -70,7 +71,15 @@ export function judgeHostGpus(all: GpuObservation): GpuJudgement {
   const own = pciGpus?.filter((gpu) => !others.includes(gpu)) ?? null;
   const isHandedOver = others.length > 0 && own?.length === 0;
   const hardware = { pciGpus: own, driverLoaded: driverLoaded && !isHandedOver };
-  const observation = { ...all, seen, hardware, otherDriver: others[0]?.driver ?? null };
+  const judged = judgeOwnGpus({ ...all, seen, hardware, otherDriver: others[0]?.driver ?? null });
+  const indexOf = (busId: string): number | null | undefined => {
+    const listed = all.report?.gpus.find((gpu) => gpu.busId === busId);
+    return listed?.number ?? listed?.index ?? seen.get(busId)?.index;
+  };
+  return { ...judged, judgement: withGpuIndexes(judged.judgement, indexOf) };
+}
+
+function judgeOwnGpus(observation: GpuObservation): GpuJudgement {
   const { report, run } = observation;
   if (report !== null && report.gpus.length > 0) return judgeListed(observation, report);
   const foundNone = saysNoDevices(run) || report !== null;

@@ -121,6 +121,12 @@ export function withRemedy<Own extends Fault>(
   };
 }
 
+/** The fault with the GPU index and Xid that it lacks, from another report of the same fault. */
+export function withGpuFields<Own extends Fault>(fault: Own, other: Pick<Fault, "gpuIndex" | "xid">): Own {
+  const { gpuIndex = other.gpuIndex, xid = other.xid } = fault;
+  return { ...fault, ...(gpuIndex !== undefined && { gpuIndex }), ...(xid !== undefined && { xid }) };
+}
+
 /** A fault that a user's own check found; its severity and texts are the check's. */
 export function createCustomFault(name: string, fields: Omit<Fault, "kind" | "subject">): Fault {
   return toFault({ ...fields, kind: `custom:${name}`, subject: "node" });
