@@ -13,6 +13,7 @@ import {
 } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import type { Retirement } from "./decisions/retirements.ts";
+import { withGpuStates } from "./gpu-states.ts";
 import { withoutLostGpus, withoutOldValues } from "./present-values.ts";
 
 /**
@@ -43,6 +44,8 @@ interface DecidedState {
   readonly retired: Retirement | null;
   readonly hasFreshReport: boolean;
   readonly isInMaintenance: boolean;
+  /** The faults for which the node is held for inspection. */
+  readonly hiddenFaults: readonly OpenFault[];
   /** The fault with what a user changed about its kind. */
   readonly changed: (fault: OpenFault) => OpenFault;
   /** The faults as an automatic repair changes them. */
@@ -83,7 +86,7 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
     score: isCurrent && record.checks.length > 0 ? Math.max(0, 100 - points) : null,
     faults,
     reasons: reasonsOf(record, decided, joinGpuFaults(faults, gpusOf(record))),
-    gpus: isCurrent ? gpus : null,
+    gpus: isCurrent && gpus !== null ? withGpuStates(gpus, record.faults, decided.hiddenFaults) : null,
     // The GPUs of a node that does not report them still count in the totals.
     expectedGpus:
       isCurrent && gpus !== null ? record.expectedGpus : record.lastGpuCount || record.expectedGpus,

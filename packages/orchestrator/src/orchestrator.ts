@@ -467,14 +467,16 @@ export class HealthCheckOrchestrator {
     const found = this.#foundFaults(record);
     const whole = found.length === 0 ? record : { ...record, faults: [...record.faults, ...found] };
     const repair = this.#repairOf?.(record.id);
+    const hiddenFaults = this.#heldFaultsOf(record.id);
     return nodeHealth(whole, {
       state: this.#stateOf(record),
       why: retired?.reason ?? this.#providersDown.get(record.provider ?? "") ?? "",
       retired,
       isInMaintenance: this.#isInMaintenance?.(record.id) ?? false,
+      hiddenFaults,
       withRepair: (faults) =>
         withRepairFault(
-          [...faults, ...inspectionFaults(record.id, this.#heldFaultsOf(record.id))],
+          [...faults, ...inspectionFaults(record.id, hiddenFaults)],
           record.link,
           repair,
           this.#nowSeconds,

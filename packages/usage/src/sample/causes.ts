@@ -19,7 +19,7 @@ export function isOutage({ kind }: Fault): boolean {
   return kind === "node_down" || kind === "provider_down";
 }
 
-export function isCritical(fault: Fault): boolean {
+function isCritical(fault: Fault): boolean {
   return fault.severity === "critical" && !isDrill(fault);
 }
 

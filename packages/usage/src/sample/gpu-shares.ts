@@ -1,7 +1,6 @@
 // core: pure
 import type { GpuStatus, JobOwner, NodeHealth } from "@ringrift/protocol";
 import type { Allocation } from "@ringrift/protocol/internal";
-import { isCritical } from "./causes.ts";
 import type { Hang, Share } from "./sample.ts";
 
 const idleUtilization = 0.01;
@@ -16,7 +15,7 @@ export interface JobActivity {
 }
 
 export interface GpuContext {
-  readonly node: Pick<NodeHealth, "jobs" | "runs" | "faults">;
+  readonly node: Pick<NodeHealth, "jobs" | "runs">;
   readonly gpus: readonly GpuStatus[];
   /** Expected GPUs that the node does not list. */
   readonly missing: number;
@@ -62,9 +61,7 @@ export function gpuShares(context: GpuContext): Share[] {
 
 function classify(gpu: GpuStatus, context: GpuContext): Share[] | keyof Unused {
   const { node, isDrained, hasScheduler, activityOf } = context;
-  const isFaulty =
-    gpu.state === "unhealthy" ||
-    node.faults.some((fault) => isCritical(fault) && fault.subject === `gpu:${gpu.busId}`);
+  const isFaulty = gpu.state === "unhealthy";
   const hasNoData = gpu.utilizationRatio === null && (isFaulty || gpu.state === "unknown");
   const users = hasNoData ? [] : usersOf(gpu, isFaulty, context);
   if (users.length > 0)

@@ -1,0 +1,46 @@
+// core: pure
+import {
+  byUrgency,
+  type GpuStatus,
+  isDrill,
+  type OpenFault,
+  type SignalState,
+  shownFault,
+  statusOfFaults,
+  worstSignal,
+} from "@ringrift/protocol";
+
+/**
+ * Gives each GPU the state of its worst fault. Agents report only the state that nvidia-smi shows, and every count
+ * and list reads the result of this function. The rules file changes alerts, never whether a GPU is usable.
+ *
+ * @param faults With the severities that the checks gave them.
+ * @param hidden Faults that a reboot or expiry has cleared, and for which the node is held for inspection.
+ */
+export function withGpuStates(
+  gpus: readonly GpuStatus[],
+  faults: readonly OpenFault[],
+  hidden: readonly OpenFault[],
+): readonly GpuStatus[] {
+  if (faults.length + hidden.length === 0) return gpus;
+  const held = hidden.map(({ summary, ...fault }) => ({
+    ...fault,
+    summary: `held for inspection: ${summary}`,
+  }));
+  const counting = [...faults, ...held].filter(affectsState).sort(byUrgency);
+  return gpus.map((gpu) => {
+    const worst = counting.find(({ subject }) => subject === `gpu:${gpu.busId}`);
+    if (worst === undefined) return gpu;
+    const state = worstSignal([gpu.state, stateOf(worst)]);
+    return state === gpu.state ? gpu : { ...gpu, state, reason: shownFault(worst).summary };
+  });
+}
+
+/** Unconfirmed faults and application errors have severity `info`. */
+function affectsState(fault: OpenFault): boolean {
+  return fault.severity !== "info" && !isDrill(fault) && !fault.kind.startsWith("custom:");
+}
+
+function stateOf(fault: OpenFault): SignalState {
+  return fault.kind === "check_gave_no_result" ? "unknown" : statusOfFaults([fault]);
+}
