@@ -120,7 +120,7 @@ describe("the first minute", () => {
       RINGRIFT_MESH_KEY_FILE: keyFiles.agent,
     };
     const clone = startProgram("node-agent", [], env);
-    await headline(/^1 agent rejected: two hosts use node ID agent-2/);
+    await headline(/^Agent rejected: two hosts use node ID agent-2/);
     const { code, text } = await ringrift("doctor", env);
     expect([code === 0, text]).toEqual([
       false,
@@ -136,7 +136,7 @@ describe("the first minute", () => {
       await agent.program.kill("SIGTERM");
       agent.start();
     }
-    await headline(/^2 agents rejected: unknown key k1/);
+    await headline(/^Agent rejected: unknown key k1 \(2 agents\)/);
     expect((await cluster.agents[0]?.status())?.headline.title).toMatch(/^The servers rejected this agent/);
     writeKey("k3", keyFiles.server, keyFiles.agent);
     for (const { program } of [...cluster.servers, ...cluster.agents]) program.process.kill("SIGHUP");

@@ -125,7 +125,7 @@ describe("the page", () => {
   it("has one row for the same fault on two nodes, which opens with the keyboard to show their names", async () => {
     await addAgent("gpu-03", [{ ...lost, summary: "GPU 2 fell off the bus (Xid 79)" }]);
     const { page } = await openPage(browser, server(0).url);
-    const row = page.getByRole("article").filter({ hasText: "A GPU fell off the bus (Xid 79)" });
+    const row = page.getByRole("article").filter({ hasText: "GPU lost (Xid 79)" });
     await row.getByRole("button", { name: "Acknowledge all 2" }).waitFor();
     await row.getByRole("button", { name: "2 nodes" }).press("Enter");
     await row.getByRole("link", { name: "gpu-03" }).waitFor();

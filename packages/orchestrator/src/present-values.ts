@@ -7,6 +7,7 @@ import {
   type NodeHealth,
   type NodeJob,
 } from "@ringrift/protocol";
+import { gpuIndexOf } from "@ringrift/protocol/internal";
 
 /** Where the measured values of a node are. */
 type NodeValues = Pick<NodeHealth, "gpus" | "jobs" | "resources" | "checks">;
@@ -100,10 +101,9 @@ function withoutMemory(jobs: NodeValues["jobs"], isUnknown: (busId: string) => b
   );
 }
 
-function asLost(gpu: GpuStatus, { severity, summary }: Fault): GpuStatus {
-  // Older agents have its number only in the text.
-  const named = /^GPU (\d+) /.exec(summary)?.[1];
-  const formerIndex = gpu.formerIndex ?? gpu.index ?? (named === undefined ? undefined : Number(named));
+function asLost(gpu: GpuStatus, loss: Fault): GpuStatus {
+  const { severity, summary } = loss;
+  const formerIndex = gpu.formerIndex ?? gpu.index ?? gpuIndexOf(loss);
   const lost = { ...gpu, ...noValues, ...(formerIndex === undefined ? {} : { formerIndex }) };
   if (gpu.state === "unhealthy") return lost;
   // A loss that is not confirmed may be a reset.

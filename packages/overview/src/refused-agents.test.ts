@@ -7,9 +7,9 @@ import { createHost, type Host, start } from "./overview.test.kit.ts";
 const ids = ["a", "b", "c"];
 const addressOf = (id: string): string => `10.0.0.${ids.indexOf(id) + 1}`;
 const why = "unknown key k1";
-const wrongKey = createFault("agent_refused", "node", `its agent rejected: ${why}`);
-const taken = createFault("name_taken", "node", "an agent rejected: two hosts use node ID a");
-const allRefused = "3 agents rejected: unknown key k1";
+const wrongKey = createFault("agent_refused", "node", `agent rejected: ${why}`);
+const taken = createFault("name_taken", "node", "agent rejected: two hosts use node ID a");
+const allRefused = "Agent rejected: unknown key k1 (3 agents)";
 
 function createLeader(): Host {
   const host = createHost({ members: ids.map((id) => member(id, { address: addressOf(id) })) });
@@ -72,7 +72,7 @@ describe("agents that the servers refuse", () => {
       refuse(host, "a");
       for (const id of ["b", "c"]) host.report(id);
     });
-    expect(title(host)).toBe(`1 agent rejected: ${why}. 2 of 3 nodes are usable, 1 is unknown`);
+    expect(title(host)).toBe(`Agent rejected: ${why}. 2 of 3 nodes are usable, 1 is unknown`);
     host.overview.onMeshEvent({ type: "connected", nodeId: "a", role: "agent" });
     host.mesh.members = ids.map((id) => member(id));
     host.report("a");
@@ -131,5 +131,5 @@ it("A second host with a name is told, but not an agent that meets its own old c
   expect(title(host)).toBe("All 3 nodes are usable");
   host.overview.onMeshEvent({ type: "connected", nodeId: "b", role: "agent" });
   host.at(10);
-  expect(title(host)).toBe("1 agent rejected: two hosts use node ID a. All 3 nodes are usable");
+  expect(title(host)).toBe("Agent rejected: two hosts use node ID a. All 3 nodes are usable");
 });

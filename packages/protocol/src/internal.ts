@@ -89,6 +89,7 @@ export {
 export { clip, maxTextLength, withGpuFields, withRemedy } from "./faults/fault.ts";
 export { catalogEntry } from "./faults/fault-catalog.ts";
 export { drainAdviceOf } from "./faults/legacy-advice.ts";
+export { gpuIndexOf, xidOf } from "./faults/legacy-summary.ts";
 export { adviceOf, type FaultAdvice, remedyOf } from "./faults/remedy.ts";
 export { advise, isRestart, type Remedy, type RemedyStep, remedyText } from "./faults/remedy-step.ts";
 export { directReportText, procedureOf } from "./faults/runbook.ts";

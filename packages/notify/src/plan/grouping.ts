@@ -81,7 +81,7 @@ function isSameSweep(a: Alert, b: Alert): boolean {
   return a.kind === "job_crash_loop" && a.kind === b.kind && a.user === b.user;
 }
 
-/** The text distinguishes the causes of GPU faults. For other components it only names them, and one switch affects many. */
+/** GPU faults of one kind can have different causes. For other components the kind suffices: one switch affects many ports. */
 function isAlike(a: Fault, b: Fault): boolean {
   return a.kind === b.kind && (!a.subject.startsWith("gpu:") || causeOf(a) === causeOf(b));
 }

@@ -6,6 +6,7 @@ import {
   type Fault,
   type OpenFault,
 } from "@ringrift/protocol";
+import { xidOf } from "@ringrift/protocol/internal";
 import { isOfWholeNode, type Visibility } from "./visibility.ts";
 
 /** A fault that returns after this time is another fault, not one that comes and goes. */
@@ -124,11 +125,11 @@ function lasts(fault: OpenFault, presentSeconds: number, returns: number): boole
 
 /** How long a fault must last to be an alert. */
 export function delayOf(fault: Fault): number {
-  const { alertAfterSeconds: own, severity, summary } = fault;
+  const { alertAfterSeconds: own, severity } = fault;
   if (own !== undefined || severity === "info") return own ?? 0;
   // An older agent does not say how long, and checks only once a minute. The kernel's errors need
   // no second check.
-  return /\(Xid \d+\)/.test(summary)
+  return xidOf(fault) !== undefined
     ? alertAfterSeconds[severity]
     : Math.max(olderAgentSeconds, alertDelaySeconds(fault) ?? 0);
 }

@@ -60,7 +60,11 @@ describe("the first line", () => {
   it("describes three at most and gives the names of ten more", () => {
     const textOf = (total: number): string => {
       const nodes = Array.from({ length: total }, (_, index) =>
-        sick({ ...lost, summary: `Drive sd${index} is gone` }, `gpu-${index}`, 10),
+        sick(
+          { ...lost, subject: `drive:sd${index}`, summary: `Drive sd${index} is gone` },
+          `gpu-${index}`,
+          10,
+        ),
       );
       return composeHeadline({ view: view(total, { nodes }) }).text;
     };

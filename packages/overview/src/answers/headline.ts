@@ -5,6 +5,8 @@ import {
   type Concern,
   durationText,
   type Fault,
+  jobOfSubject,
+  jobText,
   joinIncidents,
   type LeaderView,
   listConcerns,
@@ -117,15 +119,14 @@ function isRefusal({ fault }: Concern): boolean {
   return fault.kind === "agent_refused" || fault.kind === "name_taken";
 }
 
-/** "3 agents are refused: they sign with key k1, which the servers do not hold", by the most frequent cause. */
+/** "agent rejected: unknown key k1 (3 agents)", for the most frequent cause. */
 function refusedTitle(refused: readonly Concern[]): readonly string[] {
-  const byWhy = Map.groupBy(refused, ({ fault }) => fault.summary.replace(/^.*?: /, ""));
-  const [first] = [...byWhy].sort(([, a], [, b]) => b.length - a.length);
+  const bySummary = Map.groupBy(refused, ({ fault }) => fault.summary);
+  const [first] = [...bySummary].sort(([, a], [, b]) => b.length - a.length);
   if (first === undefined) return [];
-  const [why, { length }] = first;
-  const several = `agents rejected: ${why}`;
+  const [summary, { length }] = first;
   return [
-    ...counted(length, `agent rejected: ${why}`, several),
+    length === 1 ? summary : `${summary} (${length} agents)`,
     ...counted(refused.length - length, "more rejected", "more rejected"),
   ];
 }
@@ -137,12 +138,16 @@ function counted(count: number, one: string, several: string): readonly string[]
 
 /** "job 4711 is stuck", "3 jobs are stuck"; empty for none. */
 function jobsTitle(entries: readonly Concern[]): readonly string[] {
-  const jobs = entries.filter(
-    ({ fault }) => fault.subject.startsWith("job:") && fault.severity === "critical",
-  );
+  const critical = entries.filter(({ fault }) => fault.severity === "critical");
+  const jobs = critical.flatMap(({ fault }) => jobOfSubject(fault.subject) ?? []);
   const [first] = jobs;
   if (first === undefined) return [];
-  return [jobs.length === 1 ? (first.fault.summary.split(": ")[0] ?? "") : `${jobs.length} jobs are stuck`];
+  // The rules file can make other job faults critical.
+  const areStuck = critical.filter(({ fault }) => fault.kind === "job_stuck").length === jobs.length;
+  if (jobs.length > 1) return [`${jobs.length} jobs ${areStuck ? "are stuck" : "need attention"}`];
+  // The subject of a single pod has its UID, not its name.
+  const name = first.kind === "kubernetes" && !first.id.includes("/") ? "a pod" : jobText(first);
+  return [`${name} ${areStuck ? "is stuck" : "needs attention"}`];
 }
 
 /** Of a cluster without a node now. */

@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
 import type { AlertRow } from "../api/alerts.ts";
 import { createFault, type OpenFault } from "../faults/fault.ts";
-import { joinIncidents, listConcerns, worstFaultText } from "./concerns.ts";
+import { remedyOf } from "../faults/remedy.ts";
+import { advise } from "../faults/remedy-step.ts";
+import { causeOf, joinIncidents, listConcerns, worstFaultText } from "./concerns.ts";
+import { namedAction } from "./named-action.ts";
 
 const now = 1_800_000_000;
 const fault = (kind: Parameters<typeof createFault>[0], ageSeconds = 60): OpenFault => ({
@@ -107,7 +110,15 @@ describe("the same fault on several nodes", () => {
   it("is one thing, with what is true for all of them", () => {
     const nodes = [node("a", heat(1, 88, 60)), node("b", heat(2, 93, 90)), node("c", fault("gpu_lost"))];
     expect(causesOf(nodes)).toMatchObject([
-      { id: null, nodes: ["a", "b"], fault: { summary: "A GPU is at 88 to 93 °C", ageSeconds: 90 } },
+      {
+        id: null,
+        nodes: ["a", "b"],
+        fault: {
+          summary: "GPU overheating",
+          evidence: "b: GPU 2 is at 93 °C; a: GPU 1 is at 88 °C",
+          ageSeconds: 90,
+        },
+      },
       { id: "c", nodes: ["c"] },
     ]);
   });
@@ -117,6 +128,26 @@ describe("the same fault on several nodes", () => {
     expect(causesOf(["a", "b.example"].map((id) => node(id, down(id))))).toMatchObject([
       { nodes: ["a", "b.example"], fault: { action: "Or: ringrift retire NODE" } },
     ]);
+  });
+
+  it("has advice that names no GPU and no node", () => {
+    const remedy = [advise.resetGpu("Reset BUS_ID on NODE."), advise.validate()];
+    const reported = (id: string, gpuIndex: number) => {
+      const own = createFault("gpu_needs_reset", `gpu:0000:0${gpuIndex}:00.0`, "reset", { remedy, gpuIndex });
+      return node(id, { ...own, action: namedAction(own.action, id, own.subject), ageSeconds: 60 });
+    };
+    const [common, ...others] = causesOf([reported("gpu-1", 1), reported("node", 2)]).map((one) => one.fault);
+    expect(others).toEqual([]);
+    expect(common).toMatchObject({
+      subject: "gpu:BUS_ID",
+      action: "Reset BUS_ID on NODE. After the fix, test the node: `ringrift validate NODE`",
+    });
+    expect([common && remedyOf(common), common?.gpuIndex]).toEqual([remedy, undefined]);
+  });
+
+  it("is listed separately for nodes that need different actions", () => {
+    const refused = (id: string, action: string) => node(id, { ...fault("agent_refused"), action });
+    expect(causesOf([refused("a", "Renew the key."), refused("b", "Upgrade it.")])).toHaveLength(2);
   });
 
   it("is apart from those that somebody takes care of, so that a node that joins later is seen", () => {
@@ -153,4 +184,32 @@ it("lists a shared incident despite acknowledged members, and a member's own fau
   const concerns = listConcerns({ nodes, faults: [] }, [alert("0", null, fault("shared_fault")), ...members]);
   const open = joinIncidents(concerns, now).filter(({ handled }) => handled === null);
   expect(open.map((cause) => cause.fault.kind).sort()).toEqual(["disk_full", "shared_fault"]);
+});
+
+describe("the cause of a fault", () => {
+  const reset = createFault("gpu_needs_reset", "gpu:0000:01:00.0", "text", { xid: 48 });
+  const port = createFault("port_down", "port:mlx5_0", "text");
+
+  it.each([
+    ["its GPU and wording", { ...reset, subject: "gpu:0000:02:00.0", summary: "other text" }],
+    [
+      "the version of its agent",
+      {
+        ...reset,
+        xid: undefined,
+        summary: "GPU 1 failed (Xid 48)",
+        action: "Drain the node, then reset it.",
+      },
+    ],
+  ])("does not depend on %s", (_, other) => {
+    expect(causeOf(other)).toBe(causeOf(reset));
+  });
+
+  it.each([
+    ["Xid", reset, { ...reset, xid: 119 }],
+    ["remedy", reset, { ...reset, remedy: [advise.drain(), advise.reboot()] }],
+    ["port", port, { ...port, subject: "port:mlx5_1" }],
+  ])("depends on its %s", (_, one, other) => {
+    expect(causeOf(one)).not.toBe(causeOf(other));
+  });
 });

@@ -4,10 +4,13 @@ import type { AlertRow } from "../api/alerts.ts";
 import { isDrill } from "../faults/drill.ts";
 import { alertDelaySeconds, type Fault, type OpenFault } from "../faults/fault.ts";
 import { byUrgency } from "../faults/fault-severity.ts";
+import { xidOf } from "../faults/legacy-summary.ts";
+import { remedyOf } from "../faults/remedy.ts";
 import { isSharedFault } from "../faults/shared-fault.ts";
 import type { LinkState, NodeRole, NodeState } from "../health/health.ts";
-import { commonSummary, summaryPattern } from "./common-summary.ts";
+import { commonFault } from "./common-fault.ts";
 import { isSameFault, joinGpuFaults } from "./joined-faults.ts";
+import { withPlaceholders } from "./named-action.ts";
 import { naturalOrder } from "./natural-order.ts";
 import { shownFault } from "./shown-fault.ts";
 
@@ -109,6 +112,11 @@ function counting(fault: OpenFault): readonly OpenFault[] {
   return isUnconfirmed ? [{ ...fault, severity: "warning" }] : [];
 }
 
+/** User rules do not change a GPU's state. */
+function affectsGpu({ kind, subject }: Fault): boolean {
+  return subject.startsWith("gpu:") && !kind.startsWith("custom:");
+}
+
 function areGpusUnread({ kind, subject }: Fault): boolean {
   return kind === "check_gave_no_result" && subject === "check:gpu";
 }
@@ -117,7 +125,7 @@ function areGpusUnread({ kind, subject }: Fault): boolean {
 function isCountedOutFor({ state }: FaultyNode, fault: OpenFault, all: readonly OpenFault[]): boolean {
   if (state === undefined) return false;
   if (state === "healthy" || state === "degraded")
-    return fault.subject.startsWith("gpu:") || areGpusUnread(fault) || fault.kind === "name_taken";
+    return affectsGpu(fault) || areGpusUnread(fault) || fault.kind === "name_taken";
   return fault.severity === "critical" || all.every(({ severity }) => severity !== "critical");
 }
 
@@ -126,9 +134,10 @@ function silenceOf({ role, state, link, faults, lastSeenSeconds }: FaultyNode): 
   if (role !== "agent" || link === undefined) return null;
   const isUnknown = state === "unknown" && faults.length === 0;
   if (!isUnknown && !(link === "suspect" && state === "degraded")) return null;
-  const summary = link === "alive" ? "waiting for check results" : "no recent heartbeat";
+  const [subject, summary] =
+    link === "alive" ? ["node", "waiting for check results"] : ["connection", "no recent heartbeat"];
   const ageSeconds = link === "alive" ? 0 : Math.round(lastSeenSeconds ?? 0);
-  return { kind: "node_unknown", subject: "node", severity: "info", summary, action: "", ageSeconds };
+  return { kind: "node_unknown", subject, severity: "info", summary, action: "", ageSeconds };
 }
 
 /** To a person, nodes that stopped together are one thing, and so are nodes with the same fault. */
@@ -144,10 +153,7 @@ export function joinIncidents(concerns: readonly Concern[], wallSeconds: number)
     }
     const alerts = group.flatMap(({ alert }) => alert ?? []);
     if (group.length === 1) return [{ ...first, fault: shownFault(first.fault), nodes, alerts }];
-    const { evidence: _, ...fault } = first.fault;
-    const summary = commonSummary(group.map((one) => one.fault.summary));
-    const action = actionPattern(first.fault);
-    return [{ ...first, id: null, fault: shownFault({ ...fault, summary, action }), nodes, alerts }];
+    return [{ ...first, id: null, fault: shownFault(commonFault(first, group)), nodes, alerts }];
   });
 }
 
@@ -169,10 +175,11 @@ export function pendingFaultText({ state, faults }: Pick<FaultyNode, "state" | "
   return newest === undefined ? "" : `${newest.summary} (pending)`;
 }
 
-/** The same text for faults that differ only in a number or in the names of node and GPU. */
+/** A key that is equal for faults with the same cause, on any node or GPU and whatever their wording. */
 export function causeOf(fault: Fault): string {
-  const { kind, severity, summary } = fault;
-  return JSON.stringify([kind, severity, summaryPattern(summary), actionPattern(fault)]);
+  const { kind, severity, subject } = fault;
+  const steps = remedyOf(fault).flatMap(({ type }) => (type === "note" ? [] : type));
+  return JSON.stringify([kind, severity, subject.startsWith("gpu:") ? "gpu" : subject, xidOf(fault), steps]);
 }
 
 function groupOf({ id, role, fault, handled, incident }: Concern): string {
@@ -180,16 +187,9 @@ function groupOf({ id, role, fault, handled, incident }: Concern): string {
   if (id === null) return `cluster ${fault.kind} ${fault.subject}`;
   const { acknowledged = null, silenced = null } = handled ?? {};
   const answer = acknowledged === null ? silenced?.id : [acknowledged.by, acknowledged.reason];
-  return JSON.stringify([role, causeOf(fault), answer, fault.backSeconds === undefined]);
-}
-
-/** The action as it is written for any node: `ringrift accept NODE`. */
-function actionPattern({ action, subject }: Fault): string {
-  const named = action.replace(
-    /(ringrift accept |ringrift retire |ringrift forget |--node |nodeName=)[\w-]+(\.[\w-]+)*/g,
-    "$1NODE",
-  );
-  return subject.startsWith("gpu:") ? named.replaceAll(subject.slice("gpu:".length), "BUS_ID") : named;
+  // A group shows one action, which must apply to all of its nodes.
+  const action = withPlaceholders(fault.action, id, fault.subject);
+  return JSON.stringify([role, causeOf(fault), action, answer, fault.backSeconds === undefined]);
 }
 
 function ifHandled(row: AlertRow | null | undefined): AlertRow | null {

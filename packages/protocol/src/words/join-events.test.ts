@@ -72,6 +72,20 @@ it("The same alert of several nodes is one event, another alert one of its own",
   ];
   expect(joinEvents(events).map(({ data }) => [data.nodeId, data.summary])).toEqual([
     ["b", "The driver failed"],
-    ["2 nodes", "A GPU fell off the bus (Xid 79)"],
+    ["2 nodes", "GPU lost (Xid 79)"],
   ]);
+});
+
+it("Acknowledgements are one event if their alerts have the same cause", () => {
+  const alerts = [
+    alert(0, "a", "GPU 1 (Xid 79)"),
+    alert(0, "b", "GPU 2 (Xid 79)"),
+    alert(0, "c", "GPU 3"),
+  ].map((each) => ({ ...each, data: { ...each.data, alertId: each.data.nodeId } as typeof each.data }));
+  const acknowledgements = alerts.map(({ data: { alertId, nodeId, summary } }) =>
+    event(5, "ALERT_ACKNOWLEDGED", { alertId, nodeId, summary, by: "ada", reason: "" }),
+  );
+  const joined = joinEvents([...alerts, ...acknowledgements]).slice(2);
+  expect(joined.map(({ data }) => data.summary)).toEqual(["GPU lost (Xid 79)", "GPU 3"]);
+  expect(joinEvents(acknowledgements)).toEqual(acknowledgements);
 });

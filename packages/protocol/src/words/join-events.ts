@@ -1,9 +1,11 @@
 // core: pure
 
 import type { Fault } from "../faults/fault.ts";
-import { commonSummary, summaryPattern } from "./common-summary.ts";
+import { xidDescription } from "../faults/legacy-summary.ts";
+import { commonSummary } from "./common-summary.ts";
 import { causeOf } from "./concerns.ts";
 import { durationText } from "./duration.ts";
+import { withPlaceholders } from "./named-action.ts";
 
 interface Happened {
   readonly name: string;
@@ -17,6 +19,7 @@ const longestGapSeconds = 1200;
 /** What hits several GPUs or nodes at once does so within a minute. Later it is another incident. */
 const togetherSeconds = 60;
 const fewestCrashes = 3;
+const unknownFault = { subject: "node", action: "" } as const;
 
 /**
  * What people read of many events, the oldest first: the same alert of several nodes is one event, and so is a crash loop, or one error of
@@ -25,13 +28,21 @@ const fewestCrashes = 3;
 export function joinEvents<Event extends Happened>(events: readonly Event[]): readonly Event[] {
   const runs = new Map<string, Event[]>();
   const found = new Map<Event, Event | null>();
+  const fired = new Map(
+    events.filter(({ name }) => name === "ALERT_FIRING").map(({ data }) => [data.alertId, data]),
+  );
+  // An acknowledgement has only the summary of its alert.
+  const faultOf = ({ name, data }: Happened): Fault =>
+    (name === "ALERT_ACKNOWLEDGED"
+      ? { ...unknownFault, kind: data.summary, ...fired.get(data.alertId), summary: data.summary }
+      : data) as unknown as Fault;
   const close = (run: readonly Event[]): void => {
-    const joined = run.length > 1 ? joinRun(run) : null;
+    const joined = run.length > 1 ? joinRun(run, run.map(faultOf)) : null;
     if (joined === null) return;
     for (const event of run) found.set(event, event === run.at(-1) ? joined : null);
   };
   for (const event of events) {
-    const key = keyOf(event);
+    const key = keyOf(event, faultOf(event));
     if (key === null) continue;
     const run = runs.get(key) ?? [];
     const isNext =
@@ -47,22 +58,23 @@ export function joinEvents<Event extends Happened>(events: readonly Event[]): re
   });
 }
 
-function keyOf({ name, data }: Happened): string | null {
+function keyOf({ name, data }: Happened, fault: Fault): string | null {
   const { nodeId, daemon, durationSeconds } = data;
   if (typeof nodeId !== "string") return null;
   if (typeof daemon === "string") return JSON.stringify([nodeId, daemon]);
-  if (name === "GPU_ERROR")
-    return JSON.stringify([nodeId, name, data.xid ?? summaryPattern(String(data.reason))]);
-  if (name === "ALERT_FIRING") return name + causeOf(data as unknown as Fault);
-  if (name === "ALERT_ACKNOWLEDGED")
-    return JSON.stringify([name, data.by, data.reason, summaryPattern(String(data.summary))]);
+  if (name === "GPU_ERROR") {
+    const action = withPlaceholders(String(data.action), nodeId, `gpu:${data.gpu}`);
+    return JSON.stringify([nodeId, name, data.xid ?? [data.sxid, data.severity, action]]);
+  }
+  if (name === "ALERT_FIRING") return name + causeOf(fault);
+  if (name === "ALERT_ACKNOWLEDGED") return JSON.stringify([name, data.by, data.reason, causeOf(fault)]);
   // They must have lasted as long and resolved alike, or the text would be wrong for some.
   return name === "ALERT_RESOLVED"
-    ? name + durationText(Number(durationSeconds)) + String(data.reason) + causeOf(data as unknown as Fault)
+    ? name + durationText(Number(durationSeconds)) + String(data.reason) + causeOf(fault)
     : null;
 }
 
-function joinRun<Event extends Happened>(run: readonly Event[]): Event | null {
+function joinRun<Event extends Happened>(run: readonly Event[], faults: readonly Fault[]): Event | null {
   const last = run.at(-1);
   if (last === undefined) return null;
   if (last.name === "GPU_ERROR") {
@@ -72,7 +84,7 @@ function joinRun<Event extends Happened>(run: readonly Event[]): Event | null {
   }
   if (last.data.daemon === undefined) {
     const nodes = new Set(run.map(({ data }) => data.nodeId)).size;
-    const summary = commonSummary(run.map(({ data }) => String(data.summary)));
+    const summary = commonSummary(faults);
     // The same one when the alerts begin and when they end.
     const [alertId] = run.map(({ data }) => String(data.alertId)).sort();
     return nodes === 1
@@ -87,7 +99,7 @@ function joinRun<Event extends Happened>(run: readonly Event[]): Event | null {
 
 function gpuErrorText({ data }: Happened, gpus: number): string {
   const reason = String(data.reason);
-  if (data.xid === undefined) return `${reason}, and ${gpus - 1} more`;
-  const [what] = reason.replace(/^\S+: /, "").split(/, process | \(GPU /);
-  return `${gpus} GPUs: ${what}`;
+  return data.xid === undefined
+    ? `${reason}, and ${gpus - 1} more`
+    : `${gpus} GPUs: ${xidDescription(reason)}`;
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createFault, type OpenFault } from "../faults/fault.ts";
 import type { FaultKind } from "../faults/fault-catalog.ts";
+import { advise } from "../faults/remedy-step.ts";
 import { isSameFault, joinGpuFaults } from "./joined-faults.ts";
 
 const of = (kind: FaultKind, gpu: number, says: string, fields: Partial<OpenFault> = {}): OpenFault => ({
@@ -22,20 +23,33 @@ describe("the faults of one node", () => {
     const full = { ...createFault("disk_full", "mount:/", "/ is full"), ageSeconds: 0 };
     const found = joinGpuFaults([...resets, missing, ...lost, full], 8);
     expect(found.map(({ severity, summary }) => `${severity}: ${summary}`)).toEqual([
-      "info: 2 of 8 GPUs need a reset or a reboot",
+      "info: 2 of 8 GPUs need a reset or a reboot (Xid 154)",
       "info: 0 of 8 expected GPUs detected",
-      "critical: 8 of 8 GPUs fell off the bus (Xid 79)",
+      "critical: 8 of 8 GPUs are lost (Xid 79)",
       "critical: / is full",
     ]);
   });
 
   it("are one where the driver asks for a reboot in the name of the GPUs beside a lost one", () => {
     const reboot = of("gpu_needs_reset", 1, "", {
-      summary: 'GPU 1 needs recovery: the driver asks for "Reboot"',
+      remedy: [advise.drain(), advise.reboot()],
     });
+    const ofOlderAgent = of("gpu_needs_reset", 1, "", { action: "Drain the node, then reboot it." });
     const severities = (...faults: OpenFault[]) => joinGpuFaults(faults, 8).map(({ severity }) => severity);
     expect(severities(reboot, ...lost.slice(0, 1))).toEqual(["info", "critical"]);
+    expect(severities(ofOlderAgent, ...lost.slice(0, 1))).toEqual(["info", "critical"]);
+    expect(severities({ ...reboot, xid: 119 }, ...lost.slice(0, 1))).toEqual(["critical", "critical"]);
     expect(severities(reboot)).toEqual(["critical"]);
+  });
+
+  it("keep an Xid only if all GPUs have it, and no GPU index", () => {
+    const joined = (...xids: number[]) =>
+      joinGpuFaults(
+        xids.map((xid, gpuIndex) => of("gpu_broken", gpuIndex, "failed", { xid, gpuIndex })),
+        8,
+      ).map(({ xid, gpuIndex, evidence }) => [xid, gpuIndex, evidence]);
+    expect(joined(64, 64)).toEqual([[64, undefined, "GPU 0, GPU 1"]]);
+    expect(joined(64, 92)).toEqual([[undefined, undefined, "GPU 0 failed; GPU 1 failed"]]);
   });
 
   it("are not those of processes that wait for a file server, once that is known", () => {

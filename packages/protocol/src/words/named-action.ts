@@ -9,3 +9,12 @@ export function namedAction(action: string, nodeId: string, subject: string): st
     .replace(/ringrift (?:logs|daemon start) [\w.-]*\w/g, `$& --node ${shellWord(nodeId)}`);
   return subject.startsWith("gpu:") ? named.replaceAll("BUS_ID", subject.slice("gpu:".length)) : named;
 }
+
+/** Reverses {@link namedAction}. Only a name in the position of an argument is replaced: a node can be called "node". */
+export function withPlaceholders(text: string, nodeId: string | null, subject: string): string {
+  const general = text.replace(/(?<=ringrift [a-z]+ |--node |nodeName=|\bon )[\w-]+(?:\.[\w-]+)*/g, (word) =>
+    word === nodeId ? "NODE" : word,
+  );
+  const [, busId] = /^gpu:(\w+:\S+)$/.exec(subject) ?? [];
+  return busId === undefined ? general : general.replaceAll(busId, "BUS_ID");
+}

@@ -1,4 +1,4 @@
-import type { LiveHome, LiveHost, LiveNeed, LiveSummary } from "@ringrift/protocol";
+import type { LiveHome, LiveNeed, LiveSummary } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { costText } from "./cost-text.ts";
 import { clusterHeadline } from "./headline.ts";
@@ -56,6 +56,7 @@ function headline(
     takesWork: needs.length === 0,
     silentSince: null,
     checks: { passed: 27, all: 27 },
+    gpus: [4, 5].map((number) => ({ number, lostAt: number === 5 ? now : null })),
   };
   const summary = {
     headline: { severity: needs.length === 0 ? "ok" : "critical", title: "The server's title" },
@@ -66,7 +67,7 @@ function headline(
     ...more,
   } as LiveSummary;
   const home = {
-    hosts: nodes === 1 ? [host as LiveHost] : null,
+    hosts: nodes === 1 ? [host] : null,
     gpus: { busy },
     runningJobs: 3,
   } as unknown as LiveHome;

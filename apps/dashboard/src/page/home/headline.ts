@@ -34,8 +34,7 @@ export function clusterHeadline(summary: LiveSummary, home: Facts | null): Headl
   if (named !== null && only !== undefined)
     return said(named, costs, moreText(open), costs ? "" : workText(only));
   if (named !== null) return said(named, `${headline.title}.`, costs);
-  if (firstRun !== undefined)
-    return said(firstRun.title, firstRun.text.replace(/^\d+ of \d+ checks/, "**$&**"));
+  if (firstRun !== undefined) return said(firstRun.title, firstRun.text.replace(/^[^.]+/, "**$&**"));
   const busy = home?.gpus.busy ?? null;
   if (tone !== "ok" || needs.length > 0 || busy === null)
     return said(headline.title, costs || countsText(summary));
@@ -57,7 +56,7 @@ export function nodeHeadline({ host, needs, reasons }: LiveNodePage): Headline {
   if (worst !== undefined) {
     const tone = worst.fault.severity === "critical" ? "critical" : "warning";
     const texts = [workText(host, "The node"), waitingText(open, 0), moreText(open)];
-    return { tone, title: `${host.id}: ${shortText(worst)}`, text: texts.filter(Boolean).join(" ") };
+    return { tone, title: `${host.id}: ${shortText(worst, host)}`, text: texts.filter(Boolean).join(" ") };
   }
   const gpus = host.gpus ?? [];
   const busy = gpus.filter(({ isBusy }) => isBusy).length;
@@ -106,9 +105,10 @@ function workText(host: LiveHost, name = `**${host.id}**`): string {
 }
 
 /** A fault without its details: "GPU 5 is lost", "job 88121 is stuck". */
-function shortText({ fault: { kind, summary } }: LiveNeed): string {
-  const [gpu] = /^(?:\d+ of )?\d+ GPUs|^GPU \d+\b(?!:)/.exec(summary) ?? [];
-  if (kind === "gpu_lost" && gpu !== undefined) return `${gpu} ${gpu.endsWith("s") ? "are" : "is"} lost`;
+function shortText({ fault: { kind, summary } }: LiveNeed, { gpus }: LiveHost): string {
+  const [lost, ...more] = (kind === "gpu_lost" && gpus?.filter(({ lostAt }) => lostAt !== null)) || [];
+  if (more.length > 0) return `${more.length + 1} of ${gpus?.length} GPUs are lost`;
+  if (lost !== undefined) return `GPU ${lost.number} is lost`;
   return summary.replace(/ \([^)]*\)/g, "").replace(/(?<= .*)[:;.] .*/, "");
 }
 
@@ -123,7 +123,7 @@ function faultsTitle(open: readonly LiveNeed[], only: LiveHost | undefined): str
   )
     return null;
   if (only !== undefined) {
-    const title = shortText(worst);
+    const title = shortText(worst, only);
     const stands = worst.node !== null && stoppedJobs([worst]).length > 0 ? ", and a job is stuck" : "";
     // The name of a mount or a daemon keeps its spelling.
     return (

@@ -1,0 +1,33 @@
+// core: pure
+import { clip, type Fault, maxTextLength, type OpenFault } from "../faults/fault.ts";
+import { remedyOf } from "../faults/remedy.ts";
+import { commonSummary } from "./common-summary.ts";
+import { withPlaceholders } from "./named-action.ts";
+
+interface NodeFault {
+  readonly id: string | null;
+  readonly fault: OpenFault;
+}
+
+/** One fault for several nodes. Its advice has the placeholders NODE and BUS_ID, so it is valid for each of them. */
+export function commonFault(first: NodeFault, all: readonly NodeFault[]): OpenFault {
+  const { evidence: _, gpuIndex, ...fault } = first.fault;
+  const faults = all.map((each) => each.fault);
+  const isCommon = (field: keyof Fault): boolean =>
+    faults.every((each) => each[field] === first.fault[field]);
+  const general = (text: string): string => withPlaceholders(text, first.id, fault.subject);
+  const summaries = all.map((each) => `${each.id}: ${each.fault.summary}`);
+  return {
+    ...fault,
+    subject: isCommon("subject") ? fault.subject : "gpu:BUS_ID",
+    summary: commonSummary(faults),
+    action: general(fault.action),
+    remedy: remedyOf(fault).map(({ type, text, command }) => ({
+      type,
+      text: general(text),
+      ...(command !== undefined && { command: general(command) }),
+    })),
+    ...(gpuIndex !== undefined && isCommon("gpuIndex") && { gpuIndex }),
+    ...(!isCommon("summary") && { evidence: clip(summaries.join("; "), maxTextLength) }),
+  };
+}
