@@ -8,6 +8,7 @@ export { withReportedRule } from "./core/reported-finding.ts";
 export { isOccupied } from "./core/rules/gpu-memory.ts";
 export { restartPhrases } from "./core/scan/progress.ts";
 export { hasInvalidLoss, showsFailure } from "./job/failure.ts";
+export { withEarlierFaultyNodes } from "./job/failure-advice.ts";
 export { canFailLaterJobs } from "./job/fault-fit.ts";
 export { faultRole, faultWindowSeconds, isFresh, kernelDelaySeconds } from "./job/fault-role.ts";
 export { findInterruption, type Interruption } from "./job/interruption.ts";

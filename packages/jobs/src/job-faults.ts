@@ -11,9 +11,9 @@ import {
   rateText,
   stopsWork,
 } from "@ringrift/protocol";
-import { jobUser } from "@ringrift/protocol/internal";
+import { advise, jobUser } from "@ringrift/protocol/internal";
 import type { RunningJob } from "./running-jobs.ts";
-import { jobAdvice } from "./runs/job-advice.ts";
+import { runningJobPlan } from "./runs/job-advice.ts";
 import { isAlertDeferred } from "./suspected-hangs.ts";
 
 /** More jobs that stand still have one cause, which is another fault. */
@@ -77,21 +77,20 @@ function nodesText(nodes: readonly string[]): string {
   return more <= 1 ? nodes.join(", ") : `${nodes.slice(0, mostNamed).join(", ")} and ${more} more nodes`;
 }
 
-function faultOf({ owner, judged, run, nodes, requeue }: RunningJob): Fault | null {
+function faultOf(job: RunningJob): Fault | null {
+  const { owner, judged, nodes } = job;
   const { motion, heldUpBy, evidence, loss, work } = judged;
   const subject = `job:${owner.kind}:${owner.id}`;
   const name = jobText(owner);
-  const [advice] = jobAdvice(owner, judged, run.ranks, requeue);
-  const command = advice?.command == null ? "" : ` \`${advice.command}\``;
+  // A notification can be read long after it was sent, so it has only the next step.
+  const { text, command } = runningJobPlan(job).find(({ isNext }) => isNext) ?? {};
   const who = heldUpBy === null ? "no stalled rank identified" : heldUpText(heldUpBy);
   const isPlaced = nodes.length === 1 && (heldUpBy ?? judged.speed?.cause)?.node === nodes[0];
   const place = isPlaced ? [] : [`the job runs on ${nodesText(nodes)}`];
-  const further = [...evidence.filter((text) => text !== who), ...speedEvidence(judged), ...place].join("; ");
+  const further = [...evidence.filter((each) => each !== who), ...speedEvidence(judged), ...place].join("; ");
   const more = {
     ...(further === "" ? {} : { evidence: further }),
-    ...(advice === undefined
-      ? {}
-      : { action: `${advice.text.replace(/\.$/, command === "" ? "." : ":")}${command}` }),
+    ...(text && { remedy: [command ? advise.task(text.replace(/\.$/, ":"), command) : advise.task(text)] }),
   };
   const fault = (kind: FaultKind, summary: string, severity?: Fault["severity"]): Fault => ({
     ...createFault(kind, subject, summary, { ...more, ...(severity && { severity }) }),

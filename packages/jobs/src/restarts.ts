@@ -1,6 +1,6 @@
 // core: pure
 import { createFault, type JobOwner, jobText, type OpenFault, type PastJob } from "@ringrift/protocol";
-import { jobUser, shellWord } from "@ringrift/protocol/internal";
+import { advise, jobUser, shellWord } from "@ringrift/protocol/internal";
 import { lostGpuHoursOf } from "./past-jobs.ts";
 
 export const crashLoopRestarts = 3;
@@ -133,7 +133,12 @@ export function crashLoopFault({ job }: Attempt, wallSeconds: number): OpenFault
   return {
     ...createFault("job_crash_loop", `job:${kind}:${id}`, summary, {
       evidence: `Last failure: ${diagnosis?.summary} (verdict: ${diagnosis?.verdict})`,
-      action: `Stop the job, and fix the cause of its failures: \`ringrift job ${shellWord(arrayId ?? id)}\``,
+      remedy: [
+        advise.task(
+          "Stop the job, and fix the cause of its failures:",
+          `ringrift job ${shellWord(arrayId ?? id)}`,
+        ),
+      ],
     }),
     ...(user !== null && { user }),
     ageSeconds: Math.max(0, Math.round(wallSeconds - endedAt)),

@@ -1,7 +1,7 @@
 // core: pure
 
 import type { JobOwner, NodeHealth, NodeRun } from "@ringrift/protocol";
-import { gpuNumbers, type JobSlowdown, jobOwnerOf } from "@ringrift/protocol/internal";
+import { gpuNumbers, type JobSlowdown, jobOwnerOf, type RequeueRecord } from "@ringrift/protocol/internal";
 import { jobKey } from "./job-key.ts";
 import { presentRanks } from "./present-ranks.ts";
 import { requeuedRuns } from "./requeued-runs.ts";
@@ -22,6 +22,8 @@ export interface RunningJob {
   readonly judged: JudgedRun;
   /** Slurm jobs only. */
   readonly requeue?: JobRequeue;
+  /** @internal The current decision about its automatic restart. */
+  readonly decision?: RequeueRecord | undefined;
   /** @internal */
   readonly slowdown?: JobSlowdown;
   /** @internal When its last slowdown ended with a return to the usual speed. */

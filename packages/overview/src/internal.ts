@@ -4,4 +4,5 @@ export { faultRole } from "@ringrift/diagnosis/internal";
 export { unknownNode } from "./answers/routes.ts";
 export { shownRepairs } from "./answers/shown-repairs.ts";
 export { jobProjection, type StoredJob } from "./job-history/job-records.ts";
+export type { RequeueRecords } from "./job-history/requeue-records.ts";
 export { notifierFacts } from "./memory/notifier-facts.ts";

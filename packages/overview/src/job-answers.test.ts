@@ -258,6 +258,8 @@ it.each<[string, Partial<NodeRun>, Partial<NodeRun>, string | null, boolean]>([
   host.report("b", { ...sent, runs: [{ ...run(start, [rank(3, stalledAt, {}, { phase: "data" })]), ...b }] });
   host.at(1);
   expect(host.overview.job("4711")?.advice.at(-1)).toEqual({
+    type: "restart_job",
+    audience: "owner",
     text: `Restart the job from step 300.${warns ? " Copy its output first, because a restart can overwrite it." : ""}`,
     command: target && `scontrol requeue ${target}`,
   });

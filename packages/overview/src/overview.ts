@@ -4,6 +4,7 @@ import type { HealthCheckOrchestrator, OperatorDecisions } from "@ringrift/orche
 import type { LeaderView } from "@ringrift/protocol";
 import type { NodeTable } from "@ringrift/protocol/internal";
 import { type Answers, createAnswers } from "./answers/answers.ts";
+import type { RestartDecisions } from "./job-history/restart-decisions.ts";
 import { ClusterEvents } from "./leader/cluster-events.ts";
 import { createLeaderStep, type LeaderStep } from "./leader/leader-step.ts";
 import { LostJobs } from "./leader/lost-jobs.ts";
@@ -25,6 +26,8 @@ export interface Overview extends LeaderStep, NotificationSource, Answers {
   readonly identity: Identity;
   readonly orchestrator: HealthCheckOrchestrator;
   readonly events: EventLog;
+  /** @internal */
+  readonly restartDecisions: RestartDecisions;
   /** For the mesh's `syncNodes`. */
   readonly nodeTable: NodeTable;
   /** The host's clock as it is now, in seconds since 1970. */
@@ -79,6 +82,7 @@ export function createOverview(options: OverviewOptions): Overview {
     identity,
     orchestrator,
     events: eventLog,
+    restartDecisions: known.restartDecisions,
     nodeTable: agents,
     wallSeconds,
     ...createLeaderStep(options, known, events, lostJobs),

@@ -1,14 +1,24 @@
 // For RingRift packages only. These names can change in any version.
 
+export {
+  type Audience,
+  type JobAdviceState,
+  planJobAdvice,
+  plannedJobAdvice,
+} from "./advice/plan-job-advice.ts";
 export { describeElection } from "./election-status.ts";
-export { attemptTimeline, maxTimelineAttempts, type TimelineAttempt } from "./jobs/attempt-timeline.ts";
+export {
+  attemptTimeline,
+  isAboutAttempt,
+  maxTimelineAttempts,
+  type TimelineAttempt,
+} from "./jobs/attempt-timeline.ts";
 export { arrayHeadline, arrayOutcomeTones } from "./jobs/job-array.ts";
 export { logSourceText, partialExitText, restartText, slowdownText } from "./jobs/job-details.ts";
 export { coverageTones, isRequeued, requeuePath, unknownCoverage } from "./jobs/requeue-status.ts";
 export {
   hasCurrentDecision,
   recentTimelineEntries,
-  remainingAdvice,
   timelineEntries,
 } from "./jobs/timeline-entries.ts";
 export { manualName } from "./manual/page-name.ts";

@@ -88,7 +88,8 @@ export {
 } from "./faults/drain-advice.ts";
 export { clip, maxTextLength, withGpuFields, withRemedy } from "./faults/fault.ts";
 export { catalogEntry } from "./faults/fault-catalog.ts";
-export { drainAdviceOf } from "./faults/legacy-advice.ts";
+export { operatorStep, ownerStep } from "./faults/job-step.ts";
+export { drainAdviceOf, parseJobStep } from "./faults/legacy-advice.ts";
 export { gpuIndexOf, xidOf } from "./faults/legacy-summary.ts";
 export { adviceOf, type FaultAdvice, remedyOf } from "./faults/remedy.ts";
 export { advise, isRestart, type Remedy, type RemedyStep, remedyText } from "./faults/remedy-step.ts";
@@ -138,7 +139,9 @@ export {
   type SchedulerEnd,
 } from "./messages/job-outcome.ts";
 export {
+  failureWindowSeconds,
   firstVersionWithRequeue,
+  isSameTime,
   type RequeueIntent,
   type RequeuePolicy,
   type RequeueRecord,

@@ -1,4 +1,4 @@
-import { isRequeued, maxTimelineAttempts, remainingAdvice } from "@ringrift/presentation/internal";
+import { isRequeued, maxTimelineAttempts, plannedJobAdvice } from "@ringrift/presentation/internal";
 import {
   isJobCalled,
   type JobOwner,
@@ -159,7 +159,7 @@ export function addJob(program: Command, line: CommandLine): void {
         const { job } = detail.value;
         const past = arrayIdOf(job) === id ? await known(fetchPastJobs(line, { job: id, limit: "1" })) : null;
         const { json, blocks } = await runningAttempts(line, job, detail.value.timestamp, all);
-        const shown = { ...detail.value, advice: remainingAdvice(detail.value.advice, json.attempts) };
+        const shown = { ...detail.value, advice: plannedJobAdvice(detail.value.advice, json.attempts) };
         const screen = [jobDetailScreen(shown, all), ...blocks].join("\n\n");
         // Scripts read `jobs` of every response.
         line.print(await withUsage(line, { ...shown, ...json, jobs: [job], array: past?.array }, screen));
@@ -202,7 +202,7 @@ async function endedJob(
   });
   const diagnosis = last.diagnosis && {
     ...last.diagnosis,
-    advice: remainingAdvice(last.diagnosis.advice, json.attempts),
+    advice: plannedJobAdvice(last.diagnosis.advice, json.attempts),
   };
   const job = { ...last, diagnosis };
   const summary = pastJobScreen(job, past.timestamp, isRequeued(json.attempts.at(-1)?.decision));

@@ -1,18 +1,21 @@
 // core: pure
 import type { RunningJob } from "@ringrift/jobs";
-import { crashLoopRestarts, jobAdvice } from "@ringrift/jobs/internal";
+import { crashLoopRestarts, runningJobPlan } from "@ringrift/jobs/internal";
 import type { OwnerFailure, OwnerProblem } from "@ringrift/notify/internal";
 import type { StoredJob } from "@ringrift/overview/internal";
+import { type JobAdviceState, planJobAdvice } from "@ringrift/presentation/internal";
 import { type JobAdvice, type JobOwner, jobText, type OpenFault, type PastJob } from "@ringrift/protocol";
-import { arrayIdOf, type OwnerEvent, type RequeueRecord, shellWord } from "@ringrift/protocol/internal";
+import {
+  arrayIdOf,
+  type OwnerEvent,
+  ownerStep,
+  type RequeueRecord,
+  shellWord,
+} from "@ringrift/protocol/internal";
 
 /** The other nodes' records and the scheduler's final state usually arrive within this time. */
 const settleSeconds = { complete: 20, withoutScheduler: 60 } as const;
 const maxEvidence = 4;
-
-/** An allowlist, so that new advice for operators never reaches an owner. */
-const unprivilegedCommands =
-  /^(?:scontrol requeue|kubectl logs|kubectl get pods|kill -CONT|ringrift diagnose) /;
 
 export interface Recipient {
   readonly user: string;
@@ -24,33 +27,21 @@ function identify(job: JobOwner): Pick<OwnerEvent, "job" | "name" | "array"> {
   return { job: job.arrayId ?? job.id, name: job.name, array: arrayIdOf(job) };
 }
 
-function ownerAdvice(
-  advice: readonly JobAdvice[],
-  job: JobOwner,
-  recipient: Recipient,
-): readonly JobAdvice[] {
-  const allowed = advice.filter(({ command }) => command === null || unprivilegedCommands.test(command));
-  const fallback = {
-    text: "Check the job's output, then restart the job. If it recurs, contact an administrator.",
-    command: null,
-  };
-  return [...(allowed.length > 0 ? allowed : [fallback]), ...detailsAdvice(job, recipient)];
-}
-
 function detailsAdvice(job: JobOwner, { mayRead }: Recipient): readonly JobAdvice[] {
   return mayRead
-    ? [{ text: "Show the details.", command: `ringrift job ${shellWord(identify(job).job)}` }]
+    ? [ownerStep("task", "Show the details.", `ringrift job ${shellWord(identify(job).job)}`)]
     : [];
 }
 
 /** @param nodeFault The node fault that explains the problem. */
 export function ownerProblem(
-  { owner, judged, run, requeue }: RunningJob,
+  job: RunningJob,
   fault: OpenFault,
   nodeFault: string | undefined,
   recipient: Recipient,
   wallSeconds: number,
 ): OwnerProblem {
+  const { owner, judged } = job;
   const event: OwnerEvent = {
     ...identify(owner),
     type: fault.kind === "loss_invalid" ? "invalid_loss" : fault.kind === "job_slow" ? "slow" : "hang",
@@ -61,19 +52,20 @@ export function ownerProblem(
       ...(nodeFault ? [`Node fault: ${nodeFault}`] : []),
       ...(fault.evidence ? [`Evidence: ${fault.evidence}`] : []),
     ],
-    advice: ownerAdvice(jobAdvice(owner, judged, run.ranks, requeue), owner, recipient),
+    advice: [...runningJobPlan(job, "owner"), ...detailsAdvice(owner, recipient)],
   };
   return { user: recipient.user, subject: fault.subject, event };
 }
 
 export function ownerFailure(
-  { job, meeting, isRequeued, awaitsScheduler }: StoredJob,
-  hasLaterAttempt: boolean,
+  { job, meeting, awaitsScheduler }: StoredJob,
+  { hasLaterAttempt, decision }: Pick<JobAdviceState, "hasLaterAttempt" | "decision">,
   recipient: Recipient,
   wallSeconds: number,
 ): OwnerFailure {
-  const { diagnosis, why, endedAt, restartsWithoutProgress: restarts = 0 } = job;
-  const isRestarted = hasLaterAttempt || isRequeued === true;
+  const { diagnosis, why, endedAt, isRequeued, restartsWithoutProgress: restarts = 0 } = job;
+  const isRestarted = hasLaterAttempt === true || isRequeued === true;
+  const state = { isRunning: false, hasLaterAttempt: isRestarted, decision };
   // The failure that ends a known crash loop is news.
   const isLoop = restarts === crashLoopRestarts || (restarts > crashLoopRestarts && isRestarted);
   const failed =
@@ -89,9 +81,9 @@ export function ownerFailure(
     summary: `${jobText(job)} ${outcome}${why === "" ? "" : `: ${why}`}`,
     title: diagnosis && `${jobText(job)} ${outcome}: ${diagnosis.summary}`,
     verdict: diagnosis?.verdict ?? "unknown",
-    cause: `${diagnosis?.verdict} ${diagnosis?.summary.replaceAll(/\d+/g, "")}`,
+    cause: `${diagnosis?.verdict} ${diagnosis?.kind}`,
     details: failureDetails(job),
-    advice: ownerAdvice([...nodeAdvice(job), ...(diagnosis?.advice ?? [])], job, recipient),
+    advice: [...planJobAdvice(diagnosis?.advice ?? [], state, "owner"), ...detailsAdvice(job, recipient)],
   };
   return {
     user: recipient.user,
@@ -146,12 +138,6 @@ export function ownerRequeue(record: RequeueRecord, recipient: Recipient): Owner
     isMuted,
     event,
   };
-}
-
-/** Replaces the advice to cordon the node. */
-function nodeAdvice({ diagnosis }: PastJob): readonly JobAdvice[] {
-  if (!diagnosis?.advice.some(({ command }) => command?.startsWith("ringrift drain "))) return [];
-  return [{ text: `Restart the job on a node other than ${diagnosis.node}.`, command: null }];
 }
 
 function failureDetails({ diagnosis, step, checkpoint, loss }: PastJob): readonly string[] {

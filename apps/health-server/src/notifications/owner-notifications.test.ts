@@ -1,6 +1,6 @@
 import type { StoredJob } from "@ringrift/overview/internal";
 import type { PastJob } from "@ringrift/protocol";
-import type { OwnerState } from "@ringrift/protocol/internal";
+import { type OwnerState, operatorStep, ownerStep } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { OwnerNotifications } from "./owner-notifications.ts";
 
@@ -41,6 +41,7 @@ async function queued(
   const overview = {
     orchestrator: { getNodes: () => [] },
     jobsAtRisk: () => [],
+    restartDecisions: { ofEnded: () => undefined },
     isSettled: () => isSettled,
     endedAttempts: async () => attempts,
     ownerState: () => state,
@@ -102,11 +103,11 @@ it.each([
   [true, [null, "ringrift diagnose FILE"]],
 ])("advises only commands that the owner may run, with tokenToRead %s", async (tokenToRead, commands) => {
   const advice = [
-    "ringrift drain gpu-1",
-    "ringrift job 5 --stacks",
-    "py-spy dump",
-    "ringrift diagnose FILE",
-  ].map((command) => ({ text: "", command }));
+    operatorStep("drain", "", "ringrift drain gpu-1"),
+    ownerStep("restart_job", "Restart the job on a node other than gpu-1."),
+    { text: "A step without an audience.", command: "py-spy dump" },
+    ownerStep("task", "", "ringrift diagnose FILE"),
+  ];
   const [event] = await queued([attempt({ ...pod, diagnosis: { ...diagnosis, verdict: "node", advice } })], {
     tokenToRead,
   });

@@ -129,7 +129,8 @@ export class OwnerNotifications {
       const recipient = isOnlyCanceled ? null : this.#recipient(job);
       const isTrusted = this.#isTrusted(job, job.nodes);
       if (recipient === null || isTrusted === null) return [];
-      const failure = ownerFailure(attempt, hasLaterAttempt, recipient, wallSeconds);
+      const decision = overview.restartDecisions.ofEnded(job);
+      const failure = ownerFailure(attempt, { hasLaterAttempt, decision }, recipient, wallSeconds);
       // The notification of an automatic restart replaces this one, whose advice is to resubmit the job.
       const requeue = this.#parts.requeues.outcomeOf(attempt);
       const isUndecided = requeue === "undecided" && !hasLaterAttempt;

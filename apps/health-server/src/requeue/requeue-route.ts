@@ -6,19 +6,15 @@ import {
   type JobRequeueAnswer,
   jobRequeueAnswerSchema,
   type RequeueCoverage,
-  type RequeueRecord,
 } from "@ringrift/protocol/internal";
 import {
   clusterObstacle,
   describeCoverage,
-  failureWindowSeconds,
-  isSameTime,
   type JobFacts,
   type RequeueLinks,
 } from "@ringrift/recovery/internal";
 import { findSlurmJobs } from "./candidate-scan.ts";
 import { runningAttempt } from "./candidates.ts";
-import type { RequeueRecords } from "./requeue-records.ts";
 
 /** Open job pages cost Slurm at most this many queries per period. */
 const queryLimit = { jobs: 30, seconds: 15 } as const;
@@ -27,12 +23,8 @@ function unknown(why: string): RequeueCoverage {
   return { state: "unknown", text: `Unknown. ${why}`, advice: [] };
 }
 
-export function addRequeueRoute(
-  app: EndpointsApp,
-  overview: Overview,
-  records: RequeueRecords,
-  links: RequeueLinks,
-): void {
+export function addRequeueRoute(app: EndpointsApp, overview: Overview, links: RequeueLinks): void {
+  const { records } = overview.restartDecisions;
   const reads = new Map<string, { readonly at: number; readonly facts: Promise<JobFacts | null> }>();
 
   async function coverageOf(job: RunningJob): Promise<RequeueCoverage> {
@@ -54,14 +46,6 @@ export function addRequeueRoute(
     return describeCoverage({ ...attempt, isInstrumented }, facts, { mode: policy.mode, obstacle });
   }
 
-  function applies({ state, at, since }: RequeueRecord, job: RunningJob | undefined): boolean {
-    if (state !== "scheduled" && state !== "waiting") return true;
-    if (overview.recovery().requeue?.mode !== "act") return false;
-    if (job === undefined) return state === "waiting" && links.wallSeconds() - at < failureWindowSeconds;
-    const stuckSince = (job.judged.since ?? 0) + links.wallSeconds() - links.nowSeconds();
-    return job.judged.motion === "stuck" && isSameTime(stuckSince, since);
-  }
-
   routeAdder(app, "cluster")("GET /v1/jobs/:id/requeue", {
     does: "Returns whether a Slurm job is restarted automatically, and the decisions about its interruptions.",
     role: "viewer",
@@ -73,7 +57,7 @@ export function addRequeueRoute(
       return {
         schema: "ringrift.job-requeue/1",
         coverage: job ? await coverageOf(job).catch((error: unknown) => unknown(errorText(error))) : null,
-        records: records.of(id).filter((record) => applies(record, job)),
+        records: overview.restartDecisions.ofJob(id, job),
         incomplete,
         timestamp: links.wallSeconds(),
       };

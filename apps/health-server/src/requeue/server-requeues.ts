@@ -1,6 +1,6 @@
 import type { EndpointsApp } from "@ringrift/endpoints";
 import { hangEvents, readHang } from "@ringrift/jobs/internal";
-import type { StoredJob } from "@ringrift/overview/internal";
+import type { RequeueRecords, StoredJob } from "@ringrift/overview/internal";
 import { isRequeued } from "@ringrift/presentation/internal";
 import { errorText, type OpenFault, RingRiftError } from "@ringrift/protocol";
 import {
@@ -26,7 +26,6 @@ import type { RecoveryParts } from "../recovery/server-recovery.ts";
 import type { Task, TaskRunner } from "../tasks/task-runner.ts";
 import { CandidateScan } from "./candidate-scan.ts";
 import { isFitForJobs } from "./candidates.ts";
-import { RequeueRecords } from "./requeue-records.ts";
 import { addRequeueRoute } from "./requeue-route.ts";
 
 const intervalMs = 2000;
@@ -66,7 +65,7 @@ export class ServerRequeues {
   constructor(parts: RequeueParts) {
     const { mesh, overview, context } = parts;
     this.#parts = parts;
-    this.#records = new RequeueRecords(overview.events, context.clock.wallSeconds);
+    this.#records = overview.restartDecisions.records;
     this.#links = {
       ...context.clock,
       graceSeconds: parts.limits?.hangGraceSeconds ?? graceSeconds,
@@ -109,7 +108,7 @@ export class ServerRequeues {
   }
 
   addRoutes(app: EndpointsApp): void {
-    addRequeueRoute(app, this.#parts.overview, this.#records, this.#links);
+    addRequeueRoute(app, this.#parts.overview, this.#links);
   }
 
   addTasks(tasks: TaskRunner): void {

@@ -84,6 +84,13 @@ export function describeFinding(finding: LogFinding): FindingDescription | null 
   return { ...textOf(finding, rule), verdict: rule.verdict ?? "unknown", role: rule.role };
 }
 
+/** Equal for findings that differ only in their amounts and places. */
+export function findingKind(finding: LogFinding): string {
+  const { rule, exception, numbers } = finding;
+  const name = exception && isReportableClass(exception) ? exception : null;
+  return [rule, name, signalOf(finding), numbers?.xid].filter(Boolean).join(":");
+}
+
 /** Describes the most decisive finding, with what only all logs together show. */
 export function describeLead({ deciding: [lead], silentRank }: Diagnosis): FindingDescription | null {
   const description = lead === undefined ? null : describeFinding(lead);

@@ -7,7 +7,7 @@ import {
   rankEnds,
   type Verdict,
 } from "@ringrift/protocol/internal";
-import { describeFinding, describeLead, type FindingDescription } from "../core/description.ts";
+import { describeFinding, describeLead, type FindingDescription, findingKind } from "../core/description.ts";
 import { type Diagnosis, diagnoseLogs } from "../core/judge/diagnosis.ts";
 import { evictionCauses } from "./evictions.ts";
 import { hasInvalidLoss } from "./failure.ts";
@@ -17,8 +17,12 @@ import { faultRole, faultWindowSeconds, isFatal, isFresh } from "./fault-role.ts
 export interface Cause {
   readonly verdict: Verdict;
   readonly summary: string;
+  /** Equal for failures with the same cause. */
+  readonly kind: string;
   readonly rank: number | null;
   readonly node: string | null;
+  /** Every node that failed in the same way. If absent, only `node` did. */
+  readonly faultyNodes?: readonly string[];
   readonly action: string | null;
   /** The node fault that decided. */
   readonly fault?: LinkedFault;
@@ -88,7 +92,14 @@ export function findCause(evidence: JobEvidence): Cause {
   const isIncidental =
     cause.verdict === "scheduler" || cause.verdict === "unknown" || isInterrupted(evidence);
   if (invalid === undefined || !isIncidental || evidence.hang !== undefined) return cause;
-  return { verdict: "job", summary: `The loss became ${invalid.loss}`, rank: null, node: null, action: null };
+  return {
+    verdict: "job",
+    summary: `The loss became ${invalid.loss}`,
+    kind: "loss_invalid",
+    rank: null,
+    node: null,
+    action: null,
+  };
 }
 
 function isInterrupted({ log }: JobEvidence): boolean {
@@ -129,13 +140,14 @@ function ofHang(hang: JobHang, node: string | null): Cause {
   return {
     verdict: state === "running" ? "job" : state === "unreachable" ? "node" : "unknown",
     isHang: true,
+    kind: `hang:${state ?? "unknown"}`,
     summary: `The job hung: ${hangText(hang)}`,
     rank,
     node,
     action:
       state === "running"
-        ? `Check what the stalled rank does${hang.step === null ? "" : ` after step ${hang.step}`}. Then restart the job.`
-        : "Check the storage and network of the job's nodes. Then restart the job.",
+        ? `Check what the stalled rank does${hang.step === null ? "" : ` after step ${hang.step}`}.`
+        : "Check the storage and network of the job's nodes.",
   };
 }
 
@@ -160,6 +172,7 @@ function ofFault(
   return {
     verdict,
     summary: fault.summary,
+    kind: fault.kind,
     rank: fault.rank ?? ofLog,
     node: part.nodeId,
     action: null,
@@ -179,7 +192,7 @@ function isOverruled(evidence: JobEvidence, { fault, part }: JobEvidence["faults
 
 function failedGpu(evidence: JobEvidence): Cause | null {
   const hasGpuError = evidence.lead?.role === "symptom" || blames(evidence, "node");
-  const found = evidence.faults.find(
+  const found = evidence.faults.filter(
     (each) =>
       faultRole(each.fault) === "hardware" &&
       each.fault.link !== "node" &&
@@ -187,7 +200,13 @@ function failedGpu(evidence: JobEvidence): Cause | null {
         (hasGpuError && nodeOfRank(evidence, evidence.log.rank) === each.part.nodeId)) &&
       !isOverruled(evidence, each),
   );
-  return found === undefined ? null : ofFault(evidence, found, "node");
+  return found[0] === undefined
+    ? null
+    : { ...ofFault(evidence, found[0], "node"), faultyNodes: nodesOf(found) };
+}
+
+function nodesOf(faults: JobEvidence["faults"]): readonly string[] {
+  return [...new Set(faults.map(({ part }) => part.nodeId))];
 }
 
 function oomKill(evidence: JobEvidence): Cause | null {
@@ -204,16 +223,27 @@ function oomKill(evidence: JobEvidence): Cause | null {
   if (part === undefined || isSecondary(log.rank)) return null;
   const rank = part.first?.how === rankEnds.outOfMemory ? part.first.rank : log.rank;
   const node = nodeOfRank(evidence, rank);
-  return { verdict: "job", summary: "The job was OOM-killed", rank, node, action: moreMemory };
+  return {
+    verdict: "job",
+    summary: "The job was OOM-killed",
+    kind: "out_of_memory",
+    rank,
+    node,
+    action: moreMemory,
+  };
 }
 
 function evictedPod({ parts }: JobEvidence, verdict: Verdict): Cause | null {
   const [first, ...others] = parts.flatMap(({ scheduler, nodeId }) => {
     const cause = scheduler?.eviction && evictionCauses[scheduler.eviction];
-    return cause?.verdict === verdict ? { ...cause, rank: null, node: nodeId } : [];
+    return cause?.verdict === verdict
+      ? { ...cause, kind: `eviction:${scheduler?.eviction}`, rank: null, node: nodeId }
+      : [];
   });
   if (first === undefined) return null;
-  return others.length === 0 ? first : { ...first, node: null };
+  return others.length === 0
+    ? first
+    : { ...first, node: null, faultyNodes: [first, ...others].map(({ node }) => node) };
 }
 
 function lostNode(evidence: JobEvidence): Cause | null {
@@ -248,8 +278,10 @@ function lostNode(evidence: JobEvidence): Cause | null {
   return {
     verdict,
     summary,
+    kind: `node_loss:${part?.nodeLoss ?? "unknown"}`,
     rank: null,
     node: lost.length === 1 ? (part?.nodeId ?? null) : null,
+    faultyNodes: lost.map(({ nodeId }) => nodeId),
     action: null,
   };
 }
@@ -267,13 +299,23 @@ function schedulerStop(evidence: JobEvidence): Cause | null {
       logs.flat().some((finding) => describeFinding(finding)?.verdict === "scheduler"),
     );
   if (hasFailedBefore && blames(evidence, "job", "node", "network", "storage")) return null;
-  if (end.eviction !== undefined) return { ...evictionCauses[end.eviction], rank: null, node: null };
+  if (end.eviction !== undefined)
+    return { ...evictionCauses[end.eviction], kind: `eviction:${end.eviction}`, rank: null, node: null };
   const rule = describeFinding({
     rule: end.state === "timeout" ? "time_limit" : "preempted",
     line: 0,
     rank: null,
   });
-  return rule && { verdict: "scheduler", summary: rule.summary, rank: null, node: null, action: rule.action };
+  return (
+    rule && {
+      verdict: "scheduler",
+      summary: rule.summary,
+      kind: end.state,
+      rank: null,
+      node: null,
+      action: rule.action,
+    }
+  );
 }
 
 /** Of the faults of a whole node, a new one outranks a standing one, and a critical one a warning. */
@@ -284,12 +326,16 @@ function corroboratedFault(evidence: JobEvidence): Cause | null {
     const { fault } = each;
     const role = faultRole(fault);
     if (fault.link !== "node" || (role !== "hardware" && role !== "network" && role !== "storage")) continue;
-    const cause = ofFault(evidence, each, role === "hardware" ? "node" : role);
+    const faultyNodes = nodesOf([
+      each,
+      ...evidence.faults.filter((other) => other.fault.kind === fault.kind),
+    ]);
+    const cause = { ...ofFault(evidence, each, role === "hardware" ? "node" : role), faultyNodes };
     if (role === "storage" && fault.kind !== "network_mount_down" && !fault.isRemote)
       return { ...cause, isLocal: true };
     // The output names the failing rank and operation, which a mount or port cannot.
     return blames(evidence, "storage", "network")
-      ? { ...logCause(evidence), node: cause.node, fault }
+      ? { ...logCause(evidence), node: cause.node, faultyNodes, fault }
       : cause;
   }
   return null;
@@ -308,7 +354,14 @@ function logCause(evidence: JobEvidence): Cause {
   const { log, lead, faults } = evidence;
   const verdict = log.verdict === "none" ? "unknown" : log.verdict;
   if (verdict === "unknown" && lead?.role === "cause")
-    return { verdict, summary: "The logs show conflicting causes", rank: null, node: null, action: null };
+    return {
+      verdict,
+      summary: "The logs show conflicting causes",
+      kind: "conflict",
+      rank: null,
+      node: null,
+      action: null,
+    };
   const suspects = new Set(
     faults.filter(({ fault }) => fault.link !== "node").map(({ part }) => part.nodeId),
   );
@@ -318,6 +371,7 @@ function logCause(evidence: JobEvidence): Cause {
   return {
     verdict,
     summary: lead?.summary ?? "No cause found",
+    kind: log.deciding[0] === undefined ? "unknown" : findingKind(log.deciding[0]),
     rank,
     node,
     action: lead?.action ?? null,

@@ -54,6 +54,21 @@ it("blames the node whose GPU failed, not the ranks that timed out, and says how
   ]);
 });
 
+it.each([
+  ["GPUs", faulty("gpu_lost", "gpu")],
+  ["hosts", { nodeLoss: "restarted" } as const],
+])("avoids every node if several %s failed", (_, fields) => {
+  expect(diagnose(fields, fields).advice[0]?.text).toBe("Resubmit with `--exclude=gpu-16,gpu-17`.");
+});
+
+it("identifies a cause regardless of its amounts and places", () => {
+  const oom = (rank: number, bytes: number): Fields =>
+    logged(finding("gpu_oom", rank, { numbers: { bytes } }));
+  const valueError = logged(finding("exception", 9, { exception: "ValueError" }));
+  const kinds = [oom(0, 2 ** 20), oom(9, 2 ** 31), bug, valueError].map((fields) => diagnose(fields).kind);
+  expect(kinds).toEqual(["gpu_oom", "gpu_oom", "exception:KeyError", "exception:ValueError"]);
+});
+
 it("finds the failing rank's node from a log that another node read", () => {
   expect(diagnose(bug)).toMatchObject({ verdict: "job", rank: 9, node: "gpu-17" });
 });

@@ -1,5 +1,5 @@
 // core: pure
-import { durationText, type JobAdvice, type JobOwner } from "@ringrift/protocol";
+import { durationText } from "@ringrift/protocol";
 import {
   hangText,
   type JobDiagnosis,
@@ -7,10 +7,9 @@ import {
   type JobOutcome,
   type LinkedFault,
   type OutputStatus,
-  resumeAfterInvalidLoss,
-  shellWord,
 } from "@ringrift/protocol/internal";
 import { describeFinding } from "../core/description.ts";
+import { failureAdvice } from "./failure-advice.ts";
 import { type Cause, collectEvidence, findCause, type JobEvidence } from "./job-cause.ts";
 
 const maxFaults = 4;
@@ -28,16 +27,15 @@ const unreadOutput: Readonly<Record<Exclude<OutputStatus, "read">, string>> = {
 export function diagnoseJob(parts: readonly JobOutcome[], hang?: JobHang): JobDiagnosis {
   const evidence = collectEvidence(parts, hang);
   const cause = findCause(evidence);
-  const { verdict, summary, rank, node } = cause;
+  const { verdict, summary, kind, rank, node } = cause;
   return {
     verdict,
     summary,
+    kind,
     rank,
     node,
     evidence: listEvidence(evidence, cause),
-    advice: parts.some(({ loss }) => typeof loss === "string")
-      ? adviceAfterInvalidLoss(cause, parts)
-      : adviceFor(cause, parts),
+    advice: failureAdvice(cause, parts),
   };
 }
 
@@ -99,39 +97,4 @@ function outputNote(parts: readonly JobOutcome[], findings: number): readonly st
   if (status === "read" || statuses.includes("read"))
     return findings === 0 ? ["The end of the output contains no known error"] : [];
   return [`The output was not read: ${unreadOutput[status]}`];
-}
-
-function adviceFor(
-  { verdict, node, action, isLocal }: Cause,
-  parts: readonly JobOutcome[],
-): readonly JobAdvice[] {
-  const own = action === null ? [] : [{ text: action, command: null }];
-  const inspect =
-    node === null ? [] : [{ text: `Check ${node} for faults.`, command: `ringrift node ${shellWord(node)}` }];
-  const readOutput = {
-    text: "Show the deciding lines of the job's output.",
-    command: "ringrift diagnose OUTPUT_FILE",
-  };
-  if (verdict === "scheduler") return own;
-  if (verdict === "job") return parts.some(({ logs }) => logs.length > 0) ? [...own, readOutput] : own;
-  if (verdict === "unknown") return [...own, readOutput];
-  if (verdict !== "node" && !isLocal) return [...own, ...inspect];
-  if (node !== null) return [avoid(node, parts[0]?.job.kind), ...inspect];
-  return [
-    ...own,
-    { text: "Find the failed node, then resubmit the job without it.", command: "ringrift nodes --bad" },
-  ];
-}
-
-function adviceAfterInvalidLoss(cause: Cause, parts: readonly JobOutcome[]): readonly JobAdvice[] {
-  // The advice for a job that the scheduler stopped is to resume from the last checkpoint.
-  const others = cause.verdict === "scheduler" ? [] : adviceFor(cause, parts);
-  const [step] = parts.flatMap((part) => part.validCheckpointStep ?? []).sort((a, b) => a - b);
-  return [...others, { text: resumeAfterInvalidLoss(step), command: null }];
-}
-
-function avoid(node: string, kind: JobOwner["kind"] | undefined): JobAdvice {
-  if (kind === "slurm") return { text: `Resubmit with \`--exclude=${shellWord(node)}\`.`, command: null };
-  if (kind !== "kubernetes") return { text: `Restart the job on a node other than ${node}.`, command: null };
-  return { text: `Cordon ${node}, then restart the job.`, command: `ringrift drain ${shellWord(node)}` };
 }

@@ -1,13 +1,28 @@
 // core: pure
 
+import { type Audience, planJobAdvice } from "@ringrift/presentation/internal";
 import type { JobAdvice, JobOwner } from "@ringrift/protocol";
-import { checkpointBeforeInvalidLoss, resumeAfterInvalidLoss, shellWord } from "@ringrift/protocol/internal";
+import {
+  checkpointBeforeInvalidLoss,
+  operatorStep,
+  ownerStep,
+  resumeAfterInvalidLoss,
+  shellWord,
+} from "@ringrift/protocol/internal";
+import type { RunningJob } from "../running-jobs.ts";
 import { slowAdvice } from "../speed/slow-advice.ts";
 import type { JobRequeue } from "./job-requeue.ts";
 import type { JudgedRun } from "./judge-run.ts";
 import { isLost, type PlacedRank, phaseOf } from "./placed-rank.ts";
 
-/** What a person can do for a job that does not move, the first thing first. None of it ends the job. */
+export function runningJobPlan(
+  { owner, judged, run, requeue, decision }: RunningJob,
+  audience?: Audience,
+): readonly JobAdvice[] {
+  return planJobAdvice(jobAdvice(owner, judged, run.ranks, requeue), { isRunning: true, decision }, audience);
+}
+
+/** The steps for a running job's problem, before its restart decision is considered. A restart is always last. */
 export function jobAdvice(
   { kind, id, arrayId }: Pick<JobOwner, "kind" | "id" | "arrayId">,
   judged: JudgedRun,
@@ -17,31 +32,34 @@ export function jobAdvice(
   const { motion, heldUpBy, loss, work, world } = judged;
   const warning =
     kind === "slurm" && !appends ? " Copy its output first, because a restart can overwrite it." : "";
-  const restart: JobAdvice = {
-    text: `${restartText(judged, ranks)}${warning}`,
-    command: kind === "slurm" && target !== null ? `scontrol requeue ${shellWord(target)}` : null,
-  };
+  const restart = ownerStep(
+    "restart_job",
+    `${restartText(judged, ranks)}${warning}`,
+    kind === "slurm" && target !== null ? `scontrol requeue ${shellWord(target)}` : null,
+  );
   // It runs on, and whether it is worth that is for its owner to say.
   if (typeof loss === "string" && motion !== "stuck")
-    return [{ text: invalidLossText(judged, ranks), command: null }];
+    return [ownerStep("restart_job", invalidLossText(judged, ranks))];
   if (motion !== "stuck" && motion !== "may_be_stuck") return slowAdvice(judged);
   if (heldUpBy?.node === "")
-    return [{ text: "Check the launcher's output on each node.", command: null }, restart];
+    return [ownerStep("inspect_job", "Check the launcher's output on each node."), restart];
   const held = ranks.find(({ node, pid }) => node === heldUpBy?.node && pid === heldUpBy.pid);
   if (held === undefined) return [...forMissingPods(id, ranks, world), ...forAllRanks(id, ranks)];
   if (work !== undefined) return [findLine(id, held)];
   const { node, pid, process, isHeard } = held;
-  const look: JobAdvice = { text: `Inspect ${node}.`, command: `ringrift node ${shellWord(node)}` };
+  const inspect = operatorStep("task", `Inspect ${node}.`, `ringrift node ${shellWord(node)}`);
   if (process === "ended" || isLost(held)) return [readOutput(id, held), restart];
-  if (!isHeard) return [look, restart];
+  if (!isHeard) return [inspect, restart];
   if (process === "stopped")
-    return [{ text: `Resume the process on ${node}.`, command: `kill -CONT ${pid}` }];
-  if (process === "disk_wait") return [look, findLine(id, held), restart];
+    return [ownerStep("resume_job", `Resume the process on ${node}.`, `kill -CONT ${pid}`)];
+  if (process === "disk_wait") return [inspect, findLine(id, held), restart];
   const phases = new Set(ranks.map(phaseOf));
-  const even: JobAdvice = { text: "Check that all ranks get the same number of batches.", command: null };
+  const even = ownerStep("fix_job", "Check that all ranks get the same number of batches.");
   return [
     findLine(id, held),
-    phases.has("done") && phases.has("step") && (held.pod === undefined || held.rank !== null) ? even : look,
+    phases.has("done") && phases.has("step") && (held.pod === undefined || held.rank !== null)
+      ? even
+      : inspect,
     restart,
   ];
 }
@@ -60,9 +78,9 @@ function invalidLossText({ validCheckpoint }: JudgedRun, ranks: readonly PlacedR
 }
 
 function readOutput(job: string, { pod }: PlacedRank): JobAdvice {
-  if (pod === undefined) return { text: "Check the job's output. The job cannot continue.", command: null };
+  if (pod === undefined) return ownerStep("inspect_job", "Check the job's output. The job cannot continue.");
   const command = `kubectl logs --namespace ${shellWord(job.split("/")[0] ?? "")} ${shellWord(pod)}`;
-  return { text: "Check the pod's logs. The job cannot continue.", command };
+  return ownerStep("inspect_job", "Check the pod's logs. The job cannot continue.", command);
 }
 
 function forMissingPods(
@@ -72,19 +90,21 @@ function forMissingPods(
 ): readonly JobAdvice[] {
   if (ranks.length >= (world ?? 0) || ranks.every(({ pod }) => pod === undefined)) return [];
   return [
-    {
-      text: "Check which of the job's pods are not running.",
-      command: `kubectl get pods --namespace ${shellWord(job.split("/")[0] ?? "")}`,
-    },
+    ownerStep(
+      "inspect_job",
+      "Check which of the job's pods are not running.",
+      `kubectl get pods --namespace ${shellWord(job.split("/")[0] ?? "")}`,
+    ),
   ];
 }
 
 /** Where no rank stands out. */
 function forAllRanks(job: string, ranks: readonly PlacedRank[]): readonly JobAdvice[] {
-  const nodes: JobAdvice = {
-    text: "Check the network and GPUs of the job's nodes.",
-    command: "ringrift nodes --bad",
-  };
+  const nodes = operatorStep(
+    "task",
+    "Check the network and GPUs of the job's nodes.",
+    "ringrift nodes --bad",
+  );
   const first = ranks.find(({ pid, process, isHeard }) => pid > 0 && process !== "ended" && isHeard);
   if (first === undefined) return [nodes];
   const code = findLine(job, first);
@@ -94,8 +114,12 @@ function forAllRanks(job: string, ranks: readonly PlacedRank[]): readonly JobAdv
 
 function findLine(job: string, { node, pid, stack }: PlacedRank): JobAdvice {
   if (stack !== undefined && job !== "")
-    return { text: "Compare the stacks of all ranks.", command: `ringrift job ${shellWord(job)} --stacks` };
+    return operatorStep(
+      "inspect_job",
+      "Compare the stacks of all ranks.",
+      `ringrift job ${shellWord(job)} --stacks`,
+    );
   // Nobody knows the process of a rank that reports over HTTP.
   const command = `py-spy dump --nonblocking --pid ${pid === 0 ? "PID" : pid}`;
-  return { text: `Capture a stack trace on ${node}.`, command };
+  return operatorStep("inspect_job", `Capture a stack trace on ${node}.`, command);
 }

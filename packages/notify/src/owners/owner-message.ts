@@ -110,7 +110,9 @@ function withoutManualRestart(
 
 function withInertEvent(group: OwnerEventGroup): OwnerEventGroup {
   const { name, summary, details, advice } = group.latest;
-  const steps = advice.map(({ text, command }) => ({
+  const steps = advice.map(({ text, command, type, isNext }) => ({
+    type,
+    isNext,
     text: singleLine(text),
     command: command && singleLine(command),
   }));

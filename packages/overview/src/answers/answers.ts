@@ -45,6 +45,7 @@ import { createLiveAnswers, type LiveAnswers, receiversOf } from "./live/live-an
 import { composeLiveSummary } from "./live/live-summary.ts";
 import { statusMember } from "./mesh-view.ts";
 import { ownFaults, unsavedVotes, withoutOwn } from "./own-faults.ts";
+import { withPlannedAdvice } from "./past-job-advice.ts";
 import { refusedNote } from "./refused-note.ts";
 import {
   composeStatus,
@@ -283,12 +284,13 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
       const row = findJob(jobs, running, name);
       if (row === undefined) return null;
       const key = jobKey(row, row.nodes[0]?.node ?? "");
+      const job = running.get(key);
       return composeJobDetail({
         row,
-        job: running.get(key),
+        job: job && known.restartDecisions.addTo(job),
         nodes,
         alerts: alertRows(),
-        loaderShares: known.jobSpeeds.loaderShares(key, running.get(key)?.run.ranks ?? []),
+        loaderShares: known.jobSpeeds.loaderShares(key, job?.run.ranks ?? []),
         points: known.jobCurves.points(key),
         checkpoints: known.jobCurves.checkpoints(key),
         nowSeconds: nowSeconds(),
@@ -309,7 +311,8 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
         return composeJobs(nodes, nowSeconds(), wallSeconds()).jobs;
       };
       const array = await findJobArray(jobHistory, query, running, timestamp);
-      return { schema: pastJobListSchemaName, ...found, ...(array && { array }), timestamp };
+      const jobs = await withPlannedAdvice(known, found.jobs, query);
+      return { schema: pastJobListSchemaName, ...found, jobs, ...(array && { array }), timestamp };
     },
     scanPastJobs: (period, visit) =>
       scanPastJobs(jobHistory, period, openAttempts(known.ownNodes(), wallSeconds() - nowSeconds()), visit),

@@ -1,7 +1,7 @@
 // core: pure
 
 import type { PlacedRank, RunningJob } from "@ringrift/jobs";
-import { concernsJob, isListed, jobAdvice, waitingBetweenBatches } from "@ringrift/jobs/internal";
+import { concernsJob, isListed, runningJobPlan, waitingBetweenBatches } from "@ringrift/jobs/internal";
 import { partialExitText, restartText } from "@ringrift/presentation/internal";
 import {
   type AlertRow,
@@ -75,7 +75,7 @@ export function composeJobDetail(parts: JobDetailParts): JobDetail {
           ? []
           : { node, severity, summary, from: since, to: resolvedAt },
       ),
-    advice: job === undefined ? [] : jobAdvice(job.owner, job.judged, job.run.ranks, job.requeue),
+    advice: job === undefined ? [] : runningJobPlan(job),
     knownFrom: sourcesOf(job),
     timestamp: wallSeconds,
   };

@@ -4,6 +4,7 @@ import {
   findInterruption,
   hasInvalidLoss,
   type Interruption,
+  withEarlierFaultyNodes,
 } from "@ringrift/diagnosis/internal";
 import {
   type JobFilter,
@@ -47,7 +48,7 @@ import {
 
 const stoppedStates = ["preempted", "cancelled"] as const;
 /** Raise it when the records change between releases. */
-const recordRevision = 4;
+const recordRevision = 5;
 
 export interface StoredJob extends Attempt {
   /** When any of its ranks was last seen running. */
@@ -56,8 +57,6 @@ export interface StoredJob extends Attempt {
   readonly meeting?: string | undefined;
   /** Set if the scheduler stopped it. */
   readonly stoppedAs?: (typeof stoppedStates)[number] | undefined;
-  /** Slurm reports a requeue only in the job's output. */
-  readonly isRequeued?: true;
   /** The scheduler's final state is missing, and may still change the verdict. */
   readonly awaitsScheduler?: true;
   /** Set if it is a Slurm job whose failure may justify a restart. */
@@ -126,7 +125,9 @@ function chained(
     .toSorted((a, b) => a.endedAt - b.endedAt)
     .map((record) => {
       const before = earlier.get(record.key) ?? [];
-      const body = withRestarts(record.body, before);
+      const attempt = withRestarts(record.body, before);
+      const retried = attempt.job.restarts ? before.slice(-attempt.job.restarts).map(({ job }) => job) : [];
+      const body = { ...attempt, job: withEarlierFaultyNodes(attempt.job, retried) };
       earlier.set(record.key, [...before, body].slice(-maxPreceding));
       return { ...record, body };
     });
@@ -163,11 +164,10 @@ function toRecord(attempt: readonly AttemptPart[], hangsOfJob: readonly ListedHa
     nodes: job.nodes,
     events: [...attempt.flatMap(({ seqs }) => seqs), ...hangs.map(({ seq }) => seq)],
     body: {
-      job,
+      job: isRequeued ? { ...job, isRequeued } : job,
       lastSeenAt: Math.max(...parts.map(({ lastSeenAt }) => lastSeenAt)),
       meeting: parts.find(isDistributed)?.meeting,
       stoppedAs: stoppedStates.find((state) => parts.some(({ scheduler }) => scheduler?.state === state)),
-      ...(isRequeued && { isRequeued }),
       ...((job.kind === "slurm" || job.kind === "kubernetes") &&
         parts.every(({ scheduler }) => scheduler === null) && { awaitsScheduler: true }),
       ...(interruption && { interruption: { ...interruption, ...requeueSafety(parts) } }),

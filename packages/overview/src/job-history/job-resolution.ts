@@ -58,8 +58,8 @@ function ofStoppedJob(
 }
 
 function ofEnd(attempt: StoredJob): JobResolution {
-  const { job, stoppedAs, isRequeued } = attempt;
-  if (isRequeued) return final("restarted", `The job was requeued.${causeText(job)}`);
+  const { job, stoppedAs } = attempt;
+  if (job.isRequeued) return final("restarted", `The job was requeued.${causeText(job)}`);
   if (stoppedAs !== undefined)
     return final(
       "ended",

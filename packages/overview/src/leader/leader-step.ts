@@ -325,6 +325,9 @@ export function createLeaderStep(
       hangs.tick(isLeader);
       if (isLeader) lostJobs.tick();
       void known.latestAttempts.refresh(() => known.ownNodes(), nowSeconds(), wallSeconds());
+      // The leader reads them before each decision, and reports a failure.
+      if (!isLeader && (memory.recovery.requeue?.mode ?? "off") !== "off")
+        known.restartDecisions.records.update().catch(() => {});
     },
     changeNotification: (id, next) => {
       memory.changeNotification(id, next);

@@ -20,6 +20,8 @@ import { jobProjection, type StoredJob } from "../job-history/job-records.ts";
 import { JobResolutions } from "../job-history/job-resolutions.ts";
 import { LatestAttempts } from "../job-history/latest-attempts.ts";
 import { openAttempts } from "../job-history/open-attempt.ts";
+import { RequeueRecords } from "../job-history/requeue-records.ts";
+import { RestartDecisions } from "../job-history/restart-decisions.ts";
 import type { OverviewOptions } from "../options.ts";
 import { AgreedDecisions } from "./agreed-decisions.ts";
 import { ClusterMemory } from "./cluster-memory.ts";
@@ -78,6 +80,7 @@ export class KnownCluster {
   readonly jobHistory: JobHistorySources;
   readonly jobResolutions: JobResolutions;
   readonly latestAttempts: LatestAttempts;
+  readonly restartDecisions: RestartDecisions;
   readonly nowSeconds: () => number;
   readonly wallSeconds: () => number;
   readonly leadership: Leadership;
@@ -113,6 +116,12 @@ export class KnownCluster {
       index: options.jobIndex,
     };
     this.latestAttempts = new LatestAttempts(this.jobHistory);
+    this.restartDecisions = new RestartDecisions({
+      records: new RequeueRecords(options.eventLog, wallSeconds),
+      mode: () => this.memory.recovery.requeue?.mode,
+      nowSeconds,
+      wallSeconds,
+    });
     this.jobResolutions = new JobResolutions({
       running: (job) => this.runningJobs(this.#nodesOf(job)).get(jobKey(job, "")),
       attempts: (job, since) =>
@@ -197,7 +206,7 @@ export class KnownCluster {
           now,
         )
         .values(),
-    ];
+    ].map((job) => this.restartDecisions.addTo(job));
   }
 
   /** Extends the charts and speed histories when they are due. */

@@ -1,8 +1,9 @@
 import type { JobProgress, JobRow, PastJob } from "@ringrift/protocol";
 import type { RequeueRecord } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
+import { plannedJobAdvice } from "../advice/plan-job-advice.ts";
 import { attemptTimeline, type TimelineAttempt } from "./attempt-timeline.ts";
-import { hasCurrentDecision, remainingAdvice, timelineEntries } from "./timeline-entries.ts";
+import { hasCurrentDecision, timelineEntries } from "./timeline-entries.ts";
 
 const now = 6000;
 const job = { kind: "slurm", id: "7", name: "llama", user: "ada" } as const;
@@ -130,22 +131,25 @@ it("counts the attempts that a truncated history omits", () => {
   expect(titles(timeline([{ ...hung, restarts: 60 }], null))).toEqual(["Attempt 61: failed"]);
 });
 
-it("advises a manual restart only if none of ours is pending or done", () => {
+it("removes a manual restart from an older server's advice while ours is pending or done", () => {
   const inspect = { text: "Check it.", command: "ringrift node gpu-9" };
   const advice = [
     { text: "Resubmit.", command: null },
     { text: "Restart.", command: "scontrol requeue 7" },
     inspect,
   ];
+  const remaining = (attempts: readonly TimelineAttempt[]): readonly object[] =>
+    plannedJobAdvice(advice, attempts)
+      .map(({ text, command }) => ({ text, command }))
+      .filter(({ text }) => advice.some((step) => step.text === text));
   for (const state of ["scheduled", "waiting", "held", "stalled", "released", "abandoned"] as const)
-    expect(remainingAdvice(advice, timeline([hung], null, { ...released, state }))).toEqual([inspect]);
+    expect(remaining(timeline([hung], null, { ...released, state }))).toEqual([inspect]);
   for (const state of ["not_covered", "advised", "refused"] as const)
-    expect(remainingAdvice(advice, timeline([hung], null, { ...released, state }))).toEqual(advice);
-  expect(remainingAdvice(advice, timeline([], stuck, released))).toEqual([inspect]);
-  expect(remainingAdvice(advice, timeline([], stuck, { ...released, state: "waiting" }))).toEqual(advice);
-  expect(remainingAdvice(advice, timeline([hung], second, released))).toEqual(advice);
+    expect(remaining(timeline([hung], null, { ...released, state }))).toEqual(advice);
+  expect(remaining(timeline([], stuck, released))).toEqual([inspect]);
+  expect(remaining(timeline([], stuck, { ...released, state: "waiting" }))).toEqual(advice);
+  expect(remaining(timeline([hung], second, released))).toEqual(advice);
   const forks = { ...released, state: "refused", reason: "chain" } as const;
-  const requeue = { text: "Restart the job.", command: "scontrol requeue 7" };
-  expect(remainingAdvice(advice, timeline([hung], null, forks))).toEqual([inspect]);
-  expect(remainingAdvice([inspect, requeue], timeline([], stuck, forks))).toEqual([inspect]);
+  expect(remaining(timeline([hung], null, forks))).toEqual([inspect]);
+  expect(remaining(timeline([], stuck, forks))).toEqual([inspect]);
 });

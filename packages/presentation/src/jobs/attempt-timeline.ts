@@ -118,12 +118,17 @@ function unrecordedAttempt(decision: RequeueRecord): Attempt {
 }
 
 /** Matched by time: Slurm's restart count ignores launches within one allocation. */
-function attemptOf({ startedAt, since }: RequeueRecord, attempts: readonly Attempt[]): Attempt | undefined {
-  const distance = (attempt: Attempt): number => Math.abs((attempt.startedAt ?? 0) - startedAt);
-  return attempts
-    .filter((each) => (each.startedAt ?? 0) <= Math.max(since, startedAt + sameStartSeconds))
-    .filter(({ endedAt }) => endedAt === null || endedAt > startedAt)
-    .sort((a, b) => distance(a) - distance(b))[0];
+export function isAboutAttempt(
+  { startedAt, since }: RequeueRecord,
+  attempt: Pick<TimelineAttempt, "startedAt" | "endedAt">,
+): boolean {
+  const hasStarted = (attempt.startedAt ?? 0) <= Math.max(since, startedAt + sameStartSeconds);
+  return hasStarted && (attempt.endedAt === null || attempt.endedAt > startedAt);
+}
+
+function attemptOf(record: RequeueRecord, attempts: readonly Attempt[]): Attempt | undefined {
+  const distance = (attempt: Attempt): number => Math.abs((attempt.startedAt ?? 0) - record.startedAt);
+  return attempts.filter((each) => isAboutAttempt(record, each)).sort((a, b) => distance(a) - distance(b))[0];
 }
 
 function withDecision(attempt: Attempt, decision: RequeueRecord): Attempt {

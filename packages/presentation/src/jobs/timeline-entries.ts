@@ -6,7 +6,6 @@ import type { RequeueRecord } from "@ringrift/protocol/internal";
 import { shellWord } from "@ringrift/protocol/internal";
 import type { TimelineAttempt } from "./attempt-timeline.ts";
 import { lostTimeText } from "./lost-time.ts";
-import { isRequeued } from "./requeue-status.ts";
 
 const maxNamedNodes = 8;
 /** Older entries are shown on request. */
@@ -93,23 +92,4 @@ function factsOf(attempt: TimelineAttempt, now: number): TimelineEntry["facts"] 
     decision ? ["Decision", decisionText(decision, now)] : ["", ""],
   ];
   return facts.filter(([, text]) => text !== "");
-}
-
-/**
- * The advice for a job's latest attempt that still applies. After our requeue, or before a pending one of a failed job,
- * a manual restart would kill the next attempt or run the job twice, so only the node inspection remains. A restart
- * that was refused as harmful is not advised either.
- */
-export function remainingAdvice(
-  advice: readonly JobAdvice[],
-  attempts: readonly TimelineAttempt[],
-): readonly JobAdvice[] {
-  const { decision, endedAt } = attempts.at(-1) ?? {};
-  const isPending = endedAt !== null && (decision?.state === "scheduled" || decision?.state === "waiting");
-  const isHarmful =
-    decision?.state === "refused" && ["chain", "successor", "finished"].includes(decision.reason);
-  if (isHarmful && endedAt === null)
-    return advice.filter(({ command }) => !command?.startsWith("scontrol requeue "));
-  if (!isRequeued(decision) && !isPending && !isHarmful) return advice;
-  return advice.filter(({ command }) => command?.startsWith("ringrift node "));
 }

@@ -2,16 +2,29 @@ import { z } from "zod";
 import { remedyStepTypes } from "../faults/remedy-step.ts";
 import type { Shape } from "../shape.ts";
 
+/**
+ * - `inspect_job`, `resume_job`: apply only to the processes of the current attempt.
+ * - `fix_job`: removes the cause before the next attempt.
+ * - `restart_job`: kills a running job, or submits an ended one again.
+ */
+const jobStepTypes = ["inspect_job", "resume_job", "fix_job", "restart_job"] as const;
+
 export const adviceStepSchema = z
   .object({
     type: z
-      .enum([...remedyStepTypes, "wait", "save_evidence", "repair"])
+      .enum([...remedyStepTypes, ...jobStepTypes, "wait", "save_evidence", "repair"])
       .optional()
       .catch(undefined)
       .describe("Absent in the responses of versions up to 0.3.0."),
     text: z.string(),
     command: z.string().nullable(),
     isNext: z.boolean().optional().describe("True for the one step that is safe to take now."),
+    audience: z
+      .enum(["owner", "operator"])
+      .optional()
+      .catch(undefined)
+      .describe("Job advice only. `owner`: the job's owner can take the step without an operator."),
+    faultyNodes: z.array(z.string()).optional().describe("Job advice only: the nodes to drain or to avoid."),
     nodes: z
       .array(z.string())
       .optional()

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { faultSeverities } from "../faults/fault-severity.ts";
 import type { Shape } from "../shape.ts";
 import { stateTones } from "../words/state-text.ts";
+import { adviceStepSchema } from "./advice.ts";
 import { answer } from "./answer.ts";
 import { jobRowSchema, savedStepSchema } from "./jobs.ts";
 import { liveHostSchema } from "./live-host.ts";
@@ -46,9 +47,8 @@ const nodeFault = z.object({
 /** A fault of a node while the job ran there. */
 export interface JobFault extends Shape<typeof nodeFault> {}
 
-const advice = z.object({ text, command: text.nullable() });
 /** One thing to do, with the command for it. */
-export interface JobAdvice extends Shape<typeof advice> {}
+export interface JobAdvice extends Shape<typeof adviceStepSchema> {}
 
 const withoutSteps = z.object({
   known: z.array(z.object({ tone: z.enum(stateTones), text })).describe("Human-readable observations."),
@@ -56,7 +56,7 @@ const withoutSteps = z.object({
     .array(liveHostSchema)
     .describe("Up to 4 of the job's nodes with their GPUs, anomalous nodes first."),
   moreHosts: z.number().describe("Number of omitted nodes."),
-  setup: z.array(advice).describe("Instructions for enabling progress tracking."),
+  setup: z.array(adviceStepSchema).describe("Instructions for enabling progress tracking."),
 });
 
 export const jobDetailSchemaName = "ringrift.job/1";
@@ -71,7 +71,7 @@ export const jobDetailSchema = answer("JobDetail", jobDetailSchemaName, {
   points: z.array(point).describe("Samples from the last 30 minutes: time, step, steps per minute and loss."),
   checkpoints: z.array(savedStepSchema),
   faults: z.array(nodeFault),
-  advice: z.array(advice),
+  advice: z.array(adviceStepSchema),
   knownFrom: z.array(text).describe("Data sources."),
   withoutSteps: withoutSteps
     .optional()

@@ -3,6 +3,7 @@ import { verdicts } from "../messages/log-finding.ts";
 import { jobOwnerSchema } from "../messages/node-job.ts";
 import { lossSchema } from "../messages/node-run.ts";
 import type { Shape } from "../shape.ts";
+import { adviceStepSchema } from "./advice.ts";
 import { answer, incompleteHistory } from "./answer.ts";
 import { jobArraySchema } from "./job-array.ts";
 import { savedStepSchema, userFilterSchema } from "./jobs.ts";
@@ -13,10 +14,15 @@ const diagnosis = z
   .object({
     verdict: z.enum(verdicts).catch("unknown"),
     summary: z.string().describe("The cause, such as `CUDA out of memory`."),
+    kind: z
+      .string()
+      .optional()
+      .describe("Equal for failures with the same cause. Values can change between versions."),
     rank: maybeNumber.describe("The first failing rank. Null if the evidence does not identify one."),
     node: z.string().nullable().describe("The node on which the failure began. Null if unknown."),
     evidence: z.array(z.string()).describe("Most decisive first. Contains no text from the job's output."),
-    advice: z.array(z.object({ text: z.string(), command: z.string().nullable() })).describe("Next steps."),
+    // Not a reference, because clients generated from the released API description have these fields inline.
+    advice: z.array(z.object(adviceStepSchema.shape)).describe("The steps that still apply."),
   })
   .meta({ id: "JobDiagnosis", description: "Why a job failed." });
 export interface JobDiagnosis extends Shape<typeof diagnosis> {}
@@ -46,6 +52,7 @@ const pastJob = jobOwnerSchema.extend({
     .number()
     .optional()
     .describe("Consecutive restarts, up to this attempt, that failed without progress. Absent if none."),
+  isRequeued: z.boolean().optional().describe("True if the job's output shows that Slurm requeued it."),
   hungSince: z.number().optional().describe("When progress stopped, if the attempt ended during a hang."),
   diagnosis: diagnosis.optional().describe("Present if the job failed, or was preempted or evicted."),
 });

@@ -1,5 +1,7 @@
 // core: pure
 // The only parser of advice. It reads the faults of older versions, and those of user rules and checks.
+import type { AdviceStep } from "../api/advice.ts";
+import type { JobRank } from "../api/job-detail.ts";
 import type { Fault } from "./fault.ts";
 import { advise, type Remedy, type RemedyStep } from "./remedy-step.ts";
 
@@ -46,4 +48,17 @@ function parseStep(text: string, isAfterDrain: boolean): RemedyStep {
   // Released versions mention it only as the step after a fix.
   if (command === undefined || command.startsWith("ringrift validate ")) return advise.task(text);
   return advise.task(text.replace(/^([^`]*): `[^`]+`\.?$/, "$1:"), command);
+}
+
+/** Adds the type to a step of job advice from a server up to 0.3.0, whose cordon step includes a restart. */
+export function parseJobStep(step: AdviceStep): AdviceStep {
+  const { text, command } = step;
+  if (/^(?:Restart|Resubmit|Cordon)\b/.test(text) || command?.startsWith("scontrol requeue "))
+    return { ...step, type: "restart_job" };
+  return { ...step, type: command?.startsWith("ringrift node ") ? "task" : "inspect_job" };
+}
+
+/** Servers up to 0.2.0 send no `isBusy`. */
+export function isRankBusy({ isBusy, doing }: Pick<JobRank, "isBusy" | "doing">): boolean {
+  return isBusy ?? doing.startsWith("at work");
 }

@@ -6,6 +6,15 @@ import { jobOwnerSchema } from "./node-job.ts";
 /** The first mesh protocol version whose servers finish a restart that another leader began. */
 export const firstVersionWithRequeue = 7;
 
+/** Slurm forgets a failed job after 5 minutes by default, and its owner may resubmit it. */
+export const failureWindowSeconds = 120;
+/** Reports shift a job's times by their latency. Two hangs are at least a minute apart. */
+const sameTimeSeconds = 10;
+
+export function isSameTime(a: number, b: number): boolean {
+  return Math.abs(a - b) < sameTimeSeconds;
+}
+
 export const requeuePolicySchema = z
   .object({
     mode: z.enum(["off", "advise", "act"]).catch("off"),

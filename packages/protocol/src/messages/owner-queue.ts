@@ -1,5 +1,6 @@
 // What the leader replicates about notifications to job owners. Times are Unix timestamps.
 import { z } from "zod";
+import { adviceStepSchema } from "../api/advice.ts";
 import type { Shape } from "../shape.ts";
 
 /** From this mesh protocol version, servers notify owners, and agents never take a user from a job's environment. */
@@ -44,7 +45,7 @@ const ownerEvent = z.object({
   /** Equal for events that one example can represent. */
   cause: z.string(),
   details: z.array(z.string()),
-  advice: z.array(z.object({ text: z.string(), command: z.string().nullable() })),
+  advice: z.array(adviceStepSchema),
 });
 /** What happened to one job. */
 export interface OwnerEvent extends Shape<typeof ownerEvent> {}

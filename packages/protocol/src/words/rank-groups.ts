@@ -1,5 +1,6 @@
 // core: pure
 import type { JobRank } from "../api/job-detail.ts";
+import { isRankBusy } from "../faults/legacy-advice.ts";
 import { durationText } from "./duration.ts";
 import { rankText } from "./progress-text.ts";
 import type { StateTone } from "./state-text.ts";
@@ -25,9 +26,8 @@ const mostNamed = 3;
 
 /** The ranks that stand out or work while others wait, in their order, then all others as one group. */
 export function groupRanks(ranks: readonly JobRank[]): readonly RankGroup[] {
-  const groups = Map.groupBy(ranks, ({ tone, doing, process, isBusy }) =>
-    // Released servers send no `isBusy`.
-    tone === "ok" && !(isBusy ?? doing.startsWith("at work")) ? "" : JSON.stringify([tone, doing, process]),
+  const groups = Map.groupBy(ranks, (rank) =>
+    rank.tone === "ok" && !isRankBusy(rank) ? "" : JSON.stringify([rank.tone, rank.doing, rank.process]),
   );
   const others = groups.get("") ?? [];
   groups.delete("");

@@ -1,6 +1,11 @@
 // core: pure
 import { durationText } from "@ringrift/protocol";
-import type { RequeueIntent, RequeuePolicy, RequeueRecord } from "@ringrift/protocol/internal";
+import {
+  failureWindowSeconds,
+  type RequeueIntent,
+  type RequeuePolicy,
+  type RequeueRecord,
+} from "@ringrift/protocol/internal";
 import type { QueuedJob, RequeueConflict } from "@ringrift/scheduler/internal";
 import { allowedRestarts } from "./consent.ts";
 import {
@@ -15,8 +20,6 @@ import { type Obstacle, obstacleAdvice, obstacleText } from "./obstacles.ts";
 export const clusterLimit = { restarts: 5, seconds: 600 } as const;
 /** They share the replicated state with silences and tokens. */
 const maxIntents = 20;
-/** Slurm forgets a failed job after 5 minutes by default, and its owner may resubmit it. */
-export const failureWindowSeconds = 120;
 const lastDecisionSeconds = 20;
 const clockSkewSeconds = 30;
 

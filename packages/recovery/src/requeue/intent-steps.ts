@@ -1,6 +1,6 @@
 // core: pure
 import { createFault, jobText, type OpenFault } from "@ringrift/protocol";
-import { type RequeueIntent, type RequeueRecord, shellWord } from "@ringrift/protocol/internal";
+import { advise, type RequeueIntent, type RequeueRecord, shellWord } from "@ringrift/protocol/internal";
 import type { QueuedJob } from "@ringrift/scheduler/internal";
 
 export const stallSeconds = 300;
@@ -107,7 +107,12 @@ export function stalledFaults(intents: readonly RequeueIntent[], now: number): r
         `requeue:${job.id}`,
         `The restart of ${jobText(job)} has not finished`,
         {
-          action: `Check the job in Slurm, and whether its processes can exit: \`scontrol show job ${shellWord(job.arrayId ?? job.id)}\``,
+          remedy: [
+            advise.task(
+              "Check the job in Slurm, and whether its processes can exit:",
+              `scontrol show job ${shellWord(job.arrayId ?? job.id)}`,
+            ),
+          ],
         },
       ),
       ageSeconds: Math.round(now - at - stallSeconds),

@@ -1,6 +1,7 @@
 import { isRequeued } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import type { RequeueIntent, RequeueRecord } from "@ringrift/protocol/internal";
+import { isSameTime } from "@ringrift/protocol/internal";
 import { allowedRestarts } from "./consent.ts";
 import {
   advisedNotice,
@@ -19,7 +20,7 @@ import { isOpen, nextStep } from "./intent-steps.ts";
 import type { Obstacle } from "./obstacles.ts";
 import { auditSummary, isRejected } from "./open-requeues.ts";
 import type { RequeueLinks } from "./requeue-links.ts";
-import { dueJobs, isPending, isSameTime, type WatchedJob, watchJob, withDecision } from "./watched-jobs.ts";
+import { dueJobs, isPending, type WatchedJob, watchJob, withDecision } from "./watched-jobs.ts";
 
 const jobsPerTick = 3;
 const retrySeconds = 10;

@@ -1,8 +1,7 @@
 // core: pure
+import { isSameTime } from "@ringrift/protocol/internal";
 import type { Candidate, Decision } from "./decide-requeue.ts";
 
-/** Reports shift a job's times by their latency. Two hangs are at least a minute apart. */
-const sameTimeSeconds = 10;
 /** While a job shuts down, its ranks exit one by one. That is not worth a notice. */
 const obstacleSeconds = 60;
 const pollSeconds = { ending: 4, usual: 60, most: 300 } as const;
@@ -18,10 +17,6 @@ export interface WatchedJob {
   readonly readAt: number;
   readonly activeAt: number;
   readonly decision: Decision | undefined;
-}
-
-export function isSameTime(a: number, b: number): boolean {
-  return Math.abs(a - b) < sameTimeSeconds;
 }
 
 export function watchJob(before: WatchedJob | undefined, candidate: Candidate, now: number): WatchedJob {

@@ -3,7 +3,7 @@ import {
   attemptTimeline,
   isRequeued,
   maxTimelineAttempts,
-  remainingAdvice,
+  plannedJobAdvice,
   requeuePath,
   restartText,
   type TimelineAttempt,
@@ -98,7 +98,7 @@ export function JobPage({ id }: { id: string }): JSX.Element {
     return (
       <>
         <Job
-          detail={{ ...detail, advice: remainingAdvice(detail.advice, attempts) }}
+          detail={{ ...detail, advice: plannedJobAdvice(detail.advice, attempts) }}
           problem={problem}
           restarts={restarts}
         />
@@ -253,7 +253,7 @@ function EndedJob({
       />
       {job.diagnosis && (
         <Diagnosis
-          diagnosis={{ ...job.diagnosis, advice: remainingAdvice(job.diagnosis.advice, attempts) }}
+          diagnosis={{ ...job.diagnosis, advice: plannedJobAdvice(job.diagnosis.advice, attempts) }}
         />
       )}
       {faults && (

@@ -8,7 +8,7 @@ export const storageRules: readonly Rule[] = [
     id: "disk_quota",
     phrases: ["Disk quota exceeded", "QuotaExceeded, message"],
     summary: "Disk quota exceeded",
-    action: "Delete old checkpoints and caches, or request a larger quota. Then resubmit.",
+    action: "Delete old checkpoints and caches, or request a larger quota.",
   },
   {
     ...storage,
@@ -22,7 +22,7 @@ export const storageRules: readonly Rule[] = [
     // The kernel also returns ENOSPC when inotify watches or semaphores run out.
     unless: /inotify|semget|SemLock/i,
     summary: "No space left on a file system",
-    action: "Free space in the output, cache or temporary directory. Then resubmit.",
+    action: "Free space in the output, cache or temporary directory.",
   },
   {
     ...storage,
@@ -46,7 +46,7 @@ export const storageRules: readonly Rule[] = [
     id: "stale_file_handle",
     phrases: ["Stale file handle", "Stale NFS file handle"],
     summary: "Stale file handle on a network file system",
-    action: "Check the mount, and whether another process replaced the file. Then resubmit.",
+    action: "Check the mount, and whether another process replaced the file.",
   },
   {
     ...storage,
@@ -55,7 +55,7 @@ export const storageRules: readonly Rule[] = [
     // Sockets return the same codes, but without a path.
     when: /(?:connected|shutdown): b?['"]|cannot (?:access|open|stat|create)|Errno 108/,
     summary: "A network or FUSE file system is disconnected",
-    action: "Ask an administrator to check the mount. Then resubmit.",
+    action: "Ask an administrator to check the mount.",
   },
   {
     ...storage,
@@ -66,7 +66,7 @@ export const storageRules: readonly Rule[] = [
     unless:
       /NCCL|UCX|libfabric|\bOFI\b|mlx\d|rdma|ibv_|NET\/|socket|tty|\/dev\/(?:pts|nvidia)|nvml|ffmpeg|\bav\.error/i,
     summary: "I/O error on a file system",
-    action: "Ask an administrator to check the disk or file server. Then resubmit.",
+    action: "Ask an administrator to check the disk or file server.",
   },
   {
     ...storage,
