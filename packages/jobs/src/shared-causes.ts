@@ -1,5 +1,7 @@
 // core: pure
-import { type Alert, type FaultKind, jobOfSubject, type OpenFault, stopsWork } from "@ringrift/protocol";
+
+import { type Alert, jobOfSubject, type OpenFault, stopsWork } from "@ringrift/protocol";
+import { catalogEntry } from "@ringrift/protocol/internal";
 import type { RunningJob } from "./running-jobs.ts";
 import { isLost, type PlacedRank, phaseOf } from "./runs/placed-rank.ts";
 import { waitsForDisk } from "./runs/rank-signs.ts";
@@ -21,19 +23,6 @@ interface Hang {
 const togetherSeconds = 60;
 /** A check can find a fault long after it began, and a job can outlast a fault for a while. */
 const faultWindowSeconds = 300;
-
-const storageKinds: ReadonlySet<string> = new Set<FaultKind>([
-  "network_mount_down",
-  "volume_disconnected",
-  "disk_hung",
-]);
-const fabricKinds: ReadonlySet<string> = new Set<FaultKind>([
-  "node_down",
-  "port_down",
-  "port_hung",
-  "nvlink_down",
-  "nvlink_fabric_error",
-]);
 
 /**
  * Tells whether two alerts have one cause: a hang and a node fault that blocks the job, or two hangs that share
@@ -79,13 +68,11 @@ function describe(job: RunningJob, faultsOf: (node: string) => readonly OpenFaul
   const symptom = symptomOf(job, now);
   const blocks = (fault: OpenFault): boolean => {
     const lateSeconds = now - fault.ageSeconds - since;
-    const isStorage = storageKinds.has(fault.kind);
+    const blocked = catalogEntry(fault.kind)?.blocks;
     if (lateSeconds > faultWindowSeconds) return false;
     // A job may run for hours before it touches a file system that hangs.
-    if (isStorage && symptom === "storage") return true;
-    return (
-      lateSeconds >= -faultWindowSeconds && (isStorage || fabricKinds.has(fault.kind) || stopsWork(fault))
-    );
+    if (blocked === "storage" && symptom === "storage") return true;
+    return lateSeconds >= -faultWindowSeconds && (blocked !== undefined || stopsWork(fault));
   };
   const keys = job.nodes.flatMap((node) =>
     faultsOf(node)

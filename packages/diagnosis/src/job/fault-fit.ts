@@ -1,6 +1,6 @@
 // core: pure
 import type { FaultKind } from "@ringrift/protocol";
-import type { JobHang, JobOutcome, LinkedFault } from "@ringrift/protocol/internal";
+import { catalogEntry, type JobHang, type JobOutcome, type LinkedFault } from "@ringrift/protocol/internal";
 import type { Diagnosis } from "../core/judge/diagnosis.ts";
 import { ruleOf } from "../core/rules/catalog.ts";
 import { faultRole, faultWindowSeconds, isFresh, kernelDelaySeconds } from "./fault-role.ts";
@@ -28,11 +28,6 @@ const symptoms: ReadonlyMap<string, readonly string[]> = new Map<FaultKind, read
   ["port_hung", brokenPort],
 ]);
 
-const blocksIo: ReadonlySet<string> = new Set<FaultKind>([
-  "network_mount_down",
-  "disk_hung",
-  "volume_disconnected",
-]);
 /** The kernel logs these as they happen, whereas a check can find a fault long after it began. */
 const loggedKinds: ReadonlySet<string> = new Set<FaultKind>(["hardware_error", "kernel_fault"]);
 /** Exceptions that a failing mount raises in healthy code. */
@@ -72,7 +67,7 @@ export function fitsFailure(fault: LinkedFault, part: JobOutcome, failure: Sympt
   // A disk that has long been almost full is not the one that ran out of space.
   if (!isNew && rules === noSpace && fault.severity !== "critical") return false;
   if (rules?.includes(lead?.rule ?? "")) return true;
-  if (hang && isUnexplainedBy(failure) && blocksIo.has(fault.kind))
+  if (hang && isUnexplainedBy(failure) && catalogEntry(fault.kind)?.blocks === "storage")
     return isNew || hang.stalled?.state === "io_wait";
   return isNew && coincides(fault, failure);
 }
