@@ -90,7 +90,7 @@ export { clip, maxTextLength, withGpuFields, withRemedy } from "./faults/fault.t
 export { catalogEntry } from "./faults/fault-catalog.ts";
 export { operatorStep, ownerStep } from "./faults/job-step.ts";
 export { drainAdviceOf, parseJobStep } from "./faults/legacy-advice.ts";
-export { gpuIndexOf, xidOf } from "./faults/legacy-summary.ts";
+export { blocksVoting, gpuIndexOf, xidOf } from "./faults/legacy-summary.ts";
 export { adviceOf, type FaultAdvice, remedyOf } from "./faults/remedy.ts";
 export { advise, isRestart, type Remedy, type RemedyStep, remedyText } from "./faults/remedy-step.ts";
 export { directReportText, procedureOf } from "./faults/runbook.ts";

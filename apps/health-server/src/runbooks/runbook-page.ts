@@ -48,13 +48,13 @@ function customRunbook(name: string): Runbook {
 }
 
 function relatedPages(kind: FaultKind): RelatedPage[] {
-  const { severity, action, stopsWork, lookAgainSeconds } = faultCatalog[kind];
+  const { severity, drainAdvice, stopsWork, lookAgainSeconds } = faultCatalog[kind];
   const isRelated: Record<RelatedPage, boolean> = {
     training: kind in (faultsByPart.Jobs ?? {}),
     pipeline: kind.startsWith("stage_"),
     daemons: kind.startsWith("daemon_"),
     "custom-checks": kind.startsWith("metric_file_"),
-    recovery: stopsWork === true || /\bdrain\b/i.test(action),
+    recovery: stopsWork === true || drainAdvice === "drain",
     checks: lookAgainSeconds !== undefined,
     alerts: severity !== "info",
     rules: true,

@@ -99,7 +99,8 @@ export class ServerReport {
     const { clock } = this.#options;
     const faults: Fault[] = [];
     const add = (kind: FaultKind, summary: string, evidence: string): void => {
-      faults.push(createFault(kind, "node", summary, { evidence }));
+      const voting = kind === "server_cannot_save" && { blocksVoting: vote?.cannotSave === true };
+      faults.push({ ...createFault(kind, "node", summary, { evidence }), ...voting });
     };
     if (vote?.cannotSave === true)
       add(

@@ -64,7 +64,7 @@ export function planEtcd(facts: EtcdFacts): EtcdPlan {
     );
   if (content.isInvalid)
     return wait(
-      `the etcd key ${content.prefix}agreed was not written by a server`,
+      `${nameOf(self)} is waiting because the etcd key ${content.prefix}agreed was not written by a server`,
       "Delete the key. The servers then restore their copy of it.",
     );
   if (content.value === null) return { type: "wait" };

@@ -1,10 +1,17 @@
 // core: pure
 import { byVersion, type HostProfile } from "@ringrift/protocol";
 
-/** How one host differs from the others of its model: a sentence for each thing. */
+export interface Difference {
+  /** The component or software that differs, and the host's value for it. */
+  readonly name: string;
+  readonly value: string;
+  readonly sentence: string;
+}
+
+/** How one host differs from the others of its model. */
 export interface Differences {
-  readonly hardware: string[];
-  readonly versions: string[];
+  readonly hardware: Difference[];
+  readonly versions: Difference[];
 }
 
 /** Fewer hosts do not show what is usual. */
@@ -30,7 +37,7 @@ export function compareHosts(hosts: Iterable<Host>): ReadonlyMap<string, Differe
     for (const [id, { accepted }] of odd) {
       if (Object.hasOwn(accepted, name) && isSame(name, accepted[name] ?? "", text)) continue;
       const differences = found.get(id) ?? { hardware: [], versions: [] };
-      differences[what].push(sentence);
+      differences[what].push({ name, value: text, sentence });
       found.set(id, differences);
     }
   };

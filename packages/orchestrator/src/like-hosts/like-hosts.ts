@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   createFault,
   type FaultKind,
@@ -8,7 +9,8 @@ import {
   type OpenFault,
   type ViewNode,
 } from "@ringrift/protocol";
-import { compareHosts } from "./compare-hosts.ts";
+import { namedAction } from "@ringrift/protocol/internal";
+import { compareHosts, type Difference } from "./compare-hosts.ts";
 
 /** How long a difference lasts before it is a warning: an upgrade of all hosts takes its time. */
 export const patienceSeconds = { node_differs: 0, node_outdated: 86_400 } as const satisfies {
@@ -23,6 +25,8 @@ interface Finding {
   readonly summary: string;
   readonly evidence: string | undefined;
   readonly since: number;
+  /** Absent in a finding adopted from a leader, until this server has compared the node itself. */
+  readonly differences?: readonly Difference[];
 }
 
 /** The faults of nodes that differ from the others of their model. Pure: calls bring the time. */
@@ -81,7 +85,7 @@ export class LikeHosts {
         ...nextFinding("node_differs", hardware, before, now),
         ...(versions.length > 0
           ? nextFinding("node_outdated", versions, before, now)
-          : before.filter((finding) => isUntold(finding, profile))),
+          : before.filter((finding) => isVersionUnknown(finding, profile))),
       ];
       if (findings.length === 0) this.#findings.delete(id);
       else this.#findings.set(id, findings);
@@ -95,7 +99,7 @@ export class LikeHosts {
         ...(evidence === undefined ? {} : { evidence }),
         ...(ageSeconds < patienceSeconds[kind] ? { severity: "info" } : {}),
       });
-      return { ...fault, action: fault.action.replace("NODE", id), ageSeconds };
+      return { ...fault, action: namedAction(fault.action, id, fault.subject), ageSeconds };
     });
   }
 
@@ -108,24 +112,26 @@ export class LikeHosts {
 /** Its age goes on while one of the things that differed still does. */
 function nextFinding(
   kind: Kind,
-  sentences: readonly string[],
+  differences: readonly Difference[],
   before: readonly Finding[],
   now: number,
 ): Finding[] {
-  const [summary, ...more] = sentences;
+  const [summary, ...more] = differences.map(({ sentence }) => sentence);
   if (summary === undefined) return [];
   const last = before.find((finding) => finding.kind === kind);
-  const said = `${last?.summary} ${last?.evidence}`;
-  const goesOn = sentences.some((sentence) => said.includes(sentence.slice(0, sentence.indexOf(";") + 1)));
-  return [
-    { kind, summary, evidence: evidenceOf(kind, summary, more), since: (goesOn ? last?.since : now) ?? now },
-  ];
+  const isSame = (a: Difference): boolean =>
+    differences.some((b) => a.name === b.name && a.value === b.value);
+  const since = last !== undefined && (last.differences?.some(isSame) ?? true) ? last.since : now;
+  return [{ kind, summary, evidence: evidenceOf(kind, summary, more), since, differences }];
 }
 
 /** True for a version that the node cannot tell yet, as that of a driver which is being loaded. */
-function isUntold({ summary }: Finding, profile: HostProfile | null): boolean {
-  const untold = Object.entries(profile?.versions ?? {}).filter(([, text]) => text === "");
-  return untold.some(([name]) => summary.startsWith(`has ${name} `));
+function isVersionUnknown({ kind, differences }: Finding, profile: HostProfile | null): boolean {
+  const unknown = Object.entries(profile?.versions ?? {}).filter(([, text]) => text === "");
+  return (
+    kind === "node_outdated" &&
+    unknown.some(([name]) => differences?.some((own) => own.name === name) ?? true)
+  );
 }
 
 /** All that the summary has no room for. */

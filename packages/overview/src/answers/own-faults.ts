@@ -11,6 +11,7 @@ import {
   type NodeHealth,
   type OpenFault,
 } from "@ringrift/protocol";
+import { advise, blocksVoting } from "@ringrift/protocol/internal";
 import { electionOf, etcdFault, leaderlessTexts } from "../memory/election.ts";
 import { leaderStaleSeconds } from "../memory/last-decision.ts";
 import { ownDifference, standsAside } from "../memory/listed-servers.ts";
@@ -30,10 +31,9 @@ export interface OwnFacts {
 /** For each server that cannot vote because of its disk: "s1 cannot save its vote to disk in FOLDER (ERROR)". */
 export function unsavedVotes(servers: readonly Pick<NodeHealth, "id" | "faults">[]): string[] {
   return servers.flatMap(({ id, faults }) => {
-    const evidence = faults.find(({ kind }) => kind === "server_cannot_save")?.evidence ?? "";
-    // The elector's sentence. A server that only cannot save other files still votes.
-    const [, why] = /^This server (cannot save .*)\.$/.exec(evidence) ?? [];
-    return why === undefined ? [] : `${id} ${why}`;
+    const fault = faults.find(({ kind }) => kind === "server_cannot_save");
+    if (fault === undefined || !blocksVoting(fault)) return [];
+    return (fault.evidence ?? "").replace(/^This server /, () => `${id} `).replace(/\.$/, "");
   });
 }
 
@@ -82,7 +82,8 @@ function leaderlessFaults({ identity, mesh, decisionAgeSeconds, unsaved = [] }: 
   const election = electionOf(mesh);
   const texts = leaderlessTexts(election);
   if (texts === null) return [];
-  const { summary, ...advice } = texts;
+  const { summary, action, evidence } = texts;
+  const advice = { remedy: [advise.task(action)], evidence };
   const etcd = mesh.elector?.etcd;
   const etcdSeconds = etcd?.reachable === false ? Math.round(etcd.forSeconds) : null;
   if (standsAside(mesh))
@@ -101,13 +102,16 @@ export function noLeaderForDisks(
   { quorum, links }: OwnFacts["mesh"],
 ): Fault {
   const isOneDown = quorum.voters.some(({ reachable }) => !reachable);
-  const action = `${faultCatalog.server_cannot_save.action}${isOneDown ? " Also start the servers that are down." : ""}`;
+  const remedy = [
+    ...faultCatalog.server_cannot_save.remedy,
+    ...(isOneDown ? [advise.task("Also start the servers that are down.")] : []),
+  ];
   const more = others.length === 0 ? {} : { evidence: `${others.join(". ")}.` };
   // A server that cannot vote follows no leader, though the others may have one.
   const isLed = links.some(({ says }) => says?.leaderId != null);
   // Not cut: its end is what people need.
   return {
-    ...createFault("no_leader", "cluster", "", { action, ...more }),
+    ...createFault("no_leader", "cluster", "", { remedy, ...more }),
     summary: `${isLed ? "this server has" : "the cluster has"} no leader: ${first}`.slice(0, 500),
   };
 }

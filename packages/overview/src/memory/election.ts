@@ -58,7 +58,7 @@ export function etcdFaults(mesh: MeshStatus): readonly Fault[] {
     .map(({ peer }) => etcdFault(peer));
 }
 
-export function etcdFault(server: string, more: Partial<Pick<Fault, "action" | "evidence">> = {}): Fault {
+export function etcdFault(server: string, more: Partial<Pick<Fault, "remedy" | "evidence">> = {}): Fault {
   return createFault("etcd_unavailable", `server:${server}`, `server ${server} cannot use etcd`, more);
 }
 

@@ -2,6 +2,7 @@
 
 import type { MemberView, MeshStatus } from "@ringrift/mesh";
 import { createFault, type OpenFault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { peerLeaderId, reportingServers } from "./election.ts";
 
 type Servers = Pick<MeshStatus, "servers">;
@@ -44,12 +45,12 @@ export function differingVoters({ servers = [] }: Servers): readonly string[] {
   return servers.flatMap(({ voter, state }) => (state === "differs" ? voter : []));
 }
 
-function faultOf({ voter, name, problem }: ServerRow): OpenFault[] {
+function faultOf({ voter, problem }: ServerRow): OpenFault[] {
   if (problem === null) return [];
   const { summary, action } = problem;
-  // Screens begin a sentence with a capital, and a name must keep its spelling.
-  const text = summary.startsWith(`${name ?? voter} `) ? `server ${summary}` : summary;
-  const fault = createFault("server_differs", `server:${voter}`, "", { action });
+  // Every summary begins with the name, which must keep its spelling when a screen capitalizes the sentence.
+  const text = `server ${summary}`;
+  const fault = createFault("server_differs", `server:${voter}`, "", { remedy: [advise.task(action)] });
   // Not cut: its end says what the others have.
   return [{ ...fault, summary: text.slice(0, 500), ageSeconds: 0 }];
 }

@@ -40,6 +40,10 @@ export const faultSchema = z.object({
     .describe("The typed steps of `action`, if they differ from those of the fault kind."),
   gpuIndex: z.int().min(0).optional().catch(undefined).describe("The index of the affected GPU, if known."),
   xid: z.int().min(0).optional().catch(undefined).describe("The NVIDIA Xid that reported the fault."),
+  blocksVoting: z
+    .boolean()
+    .optional()
+    .describe("For `server_cannot_save`: whether the fault stops the server from voting."),
   needsInspection: z
     .boolean()
     .optional()

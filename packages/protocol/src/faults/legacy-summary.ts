@@ -19,3 +19,8 @@ function numberIn(text: string, pattern: RegExp): number | undefined {
   const digits = pattern.exec(text)?.[1];
   return digits === undefined ? undefined : Number(digits);
 }
+
+/** Whether a `server_cannot_save` fault stops its server from voting. */
+export function blocksVoting(fault: Pick<Fault, "blocksVoting" | "evidence">): boolean {
+  return fault.blocksVoting ?? /^This server cannot save .*\.$/.test(fault.evidence ?? "");
+}
