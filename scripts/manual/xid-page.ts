@@ -1,9 +1,6 @@
-import {
-  actionTexts,
-  type ErrorAction,
-  programAdvice,
-  xidCatalog,
-} from "../../packages/kernel-log/src/core/xid-catalog.ts";
+import { type ErrorAction, xidCatalog } from "../../packages/kernel-log/src/core/xid-catalog.ts";
+import { actionRemedies, programRemedy } from "../../packages/kernel-log/src/core/xid-remedy.ts";
+import { remedyText } from "../../packages/protocol/src/internal.ts";
 import { capitalized, type GeneratedPage, markdownTable, pageWithReference } from "../generated-page.ts";
 
 const actionNames: Readonly<Record<ErrorAction, string>> = {
@@ -19,7 +16,7 @@ const programAction = "Debug application";
 export function xidPage(): GeneratedPage {
   const actions = Object.entries(actionNames).map(([action, name]) => [
     name,
-    actionTexts[action as ErrorAction],
+    remedyText(actionRemedies[action as ErrorAction]),
   ]);
   const codes = xidCatalog.map(({ code, name, action, advice = "", ofProgram }) => [
     `Xid ${code}`,
@@ -29,7 +26,7 @@ export function xidPage(): GeneratedPage {
   ]);
   return pageWithReference("docs/reference/xid.md", "the Xid catalog in packages/kernel-log", [
     "## Recommended actions",
-    markdownTable(["Action", "Procedure"], [...actions, [programAction, programAdvice]]),
+    markdownTable(["Action", "Procedure"], [...actions, [programAction, remedyText(programRemedy)]]),
     "## Xid codes",
     markdownTable(["Code", "Description", "Action", "Notes"], codes),
   ]);

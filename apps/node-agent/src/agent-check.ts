@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { hostProbe, type Probe } from "@ringrift/probes";
 import { makeDataFolder } from "@ringrift/program";
 import { createFault, errorText, type Fault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 
 /** More than a file system keeps beside a file's name: a full disk refuses it. */
 const writtenBytes = 4096;
@@ -45,20 +46,25 @@ export function createAgentCheck({ dataDir, damaged, readProblems, nowSeconds }:
 }
 
 function cannotSave(folder: string, evidence: string): Fault {
-  const action = `Free up disk space for ${folder}, or make the directory writable. Daemons keep running.`;
+  const remedy = [
+    advise.task(`Free up disk space for ${folder}, or make the directory writable. Daemons keep running.`),
+  ];
   return createFault("agent_cannot_save", "node", "The agent cannot write to its data directory", {
-    action,
+    remedy,
     evidence,
   });
 }
 
 /** The file may record a failed validation or a missing component, so a drained node stays drained. */
 function cannotRead(directory: string, evidence: string): Fault {
-  return createFault("agent_cannot_save", "node", "The agent cannot read its saved state", {
-    action: `Check the disk and the permissions of ${directory}. If the file is permanently unreadable, delete it.`,
+  const fault = createFault("agent_cannot_save", "node", "The agent cannot read its saved state", {
+    remedy: [
+      advise.task(`Check the disk and the permissions of ${directory}.`),
+      advise.note("If the file is permanently unreadable, delete it."),
+    ],
     evidence,
-    drainAdvice: "keep_drained",
   });
+  return { ...fault, drainAdvice: "keep_drained" };
 }
 
 function damagedFiles(problems: readonly string[]): Fault {

@@ -10,6 +10,7 @@ import {
   startFault,
   unsupportedFault,
 } from "@ringrift/probes-gpu/test-kit";
+import { remedyText } from "@ringrift/protocol/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { besideRoster } from "./core/gpu-rules/roster-view.ts";
 import type { KeptFault } from "./core/kernel-memory.ts";
@@ -149,7 +150,10 @@ describe("a GPU that the driver does not support", () => {
       summary: "Old wording (%)",
       advice: "Old advice.",
     } as KeptFault;
-    expect(besideRoster(saved, createGpuRoster())).toMatchObject(startCauses.unsupported);
+    expect(besideRoster(saved, createGpuRoster())).toMatchObject({
+      summary: startCauses.unsupported.summary,
+      advice: remedyText(startCauses.unsupported.remedy),
+    });
   });
 
   it("is known by its model without the kernel log, and is none of the expected GPUs", async () => {

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { bySource, readCapture } from "@ringrift/probe-kit/test-kit";
+import { bySource, expectTypedRemedy, readCapture } from "@ringrift/probe-kit/test-kit";
 import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import type { Fault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
@@ -52,6 +52,7 @@ function checkRow([fault = "", part = "", , , message = ""]: readonly string[]):
   const wanted = kinds.split("; ").map((kind, index) => `${kind} ${parts[index]}`);
   expect.soft(named(faults), message).toEqual(wanted.sort());
   expect.soft(named(alarms(faultsAfter(lines, Number(needed) - 1))), `too few of ${message}`).toEqual([]);
+  for (const fault of faults) expectTypedRemedy(fault);
   for (const { summary, action } of faults) {
     expect
       .soft(summary, message)

@@ -19,15 +19,22 @@ export function inertText(text: string): string {
 }
 
 /** The action keeps its links and commands: it comes from the fault catalog or from the operator. */
-export function withInertTexts<Item extends Pick<Fault, "subject" | "summary" | "action" | "evidence">>(
-  fault: Item,
-): Item {
-  const { subject, summary, action, evidence } = fault;
+export function withInertTexts<
+  Item extends Pick<Fault, "subject" | "summary" | "action" | "remedy" | "evidence">,
+>(fault: Item): Item {
+  const { subject, summary, action, remedy, evidence } = fault;
   return {
     ...fault,
     subject: singleLine(subject),
     summary: inertText(summary),
     action: singleLine(action),
+    ...(remedy && {
+      remedy: remedy.map(({ type, text, command }) => ({
+        type,
+        text: singleLine(text),
+        ...(command !== undefined && { command: singleLine(command) }),
+      })),
+    }),
     ...(evidence && { evidence: inertText(evidence) }),
   };
 }

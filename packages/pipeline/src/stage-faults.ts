@@ -7,7 +7,7 @@ import {
   jobText,
   type StageReport,
 } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { advise, type Remedy, shellWord } from "@ringrift/protocol/internal";
 
 /** A fault for each stage that is overdue. */
 export function stageFaults(stages: readonly StageReport[]): readonly Fault[] {
@@ -21,16 +21,18 @@ export function stageFaults(stages: readonly StageReport[]): readonly Fault[] {
     );
 }
 
-/** The action of the catalogue is for a trainer that names no job. */
-function adviceOf({ source = "", jobs: [job] = [] }: StageReport): { readonly action?: string } {
+/** The catalog's remedy is for a trainer that names no job. */
+function adviceOf({ source = "", jobs: [job] = [] }: StageReport): { readonly remedy?: Remedy } {
   const [kind, ...rest] = source.split(" ");
   const name = rest.join(" ");
-  if (kind === "folder") return { action: `Check the process that writes to ${name} on NODE.` };
-  if (kind === "command") return { action: `Run ${shellWord(name)} on NODE and check its output.` };
+  if (kind === "folder")
+    return { remedy: [advise.task(`Check the process that writes to ${name} on NODE.`)] };
+  if (kind === "command")
+    return { remedy: [advise.task(`Run ${shellWord(name)} on NODE and check its output.`)] };
   // Users name their containers, and an action is trusted: commands and drain advice are read from it.
   return job === undefined || job.kind === "user" || !/^[\w./-]*$/.test(job.id)
     ? {}
-    : { action: `Inspect ${jobText(job)} on NODE.` };
+    : { remedy: [advise.task(`Inspect ${jobText(job)} on NODE.`)] };
 }
 
 // It names the limit and not the age, so that the text stays the same while the stage is overdue.

@@ -1,4 +1,5 @@
 import { createFault, type Fault, type FaultSeverity } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { distinctFaults, noResult, reasonOfFaults, stateOfFaults, withWholeText } from "./check-faults.ts";
 
@@ -62,7 +63,7 @@ describe("the faults of a check", () => {
 
   it("keep a text that is too long for a summary as evidence", () => {
     const text = `a${"b".repeat(600)}`;
-    const long = noResult("check:gpu", text, "Look at it.");
+    const long = noResult("check:gpu", text, [advise.task("Look at it.")]);
     expect(long).toMatchObject({ kind: "check_gave_no_result", subject: "check:gpu", action: "Look at it." });
     expect([long.summary.length, long.evidence]).toEqual([80, text.slice(0, 500)]);
     expect(withWholeText(warning, "warning")).toBe(warning);

@@ -8,7 +8,7 @@ import {
   statusOfFaults,
   worstSignal,
 } from "@ringrift/protocol";
-import { withGpuFields } from "@ringrift/protocol/internal";
+import { type Remedy, withGpuFields } from "@ringrift/protocol/internal";
 
 /** More summaries than this make no readable reason. The faults themselves are complete. */
 const maxSummaries = 3;
@@ -18,12 +18,10 @@ const maxEvidenceLength = 500;
 export function noResult(
   subject: string,
   summary: string,
-  action?: string,
-  drainAdvice?: Fault["drainAdvice"],
+  remedy?: Remedy,
   shortSummary: string = summary,
 ): Fault {
-  const more = action === undefined ? {} : { action, drainAdvice };
-  const faultOf = (text: string): Fault => createFault("check_gave_no_result", subject, text, more);
+  const faultOf = (text: string): Fault => createFault("check_gave_no_result", subject, text, { remedy });
   const whole = faultOf(summary);
   return withWholeText(whole.summary === summary ? whole : faultOf(shortSummary), summary);
 }

@@ -1,7 +1,8 @@
 import type { Fault, Reading } from "@ringrift/protocol";
-import { drainAdviceOf } from "@ringrift/protocol/internal";
+import { catalogEntry, drainAdviceOf, remedyText } from "@ringrift/protocol/internal";
 import { expect } from "vitest";
 import { type Check, type Clock, probeOf } from "./check.ts";
+import { clip } from "./judgement.ts";
 import type { Probe, ProbeOutcome } from "./probe.ts";
 
 /** What any check may report. */
@@ -13,9 +14,7 @@ export function startCheck<Needs>(check: Check<Needs>, host: NoInfer<Needs> & Cl
   const seen = <Outcome extends ProbeOutcome | null>(outcome: Outcome): Outcome => {
     if (outcome !== null)
       expect.soft(undeclared(check, outcome.faults, outcome.report.readings), check.name).toEqual([]);
-    // Released servers read only the action, so it must agree with the field.
-    for (const fault of outcome?.faults ?? [])
-      expect.soft(drainAdviceOf({ action: fault.action }), fault.action).toBe(drainAdviceOf(fault));
+    for (const fault of outcome?.faults ?? []) expectTypedRemedy(fault);
     return outcome;
   };
   const { run, poll } = probe;
@@ -24,6 +23,14 @@ export function startCheck<Needs>(check: Check<Needs>, host: NoInfer<Needs> & Cl
     run: (signal) => run(signal).then(seen),
     ...(poll === undefined ? {} : { poll: () => poll().then(seen) }),
   };
+}
+
+/** Fails the test if the remedy must be parsed from the action, or disagrees with it. */
+export function expectTypedRemedy(fault: Fault): void {
+  const { kind, action, remedy = catalogEntry(kind)?.remedy } = fault;
+  if (remedy !== undefined) expect.soft(action, kind).toBe(clip(remedyText(remedy), 500));
+  // Released servers read only the action, so it must agree with the field.
+  expect.soft(drainAdviceOf({ action }), action).toBe(drainAdviceOf(fault));
 }
 
 /** The kinds of faults, and the readings with their labels, that a check brings and does not name. */

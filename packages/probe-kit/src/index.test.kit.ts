@@ -7,7 +7,7 @@ export {
   smiCaptureNames,
   useThirdPartyCaptures,
 } from "./captures.test.kit.ts";
-export { startCheck, undeclared } from "./check.test.kit.ts";
+export { expectTypedRemedy, startCheck, undeclared } from "./check.test.kit.ts";
 export { confirmFaults, heldBefore } from "./confirmed-faults.ts";
 export { createCoverage } from "./coverage.ts";
 export { concluded, conclusionOf } from "./judgement.test.kit.ts";

@@ -9,6 +9,7 @@ import {
   type Reading,
   type SignalState,
 } from "@ringrift/protocol";
+import type { Remedy } from "@ringrift/protocol/internal";
 import { distinctFaults, noResult, reasonOfFaults, stateOfFaults } from "./check-faults.ts";
 
 /** Whether a check had access to a source that needs privileges or the host's namespaces. */
@@ -29,7 +30,9 @@ export interface Judgement {
   readonly shortReason?: string;
   /** Where something could not be read, or does not exist on this host. */
   readonly absence?: "unknown" | "not_applicable";
-  /** What to do where `absence` is unknown, if the judge knows it better than the catalogue. */
+  /** What to do where `absence` is unknown, instead of the catalog's remedy. */
+  readonly remedy?: Remedy;
+  /** The same as text, for user-defined probes. Built-in checks give `remedy`. */
   readonly action?: string;
   readonly drainAdvice?: Fault["drainAdvice"];
   /**
@@ -102,15 +105,24 @@ function readingsCut(check: string, dropped: number): Fault {
 /** What follows from a judgement: all faults, the state and the reason. */
 export function conclude(
   check: string,
-  { faults: found, reason, shortReason = reason, absence, action, drainAdvice, reportedBy }: Judgement,
+  {
+    faults: found,
+    reason,
+    shortReason = reason,
+    absence,
+    remedy,
+    action,
+    drainAdvice,
+    reportedBy,
+  }: Judgement,
 ): { readonly faults: readonly Fault[]; readonly state: SignalState; readonly reason: string } {
   const known = distinctFaults(found);
   if (absence === "unknown" && reportedBy === undefined) {
     const summary = (why: string): string => `Check ${check} unavailable: ${why}`;
-    const faults = [
-      ...known,
-      noResult(`check:${check}`, summary(reason), action, drainAdvice, summary(shortReason)),
-    ];
+    const fault = noResult(`check:${check}`, summary(reason), remedy, summary(shortReason));
+    const plain = remedy === undefined &&
+      action !== undefined && { action: clip(action, 500), ...(drainAdvice && { drainAdvice }) };
+    const faults = [...known, { ...fault, ...plain }];
     return {
       faults,
       state: stateOfFaults(faults),

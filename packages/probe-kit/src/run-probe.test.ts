@@ -67,6 +67,7 @@ describe("runProbe", () => {
         severity: "warning",
         summary: "Check memory unavailable: no such file",
         action: "Mount it.",
+        remedy: [{ type: "task", text: "Mount it." }],
         alertAfterSeconds: 300,
       },
     ]);

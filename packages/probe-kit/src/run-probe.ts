@@ -1,4 +1,5 @@
 import { errorText, RingRiftError } from "@ringrift/protocol";
+import { advise, type Remedy } from "@ringrift/protocol/internal";
 import { toFinding } from "./judgement.ts";
 import type { Probe, ProbeOutcome } from "./probe.ts";
 import { systemSeconds } from "./system-clock.ts";
@@ -26,7 +27,10 @@ export async function runProbe(
     return failed(
       probe,
       `The previous run is still in progress after ${ageSeconds} s. This run was skipped.`,
-      "Look for processes in uninterruptible sleep (ps -eo state,pid,cmd | grep ^D); a hung driver or disk needs a reboot.",
+      [
+        advise.task("Look for processes in uninterruptible sleep (ps -eo state,pid,cmd | grep ^D)."),
+        advise.note("A hung driver or disk needs a reboot."),
+      ],
       startedAt,
       startedAt,
       true,
@@ -48,7 +52,7 @@ export async function runProbe(
       return failed(
         probe,
         `timed out after ${probe.timeoutSeconds} s`,
-        `Inspect the check's data sources: ${probe.reads}.`,
+        [advise.task(`Inspect the check's data sources: ${probe.reads}.`)],
         nowSeconds(),
         startedAt,
         true,
@@ -58,7 +62,14 @@ export async function runProbe(
     return { ...outcome, report: { ...outcome.report, durationSeconds } };
   } catch (error) {
     const nextStep = error instanceof RingRiftError ? error.nextStep : undefined;
-    return failed(probe, errorText(error), nextStep, nowSeconds(), startedAt, false);
+    return failed(
+      probe,
+      errorText(error),
+      nextStep ? [advise.task(nextStep)] : undefined,
+      nowSeconds(),
+      startedAt,
+      false,
+    );
   } finally {
     clearTimeout(timer);
   }
@@ -72,7 +83,7 @@ async function start(probe: Probe, signal: AbortSignal): Promise<ProbeOutcome> {
 function failed(
   probe: Probe,
   reason: string,
-  action: string | undefined,
+  remedy: Remedy | undefined,
   observedAt: number,
   startedAt: number,
   hung: boolean,
@@ -81,7 +92,7 @@ function failed(
     faults: [],
     absence: "unknown" as const,
     reason,
-    ...(action === undefined ? {} : { action }),
+    ...(remedy === undefined ? {} : { remedy }),
     details: { checkError: reason, ...(hung ? { hung: true } : {}) },
   };
   return {

@@ -1,4 +1,5 @@
 import type { Fault } from "@ringrift/protocol";
+import { advise, withRemedy } from "@ringrift/protocol/internal";
 import { isStartupFault } from "./boot-grace.ts";
 import { faultKey, reasonOfFaults, stateOfFaults } from "./check-faults.ts";
 import { confirmFaults, heldBefore } from "./confirmed-faults.ts";
@@ -121,8 +122,8 @@ export function watchedProbe(probe: Probe, options: WatchOptions): WatchedProbe 
   };
 }
 
-function asBootNote({ drainAdvice: _, ...fault }: Fault): Fault {
-  return { ...fault, severity: "info", action: "Wait for the node to finish booting." };
+function asBootNote(fault: Fault): Fault {
+  return { ...withRemedy(fault, [advise.task("Wait for the node to finish booting.")]), severity: "info" };
 }
 
 function asPending(outcome: ProbeOutcome): ProbeOutcome {

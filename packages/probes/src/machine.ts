@@ -11,6 +11,7 @@ import {
   type Started,
 } from "@ringrift/probe-kit/internal";
 import type { LatestGpuReport } from "@ringrift/probes-gpu/internal";
+import { advise } from "@ringrift/protocol/internal";
 import { type HostIdentity, hostProfile, profileParts } from "./host-profile.ts";
 
 /** What the host is. Empty texts are left out: they are unknown, not blank. */
@@ -37,7 +38,7 @@ export function judgeMachine(facts: MachineFacts): Judgement {
       faults: [],
       absence: "unknown",
       reason: "the operating system provides no host information",
-      action: "No action required. This node is excluded from peer comparison.",
+      remedy: [advise.note("No action required. This node is excluded from peer comparison.")],
     };
   }
   return {

@@ -28,7 +28,8 @@ const crashLoop = {
   subject: "daemon:trainer",
   severity: "warning",
   summary: "Daemon trainer crashed 5 times in 2 minutes",
-  action: "Check the daemon's logs: ringrift logs trainer",
+  action: "Check the daemon's logs: `ringrift logs trainer --node NODE`",
+  remedy: [{ type: "task", text: "Check the daemon's logs:", command: "ringrift logs trainer --node NODE" }],
   evidence: "Last exit: exited with code 1",
   alertAfterSeconds: 60,
 };
@@ -131,7 +132,7 @@ it("A daemon whose program is missing is a fault with the reason", () => {
       subject: "daemon:trainer",
       severity: "critical",
       summary: "Daemon trainer failed to start: executable train not found",
-      action: "Fix the cause. To retry immediately, run: ringrift daemon start trainer",
+      action: "Fix the cause. To retry immediately, run: ringrift daemon start trainer --node NODE",
       evidence: "executable train not found; retrying in 1 s",
     },
   ]);
@@ -150,7 +151,10 @@ it("A daemon that failed and is not restarted is a fault; one that completed is 
       subject: "daemon:trainer",
       severity: "critical",
       summary: "Daemon trainer failed: exited with code 3",
-      action: "Check the daemon's logs: ringrift logs trainer",
+      action: "Check the daemon's logs: `ringrift logs trainer --node NODE`",
+      remedy: [
+        { type: "task", text: "Check the daemon's logs:", command: "ringrift logs trainer --node NODE" },
+      ],
       evidence: "exited with code 3; not restarted: restart mode is never",
     },
   ]);

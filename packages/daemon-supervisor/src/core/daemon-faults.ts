@@ -1,6 +1,6 @@
 // core: pure
 import { createFault, type DaemonHealth, type Fault, shortages } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { advise, shellWord } from "@ringrift/protocol/internal";
 
 /**
  * What is wrong with the daemons now, for a manager's `daemons()`. A crash that is followed by a restart is no fault, and
@@ -22,6 +22,7 @@ function shortageFaults(daemons: readonly DaemonHealth[]): readonly Fault[] {
   const first = concerned.find(({ shortage }) => shortage !== "ENOTFOUND") ?? concerned[0];
   if (first?.shortage === undefined) return [];
   const { reason, action } = shortages[first.shortage];
+  const remedy = [advise.task(action)];
   const names = concerned.slice(0, mostNamed).map(({ name }) => name);
   const more = concerned.length - names.length;
   const which = concerned.length === 1 ? `Daemon ${first.name}` : `${concerned.length} daemons`;
@@ -29,7 +30,7 @@ function shortageFaults(daemons: readonly DaemonHealth[]): readonly Fault[] {
   if (down.length === 0)
     return [
       createFault("check_gave_no_result", "check:daemons", `${which} could not be checked: ${reason}`, {
-        action,
+        remedy,
         evidence,
       }),
     ];
@@ -37,7 +38,7 @@ function shortageFaults(daemons: readonly DaemonHealth[]): readonly Fault[] {
   return [
     createFault("daemon_not_started", "daemons", `${which} failed to start: ${reason}`, {
       severity,
-      action,
+      remedy,
       evidence,
     }),
   ];
@@ -47,12 +48,12 @@ function faultOf(daemon: DaemonHealth): Fault | null {
   const { name, state, critical, reason, lastExit, crashLoop, impairment } = daemon;
   const subject = `daemon:${name}`;
   const severity = critical ? "critical" : "warning";
-  const readLogs = `Check the daemon's logs: ringrift logs ${shellWord(name)}`;
+  const readLogs = [advise.task("Check the daemon's logs:", `ringrift logs ${shellWord(name)} --node NODE`)];
   switch (state) {
     case "degraded":
       return createFault("daemon_crash_loop", subject, `Daemon ${name} ${crashText(crashLoop)}`, {
         severity,
-        action: readLogs,
+        remedy: readLogs,
         evidence: `Last exit: ${lastExit ?? "unknown"}`,
       });
     case "start_refused":
@@ -62,14 +63,17 @@ function faultOf(daemon: DaemonHealth): Fault | null {
         `Daemon ${name} failed to start: ${lastExit ?? reason}`,
         {
           severity,
-          action: `Fix the cause. To retry immediately, run: ringrift daemon start ${shellWord(name)}`,
+          remedy: [
+            advise.task("Fix the cause."),
+            advise.note(`To retry immediately, run: ringrift daemon start ${shellWord(name)} --node NODE`),
+          ],
           evidence: reason,
         },
       );
     case "failed":
       return createFault("daemon_failed", subject, `Daemon ${name} failed: ${lastExit ?? reason}`, {
         severity,
-        action: readLogs,
+        remedy: readLogs,
         evidence: reason,
       });
     case "stuck":
@@ -78,7 +82,7 @@ function faultOf(daemon: DaemonHealth): Fault | null {
       return impairment === undefined
         ? null
         : createFault("daemon_impaired", subject, `Daemon ${name} is impaired: ${impairment}`, {
-            action: readLogs,
+            remedy: readLogs,
             evidence: reason,
           });
   }

@@ -115,7 +115,10 @@ describe("a daemon's record", () => {
           subject: "daemon:a",
           severity: "warning",
           summary: "Daemon a is impaired: error rate 60% is above 50%",
-          action: "Check the daemon's logs: ringrift logs a",
+          action: "Check the daemon's logs: `ringrift logs a --node NODE`",
+          remedy: [
+            { type: "task", text: "Check the daemon's logs:", command: "ringrift logs a --node NODE" },
+          ],
           evidence: "fine; error rate 60% is above 50%",
           alertAfterSeconds: 60,
         },

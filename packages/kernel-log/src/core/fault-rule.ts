@@ -1,4 +1,5 @@
 import type { Fault, FaultKind } from "@ringrift/protocol";
+import type { Remedy } from "@ringrift/protocol/internal";
 
 /** How the lines of one kind of fault read, and what the check says of them. */
 export interface FaultRule {
@@ -13,8 +14,7 @@ export interface FaultRule {
   readonly shapes: readonly RegExp[];
   /** Those of the catalogue unless given. */
   readonly severity?: Fault["severity"];
-  readonly advice?: string;
-  readonly drainAdvice?: Fault["drainAdvice"];
+  readonly remedy?: Remedy;
   readonly windowSeconds: number;
   /** Events within the window from which on it is a fault: 1 unless given. */
   readonly needed?: number;
@@ -27,7 +27,7 @@ export interface FaultRule {
 }
 
 /** What a line may say otherwise than its rule. */
-export type Wording = Partial<Pick<FaultRule, "summary" | "advice" | "severity" | "needed">> & {
+export type Wording = Partial<Pick<FaultRule, "summary" | "remedy" | "severity" | "needed">> & {
   readonly subject?: string;
 };
 

@@ -1,15 +1,16 @@
 import type { KeptFault, LoggedFault } from "./kernel-memory.ts";
 import {
-  actionTexts,
+  causeOfCleanup,
   type ErrorAction,
-  programAdvice,
   recoveryChange,
   severityOf,
+  switchHot,
   workRemoved,
   xidEntry,
 } from "./xid-catalog.ts";
 import { weightOf } from "./xid-followers.ts";
 import type { XidLine } from "./xid-line.ts";
+import { withXidAdvice } from "./xid-remedy.ts";
 
 const minute = 60;
 const day = 86_400;
@@ -23,46 +24,35 @@ const windowsSeconds: Readonly<Record<ErrorAction, number>> = {
   inspect_hardware: 7 * day,
 };
 
-const switchHot = 10_004;
 const switchCooled = 10_005;
 /** Fatal without the word: shut down by heat, no I/O, no firmware, and a processor (SOE) that stopped. */
 const switchStopped: ReadonlySet<number> = new Set([
   10_006, 10_007, 10_008, 26_001, 26_002, 26_006, 26_007, 26_008,
 ]);
 
-/** For what neither a reset nor a reboot of this node repairs. */
-const askPerson =
-  "Check other errors logged at the same time. For an IMEX domain error, restart nvidia-imex on all nodes in the NVLink domain.";
-
 /** What one error line means: the fault it stands for, with what to do. */
 export function gpuFault(line: XidLine): LoggedFault {
   const {
     action,
-    advice,
     title,
     summary,
     ofProgram = false,
     isForPerson = false,
-    isAllAdvice = false,
   } = line.kind === "sxid" ? switchMeaning(line) : gpuMeaning(line);
   const where = line.device === null ? line.busId : `${line.device} (${line.busId})`;
   const who = line.processName === null ? "" : `, process ${line.processName}${pidText(line)}`;
   const said = line.text === "" ? "" : `: ${line.text}`;
   const inside = line.gpuInstance === null ? "" : ` in GPU instance ${line.gpuInstance}`;
-  return {
+  return withXidAdvice({
     key: `${line.kind}/${line.busId}/${line.code}`,
     subject: line.busId,
     severity: ofProgram ? "info" : severityOf(action),
     action,
     reason: `${where}${inside}: ${title}${who}${said}`,
     ...(summary === undefined ? {} : { summary }),
-    advice: [
-      ...(isAllAdvice ? [] : [ofProgram ? programAdvice : isForPerson ? askPerson : actionTexts[action]]),
-      ...(advice === undefined ? [] : [advice]),
-    ].join(" "),
     windowSeconds: isForPerson ? day : windowsSeconds[action],
     needed: 1,
-  };
+  });
 }
 
 /** A harmless error of one code does not end a fatal one of the same code. Xid 154 is a state, so its last line holds. */
@@ -88,49 +78,41 @@ interface Meaning {
   readonly title: string;
   /** Where the catalogue does not say it. `%` stands for the name of the GPU or switch. */
   readonly summary?: string;
-  readonly advice?: string | undefined;
   readonly ofProgram?: boolean | undefined;
   /** The driver wants something that no action of ours does. */
   readonly isForPerson?: boolean;
-  /** The text of the action would mislead. */
-  readonly isAllAdvice?: boolean;
 }
 
 function gpuMeaning(line: XidLine): Meaning {
   const entry = xidEntry(line.code);
-  if (entry === null)
+  if (entry === null) return { action: "restart_app", title: `Xid ${line.code} (unrecognized)` };
+  if (line.text.startsWith("fallen off the bus and"))
     return {
-      action: "restart_app",
-      title: `Xid ${line.code} (unrecognized)`,
-      advice: `This version does not recognize Xid ${line.code}; see the NVIDIA Xid catalog.`,
+      action: entry.action,
+      title: "not responding during driver initialization",
+      summary: "GPU % fell off the bus and is not responding",
     };
-  const isNumbered = !line.text.startsWith("fallen off the bus and");
-  const title = isNumbered
-    ? `Xid ${entry.code}, ${entry.name}`
-    : "not responding during driver initialization";
+  const title = `Xid ${entry.code}, ${entry.name}`;
   const wanted = line.code === recoveryChange ? recoveryAction(line.text) : null;
   if (line.code === recoveryChange && wanted === null)
     return { action: "restart_app", title, isForPerson: true };
   // From Blackwell on, NVLink errors say themselves whether they broke anything.
   const harmless = entry.code >= 144 && entry.code <= 150 && /\bnon-?fatal\b/i.test(line.text);
   const action = wanted ?? (harmless ? "ignore" : entry.action);
-  return ownMeaning(line, title) ?? { action, title, advice: entry.advice, ofProgram: entry.ofProgram };
+  return ownMeaning(line, title) ?? { action, title, ofProgram: entry.ofProgram };
 }
 
 /** Where the text of an error says more than its code. */
 function ownMeaning({ code, text }: XidLine, title: string): Meaning | null {
-  if (code === 94 && text.includes("RST: Yes"))
-    return { action: "reset_gpu", title, advice: "Workloads on other MIG instances can finish first." };
-  const cause = Number(/caused by previous Xid (\d+)/.exec(text)?.[1]);
+  if (code === 94 && text.includes("RST: Yes")) return { action: "reset_gpu", title };
+  const found = code === workRemoved ? causeOfCleanup(text) : null;
+  if (found === null) return null;
+  const { code: cause, mayBeOfPeer } = found;
   const entry = xidEntry(cause);
-  if (code !== workRemoved || Number.isNaN(cause) || entry?.ofProgram === true) return null;
-  // Most errors of NVLink 5 also hit the healthy GPUs that talk to a broken one.
-  const mayBeOfPeer = cause >= 144 && cause <= 150 && cause !== 149;
   return {
     action: entry === null || entry.action === "ignore" || mayBeOfPeer ? "restart_app" : entry.action,
     title: `Xid ${code}, preemptive cleanup after Xid ${cause}`,
     summary: `GPU % aborted its workload after ${mayBeOfPeer || cause === 149 ? "an NVLink error" : "an error"} (Xid ${cause})`,
-    advice: `This is not an application error. The cause is Xid ${cause}${mayBeOfPeer ? ", which may originate on another GPU in the job" : ""}.`,
   };
 }
 
@@ -143,21 +125,10 @@ function switchMeaning(line: XidLine): Meaning {
       action: "restart_app",
       title: `${title}, overheating`,
       summary: `NVSwitch % is thermally throttled (${title})`,
-      advice: "Check fans, airflow and inlet temperature.",
-      isAllAdvice: true,
     };
   if (/^fatal\b/i.test(line.text) || switchStopped.has(line.code))
-    return {
-      action: "reset_gpu",
-      title: `${title}, fatal`,
-      advice:
-        "An NVSwitch failed. Drain the node, then reset all its GPUs and switches together, or reboot it.",
-    };
-  return {
-    action: "restart_app",
-    title: `${title}, unknown severity`,
-    advice: "Look up the code in the NVIDIA SXid documentation.",
-  };
+    return { action: "reset_gpu", title: `${title}, fatal` };
+  return { action: "restart_app", title: `${title}, unknown severity` };
 }
 
 /**

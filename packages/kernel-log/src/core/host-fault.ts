@@ -1,11 +1,12 @@
 import { type FaultKind, faultCatalog } from "@ringrift/protocol";
+import { type Remedy, remedyText } from "@ringrift/protocol/internal";
 import { type FaultRule, unnamed, type Wording } from "./fault-rule.ts";
 import { fixedText } from "./fixed-text.ts";
 import { gpuDriverRules } from "./gpu-rules/gpu-rules.ts";
 import { hostRules } from "./host-rules/host-rules.ts";
 import type { LoggedFault } from "./kernel-memory.ts";
 
-const rules: readonly FaultRule[] = [...hostRules, ...gpuDriverRules];
+export const rules: readonly FaultRule[] = [...hostRules, ...gpuDriverRules];
 
 /** Kinds of faults of the host in the kernel log; each is one series of a metric. */
 export const hostFaultNames: readonly string[] = [...new Set(rules.map(({ name }) => name))];
@@ -29,11 +30,22 @@ const maxLength = 1024;
 /** The fault of the host in a message; null for any other message. */
 export function hostFault(whole: string): HostFault | null {
   const message = whole.slice(0, maxLength);
+  const found = matchOf(message);
+  return found && faultOf(found.rule, found.groups, message);
+}
+
+/** The remedy that a message has instead of its rule's, such as one that names a memory module. */
+export function ownRemedy(message: string): Remedy | undefined {
+  const found = matchOf(message);
+  return found?.rule.words?.(found.groups, message).remedy;
+}
+
+function matchOf(message: string): { readonly rule: FaultRule; readonly groups: readonly string[] } | null {
   const lower = message.toLowerCase();
   for (const { rule, shape, text } of shapes) {
     // A shape that never runs is never compiled, and takes no memory.
     const match = lower.includes(text) ? shape.exec(message) : null;
-    if (match !== null) return faultOf(rule, match.slice(1), message);
+    if (match !== null) return { rule, groups: match.slice(1) };
   }
   return null;
 }
@@ -62,7 +74,7 @@ function faultOf(
   own: Wording = rule.words?.(groups, message) ?? {},
 ): HostFault {
   const subject = (own.subject || groups.find((group) => group) || unnamed).slice(0, 64);
-  const { severity, action } = faultCatalog[rule.kind];
+  const { severity, remedy } = faultCatalog[rule.kind];
   return {
     kind: rule.name,
     key: `${rule.name}/${subject}`,
@@ -70,7 +82,7 @@ function faultOf(
     severity: own.severity ?? rule.severity ?? severity,
     action: "inspect_hardware",
     reason: message.trim().slice(0, 200),
-    advice: own.advice ?? rule.advice ?? action,
+    advice: remedyText(own.remedy ?? rule.remedy ?? remedy),
     ...(own.summary === undefined ? {} : { summary: own.summary }),
     windowSeconds: rule.windowSeconds,
     needed: own.needed ?? rule.needed ?? 1,

@@ -24,7 +24,7 @@ describe("a kernel log that is there and may not be read", () => {
     expect(concludeKernelLog(evidence(false), nobody, now)).toMatchObject({
       state: "unknown",
       reason: "permission denied on /dev/kmsg",
-      action: "Give the agent CAP_SYSLOG.",
+      remedy: [{ type: "task", text: "Give the agent CAP_SYSLOG." }],
     });
   });
 

@@ -1,5 +1,6 @@
 import { clip, type Judgement, type Measure } from "@ringrift/probe-kit/internal";
 import type { GpuRoster } from "@ringrift/probes-gpu/internal";
+import { advise } from "@ringrift/protocol/internal";
 import type { SourceProblem } from "../source.ts";
 import type { KernelFaults } from "./kernel-faults.ts";
 import type { KeptFault } from "./kernel-memory.ts";
@@ -106,10 +107,10 @@ function whatIsKnown(
   { problem }: KernelLogEvidence,
   isWanted: boolean,
   quiet: string,
-): Pick<Judgement, "reason" | "absence" | "action"> {
+): Pick<Judgement, "reason" | "absence" | "remedy"> {
   if (problem === null) return { reason: quiet };
   const { reason, action, absent } = problem;
-  if (!absent || isWanted) return { reason, action, absence: "unknown" };
+  if (!absent || isWanted) return { reason, remedy: [advise.task(action)], absence: "unknown" };
   return {
     reason: `${reason}. The kernel log is not available in a container; the agent on the host monitors it`,
     absence: "not_applicable",

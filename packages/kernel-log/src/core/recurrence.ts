@@ -1,5 +1,5 @@
 import type { LoggedFault, Recurring } from "./kernel-memory.ts";
-import { actionTexts } from "./xid-catalog.ts";
+import { withXidAdvice } from "./xid-remedy.ts";
 
 const maxKeys = 64;
 const forgetSeconds = 30 * 86_400;
@@ -22,13 +22,12 @@ export function createRecurrence(saved: readonly Recurring[]): {
       known.set(fault.key, { key: fault.key, boots: now, lastAt: at });
       for (const key of known.keys()) if (known.size > maxKeys) known.delete(key);
       if (now.length < boots) return fault;
-      return {
+      return withXidAdvice({
         ...fault,
         action: "inspect_hardware",
         severity: "critical",
         reason: `${fault.reason}; seen in ${now.length} boots`,
-        advice: `${actionTexts.inspect_hardware} The error has persisted across resets and reboots.`,
-      };
+      });
     },
     all: () => [...known.values()],
   };

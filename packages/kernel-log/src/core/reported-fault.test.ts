@@ -1,9 +1,14 @@
+import { expectTypedRemedy } from "@ringrift/probe-kit/test-kit";
 import { createGpuRoster } from "@ringrift/probes-gpu/internal";
+import { asksForDrain, type Fault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { gpuFault } from "./gpu-fault.ts";
 import { hostFault } from "./host-fault.ts";
 import type { KeptFault, LoggedFault } from "./kernel-memory.ts";
 import { reportedGpuFault, reportedHostFault } from "./reported-fault.ts";
+import { xidCatalog } from "./xid-catalog.ts";
+import { isBroken } from "./xid-followers.ts";
 import { parseXidLine } from "./xid-line.ts";
 
 const at = 1_800_000_000;
@@ -172,4 +177,46 @@ it("A lost GPU is named with its bus id once nvidia-smi gives its number to anot
   expect(summary()).toBe("GPU 5 fell off the bus (Xid 79)");
   roster.update({ ...gpu, busId: "0000:16:00.0", seenAt: 2 });
   expect(summary()).toBe("GPU 5 (0000:15:00.0) fell off the bus (Xid 79)");
+});
+
+describe("the remedy of a saved fault", () => {
+  const stepsOf = ({ remedy = [] }: Fault): string => remedy.map(({ type }) => type).join(" ");
+  const xidFault = (text: string): KeptFault => {
+    const line = parseXidLine(`NVRM: Xid (PCI:0000:3b:00): ${text}`);
+    return keep(line && gpuFault(line));
+  };
+
+  it.each(xidCatalog)("is typed for Xid $code, and drains only a broken GPU", ({ code }) => {
+    const kept = xidFault(`${code}, error`);
+    const fault = reportedGpuFault(kept, createGpuRoster());
+    expectTypedRemedy(fault);
+    expect(fault).toMatchObject({ action: kept.advice, xid: code });
+    expect(asksForDrain(fault)).toBe(isBroken(kept));
+  });
+
+  it.each([
+    ["79, GPU has fallen off the bus.", {}, "drain reboot note"],
+    ["48, error", {}, "drain reset_gpu note"],
+    ["48, error", { action: "reboot" }, "drain reboot note"],
+    ["48, error", { action: "inspect_hardware" }, "drain service note"],
+    ["45, caused by previous Xid 48", {}, "drain reset_gpu note"],
+    ["31, error", {}, "note task note"],
+  ] as const)("follows from Xid %s and %j, not from the saved text", (text, change, steps) => {
+    const kept = { ...xidFault(text), ...change, advice: "Old advice." };
+    expect(stepsOf(reportedGpuFault(kept, createGpuRoster()))).toBe(steps);
+  });
+
+  it("includes what its kernel message names", () => {
+    const kept = keep(hostFault("EDAC MC0: 1 UE memory read error on DIMM_A1 (channel:0)"));
+    expect(reportedHostFault(kept).remedy?.slice(0, 2)).toEqual([
+      advise.drain(),
+      advise.service("Replace memory module DIMM_A1."),
+    ]);
+  });
+
+  it("is the text that another version saved for a host fault", () => {
+    const kept = { ...keep(hostFault("Oops: 0000 [#1] SMP")), advice: "Drain the node and call us." };
+    expect(reportedHostFault(kept).action).toBe(kept.advice);
+    expect(asksForDrain(reportedHostFault(kept))).toBe(true);
+  });
 });

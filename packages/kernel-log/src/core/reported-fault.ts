@@ -1,13 +1,14 @@
 import { clip } from "@ringrift/probe-kit/internal";
 import type { GpuRoster } from "@ringrift/probes-gpu/internal";
-import { createFault, type Fault, type FaultKind, faultCatalog } from "@ringrift/protocol";
+import { createFault, type Fault, type FaultKind } from "@ringrift/protocol";
 import { unnamed } from "./fault-rule.ts";
 import { ruleOf } from "./host-fault.ts";
+import { hostRemedy } from "./host-remedy.ts";
 import { storageName } from "./host-rules/file-systems.ts";
 import type { KeptFault } from "./kernel-memory.ts";
 import type { SuspectGpu } from "./program-failures.ts";
 import { fellOffTheBus, recoveryChange, type XidEntry, xidEntry } from "./xid-catalog.ts";
-import { isBroken } from "./xid-followers.ts";
+import { xidRemedy } from "./xid-remedy.ts";
 
 const busId = /^[0-9a-f]{4,8}:[0-9a-f]{2}:[0-9a-f]{2}/;
 const maxSummary = 80;
@@ -18,7 +19,8 @@ const severities = { info: "info", warning: "warning", error: "critical", critic
 export function reportedHostFault(kept: KeptFault): Fault {
   const rule = ruleOf(kept);
   // Another version of the agent may have saved a kind that this one does not know.
-  if (rule === undefined) return createFault("kernel_fault", "node", kept.reason, partsOf(kept));
+  if (rule === undefined)
+    return createFault("kernel_fault", "node", kept.reason, { ...partsOf(kept), action: kept.advice });
   const { kind } = rule;
   // The disks check identifies a file system by its mount point, and both must report the same fault.
   const part = kept.mountPoint === undefined ? rule.part : "mount";
@@ -28,11 +30,10 @@ export function reportedHostFault(kept: KeptFault): Fault {
   // The driver may fail as a whole. Then its line has a message in place of a bus id.
   const isOfNode = part === undefined || !isNamed || (part === "gpu" && !busId.test(name));
   const subject = isOfNode ? "node" : `${part}:${name}`;
-  // Drain advice is not stored, so the rule's applies only while the fault has the rule's action.
-  const usual = rule.advice === undefined ? faultCatalog[kind] : { ...rule, action: rule.advice };
+  const remedy = hostRemedy(kept);
   return createFault(kind, subject, filled(kept.summary ?? rule.summary, isNamed ? name : null), {
     ...partsOf(kept),
-    drainAdvice: kept.advice === usual.action ? usual.drainAdvice : undefined,
+    ...(remedy === undefined ? { action: kept.advice } : { remedy }),
   });
 }
 
@@ -51,7 +52,7 @@ export function reportedGpuFault(kept: KeptFault, roster: GpuRoster): Fault {
   const [log, , code = ""] = kept.key.split("/");
   const parts = {
     ...partsOf(kept),
-    drainAdvice: isBroken(kept) && kept.severity !== "info" ? ("drain" as const) : undefined,
+    remedy: xidRemedy(kept),
     needsInspection: kept.action === "inspect_hardware" ? true : undefined,
   };
   if (log === "sxid") {
@@ -90,18 +91,12 @@ function gpuSummary(
     return `${gpu} needs manual recovery: ${/to \w+ \(([^)]+)/.exec(reason)?.[1] ?? "see the kernel log"} (Xid ${code})`;
   if (code === recoveryChange && action !== "ignore")
     return `${gpu} needs a ${action === "reboot" ? "node reboot" : "reset"} (Xid ${code})`;
-  if (!reason.includes("Xid ")) return `${gpu} fell off the bus and is not responding`;
   return entry.predicate !== undefined
     ? `${gpu} ${entry.predicate} (Xid ${code})`
     : `Xid ${code} on ${gpu}: ${entry.name}`;
 }
 
-function partsOf({
-  severity,
-  advice,
-  reason,
-  count,
-}: KeptFault): Omit<Fault, "kind" | "subject" | "summary"> {
+function partsOf({ severity, reason, count }: KeptFault): Pick<Fault, "severity" | "evidence"> {
   const times = count > 1 ? ` (${count} times)` : "";
-  return { severity: severities[severity], action: advice, evidence: `${clip(reason, 400)}${times}` };
+  return { severity: severities[severity], evidence: `${clip(reason, 400)}${times}` };
 }

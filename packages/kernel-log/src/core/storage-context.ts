@@ -1,4 +1,5 @@
 import { imageAdvice, lostDriveAdvice, type MountedDevice } from "@ringrift/probe-kit/internal";
+import { remedyText } from "@ringrift/protocol/internal";
 import type { KeptFault } from "./kernel-memory.ts";
 
 const ofFileSystem = /^(?:read_only|filesystem_error)\//;
@@ -25,6 +26,7 @@ export function withStorageContext(
   const mountPoint = device?.mountPoints[0]?.slice(0, 300) ?? fault.mountPoint;
   const named = mountPoint === fault.mountPoint ? fault : { ...fault, mountPoint };
   if (fault.severity === "info") return named;
-  if (lostDevices.includes(fault.subject)) return { ...named, severity: "info", advice: lostDriveAdvice };
-  return device?.isImage ? { ...named, severity: "info", advice: imageAdvice } : named;
+  if (lostDevices.includes(fault.subject))
+    return { ...named, severity: "info", advice: remedyText(lostDriveAdvice) };
+  return device?.isImage ? { ...named, severity: "info", advice: remedyText(imageAdvice) } : named;
 }

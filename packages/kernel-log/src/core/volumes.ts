@@ -1,4 +1,5 @@
 import { imageAdvice, podDriveAdvice } from "@ringrift/probe-kit/internal";
+import { advise, type Remedy, remedyText } from "@ringrift/protocol/internal";
 import { faultByRule, type HostFault } from "./host-fault.ts";
 
 /** What sysfs and the list of mounts say of a disk; a field is absent where they do not. */
@@ -37,9 +38,16 @@ const failingDrive =
   /^(?:ata[\d.]+: (?:exception|failed command|disable)|mpt\dsas_cm\d+: (?:log_info|remov))/;
 /** The disk has no size any more, or the kernel ended its file system since it went away. */
 const gone = / limit=0\b|shut down requested \(2\)|Block device removal/;
-const ofMedium = "This is removable media (USB drive, memory card or BMC virtual media), not a node fault.";
-const ofPods =
-  "The volume belongs to a pod. Restart the pod and check the storage backend. This is not a node fault.";
+const ofMedium: Remedy = [
+  advise.note("This is removable media (USB drive, memory card or BMC virtual media), not a node fault."),
+];
+const ofPods = [
+  advise.note("The volume belongs to a pod."),
+  advise.task("Restart the pod and check the storage backend. This is not a node fault."),
+];
+
+/** The remedies that a fault can get from the kind of its volume. */
+export const volumeRemedies: readonly Remedy[] = [ofMedium, ofPods, imageAdvice, podDriveAdvice];
 
 /** @param lookAt Asked at most once a minute for a disk, and only for one that has errors. */
 export function createVolumes(lookAt: (disk: string) => DiskFacts): Volumes {
@@ -104,7 +112,7 @@ export function createVolumes(lookAt: (disk: string) => DiskFacts): Volumes {
     return faultByRule("volume", fault.reason, {
       subject,
       ...(isBroken || goesOn ? {} : { summary: "The file system on volume % is corrupted or read-only" }),
-      ...(facts.mountedBy === "pods" ? { severity: "info", advice: ofPods } : {}),
+      ...(facts.mountedBy === "pods" ? { severity: "info", remedy: ofPods } : {}),
     });
   }
 
@@ -123,10 +131,10 @@ export function createVolumes(lookAt: (disk: string) => DiskFacts): Volumes {
     judge: (fault, at) => {
       if (fault.kind !== "volume" && !ofDisk.test(fault.key)) return fault;
       const disk = wholeDisk(fault.subject);
-      if (disk.startsWith("loop")) return { ...fault, severity: "info", advice: imageAdvice };
+      if (disk.startsWith("loop")) return { ...fault, severity: "info", advice: remedyText(imageAdvice) };
       const facts = factsOf(fault.subject, at);
       if (removable.has(disk) && fault.kind === "io_error" && facts.mountedBy === undefined)
-        return { ...fault, severity: "info", advice: ofMedium };
+        return { ...fault, severity: "info", advice: remedyText(ofMedium) };
       const isOfFiles = fault.kind === "read_only" || fault.kind === "filesystem_error";
       // The node needs its own file systems, wherever their data lies.
       if (isOfFiles && facts.mountedBy === "host") return fault;
@@ -134,7 +142,7 @@ export function createVolumes(lookAt: (disk: string) => DiskFacts): Volumes {
         fault.kind === "volume" || (facts.isRemote ?? isRemoteByLog(disk, fault.reason, facts, at));
       if (isRemote) return ofVolume(fault, disk, facts, at);
       return isOfFiles && facts.mountedBy === "pods"
-        ? { ...fault, severity: "warning", advice: podDriveAdvice }
+        ? { ...fault, severity: "warning", advice: remedyText(podDriveAdvice) }
         : fault;
     },
     covers: (volume, key) => {

@@ -22,7 +22,7 @@ export interface XidEntry {
   /** Set where the fault summary is a sentence about the GPU: "GPU 3 " followed by this text. */
   readonly predicate?: string;
   readonly action: ErrorAction;
-  /** What to do beyond the text of the action; absent where that says it all. */
+  /** What to do beyond the remedy of the action. */
   readonly advice?: string;
   /** The program is at fault: GPU and host can still take work. */
   readonly ofProgram?: true;
@@ -39,19 +39,6 @@ const severities: Readonly<Record<ErrorAction, ErrorSeverity>> = {
 export function severityOf(action: ErrorAction): ErrorSeverity {
   return severities[action];
 }
-
-/** Advice of each action, for a person who is tired. */
-export const actionTexts: Readonly<Record<ErrorAction, string>> = {
-  ignore: "No action required. Check other errors logged at the same time for the cause.",
-  restart_app: "Restart the application. If other applications also fail, have the GPU inspected.",
-  reset_gpu: "Drain the node, then reset the GPU (nvidia-smi --gpu-reset -i BUS_ID) or reboot.",
-  reboot: "Drain the node and reboot it. If the fault recurs, have the hardware inspected.",
-  inspect_hardware: "Drain the node and have the hardware inspected.",
-};
-
-/** Advice for an error of a program, in place of the text of the action. */
-export const programAdvice =
-  "This is an application error, not a GPU fault. Check the job log. If different applications fail on this GPU, have it inspected.";
 
 const again = "If the error recurs, have the GPU inspected.";
 const updateDriver = "If the error recurs, update the driver and firmware.";
@@ -207,4 +194,17 @@ export const xidCatalog: readonly XidEntry[] = [...entries].sort((a, b) => a.cod
 /** The entry of a code; null for one that is not catalogued. */
 export function xidEntry(code: number): XidEntry | null {
   return byCode.get(code) ?? null;
+}
+
+/** The SXid of an overheating NVSwitch. */
+export const switchHot = 10_004;
+
+/** For Xid 45: the Xid that the driver names as its cause. `mayBeOfPeer`: it can come from another GPU. */
+export function causeOfCleanup(
+  text: string,
+): { readonly code: number; readonly mayBeOfPeer: boolean } | null {
+  const code = Number(/caused by previous Xid (\d+)/.exec(text)?.[1]);
+  if (Number.isNaN(code) || xidEntry(code)?.ofProgram === true) return null;
+  // Most errors of NVLink 5 also hit the healthy GPUs that talk to a broken one.
+  return { code, mayBeOfPeer: code >= 144 && code <= 150 && code !== 149 };
 }

@@ -1,5 +1,6 @@
 import type { KeptFault } from "./kernel-memory.ts";
-import { actionTexts, fellOffTheBus, recoveryChange, workRemoved } from "./xid-catalog.ts";
+import { fellOffTheBus, recoveryChange, workRemoved } from "./xid-catalog.ts";
+import { withXidAdvice } from "./xid-remedy.ts";
 
 const nearSeconds = 600;
 /** Both ends of a link see at once that it broke. */
@@ -70,7 +71,5 @@ function withFollowers(cause: KeptFault, followers: readonly KeptFault[]): KeptF
   const codes = [...new Set(followers.map(codeOf))].slice(0, 8);
   const reason = `${cause.reason.slice(0, 340)}; related errors: ${codes.join(", ")}`;
   const needsReboot = cause.action === "reset_gpu" && followers.some(({ action }) => action === "reboot");
-  return needsReboot
-    ? { ...cause, reason, action: "reboot", advice: actionTexts.reboot }
-    : { ...cause, reason };
+  return needsReboot ? withXidAdvice({ ...cause, reason, action: "reboot" }) : { ...cause, reason };
 }

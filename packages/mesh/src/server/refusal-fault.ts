@@ -2,6 +2,7 @@
 
 import type { RefusalReason } from "@ringrift/mesh-link/internal";
 import { createFault, type Fault, type PeerIdentity } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { plain } from "./differences.ts";
 
 /** What the refusing server has. */
@@ -37,7 +38,7 @@ export function refusalFault(
   if (why === undefined || action === undefined) return null;
   // Not cut: its end is what people need.
   return {
-    ...createFault("agent_refused", "node", "", { action, evidence }),
+    ...createFault("agent_refused", "node", "", { remedy: [advise.task(action)], evidence }),
     summary: `agent rejected: ${why}`,
   };
 }

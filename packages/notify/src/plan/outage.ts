@@ -1,5 +1,7 @@
 // core: pure
+
 import { createFault, type Fault, type Notification } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 
 /** Without a leader for this long, each server tells people itself. */
 const leaderlessSeconds = 60;
@@ -44,7 +46,10 @@ export function stepOutage(
 
 function faultOf({ summary, action, evidence }: OutageFacts): Fault {
   return {
-    ...createFault("no_leader", "cluster", "", { evidence, ...(action !== undefined && { action }) }),
+    ...createFault("no_leader", "cluster", "", {
+      evidence,
+      ...(action !== undefined && { remedy: [advise.task(action)] }),
+    }),
     summary: summary ?? "the cluster has no leader, so alerting is suspended",
   };
 }

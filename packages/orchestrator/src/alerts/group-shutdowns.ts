@@ -1,5 +1,7 @@
 // core: pure
+
 import { type Alert, createFault, type OpenFault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { notBackFault, notBackSeconds } from "../node-health.ts";
 import { outageEvidence } from "./outage-text.ts";
 import {
@@ -108,8 +110,10 @@ function groupShutdown(subject: string, absent: readonly AbsentNode[], total: nu
   const summary = `${nodes.length} of ${Math.max(total, nodes.length)} nodes shut down and did not return`;
   const fault = createFault("nodes_down_together", subject, summary, {
     evidence: outageEvidence(nodes),
-    action:
-      "Power on the nodes and start their agents. If the shutdown was intended, silence, retire or forget them.",
+    remedy: [
+      advise.task("Power on the nodes and start their agents."),
+      advise.note("If the shutdown was intended, silence, retire or forget them."),
+    ],
   });
   const ageSeconds = absent.reduce((longest, { seconds }) => Math.max(longest, seconds), 0);
   return { fault: { ...fault, alertAfterSeconds: 0, ageSeconds }, nodes };

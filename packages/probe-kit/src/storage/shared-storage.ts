@@ -1,5 +1,7 @@
 // core: pure
+
 import type { Fault } from "@ringrift/protocol";
+import { advise, type Remedy, withRemedy } from "@ringrift/protocol/internal";
 
 /**
  * What the kernel log of this boot says about a file system.
@@ -32,15 +34,22 @@ export function createSharedStorage(): SharedStorage {
   return { fileSystems: { current: new Map() }, lostDevices: { current: [] } };
 }
 
-export const imageAdvice =
-  "This is a loop device, not a node fault. Notify the owner of the backing file (losetup -l).";
+export const imageAdvice: Remedy = [
+  advise.note("This is a loop device, not a node fault."),
+  advise.task("Notify the owner of the backing file (losetup -l)."),
+];
 
-export const podDriveAdvice =
-  "Only pods use this drive, so other jobs can continue. Stop those pods, check the drive (smartctl -a), and repair its file system.";
+export const podDriveAdvice: Remedy = [
+  advise.note("Only pods use this drive, so other jobs can continue."),
+  advise.task("Stop those pods, check the drive (smartctl -a), and repair its file system."),
+];
 
-export const lostDriveAdvice = "A missing or failed NVMe drive caused this. See the drive_missing alert.";
+export const lostDriveAdvice: Remedy = [
+  advise.note("A missing or failed NVMe drive caused this."),
+  advise.task("See the drive_missing alert."),
+];
 
 /** Keeps the identity of the fault, so that it replaces an open one without waiting for recovery passes. */
-export function asLostDriveNote({ drainAdvice: _, ...fault }: Fault): Fault {
-  return { ...fault, severity: "info", action: lostDriveAdvice };
+export function asLostDriveNote(fault: Fault): Fault {
+  return { ...withRemedy(fault, lostDriveAdvice), severity: "info" };
 }

@@ -2,6 +2,7 @@
 
 import { type NamedGpu, withEvidence } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import type { GpuFacts } from "./gpu-facts.ts";
 import type { Cell } from "./smi-value.ts";
 
@@ -31,8 +32,10 @@ export function memoryFaults(facts: GpuFacts, { subject, name }: NamedGpu): Faul
   )?.cell.value;
   if ((fullBanks ?? 0) > 0) {
     const summary = `${name} has no spare memory rows left in ${fullBanks} of its banks`;
-    const action = "Plan to replace the GPU. Further faulty rows in these banks cannot be remapped.";
-    faults.push(createFault("gpu_broken", subject, summary, { severity: "warning", action }));
+    const remedy = [
+      advise.task("Plan to replace the GPU. Further faulty rows in these banks cannot be remapped."),
+    ];
+    faults.push(createFault("gpu_broken", subject, summary, { severity: "warning", remedy }));
   }
   const uncorrected = uncorrectedSinceLoad(facts);
   if (uncorrected > 0) {
@@ -42,13 +45,19 @@ export function memoryFaults(facts: GpuFacts, { subject, name }: NamedGpu): Faul
     const rows = facts.readings.find(
       ({ name: reading, labels }) => reading === "gpu_remapped_rows" && labels.cause === "uncorrected",
     )?.cell.value;
-    const action = `Drain the node and replace the GPU: ${rows} memory rows have already been remapped, so a reset is only a temporary fix. Notify the job owners: their results may be corrupted.`;
+    const remedy = [
+      advise.drain(),
+      advise.service(
+        `Replace the GPU: ${rows} memory rows have already been remapped, so a reset is only a temporary fix.`,
+      ),
+      advise.task("Notify the job owners: their results may be corrupted."),
+    ];
     faults.push(
       createFault(
         "gpu_memory_errors",
         subject,
         summary,
-        (rows ?? 0) >= manyRemappedRows ? { action, drainAdvice: "drain", needsInspection: true } : {},
+        (rows ?? 0) >= manyRemappedRows ? { remedy, needsInspection: true } : {},
       ),
     );
   }
@@ -82,7 +91,7 @@ function wearFaults(
   const worn = (what: string): Fault[] => [
     createFault("gpu_broken", subject, `${name} ${what}`, {
       severity: "warning",
-      action: "Plan to replace the GPU. A reset will not help.",
+      remedy: [advise.task("Plan to replace the GPU. A reset will not help.")],
     }),
   ];
   const pages = counted("gpu_retired_pages");

@@ -2,6 +2,7 @@
 
 import { byteText, type Judgement, type Measure, nameGpu } from "@ringrift/probe-kit/internal";
 import { createFault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { isGuest } from "./gpu-model.ts";
 import { isUnfamiliar } from "./smi-value.ts";
@@ -34,9 +35,17 @@ interface MemoryVerdict {
   readonly unownedBytes: number | null;
 }
 
-const readMemory = "Run `nvidia-smi -q -d MEMORY,PIDS` and check the kernel log for NVRM messages.";
-const seeAll =
-  "Give the agent access to all host processes (hostPID in Kubernetes, --pid=host in Docker, CAP_SYS_PTRACE if /proc uses hidepid).";
+const readMemory = [
+  advise.task(
+    "Run `nvidia-smi -q -d MEMORY,PIDS` and check the kernel log for NVRM messages.",
+    "nvidia-smi -q -d MEMORY,PIDS",
+  ),
+];
+const seeAll = [
+  advise.task(
+    "Give the agent access to all host processes (hostPID in Kubernetes, --pid=host in Docker, CAP_SYS_PTRACE if /proc uses hidepid).",
+  ),
+];
 
 /** Judges the memory of all GPUs: what is in use should belong to a running process. */
 export function judgeGpuMemory(gpus: readonly GpuFacts[], view: ProcessView): Judgement {
@@ -65,7 +74,7 @@ export function judgeGpuMemory(gpus: readonly GpuFacts[], view: ProcessView): Ju
       : {
           absence: without.verdict.kind === "shared" ? "not_applicable" : "unknown",
           reason: `${nameGpu(without.facts).name}: ${without.verdict.reason}`,
-          action: view.seesAll ? readMemory : seeAll,
+          remedy: view.seesAll ? readMemory : seeAll,
           ...(without.verdict.kind === "unread" ? { reportedBy: "gpu" } : {}),
         }),
     // Access to processes would not help where memory is shared or the GPU does not respond.

@@ -2,6 +2,7 @@
 
 import type { NamedGpu } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { hasOwnLink, isFixed, isMobile, isSuperchip } from "./gpu-model.ts";
 import { quantity } from "./smi-value.ts";
@@ -55,8 +56,11 @@ export function linkSpeedFaults(
   const missing = missingLanes(facts, slotWidth);
   const more = isFixed(facts)
     ? {
-        action: "Drain the node and reboot it. If the link is still degraded, have the GPU inspected.",
-        drainAdvice: "drain" as const,
+        remedy: [
+          advise.drain(),
+          advise.reboot(),
+          advise.note("If the link is still degraded, have the GPU inspected."),
+        ],
       }
     : {};
   const faults: Fault[] = [];
@@ -99,9 +103,14 @@ export function clockFaults(facts: GpuFacts, { subject, name }: NamedGpu): Fault
   const state = readingOf(facts, "gpu_performance_state");
   if (state !== null && state >= savingState)
     slow.push(`${name} is stuck in power-saving state P${state} under load`);
-  const action =
-    "Check for locked clocks (`nvidia-smi -q -d CLOCK`, `nvidia-smi -rgc`). If there are none, drain the node and reset the GPU.";
-  return slow.map((summary) => createFault("gpu_slowed", subject, summary, { action }));
+  const remedy = [
+    advise.task(
+      "Check for locked clocks (`nvidia-smi -q -d CLOCK`, `nvidia-smi -rgc`).",
+      "nvidia-smi -q -d CLOCK",
+    ),
+    advise.note("If there are none, drain the node and reset the GPU."),
+  ];
+  return slow.map((summary) => createFault("gpu_slowed", subject, summary, { remedy }));
 }
 
 /** The driver holds it at its power limit, though it draws far less. A superchip shares a second limit with its processor. */

@@ -8,7 +8,7 @@ import {
   withWholeText,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type FaultKind } from "@ringrift/protocol";
-import { advise, type Remedy } from "@ringrift/protocol/internal";
+import { advise, type Remedy, withRemedy } from "@ringrift/protocol/internal";
 import { alikeGpus, differences, type LackingParts, lackingParts } from "./alike-gpus.ts";
 import { fabricFault, hasUnfamiliarState } from "./fabric.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
@@ -114,16 +114,22 @@ function recoveryRemedy(recoveryAction: string): Remedy | undefined {
   ];
 }
 
-const startLinks =
-  "Check Fabric Manager and the NVreg_NvLinkDisable driver option, then reset all GPUs together. If NVLink is disabled intentionally, run `ringrift accept NODE`.";
-const askRack =
-  "Run `nvidia-smi -q | grep -A 12 Fabric`. Check the node's partition and Fabric Manager on the rack's switch trays. Then drain the node and reset its GPUs.";
+const startLinks = [
+  advise.task("Check Fabric Manager and the NVreg_NvLinkDisable driver option."),
+  advise.resetGpu("Then reset all GPUs together."),
+  advise.accept("NVLink is disabled intentionally"),
+];
+const askRack = [
+  advise.task("Run `nvidia-smi -q | grep -A 12 Fabric`.", "nvidia-smi -q | grep -A 12 Fabric"),
+  advise.task("Check the node's partition and Fabric Manager on the rack's switch trays."),
+  advise.note("Then drain the node and reset its GPUs."),
+];
 
 function nvlinkFaults({ fault, errors, unread }: NvlinkFindings, { subject, name }: NamedGpu): Fault[] {
   const faults: Fault[] = [];
   if (fault !== null) {
     const summary = `${name}: ${fault}`;
-    const more = fault === noActiveLink ? { action: startLinks, drainAdvice: "keep_drained" as const } : {};
+    const more = fault === noActiveLink ? { remedy: startLinks } : {};
     faults.push(withWholeText(createFault("nvlink_down", subject, summary, more), summary));
   }
   if (errors !== null) {
@@ -131,8 +137,8 @@ function nvlinkFaults({ fault, errors, unread }: NvlinkFindings, { subject, name
     faults.push(createFault("nvlink_errors", subject, summary, { evidence: errors.evidence }));
   }
   if (unread !== null) {
-    const action = "Run `nvidia-smi nvlink -s` on the node.";
-    faults.push(noResult(subject, `${name} did not report the state of ${unread}`, action));
+    const remedy = [advise.task("Run `nvidia-smi nvlink -s` on the node.", "nvidia-smi nvlink -s")];
+    faults.push(noResult(subject, `${name} did not report the state of ${unread}`, remedy));
   }
   return faults;
 }
@@ -145,10 +151,9 @@ function fabricFaults(facts: GpuFacts, alike: readonly GpuFacts[], { subject, na
   if (fault === null) return [];
   const severity = fault.broken ? "critical" : "warning";
   const summary = `${name}: ${fault.reason}`;
-  const more = isSuperchip(facts) ? { action: askRack, drainAdvice: "keep_drained" as const } : {};
-  return [
-    withWholeText(createFault("nvlink_fabric_error", subject, summary, { severity, ...more }), summary),
-  ];
+  const usual = withWholeText(createFault("nvlink_fabric_error", subject, summary, { severity }), summary);
+  // The cause may be in the rack, so the node is not drained automatically.
+  return [isSuperchip(facts) ? { ...withRemedy(usual, askRack), drainAdvice: "keep_drained" } : usual];
 }
 
 /** At boot a virtual GPU runs at full speed until its licence comes: `Unlicensed (Unrestricted)`. */
@@ -182,10 +187,15 @@ function unreadFaults(facts: GpuFacts, lacking: LackingParts, { subject, name }:
   const cells = new Set(
     unreadable.map(({ part, text }) => `${part} (${text === "" ? "empty" : text.slice(0, 60)})`),
   );
-  const action = unreadable.every(({ text }) => /permission/i.test(text))
+  const remedy = unreadable.every(({ text }) => /permission/i.test(text))
     ? deviceRights
-    : "Run `nvidia-smi -q -i BUS_ID` and check the kernel log for NVRM messages.";
-  return [noResult(subject, `${name} did not report ${[...cells].join(", ")}`, action)];
+    : [
+        advise.task(
+          "Run `nvidia-smi -q -i BUS_ID` and check the kernel log for NVRM messages.",
+          "nvidia-smi -q -i BUS_ID",
+        ),
+      ];
+  return [noResult(subject, `${name} did not report ${[...cells].join(", ")}`, remedy)];
 }
 
 type NamedCell = readonly [part: string, cell: Cell<unknown>];

@@ -9,6 +9,7 @@ import {
   withWholeText,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type GpuStatus, type OpenFault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { nvlinkDomain } from "./fabric.ts";
 import { formatNotes, judgeGpu } from "./gpu.ts";
 import { hasFreeDriver, hasOtherDriver } from "./gpu-absence.ts";
@@ -165,7 +166,11 @@ function judgeListed(observation: GpuObservation, report: SmiReport): GpuJudgeme
 function undescribed({ attachedGpus, gpus }: SmiReport, known: number): Fault[] {
   if (attachedGpus === null || attachedGpus <= known) return [];
   const summary = `The driver reports ${attachedGpus} attached GPUs but returned data for only ${gpus.length}`;
-  return [noResult("node", summary, "Compare with the output of `nvidia-smi -L` on the node.")];
+  return [
+    noResult("node", summary, [
+      advise.task("Compare with the output of `nvidia-smi -L` on the node.", "nvidia-smi -L"),
+    ]),
+  ];
 }
 
 function explain({
@@ -178,13 +183,11 @@ function explain({
   if (hasFreeDriver(otherDriver) && (run.kind === "missing" || (run.kind === "exited" && run.code === 9)))
     return {
       reason: `the GPUs are bound to the ${otherDriver} driver`,
-      action: `Blacklist ${otherDriver}, install the NVIDIA driver and reboot.`,
+      remedy: [advise.service(`Blacklist ${otherDriver}, install the NVIDIA driver and reboot.`)],
     };
   const { driverLoaded } = hardware;
   const failure = explainRun(run, { isContainer, driverLoaded });
-  const action = pod && podAdvice(run, pod, driverLoaded);
-  const { drainAdvice: _, ...reasons } = failure;
-  return action == null ? failure : { ...reasons, action };
+  return { ...failure, remedy: (pod && podAdvice(run, pod, driverLoaded)) ?? failure.remedy };
 }
 
 /** @param foundNone nvidia-smi works and lists no GPU, which is more than its absence says. */
@@ -244,7 +247,12 @@ function judgeFailure(observation: GpuObservation): GpuJudgement {
   const hasExitedWell = run.kind === "exited" && run.code === 0;
   const failure =
     hasExitedWell && fault !== null
-      ? { reason: fault, action: "Run `nvidia-smi -q -x` on the node and inspect the output." }
+      ? {
+          reason: fault,
+          remedy: [
+            advise.task("Run `nvidia-smi -q -x` on the node and inspect the output.", "nvidia-smi -q -x"),
+          ],
+        }
       : explain(observation);
   const details = { ...hardwareDetails(observation), driverHang: run.kind === "hung" };
   const calledLost = [...gpusCalledLost(run), ...allRefused(observation)];

@@ -2,13 +2,20 @@
 
 import { stateOfFaults } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise, type Remedy, withRemedy } from "@ringrift/protocol/internal";
 import { hasOtherDriver } from "./gpu-absence.ts";
 import { type GpuIdentity, type LostGpu, lostGpu } from "./gpu-status.ts";
 import type { GpuHardware } from "./pci-devices.ts";
 
 const notListed = "is on the PCI bus, but nvidia-smi does not list it";
-const neverAnswered =
-  "Run `dmesg | grep NVRM` to find the cause. If the driver does not support the GPU, install one that does, or run `ringrift accept NODE`. Otherwise drain the node, then reboot it.";
+const neverAnswered: Remedy = [
+  advise.task("Run `dmesg | grep NVRM` to find the cause.", "dmesg | grep NVRM"),
+  {
+    type: "accept",
+    text: "If the driver does not support the GPU, install one that does, or run `ringrift accept NODE`.",
+  },
+  advise.note("Otherwise drain the node, then reboot it."),
+];
 
 /** What says which GPUs should answer. */
 export interface GpuExpectation {
@@ -50,7 +57,7 @@ export function findLostGpus(
       else if (what === notListed)
         lost.set(busId, {
           ...gpu,
-          fault: { ...gpu.fault, action: neverAnswered, drainAdvice: "keep_drained" },
+          fault: withRemedy(gpu.fault, neverAnswered),
         });
       else lost.set(busId, gpu);
     }

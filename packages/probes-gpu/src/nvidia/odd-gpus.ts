@@ -2,6 +2,7 @@
 
 import { CounterHistory, nameGpu } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type NodeJob } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { alikeGpus } from "./alike-gpus.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { hasOwnLink } from "./gpu-model.ts";
@@ -19,14 +20,23 @@ const countedSeconds = 25;
 /** A job has pauses, in which nothing can be compared. What was odd stays so through one. */
 const pauseSeconds = 120;
 
-const actions = {
-  clock:
-    "Check for locked clocks (`nvidia-smi -q -d CLOCK`, `nvidia-smi -rgc`). If there are none, drain the node when convenient and reset the GPU.",
-  power:
-    "Ask the job owner whether this GPU has a lighter workload. If not, drain the node when convenient and reset the GPU.",
-  memory: "After the job finishes, have the GPU inspected or replaced. Job results are not affected.",
-  pcie: "Drain the node when convenient, then reseat the GPU or its riser.",
-  nvlink: "Drain the node when convenient, then reset all its GPUs together.",
+const remedies = {
+  clock: [
+    advise.task(
+      "Check for locked clocks (`nvidia-smi -q -d CLOCK`, `nvidia-smi -rgc`).",
+      "nvidia-smi -q -d CLOCK",
+    ),
+    advise.note("If there are none, drain the node when convenient and reset the GPU."),
+  ],
+  power: [
+    advise.task("Ask the job owner whether this GPU has a lighter workload."),
+    advise.note("If not, drain the node when convenient and reset the GPU."),
+  ],
+  memory: [
+    advise.task("After the job finishes, have the GPU inspected or replaced. Job results are not affected."),
+  ],
+  pcie: [advise.drain("when convenient"), advise.service("Reseat the GPU or its riser.")],
+  nvlink: [advise.drain("when convenient"), advise.resetGpu("Reset all the node's GPUs together.")],
 } as const;
 
 /** One answer of nvidia-smi, with what else is known at that time. */
@@ -98,7 +108,7 @@ function speedFaults(gpu: GpuFacts, mates: readonly GpuFacts[]): Fault[] {
   const generation = hasOwnLink(gpu) ? null : compare(({ linkGeneration }) => linkGeneration.value);
   const works = (power?.ratio ?? 0) >= working.powerRatio;
   const faults: Fault[] = [];
-  const add = (action: keyof typeof actions, text: string) => faults.push(odd(gpu, action, text));
+  const add = (outlier: keyof typeof remedies, text: string) => faults.push(odd(gpu, outlier, text));
   if (clock !== null && clock.ratio < (works ? working.clockRatio : farRatio.clock))
     add("clock", `is running at ${figure(clock.own / 1e6)} MHz (peers: ${figure(clock.middle / 1e6)} MHz)`);
   if (memoryClock !== null && memoryClock.ratio < farRatio.clock) {
@@ -179,12 +189,9 @@ function middleOf(values: readonly (number | null)[]): number | null {
   return known[Math.floor((known.length - 1) / 2)] ?? null;
 }
 
-function odd(gpu: GpuFacts, action: keyof typeof actions, text: string): Fault {
+function odd(gpu: GpuFacts, outlier: keyof typeof remedies, text: string): Fault {
   const { subject, name } = nameGpu(gpu);
-  return createFault("gpu_odd", subject, `${name} ${text}`, {
-    action: actions[action],
-    drainAdvice: action === "pcie" || action === "nvlink" ? "drain" : undefined,
-  });
+  return createFault("gpu_odd", subject, `${name} ${text}`, { remedy: remedies[outlier] });
 }
 
 /** "1,755". `toLocaleString` would load megabytes of locale data. */

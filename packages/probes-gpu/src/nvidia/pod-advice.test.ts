@@ -31,5 +31,5 @@ it.each([
 });
 
 it("advises an ordinary pod to request a GPU", () => {
-  expect(podAdvice({ kind: "missing" }, "workload", true)).toContain("nvidia.com/gpu");
+  expect(podAdvice({ kind: "missing" }, "workload", true)?.[0]?.text).toContain("nvidia.com/gpu");
 });

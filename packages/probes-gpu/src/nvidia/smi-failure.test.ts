@@ -1,4 +1,5 @@
 import type { ProgramRun } from "@ringrift/probe-kit/internal";
+import { remedyText } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { explainRun } from "./smi-failure.ts";
 
@@ -7,7 +8,9 @@ const missing: ProgramRun = { kind: "missing" };
 
 /** What helps on a host, and in a container on it. */
 function advice(run: ProgramRun, driverLoaded = true) {
-  return [false, true].map((isContainer) => explainRun(run, { isContainer, driverLoaded }).action);
+  return [false, true].map((isContainer) =>
+    remedyText(explainRun(run, { isContainer, driverLoaded }).remedy),
+  );
 }
 
 it.each([

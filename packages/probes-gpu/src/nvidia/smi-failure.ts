@@ -1,5 +1,5 @@
 import { clip, type ProgramRun } from "@ringrift/probe-kit/internal";
-import type { Fault } from "@ringrift/protocol";
+import { advise, type Remedy } from "@ringrift/protocol/internal";
 import { busIdsIn } from "./bus-id.ts";
 import { startCauses } from "./start-causes.ts";
 
@@ -8,8 +8,7 @@ export interface SmiFailure {
   readonly reason: string;
   /** `reason` without the exit code and output of nvidia-smi. */
   readonly shortReason?: string;
-  readonly action: string;
-  readonly drainAdvice?: Fault["drainAdvice"];
+  readonly remedy: Remedy;
 }
 
 /** Where the agent stands: what helps on a host is wrong in a container, and the other way round. */
@@ -21,94 +20,112 @@ export interface SmiPlace {
 
 interface Advice extends SmiFailure {
   /** What helps in a container instead. */
-  readonly inContainer?: string;
+  readonly inContainer?: Remedy;
   /** Advice for a host whose kernel module is loaded. */
-  readonly withModule?: string;
+  readonly withModule?: Remedy;
 }
 
-const install = "Install the NVIDIA driver utilities, or set RINGRIFT_NVIDIA_SMI to the path of nvidia-smi.";
-const giveTools = "Expose the GPUs and driver utilities to this container (docker run --gpus all).";
-const keepDriver =
-  "A driver is already loaded; do not install another. If the GPU Operator manages it, give the agent read access to /run/nvidia/driver.";
-const reboot = "Drain the node and reboot it. If the fault recurs, have the GPU inspected.";
-const driver =
-  "Drain the node, then reload or reinstall the NVIDIA driver (dkms status, modprobe nvidia, dmesg | grep NVRM). With Secure Boot (mokutil --sb-state), its modules must be signed.";
+const install = [
+  advise.task("Install the NVIDIA driver utilities, or set RINGRIFT_NVIDIA_SMI to the path of nvidia-smi."),
+];
+const giveTools = [
+  advise.task("Expose the GPUs and driver utilities to this container (docker run --gpus all)."),
+];
+const keepDriver = [
+  advise.note(
+    "A driver is already loaded; do not install another. If the GPU Operator manages it, give the agent read access to /run/nvidia/driver.",
+  ),
+];
+const reboot = [advise.drain(), advise.reboot(), advise.note("If the fault recurs, have the GPU inspected.")];
+const driver = [
+  advise.drain(),
+  advise.service(
+    "Reload or reinstall the NVIDIA driver (dkms status, modprobe nvidia, dmesg | grep NVRM). With Secure Boot (mokutil --sb-state), its modules must be signed.",
+  ),
+];
 // The agent's sandbox keeps nvidia-smi from creating device files, and it then blames the driver.
-const deviceFiles =
-  "The NVIDIA module is loaded, so /dev/nvidia* may be missing. Run nvidia-smi as root to create them. If that fails too, drain the node and reinstall the driver.";
-const askHost = "Run nvidia-smi on the host: this container uses the host's driver.";
-const updated = startCauses.twoVersions.advice;
-const restart = "Restart this container: the host's driver was updated.";
-export const deviceRights =
-  "Grant the agent's user read/write access to /dev/nvidia* (and /dev/nvidia-caps/* for MIG).";
+const deviceFiles = [
+  advise.note("The NVIDIA module is loaded, so /dev/nvidia* may be missing."),
+  advise.task("Run nvidia-smi as root to create them."),
+  advise.note("If that fails too, drain the node and reinstall the driver."),
+];
+const askHost = [advise.task("Run nvidia-smi on the host: this container uses the host's driver.")];
+const updated = startCauses.twoVersions.remedy;
+const restart = [advise.task("Restart this container: the host's driver was updated.")];
+export const deviceRights: Remedy = [
+  advise.task("Grant the agent's user read/write access to /dev/nvidia* (and /dev/nvidia-caps/* for MIG)."),
+];
 
-const wait =
-  "Wait for the GPU reset or driver initialization to finish. If this persists, check `dmesg | grep NVRM`.";
+export const waitForDriver: Remedy = [
+  advise.task("Wait for the GPU reset or driver initialization to finish."),
+  advise.note("If this persists, check `dmesg | grep NVRM`."),
+];
 // Whoever changes the cgroup of a container, as systemd does at a daemon-reload, may take its devices away.
 const blocked: Advice = {
   reason: "nvidia-smi was denied access to the GPUs",
-  action: `${deviceRights} If nvidia-smi also fails as root, drain the node and reboot it.`,
-  inContainer: "Restart this container: it lost access to the GPUs. They may still be healthy on the host.",
+  remedy: [...deviceRights, advise.note("If nvidia-smi also fails as root, drain the node and reboot it.")],
+  inContainer: [
+    advise.task("Restart this container: it lost access to the GPUs. They may still be healthy on the host."),
+  ],
 };
 
 /** The errors of NVML by their number, with which nvidia-smi ends. For some it ends with 255. */
 const exitCodes: Readonly<Record<number, Advice>> = {
   2: {
     reason: "an argument was rejected",
-    action: "The driver may be too old: version 418 or later is required.",
+    remedy: [advise.note("The driver may be too old: version 418 or later is required.")],
   },
-  3: { reason: "the operation is not available on this device", action: "Run `nvidia-smi -q -x` manually." },
-  4: { reason: "permission denied", action: deviceRights },
-  6: { reason: "no GPU was found", action: "Compare with lspci -d 10de: and dmesg | grep NVRM." },
+  3: {
+    reason: "the operation is not available on this device",
+    remedy: [advise.task("Run `nvidia-smi -q -x` manually.", "nvidia-smi -q -x")],
+  },
+  4: { reason: "permission denied", remedy: deviceRights },
+  6: {
+    reason: "no GPU was found",
+    remedy: [advise.task("Compare with lspci -d 10de: and dmesg | grep NVRM.")],
+  },
   8: {
     reason: "a GPU's external power cables are not connected",
-    action: startCauses.power.advice,
-    drainAdvice: "drain",
+    remedy: startCauses.power.remedy,
   },
   9: {
     reason: "the NVIDIA driver is not loaded",
-    action: driver,
-    drainAdvice: "drain",
+    remedy: driver,
     withModule: deviceFiles,
     inContainer: askHost,
   },
-  10: { reason: "the kernel detected a GPU interrupt problem", action: startCauses.interrupts.advice },
-  12: { reason: "the NVML library was not found", action: install, inContainer: giveTools },
+  10: { reason: "the kernel detected a GPU interrupt problem", remedy: startCauses.interrupts.remedy },
+  12: { reason: "the NVML library was not found", remedy: install, inContainer: giveTools },
   13: {
     reason: "the NVML library is older than nvidia-smi",
-    action: updated,
-    drainAdvice: "drain",
+    remedy: updated,
     inContainer: restart,
   },
-  14: { reason: "a GPU has a corrupted infoROM", action: "Have the GPU inspected." },
-  15: { reason: "a GPU fell off the bus or is inaccessible", action: reboot, drainAdvice: "drain" },
+  14: { reason: "a GPU has a corrupted infoROM", remedy: [advise.task("Have the GPU inspected.")] },
+  15: { reason: "a GPU fell off the bus or is inaccessible", remedy: reboot },
   16: {
     reason: "a GPU needs a reset",
-    action: "Drain the node, then reset its GPUs or reboot it.",
-    drainAdvice: "drain",
+    remedy: [advise.drain(), advise.resetGpu("Reset the node's GPUs or reboot it.")],
   },
   17: blocked,
   18: {
     reason: "the driver and NVML library versions differ",
-    action: updated,
-    drainAdvice: "drain",
+    remedy: updated,
     inContainer: restart,
   },
-  19: { reason: "another process has exclusive use of the GPUs", action: wait },
+  19: { reason: "another process has exclusive use of the GPUs", remedy: waitForDriver },
   20: {
     reason: "nvidia-smi ran out of memory",
-    action: "Free up memory on the node, or increase the agent's memory limit.",
+    remedy: [advise.task("Free up memory on the node, or increase the agent's memory limit.")],
   },
-  27: { reason: "the driver is not ready", action: wait },
+  27: { reason: "the driver is not ready", remedy: waitForDriver },
   28: {
     reason: "the driver supports none of the GPUs",
-    action: startCauses.unsupported.advice,
-    drainAdvice: "keep_drained",
+    remedy: startCauses.unsupported.remedy,
   },
   255: {
     reason: "an internal driver error occurred",
-    action: driver,
-    drainAdvice: "drain",
+    remedy: driver,
     inContainer: askHost,
   },
 };
@@ -128,8 +145,7 @@ const messages: readonly (readonly [RegExp, number | Advice])[] = [
     /couldn't communicate with the NVIDIA driver|driver not loaded/i,
     {
       reason: "the NVIDIA driver is not responding",
-      action: driver,
-      drainAdvice: "drain",
+      remedy: driver,
       withModule: deviceFiles,
       inContainer: askHost,
     },
@@ -154,24 +170,28 @@ const messages: readonly (readonly [RegExp, number | Advice])[] = [
 export function explainRun(run: ProgramRun, place?: SmiPlace): SmiFailure {
   switch (run.kind) {
     case "missing":
-      return { reason: "nvidia-smi is not installed", action: missingTools(place) };
+      return { reason: "nvidia-smi is not installed", remedy: missingTools(place) };
     case "failed":
-      return { reason: `nvidia-smi failed to run: ${run.reason}`, action: install };
+      return { reason: `nvidia-smi failed to run: ${run.reason}`, remedy: install };
     case "too_long":
       return {
         reason: `nvidia-smi output exceeded ${run.limitBytes} bytes`,
-        action: "Check that the configured executable is nvidia-smi.",
+        remedy: [advise.task("Check that the configured executable is nvidia-smi.")],
       };
     case "timed_out":
       return {
         reason: `nvidia-smi timed out after ${Math.round(run.afterSeconds)} s and was killed`,
-        action:
-          "Check the kernel log for NVRM messages: the driver may be hung. If persistence mode is off, it may just be slow. Enable it with: systemctl enable --no-reload --now nvidia-persistenced.",
+        remedy: [
+          advise.task("Check the kernel log for NVRM messages: the driver may be hung."),
+          advise.note(
+            "If persistence mode is off, it may just be slow. Enable it with: systemctl enable --no-reload --now nvidia-persistenced.",
+          ),
+        ],
       };
     case "hung":
       return {
         reason: `nvidia-smi has been hung for ${Math.round(run.forSeconds)} s and cannot be killed`,
-        action: "The GPU driver is hung: drain the node and reboot it.",
+        remedy: [advise.note("The GPU driver is hung: drain the node and reboot it.")],
       };
     case "exited":
       return explainExit(run.code, `${run.stdout}\n${run.stderr}`, place);
@@ -180,10 +200,10 @@ export function explainRun(run: ProgramRun, place?: SmiPlace): SmiFailure {
   }
 }
 
-function missingTools(place?: SmiPlace): string {
+function missingTools(place?: SmiPlace): Remedy {
   const isContainer = place?.isContainer === true;
-  const tools = place?.driverLoaded === true ? keepDriver : isContainer ? "" : install;
-  return isContainer ? `${giveTools} ${tools}`.trim() : tools;
+  const tools = place?.driverLoaded === true ? keepDriver : isContainer ? [] : install;
+  return isContainer ? [...giveTools, ...tools] : tools;
 }
 
 function explainExit(code: number, output: string, place?: SmiPlace): SmiFailure {
@@ -195,14 +215,16 @@ function explainExit(code: number, output: string, place?: SmiPlace): SmiFailure
   const quote = said === "" ? "" : `: ${clip(said, 300)}`;
   const ending = `nvidia-smi exited with code ${code}`;
   if (known === undefined)
-    return { reason: `${ending}${quote}`, action: "Run `nvidia-smi -q -x` on the host." };
-  const { reason, inContainer, withModule, ...usual } = known;
+    return {
+      reason: `${ending}${quote}`,
+      remedy: [advise.task("Run `nvidia-smi -q -x` on the host.", "nvidia-smi -q -x")],
+    };
+  const { reason, inContainer, withModule, remedy } = known;
   const onHost = place?.driverLoaded === true ? withModule : undefined;
-  const action = place?.isContainer === true ? inContainer : onHost;
   return {
     reason: `${reason} (${ending}${quote})`,
     shortReason: reason,
-    ...(action === undefined ? usual : { action }),
+    remedy: (place?.isContainer === true ? inContainer : onHost) ?? remedy,
   };
 }
 

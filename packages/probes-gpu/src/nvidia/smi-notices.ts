@@ -2,6 +2,7 @@
 
 import { clip, nameGpu, noResult, type ProgramRun } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { busIdsIn } from "./bus-id.ts";
 import { lostBusIds, type SmiFailure } from "./smi-failure.ts";
 import type { SmiReport } from "./smi-parse.ts";
@@ -46,9 +47,9 @@ export function noticeFaults(
   if (code === inforomCode && inforomRemarks(lines.join("\n")) === "") lines.push("infoROM is corrupted");
   // nvidia-smi also fails over a GPU that is lost.
   if (lines.length === 0 && code !== 0 && lost.size === 0) {
-    const { reason, shortReason = reason, action, drainAdvice } = explain();
+    const { reason, shortReason = reason, remedy } = explain();
     const summary = (why: string): string => `GPU data was collected, but ${why}`;
-    return [noResult("node", summary(reason), action, drainAdvice, summary(shortReason))];
+    return [noResult("node", summary(reason), remedy, summary(shortReason))];
   }
   return lines.map((line) => {
     const [busId = gpus.length === 1 ? gpus[0]?.busId : undefined] = busIdsIn(line);
@@ -58,10 +59,8 @@ export function noticeFaults(
     const { subject, name } = gpu === null ? { subject: "node", name: "A GPU" } : nameGpu(gpu);
     return corruptInforom.test(line)
       ? createFault("gpu_inforom_corrupt", subject, `${name} has a corrupted infoROM`)
-      : noResult(
-          subject,
-          `nvidia-smi reported: ${clip(line.trim(), 300)}`,
-          "Run `nvidia-smi -q` on the node.",
-        );
+      : noResult(subject, `nvidia-smi reported: ${clip(line.trim(), 300)}`, [
+          advise.task("Run `nvidia-smi -q` on the node.", "nvidia-smi -q"),
+        ]);
   });
 }

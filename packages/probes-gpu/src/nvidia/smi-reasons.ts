@@ -2,13 +2,18 @@
 
 import { noResult } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { busIdsIn } from "./bus-id.ts";
-import { deviceRights } from "./smi-failure.ts";
+import { deviceRights, waitForDriver } from "./smi-failure.ts";
 import { startCauses, startFault } from "./start-causes.ts";
 
 const maxLines = 64;
-const askHost =
-  "Run nvidia-smi on the host. If it lists the GPU, restart this container to restore access. If not, drain the node and reboot it.";
+const askHost = [
+  advise.task("Run nvidia-smi on the host."),
+  advise.note(
+    "If it lists the GPU, restart this container to restore access. If not, drain the node and reboot it.",
+  ),
+];
 
 /** What NVML gives as the reason why it cannot reach a GPU. With any other reason, the GPU is lost. */
 const reasons: readonly (readonly [RegExp, (busId: string, isContainer: boolean) => Fault])[] = [
@@ -35,11 +40,7 @@ const reasons: readonly (readonly [RegExp, (busId: string, isContainer: boolean)
   [
     /in use by another|insufficient (?:memory|resources)|not in (?:ready|correct) state/i,
     (busId) =>
-      noResult(
-        `gpu:${busId}`,
-        `nvidia-smi is temporarily unable to open GPU ${busId}`,
-        "Wait for the GPU reset or driver initialization to finish. If this persists, check `dmesg | grep NVRM`.",
-      ),
+      noResult(`gpu:${busId}`, `nvidia-smi is temporarily unable to open GPU ${busId}`, waitForDriver),
   ],
 ];
 

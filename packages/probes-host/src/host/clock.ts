@@ -2,6 +2,7 @@
 
 import type { Judgement, Measure } from "@ringrift/probe-kit/internal";
 import { createFault, durationText, type Fault, type ServerClock } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 
 export type TimeService = "chronyd" | "ntpd" | "systemd-timesyncd";
 
@@ -55,7 +56,10 @@ export function judgeClock(facts: ClockFacts, limitSeconds: number, nowSeconds: 
       faults,
       absence: "unknown",
       reason: "no known time service is running, and timedatectl reports no synchronization status",
-      action: "Run timedatectl. If the clock is not synchronized, install chrony.",
+      remedy: [
+        advise.task("Run timedatectl."),
+        advise.note("If the clock is not synchronized, install chrony."),
+      ],
       ...rest,
     };
   const source = facts.clockSource === null ? "" : `, clock source ${facts.clockSource}`;
@@ -87,7 +91,11 @@ function serviceFaults({ service, synchronized, answer, hasSystemd }: ClockFacts
         "node",
         "The clock is not synchronized: no time service is running",
         {
-          action: "Install chrony. Logs, certificates and training frameworks depend on synchronized clocks.",
+          remedy: [
+            advise.task(
+              "Install chrony. Logs, certificates and training frameworks depend on synchronized clocks.",
+            ),
+          ],
           evidence: "Checked for chronyd, ntpd and systemd-timesyncd",
         },
       ),
@@ -100,8 +108,11 @@ function serviceFaults({ service, synchronized, answer, hasSystemd }: ClockFacts
         "node",
         `${service} is running but not synchronized to a time source`,
         {
-          action:
-            "Check the NTP servers and UDP port 123 (chronyc sources, ntpq -p, timedatectl timesync-status).",
+          remedy: [
+            advise.task(
+              "Check the NTP servers and UDP port 123 (chronyc sources, ntpq -p, timedatectl timesync-status).",
+            ),
+          ],
         },
       ),
     ];

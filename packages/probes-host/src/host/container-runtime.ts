@@ -11,7 +11,7 @@ import {
   type Started,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { advise, shellWord, withRemedy } from "@ringrift/protocol/internal";
 import { createHeldSockets, type HeldSocket, type SocketRoots } from "./held-socket.ts";
 
 /** What the socket of one runtime answered. */
@@ -70,7 +70,9 @@ const advice: Readonly<Record<string, string>> = {
 export const answerMs = 2000;
 const maxAnswerBytes = 4096;
 
-const askAsRoot = "Add the agent's user to the group that owns the socket, or run the agent as root.";
+const askAsRoot = [
+  advise.task("Add the agent's user to the group that owns the socket, or run the agent as root."),
+];
 
 function faultsOf({ runtime, answer, service = runtime }: RuntimeAnswer): Fault[] {
   const subject = `runtime:${runtime}`;
@@ -99,7 +101,11 @@ function faultsOf({ runtime, answer, service = runtime }: RuntimeAnswer): Fault[
       return [
         createFault("container_runtime_down", subject, `${runtime} is stopped; systemd starts it on demand`, {
           severity: "info",
-          action: `No action required if it was stopped intentionally. Otherwise, run: systemctl start ${shellWord(service)}`,
+          remedy: [
+            advise.note(
+              `No action required if it was stopped intentionally. Otherwise, run: systemctl start ${shellWord(service)}`,
+            ),
+          ],
         }),
       ];
     case "failed":
@@ -108,11 +114,11 @@ function faultsOf({ runtime, answer, service = runtime }: RuntimeAnswer): Fault[
       ];
     case "unsure":
       return [
-        noResult(
-          subject,
-          `Failed to determine whether ${runtime} is running`,
-          `Run: systemctl status ${shellWord(service)}. The check avoids connecting because that could trigger socket activation.`,
-        ),
+        noResult(subject, `Failed to determine whether ${runtime} is running`, [
+          advise.task(
+            `Run: systemctl status ${shellWord(service)}. The check avoids connecting because that could trigger socket activation.`,
+          ),
+        ]),
       ];
   }
 }
@@ -134,8 +140,8 @@ export function judgeRuntimes(answers: readonly RuntimeAnswer[]): Judgement {
     faults: answers.flatMap((answer) => {
       const action = isDown(answer.answer) ? advice[answer.runtime] : undefined;
       if (action === undefined) return faultsOf(answer);
-      const more = mayBeLeftOver(answer, answers) ? ({ action, severity: "warning" } as const) : { action };
-      return faultsOf(answer).map((fault) => ({ ...fault, ...more }));
+      const more = mayBeLeftOver(answer, answers) && ({ severity: "warning" } as const);
+      return faultsOf(answer).map((fault) => ({ ...withRemedy(fault, [advise.task(action)]), ...more }));
     }),
     reason: answers.map(({ runtime }) => `${runtime} is responding`).join("; "),
     // The other results come from systemd, without connecting to the socket.

@@ -11,6 +11,7 @@ import {
   requireKernelFile,
   type Started,
 } from "@ringrift/probe-kit/internal";
+import { advise } from "@ringrift/protocol/internal";
 import { sampler } from "./sample.ts";
 
 /** Time since boot in ticks, summed over all cores. */
@@ -65,8 +66,11 @@ export function judgeCpu(before: CpuTimes, after: CpuTimes): Judgement {
       faults: [],
       absence: "unknown",
       reason: "CPU counters did not advance between samples",
-      action:
-        "Check that /proc/stat changes between reads. It is static in a snapshot or a frozen container.",
+      remedy: [
+        advise.task(
+          "Check that /proc/stat changes between reads. It is static in a snapshot or a frozen container.",
+        ),
+      ],
       details,
       measures,
     };

@@ -12,7 +12,7 @@ import {
   withEvidence,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { advise, shellWord, withRemedy } from "@ringrift/protocol/internal";
 import { joinSharedSpace } from "../storage/shared-space.ts";
 import type { CheckedMount, MountAnswer, Space } from "./checked-mount.ts";
 import { isInMemory, isTenants } from "./mounts.ts";
@@ -75,20 +75,19 @@ function isUsedUp({ availableBytes, inodes }: Space): boolean {
 }
 
 /** A pod's volume or a user's image is no reason to drain the node. Null for a fault of the node. */
-function asTenantFault(
-  { drainAdvice: _, ...fault }: Fault,
-  { mount, device, pool }: CheckedMount,
-): Fault | null {
+function asTenantFault(fault: Fault, { mount, device, pool }: CheckedMount): Fault | null {
   const isError = fault.kind.startsWith("filesystem_");
   if (pool !== undefined || !isTenants(mount.mountPoint))
-    return isError && device?.isImage ? { ...fault, severity: "info", action: imageAdvice } : null;
+    return isError && device?.isImage ? { ...withRemedy(fault, imageAdvice), severity: "info" } : null;
   const evidence = mount.mountPoint;
   // The drive may be the node's own, and the next pod gets it too.
   if (isError && fault.severity === "critical" && /^\/dev\/(?:nvme|md)/.test(mount.device))
-    return { ...fault, severity: "warning", action: podDriveAdvice, evidence };
-  const action =
-    "The volume belongs to a single pod or container. Notify its owner; the node needs no action.";
-  return { ...fault, severity: "info", action, evidence };
+    return { ...withRemedy(fault, podDriveAdvice), severity: "warning", evidence };
+  const remedy = [
+    advise.note("The volume belongs to a single pod or container."),
+    advise.task("Notify its owner; the node needs no action."),
+  ];
+  return { ...withRemedy(fault, remedy), severity: "info", evidence };
 }
 
 /** How urgent a fault is, and what helps, depends on who uses the file system. */
@@ -97,21 +96,29 @@ function byUse(fault: Fault, { mount, answer }: CheckedMount): Fault {
   if (fault.kind !== "disk_full" && fault.kind !== "inodes_low") return fault;
   if (/^\/(?:boot|efi)(?:\/|$)/.test(mountPoint))
     return {
-      ...fault,
+      ...withRemedy(fault, [
+        advise.task("Remove old kernels. Jobs are not affected, but the next kernel update will fail."),
+      ]),
       severity: "warning",
-      action: "Remove old kernels. Jobs are not affected, but the next kernel update will fail.",
     };
   if (!isInMemory(mount)) return fault;
   if (mountPoint !== "/dev/shm") {
-    const action = `This file system is memory-backed. Find large directories with: du -xh --max-depth=2 ${shellWord(mountPoint)}`;
+    const remedy = [
+      advise.note("This file system is memory-backed."),
+      advise.task(`Find large directories with: du -xh --max-depth=2 ${shellWord(mountPoint)}`),
+    ];
     // Services need little room to start a job, and none in /tmp.
     const stopsJobs = !mountPoint.endsWith("/tmp") && answer.kind === "space" && isUsedUp(answer.space);
-    return { ...fault, action, severity: stopsJobs ? fault.severity : "warning" };
+    return { ...withRemedy(fault, remedy), severity: stopsJobs ? fault.severity : "warning" };
   }
   // The job that fills it may be running well.
-  const action =
-    "NCCL and data loaders in new jobs will fail without shared memory. Delete files in /dev/shm that were left by finished jobs and are no longer open (fuser -v /dev/shm/*).";
-  return { ...fault, severity: "warning", action };
+  const remedy = [
+    advise.note("NCCL and data loaders in new jobs will fail without shared memory."),
+    advise.task(
+      "Delete files in /dev/shm that were left by finished jobs and are no longer open (fuser -v /dev/shm/*).",
+    ),
+  ];
+  return { ...withRemedy(fault, remedy), severity: "warning" };
 }
 
 function isStopped({ mount, answer, errors }: CheckedMount): boolean {
@@ -143,9 +150,12 @@ function errorFaults({ mount, errors }: CheckedMount, subject: string, name: str
   if (state === "unreadable")
     return [withEvidence(noResult(subject, `Failed to read the error count of ${name}`), evidence)];
   const path = shellWord(mount.mountPoint);
-  const action = `Run: btrfs scrub start -B ${path}. If all errors are corrected, reset the counters: btrfs device stats -z ${path}`;
+  const remedy = [
+    advise.task(`Run: btrfs scrub start -B ${path}.`),
+    advise.note(`If all errors are corrected, reset the counters: btrfs device stats -z ${path}`),
+  ];
   // Btrfs also counts the blocks that it has repaired from another copy.
-  const more = { evidence, ...(mount.fileSystem === "btrfs" && { severity: "warning" as const, action }) };
+  const more = { evidence, ...(mount.fileSystem === "btrfs" && { severity: "warning" as const, remedy }) };
   if (state === "damaged")
     return [createFault("filesystem_damaged", subject, `The file system on ${name} is corrupted`, more)];
   const summary = `${name} has file system errors ${state === "inherited" ? "from before this boot" : "on record"}`;
@@ -160,8 +170,11 @@ function usageFaults(
   if (answer.kind === "hung") {
     const summary = `${name} has not responded for ${answer.afterSeconds} s`;
     if (!isLate(answer)) return [createFault("disk_hung", subject, summary)];
-    const action = `Run: timeout -s KILL ${hungSeconds} df ${shellWord(mount.mountPoint)}. If it times out, the disk is hung rather than busy.`;
-    return [{ ...noResult(subject, `${summary} and may be busy`, action), severity: "info" }];
+    const remedy = [
+      advise.task(`Run: timeout -s KILL ${hungSeconds} df ${shellWord(mount.mountPoint)}.`),
+      advise.note("If it times out, the disk is hung rather than busy."),
+    ];
+    return [{ ...noResult(subject, `${summary} and may be busy`, remedy), severity: "info" }];
   }
   if (answer.kind === "notAsked") {
     const summary = `Free space on ${name} is unknown because other file systems are hung`;
@@ -203,8 +216,12 @@ function roomOf({ availableBytes, totalBytes }: Space): string {
   return `${byteText(availableBytes)} of ${byteText(totalBytes)} free (${percent(availableBytes / totalBytes)})`;
 }
 
-const seeMounts =
-  "Run `df` on the node. A containerized agent sees new mounts only if the host's / is mounted with rslave.";
+const seeMounts = [
+  advise.task(
+    "Run `df` on the node. A containerized agent sees new mounts only if the host's / is mounted with rslave.",
+    "df",
+  ),
+];
 
 const maxPathLength = 32;
 

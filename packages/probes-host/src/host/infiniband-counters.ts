@@ -1,5 +1,7 @@
 // core: pure
+
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 
 /** Counters of sysfs that show a bad cable, port or switch, with the name of their reading. */
 export const faultCounters = {
@@ -27,10 +29,15 @@ const fullAt: Readonly<Record<FaultCounter, number>> = {
   local_link_integrity_errors: 15,
 };
 
-const congested =
-  "The port's transmit queue stalled. Check for a hung or congested switch or receiver (ibqueryerrors).";
-const reset =
-  "New errors cannot be detected. Reset the counters (perfquery -R). If they increase again, replace the cable.";
+const congested = [
+  advise.note("The port's transmit queue stalled."),
+  advise.task("Check for a hung or congested switch or receiver (ibqueryerrors)."),
+];
+const reset = [
+  advise.note("New errors cannot be detected."),
+  advise.task("Reset the counters (perfquery -R)."),
+  advise.note("If they increase again, replace the cable."),
+];
 
 /** People know a port by its device: `mlx5_0`. Only a second port of a device has its number. */
 export function shortName(port: string): string {
@@ -49,10 +56,10 @@ export function counterFaults(
   const grown = faultNames.flatMap((counter) => {
     const more = (now[counter] ?? 0) - (before[counter] ?? now[counter] ?? 0);
     const isEnough = more >= (fullAt[counter] > 255 ? manyErrors : 1);
-    const advice = counter === "port_xmit_discards" ? { action: congested } : {};
+    const advice = counter === "port_xmit_discards" ? { remedy: congested } : {};
     return isEnough ? [fault(`has ${more} new ${counter}`, advice)] : [];
   });
   // Healthy ports fill the small counters in time.
   if (grown.length > 0 || now.symbol_error !== fullAt.symbol_error) return grown;
-  return [fault("has a saturated symbol_error counter", { severity: "info", action: reset })];
+  return [fault("has a saturated symbol_error counter", { severity: "info", remedy: reset })];
 }

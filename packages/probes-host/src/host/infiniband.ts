@@ -9,6 +9,7 @@ import {
   withEvidence,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise, withRemedy } from "@ringrift/protocol/internal";
 import { withCause } from "../parts/card-lacks.ts";
 import {
   counterFaults,
@@ -182,14 +183,15 @@ function portFault(
 
 function crawlingFault({ name, model, isCrawling, gigabitsPerSecond }: InfinibandPort): Fault[] {
   if (!isCrawling) return [];
-  const action =
-    "Reseat the cable and check the port with mlxlink. If the rate is intentional, run `ringrift accept NODE`.";
+  const remedy = [
+    advise.task("Reseat the cable and check the port with mlxlink."),
+    advise.accept("the rate is intentional"),
+  ];
   return [
-    {
-      ...portFault("port_slow", { name, model }, `has fallen back to ${gigabitsPerSecond} Gb/s`),
-      action,
-      drainAdvice: "keep_drained",
-    },
+    withRemedy(
+      portFault("port_slow", { name, model }, `has fallen back to ${gigabitsPerSecond} Gb/s`),
+      remedy,
+    ),
   ];
 }
 
@@ -205,7 +207,7 @@ function unreadFault({ name, state, problem, ...adapter }: InfinibandPort): Faul
   const unread = noResult(
     `port:${shortName(name)}`,
     `Failed to read ${what} of ${fabricOf(adapter)} port ${shortName(name)}`,
-    `Check the driver messages: dmesg | grep ${adapter.isEfa ? "efa" : "mlx"}`,
+    [advise.task(`Check the driver messages: dmesg | grep ${adapter.isEfa ? "efa" : "mlx"}`)],
   );
   return [problem === null ? unread : withEvidence(unread, problem)];
 }

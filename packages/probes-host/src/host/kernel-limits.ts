@@ -12,6 +12,7 @@ import {
   requireKernelFile,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type FaultKind } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 
 /** How much is in use of what the kernel gives to all processes together. */
 export interface LimitUse {
@@ -41,8 +42,8 @@ export function judgeLimit(use: LimitUse | null, check: Limit): Judgement {
   const summary = `${used} ${check.things} (${percent(ratio)} of the ${limit} limit)`;
   const urgency =
     ratio > nearlyNone
-      ? { severity: "critical" as const, action: check.nearlyNoneAdvice }
-      : { severity: "warning" as const, action: check.scarceAdvice };
+      ? { severity: "critical" as const, remedy: [advise.task(check.nearlyNoneAdvice)] }
+      : { severity: "warning" as const, remedy: [advise.task(check.scarceAdvice)] };
   return {
     faults: ratio > scarce ? [createFault(check.fault, "node", summary, urgency)] : [],
     // The limit of a large host is too long a number to be useful here.

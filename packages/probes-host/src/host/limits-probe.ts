@@ -9,7 +9,7 @@ import {
   type Started,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { advise, shellWord } from "@ringrift/protocol/internal";
 
 type LimitRoots = Pick<HostTrees, "procRoot" | "sysRoot">;
 type Read = (path: string) => Promise<string>;
@@ -116,7 +116,7 @@ async function groupTasks(sysRoot: string, signal: AbortSignal): Promise<Limit[]
 function faultsOf({ subject, things, used, limit, action }: Limit): Fault[] {
   if (used === null || limit === null || used <= limit * nearRatio || used > limit * beyondRatio) return [];
   const summary = `Using ${used} of ${limit} allowed ${things}`;
-  return [createFault("kernel_limit", `limit:${subject}`, summary, { action })];
+  return [createFault("kernel_limit", `limit:${subject}`, summary, { remedy: [advise.task(action)] })];
 }
 
 export const limitsCheck: Check<LimitRoots> = {

@@ -12,6 +12,7 @@ import {
   type Started,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { parseCpuTimes } from "./cpu.ts";
 
 export interface Load {
@@ -67,8 +68,10 @@ function loadFault({ load1, load15, runnable }: Load, cores: number, evidence: s
     return createFault("overloaded", "node", summary, { evidence });
   }
   const summary = `About ${Math.round(load1 - runnable)} tasks are blocked on a disk, mount or driver`;
-  const action = "Check where the tasks are blocked: ps -eLo state,pid,wchan:30,comm | grep ^D";
-  return createFault("overloaded", "node", summary, { evidence, action });
+  const remedy = [
+    advise.task("Check where the tasks are blocked: ps -eLo state,pid,wchan:30,comm | grep ^D"),
+  ];
+  return createFault("overloaded", "node", summary, { evidence, remedy });
 }
 
 export const loadCheck: Check<Pick<Host, "procRoot">> = {

@@ -8,6 +8,7 @@ import {
   type Started,
 } from "@ringrift/probe-kit/internal";
 import { createFault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { createMemoryReader, type MemoryInfo, type MemoryRoots } from "./usable-memory.ts";
 
 export const lowAvailableRatio = 0.05;
@@ -32,7 +33,7 @@ export function judgeMemory(info: MemoryInfo): Judgement {
       faults: [],
       absence: "unknown",
       reason: "/proc/meminfo has no MemAvailable line (kernels before 3.14)",
-      action: "Update the kernel.",
+      remedy: [advise.task("Update the kernel.")],
       details: { totalBytes: total },
       measures,
     };

@@ -16,6 +16,7 @@ import {
   type Started,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { createCarrierWatch } from "./carrier-watch.ts";
 import { sampler } from "./sample.ts";
 
@@ -118,7 +119,7 @@ export function judgeNetwork(
       ...rest,
       absence: "unknown",
       reason: "all interfaces are new or were reset since the last run",
-      action: "Wait for the next run.",
+      remedy: [advise.task("Wait for the next run.")],
     };
   const interfaces = `${names.length} ${names.length === 1 ? "interface" : "interfaces"}`;
   return { ...rest, reason: `${interfaces} with no new errors` };

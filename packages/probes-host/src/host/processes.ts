@@ -17,6 +17,7 @@ import {
   type Started,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { chooseProcesses, type KnownProcess, nextKnown, type ProcessTable } from "./process-table.ts";
 
 export const manyZombies = 50;
@@ -49,7 +50,7 @@ export function judgeProcesses(
       ...(zombies.length >= manyZombies ? [zombieFault(zombies)] : []),
     ],
     ...(areHidden
-      ? { absence: "unknown", reason: "other users' processes are hidden (hidepid)", action: showAll }
+      ? { absence: "unknown", reason: "other users' processes are hidden (hidepid)", remedy: showAll }
       : { reason: `${processes.length} processes, none stuck` }),
     // Configured patterns must not go unchecked without a warning.
     accesses:
@@ -69,8 +70,11 @@ export function judgeProcesses(
   };
 }
 
-const showAll =
-  "Run the agent as root or with CAP_SYS_PTRACE, or add its user to the group set by the gid mount option of /proc.";
+const showAll = [
+  advise.task(
+    "Run the agent as root or with CAP_SYS_PTRACE, or add its user to the group set by the gid mount option of /proc.",
+  ),
+];
 
 /** How many command lines hold the pattern; a zombie does no work. */
 function matching(processes: readonly KnownProcess[], pattern: string): number {
@@ -87,7 +91,9 @@ function missingFault(pattern: string, unsure: number): Fault {
   const subject = `process:${pattern}`;
   if (unsure === 0) return createFault("process_missing", subject, `No process matches "${pattern}"`);
   const summary = `No process matches "${pattern}", but ${unsure} could not be read`;
-  return noResult(subject, summary, "Run the agent as root, or look for processes in state D.");
+  return noResult(subject, summary, [
+    advise.task("Run the agent as root, or look for processes in state D."),
+  ]);
 }
 
 function stuckFault(stuck: readonly KnownProcess[]): Fault {

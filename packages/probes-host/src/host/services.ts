@@ -9,7 +9,7 @@ import {
   readKernelFile,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { advise, shellWord } from "@ringrift/protocol/internal";
 
 export interface Unit {
   readonly name: string;
@@ -60,8 +60,11 @@ export function judgeServices(all: readonly Unit[]): Judgement {
   };
 }
 
-const showProcesses =
-  "Give the agent access to all host processes: set hostPID in Kubernetes, and run it as root if /proc is mounted with hidepid.";
+const showProcesses = [
+  advise.task(
+    "Give the agent access to all host processes: set hostPID in Kubernetes, and run it as root if /proc is mounted with hidepid.",
+  ),
+];
 
 function faultsOf({ name, running, lacked, isNeeded, startedBy, isEarly }: Unit): Fault[] {
   const subject = `service:${name}`;
@@ -71,38 +74,49 @@ function faultsOf({ name, running, lacked, isNeeded, startedBy, isEarly }: Unit)
       noResult(
         subject,
         `Failed to read the state of ${name}`,
-        isNeeded ? showProcesses : "Check /sys/fs/cgroup.",
+        isNeeded ? showProcesses : [advise.task("Check /sys/fs/cgroup.")],
       ),
     ];
   if (isEarly) {
-    const more = { severity: "info", action: "Wait for the node to finish booting." } as const;
+    const more = { severity: "info", remedy: [advise.task("Wait for the node to finish booting.")] } as const;
     return [createFault("service_down", subject, `${name} has not started yet`, more)];
   }
   if (lacked !== undefined) {
     const summary = `${name} is enabled, but the node has no ${lacked}`;
-    const action = `This node does not need the unit. Run: systemctl disable --no-reload ${shellWord(name)}`;
-    return [createFault("service_down", subject, summary, { severity: "info", action })];
+    const remedy = [
+      advise.note("This node does not need the unit."),
+      advise.task(`Run: systemctl disable --no-reload ${shellWord(name)}`),
+    ];
+    return [createFault("service_down", subject, summary, { severity: "info", remedy })];
   }
-  const action = `Run: systemctl status ${shellWord(name)}; journalctl -u ${shellWord(name)} -e`;
+  const inspect = `Run: systemctl status ${shellWord(name)}; journalctl -u ${shellWord(name)} -e`;
   if (startedBy === "talos")
     return [
       createFault("service_down", subject, `${name} is not running`, {
-        action: `Run: talosctl service ${shellWord(name)}; talosctl logs ${shellWord(name)}`,
+        remedy: [advise.task(`Run: talosctl service ${shellWord(name)}; talosctl logs ${shellWord(name)}`)],
       }),
     ];
   if (startedBy === "other")
     return [
       createFault("service_down", subject, `${name} is no longer running`, {
-        action: `${action}. If it was stopped intentionally, run \`ringrift accept NODE\`.`,
-        drainAdvice: "keep_drained",
+        remedy: [advise.task(`${inspect}.`), advise.accept("it was stopped intentionally")],
       }),
     ];
   if (!isNeeded)
-    return [createFault("service_down", subject, `${name} is enabled but not running`, { action })];
+    return [
+      createFault("service_down", subject, `${name} is enabled but not running`, {
+        remedy: [advise.task(inspect)],
+      }),
+    ];
   return [
     createFault("service_down", subject, "Fabric Manager is not running but is required for NVSwitch", {
-      action: `${action}. The Fabric Manager version must exactly match the driver. B200 and B300 also require nvlsm and the mlx5_ib and ib_umad modules. Without Fabric Manager, CUDA fails with error 802. If this is intentional, run \`ringrift accept NODE\`.`,
-      drainAdvice: "keep_drained",
+      remedy: [
+        advise.task(`${inspect}.`),
+        advise.note(
+          "The Fabric Manager version must exactly match the driver. B200 and B300 also require nvlsm and the mlx5_ib and ib_umad modules. Without Fabric Manager, CUDA fails with error 802.",
+        ),
+        advise.accept("this is intentional"),
+      ],
     }),
   ];
 }

@@ -2,6 +2,7 @@
 
 import { type Held, hold, nothingHeld } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import type { InfinibandPort } from "./infiniband.ts";
 import { shortName } from "./infiniband-counters.ts";
 import { fabricOf } from "./rdma-fabric.ts";
@@ -57,8 +58,13 @@ function nextTrend(before: PortTrend | undefined, counts: TransportCounts, at: n
 }
 
 /** It must not suggest `ringrift accept` or draining: servers keep a node drained for either. */
-const action =
-  "Retransmissions slow down jobs, and NCCL may time out. The cause may be a peer or a switch, because the sender counts these errors. Check the job's other nodes first. If only this node is affected, check its link (rdma statistic show).";
+const remedy = [
+  advise.note(
+    "Retransmissions slow down jobs, and NCCL may time out. The cause may be a peer or a switch, because the sender counts these errors.",
+  ),
+  advise.task("Check the job's other nodes first."),
+  advise.note("If only this node is affected, check its link (rdma statistic show)."),
+];
 
 /** One warning for the node, since one dead peer affects all of its ports. */
 export function transportFaults(trends: TransportTrends, ports: readonly Port[]): Fault[] {
@@ -71,7 +77,7 @@ export function transportFaults(trends: TransportTrends, ports: readonly Port[])
       ? `${fabric} port ${shortName(first.name)} has`
       : `${affected.length} ${fabric} ports have`;
   const evidence = affected.map(({ name }) => `${shortName(name)}: ${trends.get(name)?.evidence}`).join("; ");
-  return [createFault("port_errors", "node", `${who} sustained transport errors`, { action, evidence })];
+  return [createFault("port_errors", "node", `${who} sustained transport errors`, { remedy, evidence })];
 }
 
 /** True for the warning of an earlier agent, until this one has enough samples to confirm or clear it. */

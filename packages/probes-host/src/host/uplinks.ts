@@ -3,6 +3,7 @@
 import type { HostParts } from "@ringrift/probe-kit";
 import { joinPartFaults, type Part } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import type { Card } from "../parts/cards.ts";
 
 /** The physical port of one PCI function of a multi-plane or switchdev card. */
@@ -16,8 +17,11 @@ export interface Uplink {
   readonly isUp: boolean;
 }
 
-const action =
-  "Jobs lose bandwidth or fail on this rail. Check the cable, transceiver and switch port (ethtool, mlxlink). If the uplink is unused, run `ringrift accept NODE`.";
+const remedy = [
+  advise.note("Jobs lose bandwidth or fail on this rail."),
+  advise.task("Check the cable, transceiver and switch port (ethtool, mlxlink)."),
+  advise.accept("the uplink is unused"),
+];
 
 /** One warning per card for uplinks that never had a link. One that fails later is reported through its RDMA port. */
 export function uplinkFaults(uplinks: readonly Uplink[], parts: HostParts): readonly Fault[] {
@@ -33,8 +37,7 @@ export function uplinkFaults(uplinks: readonly Uplink[], parts: HostParts): read
     const evidence = `Enabled but down on this card, and up on its peers: ${names}`;
     return createFault("port_down", `card:${device}`, summary, {
       severity: "warning",
-      action,
-      drainAdvice: "keep_drained",
+      remedy,
       evidence,
     });
   });

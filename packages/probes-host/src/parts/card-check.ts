@@ -1,6 +1,7 @@
 import type { HostParts } from "@ringrift/probe-kit";
 import { joinPartFaults, type ShortPart } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import {
   cardFaults,
   type JudgedCard,
@@ -54,8 +55,11 @@ export function checkCards(
 function goneFault({ part: { id, name } }: ShortPart): Fault {
   return createFault("card_unusable", `card:${id}`, `${name} ${id} is missing from the PCI bus`, {
     severity: "critical",
-    action:
-      "Drain the node, then power-cycle it. If the device is still missing, replace it. If the change is intentional, run `ringrift accept NODE`.",
-    drainAdvice: "drain",
+    remedy: [
+      advise.drain(),
+      advise.service("Power-cycle the node."),
+      advise.note("If the device is still missing, replace it."),
+      advise.accept(),
+    ],
   });
 }

@@ -2,14 +2,14 @@
 
 import { type KnownPart, type Part, withEvidence } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise, type Remedy, remedyOf, withRemedy } from "@ringrift/protocol/internal";
 import { type Card, type CardKind, isLent, type Slots, slotOf } from "./cards.ts";
 
 /** What a card lacks, and what to do. */
 interface Lack {
   /** After "has no". */
   readonly what: string;
-  readonly action: string;
-  readonly drainAdvice?: Fault["drainAdvice"];
+  readonly remedy: (address: string) => Remedy;
 }
 
 /** A card that should work; `lack` is null where it does. */
@@ -29,14 +29,19 @@ const rdmaModules: Readonly<Record<string, string>> = {
 /** So many equal Ethernet cards beside GPUs are a fabric for RoCE. Fewer may well be plain Ethernet. */
 export const leastFabricCards = 4;
 
-const readLog = "dmesg | grep ADDRESS";
+const readLog = (address: string): string => `dmesg | grep ${address}`;
 
 function noDriver(module?: string): Lack {
-  const load =
-    module === undefined ? "Identify the module with `lspci -k -s ADDRESS`" : `Run: modprobe ${module}`;
   return {
     what: module === undefined ? "driver" : `driver (${module})`,
-    action: `${load}. If the module is already loaded, it failed to initialize the device (${readLog}). If it is missing, install it for the running kernel.`,
+    remedy: (address) => [
+      module === undefined
+        ? advise.task(`Identify the module with \`lspci -k -s ${address}\`.`, `lspci -k -s ${address}`)
+        : advise.task(`Run: modprobe ${module}.`),
+      advise.note(
+        `If the module is already loaded, it failed to initialize the device (${readLog(address)}). If it is missing, install it for the running kernel.`,
+      ),
+    ],
   };
 }
 
@@ -74,20 +79,30 @@ function rdmaLack(card: Card, slots: Slots): Lack | null {
     const module = rdmaModules[card.driver] ?? card.driver;
     return {
       what: `RDMA device: is ${module} loaded?`,
-      action: `Run: modprobe ${module}; ${readLog}. Until then NCCL falls back to TCP, or fails.`,
+      remedy: (address) => [
+        advise.task(
+          `Run: modprobe ${module}; ${readLog(address)}. Until then NCCL falls back to TCP, or fails.`,
+        ),
+      ],
     };
   }
   if (sharing.some(({ hasVerbs }) => hasVerbs)) return null;
   if (slots.cards.some(({ hasVerbs }) => hasVerbs))
     return {
       what: "verbs device",
-      action: `Applications cannot see this adapter. Find the cause (${readLog}), then reboot the node when it is idle.`,
+      remedy: (address) => [
+        advise.note("Applications cannot see this adapter."),
+        advise.service(`Find the cause (${readLog(address)}), then reboot the node when it is idle.`),
+      ],
     };
   if (slots.hasVerbs) return null;
   return {
     what: "verbs device: is ib_uverbs loaded?",
-    action:
-      "Run: modprobe ib_uverbs. Install rdma-core, which loads it at boot. Until then, applications cannot use RDMA.",
+    remedy: () => [
+      advise.task(
+        "Run: modprobe ib_uverbs. Install rdma-core, which loads it at boot. Until then, applications cannot use RDMA.",
+      ),
+    ],
   };
 }
 
@@ -124,8 +139,11 @@ function judgeCard(card: Card, slots: Slots): Omit<JudgedCard, "card"> | null {
 
 const unboundSwitch: Lack = {
   what: "driver",
-  action: `The GPU driver did not bind to the device (${readLog}). Drain the node, then power-cycle it.`,
-  drainAdvice: "drain",
+  remedy: (address) => [
+    advise.note(`The GPU driver did not bind to the device (${readLog(address)}).`),
+    advise.drain(),
+    advise.service("Power-cycle the node."),
+  ],
 };
 
 /** Some cards have further functions of another model, which need no driver. */
@@ -134,9 +152,15 @@ function isHelper(card: Card, { cards }: Slots): boolean {
 }
 
 function nvmeLack({ driver, hasDevice }: Card): Lack | null {
-  const action = `The driver detaches unresponsive drives (${readLog}). Power-cycle the node. If the fault persists, replace the drive.`;
-  if (driver === null) return { what: "driver", action: `If \`modprobe nvme\` does not help: ${action}` };
-  return driver === "nvme" && !hasDevice ? { what: "device", action } : null;
+  const detached = (address: string): Remedy => [
+    advise.note(
+      `${driver === null ? "If `modprobe nvme` does not help: " : ""}The driver detaches unresponsive drives (${readLog(address)}).`,
+    ),
+    advise.service("Power-cycle the node."),
+    advise.note("If the fault persists, replace the drive."),
+  ];
+  if (driver === null) return { what: "driver", remedy: detached };
+  return driver === "nvme" && !hasDevice ? { what: "device", remedy: detached } : null;
 }
 
 /** A single one may be the graphics of the processor or of the BMC. */
@@ -149,7 +173,9 @@ function amdLack({ driver }: Card, { hasKfd }: Slots): Lack | null {
   if (driver !== "amdgpu" || hasKfd) return null;
   return {
     what: "compute device (/dev/kfd)",
-    action: "Find the cause: dmesg | grep -i kfd. Install the amdgpu driver that ships with ROCm.",
+    remedy: () => [
+      advise.task("Find the cause: dmesg | grep -i kfd. Install the amdgpu driver that ships with ROCm."),
+    ],
   };
 }
 
@@ -181,8 +207,7 @@ export function cardFaults(lacking: readonly JudgedCard[], isBooting: boolean): 
     const all = [first, ...others].map((one) => one.card.address).join(", ");
     return createFault("card_unusable", `card:${card.address}`, `${who} no ${lack.what}`, {
       severity: isBooting ? "info" : "warning",
-      action: `${lack.action.replaceAll("ADDRESS", card.address)} If the device is unused, run \`ringrift accept NODE\`.`,
-      drainAdvice: lack.drainAdvice ?? "keep_drained",
+      remedy: [...lack.remedy(card.address), advise.accept("the device is unused")],
       evidence: `PCI ID ${card.model} at ${all}`,
     });
   });
@@ -190,7 +215,5 @@ export function cardFaults(lacking: readonly JudgedCard[], isBooting: boolean): 
 
 /** The fault of a port or a drive that is missing, with what its card lacks: that is one cause, so it is one fault. */
 export function withCause(fault: Fault, [cause]: readonly Fault[]): Fault {
-  return cause === undefined
-    ? fault
-    : withEvidence({ ...fault, action: cause.action, drainAdvice: cause.drainAdvice }, cause.summary);
+  return cause === undefined ? fault : withEvidence(withRemedy(fault, remedyOf(cause)), cause.summary);
 }

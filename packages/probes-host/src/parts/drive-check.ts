@@ -9,6 +9,7 @@ import {
   type ShortPart,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, faultCatalog } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { shortPath } from "../host/disk-space.ts";
 import { isTenants } from "../host/mounts.ts";
 import { cardAt, isLent, type Slots } from "./cards.ts";
@@ -100,8 +101,7 @@ export function driveFault({ part: { id, name, place, model, use }, wanted, now 
   if (mounts[0] === undefined) return createFault("drive_missing", `drive:${id}`, summary, { evidence });
   return createFault("drive_missing", `drive:${id}`, `${summary}; it held ${shortPath(mounts[0])}`, {
     severity: "critical",
-    action: `Drain the node. ${faultCatalog.drive_missing.action}`,
-    drainAdvice: "drain",
+    remedy: [advise.drain(), ...faultCatalog.drive_missing.remedy],
     evidence: `${evidence}; mounted at ${mounts.join(", ")}`,
   });
 }

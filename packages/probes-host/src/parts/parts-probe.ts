@@ -18,7 +18,7 @@ import {
   type Started,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { advise, shellWord } from "@ringrift/protocol/internal";
 import { acsFaults } from "./acs.ts";
 import { readRedirectingPorts } from "./acs-reader.ts";
 import { checkCards } from "./card-check.ts";
@@ -190,15 +190,18 @@ function isUnread({ size }: Part): boolean {
 }
 
 function unread(subject: string, what: string): Fault {
-  return noResult(subject, `Failed to read the state of ${what}`, "Check the driver messages (dmesg).");
+  return noResult(subject, `Failed to read the state of ${what}`, [
+    advise.task("Check the driver messages (dmesg)."),
+  ]);
 }
-
-const accept = "If the change is intentional, run `ringrift accept NODE`.";
 
 function portFault({ part: { name }, wanted, now }: ShortPart, isInBond: boolean): Fault {
   const what = `${now === null ? "is missing" : "is down"}${isInBond ? ": its bond is degraded" : " (previously up)"}`;
-  const action = `Check the cable, transceiver and switch port (ethtool ${shellWord(name)}). ${accept}`;
-  const more = { severity: "warning", action, drainAdvice: "keep_drained" } as const;
+  const remedy = [
+    advise.task(`Check the cable, transceiver and switch port (ethtool ${shellWord(name)}).`),
+    advise.accept(),
+  ];
+  const more = { severity: "warning", remedy } as const;
   return now === null || now === 0
     ? createFault("port_down", `port:${name}`, `Ethernet port ${name} ${what}`, more)
     : createFault(

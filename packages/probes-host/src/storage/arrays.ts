@@ -2,7 +2,7 @@
 
 import { fieldsOf, type Judgement } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { advise, shellWord } from "@ringrift/protocol/internal";
 
 /** A RAID array of Linux as /proc/mdstat shows it. */
 export interface RaidArray {
@@ -25,7 +25,7 @@ export function parseArrays(text: string): readonly RaidArray[] {
     if (name === undefined) return [];
     const members = fieldsOf(rest);
     const [, wanted, used] = /\[(\d+)\/(\d+)\]/.exec(block) ?? [];
-    const [, action, done] = /\b(recovery|reshape|resync)\s*=\s*([\d.]+%|\w+)/.exec(block) ?? [];
+    const [, operation, done] = /\b(recovery|reshape|resync)\s*=\s*([\d.]+%|\w+)/.exec(block) ?? [];
     return [
       {
         name,
@@ -33,7 +33,7 @@ export function parseArrays(text: string): readonly RaidArray[] {
         level: members.find((word) => /^[a-z][a-z0-9]*$/.test(word)) ?? "",
         drives: wanted === undefined ? null : { wanted: Number(wanted), used: Number(used) },
         failed: members.flatMap((word) => /^(.+)\[\d+\].*\(F\)/.exec(word)?.[1] ?? []),
-        rebuild: action === "recovery" ? `${done}` : null,
+        rebuild: operation === "recovery" ? `${done}` : null,
       },
     ];
   });
@@ -82,11 +82,15 @@ function arrayFault(array: RaidArray, accepted: number | null, hasWorked: boolea
   if (state === "inactive") {
     // Drives that come from another host often bring an array that nobody starts.
     const severity = hasWorked ? "critical" : "info";
-    const action = `Run: mdadm --detail /dev/${shellWord(name)}; mdadm --assemble --scan. Drives may be missing.`;
+    const remedy = [
+      advise.task(
+        `Run: mdadm --detail /dev/${shellWord(name)}; mdadm --assemble --scan. Drives may be missing.`,
+      ),
+    ];
     return [
       createFault("array_degraded", subject, `RAID array ${name} is inactive`, {
         severity,
-        action,
+        remedy,
         ...evidence,
       }),
     ];
@@ -97,13 +101,14 @@ function arrayFault(array: RaidArray, accepted: number | null, hasWorked: boolea
   const isLost = drives === null ? failed.length > 0 : used === 0 || missing > (spareCopies[level] ?? wanted);
   if (state === "broken" || isLost) {
     const summary = `RAID array ${name} has lost too many drives and is unreadable`;
-    const action =
-      "Drain the node. Check the drive cables and controller before writing to any of the drives.";
+    const remedy = [
+      advise.drain(),
+      advise.service("Check the drive cables and controller before writing to any of the drives."),
+    ];
     return [
       createFault("array_degraded", subject, summary, {
         severity: "critical",
-        action,
-        drainAdvice: "drain",
+        remedy,
         ...evidence,
       }),
     ];
@@ -111,17 +116,21 @@ function arrayFault(array: RaidArray, accepted: number | null, hasWorked: boolea
   if (missing > 0 && (accepted === null || used < accepted)) return [degradedFault(array, used, wanted)];
   if (failed.length === 0) return [];
   const summary = `RAID array ${name} replaced a failed drive with a spare: ${names}`;
-  return [createFault("array_degraded", subject, summary, { action: `Replace drive ${names}.` })];
+  return [
+    createFault("array_degraded", subject, summary, { remedy: [advise.task(`Replace drive ${names}.`)] }),
+  ];
 }
 
 function degradedFault({ name, failed, rebuild }: RaidArray, used: number, wanted: number): Fault {
   const summary = `RAID array ${name} is degraded (${used} of ${wanted} drives)`;
   const evidence = failed.length === 0 ? {} : { evidence: `Failed: ${failed.join(", ")}` };
   if (rebuild === null) {
-    const action = `Replace the drive soon: another failure could cause data loss. If ${name} is intentionally degraded, run \`ringrift accept NODE\`.`;
+    const remedy = [
+      advise.task("Replace the drive soon: another failure could cause data loss."),
+      advise.accept(`${name} is intentionally degraded`),
+    ];
     return createFault("array_degraded", `array:${name}`, summary, {
-      action,
-      drainAdvice: "keep_drained",
+      remedy,
       ...evidence,
     });
   }
@@ -132,7 +141,7 @@ function degradedFault({ name, failed, rebuild }: RaidArray, used: number, wante
     {
       // Without a failed drive, somebody has put in a new one, or the array is new.
       severity: failed.length === 0 ? "info" : "warning",
-      action: "Wait for the rebuild to finish, then replace the failed drives.",
+      remedy: [advise.task("Wait for the rebuild to finish, then replace the failed drives.")],
       ...evidence,
     },
   );
@@ -147,9 +156,13 @@ function poolFault({ name, state }: ZfsPool): Fault[] {
   return [
     createFault("array_degraded", `array:${name}`, summary, {
       severity: isDegraded ? "warning" : "critical",
-      action: isDegraded
-        ? `Run: zpool status ${shellWord(name)}. Replace the failed drive.`
-        : `Run: zpool status ${shellWord(name)}. Reconnect the drives, then run: zpool clear ${shellWord(name)}`,
+      remedy: isDegraded
+        ? [advise.task(`Run: zpool status ${shellWord(name)}. Replace the failed drive.`)]
+        : [
+            advise.task(
+              `Run: zpool status ${shellWord(name)}. Reconnect the drives, then run: zpool clear ${shellWord(name)}`,
+            ),
+          ],
     }),
   ];
 }

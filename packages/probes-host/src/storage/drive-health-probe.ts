@@ -1,4 +1,5 @@
 import type { Check, Judgement, Started } from "@ringrift/probe-kit/internal";
+import { advise } from "@ringrift/protocol/internal";
 import { createDriveQuery, listDrives } from "./drive-query.ts";
 import {
   type DriveSnapshot,
@@ -97,7 +98,11 @@ function readSnapshots(options: DriveHealthOptions): Started {
       faults: judgeDrives(names, known).faults,
       absence: "unknown",
       reason: `the saved SMART data is ${problem}`,
-      action: "Run: systemctl restart ringrift-drive-health.timer; journalctl -u ringrift-drive-health -e",
+      remedy: [
+        advise.task(
+          "Run: systemctl restart ringrift-drive-health.timer; journalctl -u ringrift-drive-health -e",
+        ),
+      ],
       details,
     };
   }

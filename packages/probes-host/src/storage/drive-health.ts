@@ -2,6 +2,7 @@
 
 import { counted, percent } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { advise, withRemedy } from "@ringrift/protocol/internal";
 
 /** What a drive says of itself; null for what it does not tell. */
 export interface DriveHealth {
@@ -125,8 +126,10 @@ export function driveFault(name: string, health: DriveHealth, newErrors: number)
   const damage = damageOf(health);
   if (damage !== null) return fault(damage);
   if (!isWorn) return null;
-  const action = "Plan to replace the drive. It may keep working for some time; monitor its spare blocks.";
-  return { ...fault(`is worn out: ${percent(used / 100)} of rated write endurance used`), action };
+  const remedy = [
+    advise.task("Plan to replace the drive. It may keep working for some time; monitor its spare blocks."),
+  ];
+  return withRemedy(fault(`is worn out: ${percent(used / 100)} of rated write endurance used`), remedy);
 }
 
 function parseJson(text: string): unknown {

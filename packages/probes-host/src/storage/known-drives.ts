@@ -1,5 +1,7 @@
 // core: pure
+
 import type { Judgement } from "@ringrift/probe-kit/internal";
+import { advise } from "@ringrift/protocol/internal";
 import { type DriveHealth, driveFault, parseDriveHealth } from "./drive-health.ts";
 
 const daySeconds = 86_400;
@@ -53,7 +55,7 @@ export function judgeDrives(names: readonly string[], known: ReadonlyMap<string,
       ...found,
       absence: "unknown",
       reason: `${silent.join(", ")} stopped reporting SMART data`,
-      action: "Run smartctl -a on the drive as root, and check the kernel log for I/O errors.",
+      remedy: [advise.task("Run smartctl -a on the drive as root, and check the kernel log for I/O errors.")],
     };
   const gap = whyUnmonitored(unmonitored, known);
   if (current.length === 0) return { ...found, absence: "not_applicable", reason: gap };

@@ -2,7 +2,7 @@
 
 import { type Judgement, type Measure, noResult, withEvidence } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { advise, shellWord } from "@ringrift/protocol/internal";
 import { inodeFaults, shortPath, spaceFaults } from "../host/disk-space.ts";
 import { isTenants } from "../host/mounts.ts";
 import type { NetworkAnswer } from "./mount-answer.ts";
@@ -99,13 +99,20 @@ function silentFault(
   const subject = `mount:${path}`;
   const where = shellWord(path);
   if (!isDown) {
-    const action = `Run: timeout -s KILL ${silentSeconds} stat -f ${where}. A server that is only busy responds within this timeout.`;
-    return { ...noResult(subject, `${name} ${trouble} and may be busy`, action), severity: "info" };
+    const remedy = [
+      advise.task(
+        `Run: timeout -s KILL ${silentSeconds} stat -f ${where}. A server that is only busy responds within this timeout.`,
+      ),
+    ];
+    return { ...noResult(subject, `${name} ${trouble} and may be busy`, remedy), severity: "info" };
   }
   const more =
     answer.kind === "fails"
       ? {
-          action: `Remount the file system: umount -l ${where}; mount ${where}. If that fails or other nodes have the same fault, check the file server.`,
+          remedy: [
+            advise.service(`Remount the file system: umount -l ${where}; mount ${where}.`),
+            advise.note("If that fails or other nodes have the same fault, check the file server."),
+          ],
         }
       : {};
   const fault = createFault("network_mount_down", `server:${server}`, `${name} ${trouble}`, more);
@@ -130,8 +137,8 @@ function secondsOf(answer: NetworkAnswer): number {
 function unreadFaults({ mount: { path }, answer }: AskedNetworkMount): Fault[] {
   if (answer.kind !== "unread") return [];
   const summary = `Failed to read free space on ${shortPath(path)}: ${answer.reason}`;
-  const action = `Run as the agent's user: stat -f ${shellWord(path)}`;
-  return [{ ...noResult(`mount:${path}`, summary, action), severity: "info" }];
+  const remedy = [advise.task(`Run as the agent's user: stat -f ${shellWord(path)}`)];
+  return [{ ...noResult(`mount:${path}`, summary, remedy), severity: "info" }];
 }
 
 /**
@@ -155,9 +162,12 @@ function fullFaults(asked: readonly AskedNetworkMount[]): Fault[] {
 function unseenFaults(count: number): Fault[] {
   if (count === 0) return [];
   const what = count === 1 ? "1 network file system is" : `${count} network file systems are`;
-  const action =
-    "Mount the host's / with rslave into the container (in Kubernetes: mountPropagation: HostToContainer).";
-  return [{ ...noResult("node", `${what} not visible in the agent's container`, action), severity: "info" }];
+  const remedy = [
+    advise.task(
+      "Mount the host's / with rslave into the container (in Kubernetes: mountPropagation: HostToContainer).",
+    ),
+  ];
+  return [{ ...noResult("node", `${what} not visible in the agent's container`, remedy), severity: "info" }];
 }
 
 /** Whether several looks have found it so, and not only this one. */

@@ -1,5 +1,6 @@
 import { hostProbe, type Probe, ProbeError } from "@ringrift/probe-kit";
 import { createProgramRunner, type ProgramRun } from "@ringrift/probe-kit/internal";
+import { advise } from "@ringrift/protocol/internal";
 import { type CheckDefinition, loadChecksFile, standardCheck } from "./check-definition.ts";
 import { type ChecksFolder, loadChecksFolder, type RefusedCheck } from "./checks-folder.ts";
 import { judgePlugin, type PluginRun } from "./plugin-output.ts";
@@ -84,7 +85,9 @@ function createRefusedCheck({ name, reason, action }: RefusedCheck, nowSeconds: 
       intervalSeconds: standardCheck.intervalSeconds,
       timeoutSeconds: standardCheck.timeoutSeconds,
       cost: "nothing",
-      check: async () => ({ judgement: { faults: [], absence: "unknown", reason, action } }),
+      check: async () => ({
+        judgement: { faults: [], absence: "unknown", reason, remedy: [advise.task(action)] },
+      }),
     },
     nowSeconds,
   );

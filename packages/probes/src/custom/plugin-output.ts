@@ -2,6 +2,7 @@
 
 import { clip, type Judgement, type Measure, withWholeText } from "@ringrift/probe-kit/internal";
 import { type CatalogedReading, createCustomFault, type FaultSeverity } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 
 /** How a run of a check's program ended: its exit code, or why there is none. */
 export type PluginRun =
@@ -53,7 +54,7 @@ export function judgePlugin(name: string, run: PluginRun, severity: CheckSeverit
       faults: [],
       absence: "unknown",
       reason: run.reason,
-      action: "Run the check command manually as the agent's user.",
+      remedy: [advise.task("Run the check command manually as the agent's user.")],
     };
   }
   const { text, more, perfdata } = splitOutput(run.stdout);

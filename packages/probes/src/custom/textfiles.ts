@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { hostProbe, type Probe } from "@ringrift/probe-kit";
 import { type Judgement, reading, withWholeText } from "@ringrift/probe-kit/internal";
 import { type CatalogedReading, createFault, errorText } from "@ringrift/protocol";
+import { advise } from "@ringrift/protocol/internal";
 import { isLeftoverFile } from "./leftover-file.ts";
 import { joinFamilies, parseTextfile, type TextFamily } from "./textfile-parse.ts";
 
@@ -47,9 +48,9 @@ function judgeTextfiles(readings: readonly FileReading[], skipped: number): Judg
     return [withWholeText(createFault("metric_file_stale", `file:${file}`, summary), summary)];
   });
   if (skipped > 0) {
-    const action = `Use at most ${maxFiles} files and ${maxSeries} series.`;
+    const remedy = [advise.task(`Use at most ${maxFiles} files and ${maxSeries} series.`)];
     const summary = `${skipped} metric files or series were skipped: limit exceeded`;
-    faults.push(createFault("metric_file_stale", "node", summary, { action }));
+    faults.push(createFault("metric_file_stale", "node", summary, { remedy }));
   }
   const reason =
     readings.length === 1 ? "1 metric file is up to date" : `${readings.length} metric files are up to date`;

@@ -16,10 +16,10 @@ it("an advice for several GPUs at once names none of them", () => {
 });
 
 it("the log of a daemon is read from any host", () => {
-  expect(namedAction("To start it: ringrift daemon start sync", "gpu-7", "daemon:sync")).toBe(
+  expect(namedAction("To start it: ringrift daemon start sync --node NODE", "gpu-7", "daemon:sync")).toBe(
     "To start it: ringrift daemon start sync --node gpu-7",
   );
-  expect(namedAction("Read it: ringrift logs data.sync. Then wait.", "gpu-7", "daemon:data.sync")).toBe(
-    "Read it: ringrift logs data.sync --node gpu-7. Then wait.",
-  );
+  expect(
+    namedAction("Read it: ringrift logs data.sync --node NODE. Then wait.", "gpu-7", "daemon:data.sync"),
+  ).toBe("Read it: ringrift logs data.sync --node gpu-7. Then wait.");
 });

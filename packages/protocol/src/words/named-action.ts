@@ -4,9 +4,8 @@ import { shellWord } from "../untrusted/shell-word.ts";
 /** Fills in the node and GPU in a recommended action, so that its commands can be copied and run on any host. */
 export function namedAction(action: string, nodeId: string, subject: string): string {
   const named = action
-    .replace(/(?<=ringrift (?:accept|validate) )NODE\b/g, () => shellWord(nodeId))
-    .replace(/on NODE\b/g, `on ${nodeId}`)
-    .replace(/ringrift (?:logs|daemon start) [\w.-]*\w/g, `$& --node ${shellWord(nodeId)}`);
+    .replace(/(?<=ringrift (?:accept|validate) |--node )NODE\b/g, () => shellWord(nodeId))
+    .replace(/on NODE\b/g, `on ${nodeId}`);
   return subject.startsWith("gpu:") ? named.replaceAll("BUS_ID", subject.slice("gpu:".length)) : named;
 }
 

@@ -1,8 +1,9 @@
+import { advise } from "@ringrift/protocol/internal";
 import { day, type FaultRule, hour, minute } from "../fault-rule.ts";
 import { amd, amdUnnamed } from "./line-starts.ts";
 
 const anyGpu = `(?:${amd}|${amdUnnamed}).*`;
-const reboot = "Drain the node and reboot it. If the fault recurs, have the GPU inspected.";
+const reboot = [advise.drain(), advise.reboot(), advise.note("If the fault recurs, have the GPU inspected.")];
 
 /** AMD's driver, with its part for computing (kfd). */
 export const amdgpuRules: readonly FaultRule[] = [
@@ -26,7 +27,10 @@ export const amdgpuRules: readonly FaultRule[] = [
     shapes: [/^kfd kfd: .*skipped device \w+:\w+, PCI rejects atomics/],
     words: () => ({ summary: "A GPU is unavailable for compute: its slot does not support PCIe atomics" }),
     severity: "warning",
-    advice: "Move the GPU to a CPU-attached slot. In a virtual machine, enable PCIe atomics.",
+    remedy: [
+      advise.service("Move the GPU to a CPU-attached slot."),
+      advise.note("In a virtual machine, enable PCIe atomics."),
+    ],
     windowSeconds: day,
   },
   {
@@ -44,7 +48,7 @@ export const amdgpuRules: readonly FaultRule[] = [
         : {
             summary: "GPU % is approaching the driver's bad memory page threshold",
             severity: "warning",
-            advice: "Plan to replace the GPU. Running jobs can continue.",
+            remedy: [advise.task("Plan to replace the GPU. Running jobs can continue.")],
           },
     windowSeconds: 7 * day,
   },
@@ -58,8 +62,7 @@ export const amdgpuRules: readonly FaultRule[] = [
         `${amd}.*(?:\\buncorrectable hardware error\\(|\\b[1-9]\\d* (?:new )?uncorrectable hardware errors? detected in (?!total)|RAS poison consumption|poison is consumed by client|XGMI PCS \\w*Err)`,
       ),
     ],
-    advice: reboot,
-    drainAdvice: "drain",
+    remedy: reboot,
     windowSeconds: day,
   },
   {
@@ -73,8 +76,7 @@ export const amdgpuRules: readonly FaultRule[] = [
       ),
     ],
     words: () => ({ summary: "A GPU failed to recover after a reset or suspend (%)" }),
-    advice: reboot,
-    drainAdvice: "drain",
+    remedy: reboot,
     windowSeconds: day,
   },
   {
@@ -84,8 +86,7 @@ export const amdgpuRules: readonly FaultRule[] = [
     summary: "GPU hang detected",
     shapes: [new RegExp(`${amd}.*(?:GPU recovery disabled|SMU is in hanged state)`)],
     words: () => ({ summary: "GPU % is hung and the driver is not resetting it" }),
-    advice: reboot,
-    drainAdvice: "drain",
+    remedy: reboot,
     windowSeconds: day,
   },
   {
@@ -100,8 +101,10 @@ export const amdgpuRules: readonly FaultRule[] = [
       /^qcm fence wait loop timeout/,
     ],
     words: () => ({ summary: "GPU hang detected (%)" }),
-    advice:
-      "The driver usually resets the GPU; resubmit the failed job. If the GPU does not recover, drain the node and reboot it.",
+    remedy: [
+      advise.task("The driver usually resets the GPU; resubmit the failed job."),
+      advise.note("If the GPU does not recover, drain the node and reboot it."),
+    ],
     windowSeconds: day,
   },
   {
@@ -137,7 +140,7 @@ export const amdgpuRules: readonly FaultRule[] = [
     shapes: [new RegExp(`${amd}.* new correctable hardware errors detected in `)],
     events: / (\d+) new correctable/,
     needed: 10_000,
-    advice: "Have the GPU inspected after the job finishes.",
+    remedy: [advise.task("Have the GPU inspected after the job finishes.")],
     windowSeconds: hour,
   },
   {

@@ -94,7 +94,7 @@ describe("errors of one event", () => {
     expect(host().after(0, xid("01", 154, reboot), xid("3b", 119), xid("3b", 45))).toMatchObject([
       {
         summary: expect.stringContaining("Xid 119"),
-        action: expect.stringMatching(/^Drain the node and reboot it/),
+        action: expect.stringMatching(/^Drain the node, then reboot it/),
         evidence: expect.stringContaining("related errors: 154, 45"),
       },
     ]);

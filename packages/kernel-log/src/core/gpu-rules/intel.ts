@@ -1,3 +1,4 @@
+import { advise } from "@ringrift/protocol/internal";
 import { day, type FaultRule, minute } from "../fault-rule.ts";
 import { bus } from "./line-starts.ts";
 
@@ -18,8 +19,7 @@ export const intelRules: readonly FaultRule[] = [
       // This one is part of the processor, and serves the screen.
       ...(busId === "0000:00:02.0" ? { severity: "warning" } : {}),
     }),
-    advice: "Drain the node and reboot it. If the fault recurs, have the card inspected.",
-    drainAdvice: "drain",
+    remedy: [advise.drain(), advise.reboot(), advise.note("If the fault recurs, have the card inspected.")],
     windowSeconds: day,
   },
   {

@@ -1,4 +1,5 @@
 import { busKey } from "@ringrift/probes-gpu/internal";
+import { advise } from "@ringrift/protocol/internal";
 import { day, type FaultRule, minute } from "../fault-rule.ts";
 import { amd, bus, nvrm } from "./line-starts.ts";
 
@@ -25,8 +26,7 @@ export const nvidiaGspRules: readonly FaultRule[] = [
     summary: "A GPU is lost: the driver cannot reach it (%)",
     shapes: [...withStatus("GPU_IS_LOST", "f"), new RegExp(`${amd}.*device lost from bus`)],
     words: ([first]) => (first?.startsWith("GPU") ? { summary: "A GPU is lost (driver ID %)" } : {}),
-    advice: "Drain the node, then reboot it. If the GPU is still missing, have it inspected.",
-    drainAdvice: "drain",
+    remedy: [advise.drain(), advise.reboot(), advise.note("If the GPU is still missing, have it inspected.")],
     windowSeconds: day,
   },
   {
@@ -61,8 +61,7 @@ export const nvidiaGspRules: readonly FaultRule[] = [
       /^nvidia-uvm: .*Encountered a global fatal error/,
     ],
     words: () => ({ summary: "Fatal GPU driver error: node reboot required" }),
-    advice: "Drain the node and reboot it. A GPU reset is not sufficient.",
-    drainAdvice: "drain",
+    remedy: [advise.drain(), advise.reboot(), advise.note("A GPU reset is not sufficient.")],
     windowSeconds: day,
   },
   {
@@ -75,7 +74,10 @@ export const nvidiaGspRules: readonly FaultRule[] = [
       /^nvidia-modeset: ERROR: GPU:\d+: Error while waiting for GPU progress/,
     ],
     words: () => ({ summary: "A GPU appears to be locked up" }),
-    advice: "Resubmit the job. If `nvidia-smi` hangs or shows errors, drain the node and reboot it.",
+    remedy: [
+      advise.task("Resubmit the job."),
+      advise.note("If `nvidia-smi` hangs or shows errors, drain the node and reboot it."),
+    ],
     windowSeconds: 10 * minute,
   },
   {
@@ -84,8 +86,12 @@ export const nvidiaGspRules: readonly FaultRule[] = [
     part: "gpu",
     summary: "GPU % cannot be detached from the driver because it is in use",
     shapes: [new RegExp(`^NVRM: Attempting to remove device ${bus} with non-zero usage count`)],
-    advice:
-      "Stop the processes holding the GPU (fuser -v /dev/nvidia*), such as nvidia-persistenced or an exporter. If the removal still hangs, drain the node and reboot it.",
+    remedy: [
+      advise.task(
+        "Stop the processes holding the GPU (fuser -v /dev/nvidia*), such as nvidia-persistenced or an exporter.",
+      ),
+      advise.note("If the removal still hangs, drain the node and reboot it."),
+    ],
     windowSeconds: day,
   },
 ];

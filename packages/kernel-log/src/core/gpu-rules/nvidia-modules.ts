@@ -1,6 +1,8 @@
 import { startCauses } from "@ringrift/probes-gpu/internal";
+import { advise } from "@ringrift/protocol/internal";
 import { day, type FaultRule, hour, minute } from "../fault-rule.ts";
 import type { KeptFault } from "../kernel-memory.ts";
+import { savedCause } from "../saved-cause.ts";
 
 const refused = ": (?:Unknown symbol|disagrees about version of symbol|version magic) ";
 
@@ -19,7 +21,9 @@ export const nvidiaModuleRules: readonly FaultRule[] = [
     kind: "gpu_driver_failed",
     summary: "Module % does not match the kernel, so GPUs are unusable",
     shapes: [new RegExp(`^(nvidia|nvidia_uvm)${refused}`)],
-    advice: "Rebuild or reinstall the driver for the running kernel (dkms status), then load it.",
+    remedy: [
+      advise.task("Rebuild or reinstall the driver for the running kernel (dkms status), then load it."),
+    ],
     // Each program that wants a GPU tries to load it again.
     windowSeconds: hour,
   },
@@ -29,8 +33,10 @@ export const nvidiaModuleRules: readonly FaultRule[] = [
     summary: "Module % failed to load, so GPUDirect may not work",
     shapes: [new RegExp(`^(nvidia_peermem|nv_peer_mem|nvidia_fs|gdrdrv)${refused}`)],
     severity: "warning",
-    advice:
-      "Rebuild the module against the installed GPU and NIC drivers (dkms status). If no jobs need it, stop loading it.",
+    remedy: [
+      advise.task("Rebuild the module against the installed GPU and NIC drivers (dkms status)."),
+      advise.note("If no jobs need it, stop loading it."),
+    ],
     windowSeconds: day,
   },
   {
@@ -44,8 +50,13 @@ export const nvidiaModuleRules: readonly FaultRule[] = [
     // EFA stops asking for these symbols once this module is loaded, which resolves the fault.
     words: () => ({ subject: efaPeerMemory, summary: refusedPeerMemory }),
     severity: "warning",
-    advice:
-      "Inter-node GPU traffic will fail or be slow. Install NVIDIA's open kernel modules and, on AWS, a current EFA driver with efa_nv_peermem. Then reboot.",
+    remedy: [
+      advise.note("Inter-node GPU traffic will fail or be slow."),
+      advise.task(
+        "Install NVIDIA's open kernel modules and, on AWS, a current EFA driver with efa_nv_peermem.",
+      ),
+      advise.service("Then reboot."),
+    ],
     windowSeconds: day,
   },
   {
@@ -54,8 +65,11 @@ export const nvidiaModuleRules: readonly FaultRule[] = [
     summary: "A vGPU failed to start, leaving its virtual machine without a GPU",
     shapes: [/^\[nvidia-vgpu-vfio\] \S+ start failed/],
     severity: "warning",
-    advice:
-      "Check the logs: journalctl -u nvidia-vgpu-mgr -u nvidia-vgpud. Both services must be running. Other virtual machines are not affected.",
+    remedy: [
+      advise.task(
+        "Check the logs: journalctl -u nvidia-vgpu-mgr -u nvidia-vgpud. Both services must be running. Other virtual machines are not affected.",
+      ),
+    ],
     windowSeconds: hour,
   },
   {
@@ -64,8 +78,12 @@ export const nvidiaModuleRules: readonly FaultRule[] = [
     kind: "gpu_program_error",
     summary: "An application's NVIDIA libraries do not match the driver (%)",
     shapes: [/^NVRM: API mismatch(?:: the client '([^']+)')?/],
-    advice:
-      "This is not a GPU fault. Remove driver libraries such as libcuda.so from the job's image; the container runtime injects them from the node.",
+    remedy: [
+      advise.note("This is not a GPU fault."),
+      advise.task(
+        "Remove driver libraries such as libcuda.so from the job's image; the container runtime injects them from the node.",
+      ),
+    ],
     windowSeconds: 10 * minute,
   },
 ];
@@ -78,6 +96,6 @@ export function ofHostLibraries(fault: KeptFault): KeptFault {
     key: "gpu_driver/API mismatch",
     subject: "API mismatch",
     severity: "critical",
-    ...startCauses.twoVersions,
+    ...savedCause(startCauses.twoVersions),
   };
 }

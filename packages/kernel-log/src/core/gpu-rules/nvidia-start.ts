@@ -1,4 +1,5 @@
 import { type StartCause, startCauses } from "@ringrift/probes-gpu/internal";
+import { advise } from "@ringrift/protocol/internal";
 import { day, type FaultRule } from "../fault-rule.ts";
 import { bus, nvrm } from "./line-starts.ts";
 
@@ -9,19 +10,22 @@ const withStatus = (status: string): RegExp => new RegExp(`${adapter}0x\\w+:0x(?
 
 const firmware: StartCause = {
   summary: "No GPU firmware found for this driver version (%)",
-  advice:
-    "Install the GSP firmware for the loaded driver in /lib/firmware/nvidia/VERSION, rebuild the initramfs, and reload the driver.",
+  remedy: [
+    advise.service(
+      "Install the GSP firmware for the loaded driver in /lib/firmware/nvidia/VERSION, rebuild the initramfs, and reload the driver.",
+    ),
+  ],
 };
 
 function cause(
   name: "gpu_start" | "gpu_unsupported",
-  { summary, ...advice }: StartCause,
+  { summary, remedy }: StartCause,
   shapes: readonly RegExp[],
   severity: "warning" | "critical" = "critical",
 ): FaultRule {
   const kind = "gpu_driver_failed";
   const words = () => ({ summary });
-  return { name, kind, part: "gpu", summary, words, shapes, severity, ...advice, windowSeconds: day };
+  return { name, kind, part: "gpu", summary, words, shapes, severity, remedy, windowSeconds: day };
 }
 
 /** Why NVIDIA's driver does not take a GPU or cannot start it. Those with a cause come first. */
@@ -56,8 +60,10 @@ export const nvidiaStartRules: readonly FaultRule[] = [
     "gpu_start",
     {
       summary: "The BIOS did not assign BAR address space to a GPU (%)",
-      advice:
-        "Enable Above 4G Decoding in the BIOS, or boot with pci=realloc. For a virtual machine, increase the 64-bit MMIO window.",
+      remedy: [
+        advise.service("Enable Above 4G Decoding in the BIOS, or boot with pci=realloc."),
+        advise.note("For a virtual machine, increase the 64-bit MMIO window."),
+      ],
     },
     [
       new RegExp(`^NVRM: .*BAR\\d is \\d+M @ 0x\\w+ \\(PCI:${bus}\\)`),
@@ -69,8 +75,11 @@ export const nvidiaStartRules: readonly FaultRule[] = [
     "gpu_start",
     {
       summary: "The kernel failed to bring GPU memory online (%)",
-      advice:
-        "Boot with memhp_default_state=online_movable, and disable udev rules that bring new memory online.",
+      remedy: [
+        advise.service(
+          "Boot with memhp_default_state=online_movable, and disable udev rules that bring new memory online.",
+        ),
+      ],
     },
     [
       new RegExp(`${theGpu} requires auto onlining mode`),
@@ -97,7 +106,11 @@ export const nvidiaStartRules: readonly FaultRule[] = [
     "gpu_start",
     {
       summary: "Confidential computing is enabled on the GPU but not the node (%)",
-      advice: "Disable confidential computing mode on the GPU, or use it in a confidential virtual machine.",
+      remedy: [
+        advise.service(
+          "Disable confidential computing mode on the GPU, or use it in a confidential virtual machine.",
+        ),
+      ],
     },
     [new RegExp(`${nvrm}.*CPU does not support confidential compute`)],
   ),
@@ -105,8 +118,11 @@ export const nvidiaStartRules: readonly FaultRule[] = [
     "gpu_start",
     {
       summary: "GPU memory failed during driver initialization (%)",
-      advice: "Drain the node and power-cycle it. If the fault recurs, replace the GPU.",
-      drainAdvice: "drain",
+      remedy: [
+        advise.drain(),
+        advise.service("Power-cycle the node."),
+        advise.note("If the fault recurs, replace the GPU."),
+      ],
     },
     // A broken frame buffer, an ECC error, training that failed, a test that failed.
     [withStatus("1|b|47|72")],
@@ -115,8 +131,12 @@ export const nvidiaStartRules: readonly FaultRule[] = [
     "gpu_start",
     {
       summary: "A GPU is bound to another driver (%)",
-      advice:
-        "`lspci -nnk -d 10de:` shows the bound driver. If it is nouveau or nova, blacklist it in /etc/modprobe.d, rebuild the initramfs and reboot the node.",
+      remedy: [
+        advise.task("`lspci -nnk -d 10de:` shows the bound driver.", "lspci -nnk -d 10de:"),
+        advise.note(
+          "If it is nouveau or nova, blacklist it in /etc/modprobe.d, rebuild the initramfs and reboot the node.",
+        ),
+      ],
     },
     [
       new RegExp(`^NVRM: GPU ${bus} is already bound to (?!\\S*vfio|pci-stub)`),
@@ -143,8 +163,12 @@ export const nvidiaStartRules: readonly FaultRule[] = [
     part: "gpu",
     summary: "Another driver has claimed % of the GPUs, blocking the NVIDIA driver",
     shapes: [/^NVRM: The NVIDIA probe routine was not called for (\d+) device/],
-    advice:
-      "`lspci -nnk -d 10de:` shows the bound driver. If it is nouveau, blacklist it in /etc/modprobe.d, rebuild the initramfs and reboot the node.",
+    remedy: [
+      advise.task("`lspci -nnk -d 10de:` shows the bound driver.", "lspci -nnk -d 10de:"),
+      advise.note(
+        "If it is nouveau, blacklist it in /etc/modprobe.d, rebuild the initramfs and reboot the node.",
+      ),
+    ],
     windowSeconds: day,
   },
 ];

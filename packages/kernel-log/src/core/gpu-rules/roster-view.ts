@@ -1,8 +1,11 @@
 import { type GpuRoster, startCauses } from "@ringrift/probes-gpu/internal";
 import type { Fault } from "@ringrift/protocol";
+import { remedyText } from "@ringrift/protocol/internal";
 import { minute, unnamed } from "../fault-rule.ts";
+import { onboardCard } from "../host-rules/network-cards.ts";
 import type { KeptFault } from "../kernel-memory.ts";
 import { reportedHostFault } from "../reported-fault.ts";
+import { savedCause } from "../saved-cause.ts";
 import { withStartCauses } from "./followers.ts";
 import { ofHostLibraries } from "./nvidia-modules.ts";
 
@@ -51,13 +54,13 @@ export function besideRoster(fault: KeptFault, roster: GpuRoster): KeptFault {
   // The key determines the cause: an earlier version may have saved the fault with different wording.
   if (fault.key.startsWith("gpu_unsupported/"))
     return roster.withWorkingTwin.includes(fault.subject)
-      ? { ...fault, ...startCauses.unlikeItsTwin, severity: "critical" }
-      : { ...fault, ...startCauses.unsupported };
+      ? { ...fault, ...savedCause(startCauses.unlikeItsTwin), severity: "critical" }
+      : { ...fault, ...savedCause(startCauses.unsupported) };
   if (fault.key.startsWith("card_power/") && roster.isOneBoard)
     return {
       ...fault,
       severity: "info",
-      advice: "No action required. The onboard NIC of a DGX Spark logs this message on every boot.",
+      advice: remedyText(onboardCard),
     };
   return roster.hasWrongLibraries ? ofHostLibraries(fault) : fault;
 }

@@ -1,19 +1,23 @@
+import { advise } from "@ringrift/protocol/internal";
 import { day, type FaultRule, hour, minute, type Wording } from "../fault-rule.ts";
 
 /** Without its partition. Floppies, CD drives and loop devices fail on healthy hosts. */
 const drive = "((?!fd|sr|loop|zram)(?:x?[shv]d[a-z]+|nvme\\d+(?:c\\d+)?n\\d+|[nr]bd\\d+|[\\w.-]+))";
 const nvme = "^(?:nvme )?(nvme\\d+)(?:n\\d+)?: ";
 
-const ifAgain =
-  "If the fault recurs, boot with nvme_core.default_ps_max_latency_us=0 pcie_aspm=off, or replace the drive.";
+const ifAgain = [
+  advise.note(
+    "If the fault recurs, boot with nvme_core.default_ps_max_latency_us=0 pcie_aspm=off, or replace the drive.",
+  ),
+];
 
 function nvmeWords(message: string): Wording {
   if (message.includes("controller is down"))
-    return { summary: "NVMe drive % stopped responding and is being reset", advice: ifAgain };
+    return { summary: "NVMe drive % stopped responding and is being reset", remedy: ifAgain };
   if (!/Disabling device|Removing after probe/.test(message)) return {};
   return {
     summary: "NVMe drive % is still unresponsive after a reset",
-    advice: `Drain the node and power-cycle it. ${ifAgain}`,
+    remedy: [advise.drain(), advise.service("Power-cycle the node."), ...ifAgain],
   };
 }
 
@@ -25,8 +29,11 @@ export const diskRules: readonly FaultRule[] = [
     part: "disk",
     summary: "Drive % is slow because of lost interrupts",
     shapes: [new RegExp(`${nvme}I/O .* timeout, completion polled`)],
-    advice:
-      "Data is not affected. Update the drive and motherboard firmware, or boot with pcie_aspm=off. For a virtual machine, contact the provider.",
+    remedy: [
+      advise.note("Data is not affected."),
+      advise.task("Update the drive and motherboard firmware, or boot with pcie_aspm=off."),
+      advise.note("For a virtual machine, contact the provider."),
+    ],
     windowSeconds: hour,
   },
   {
@@ -85,8 +92,10 @@ export const diskRules: readonly FaultRule[] = [
       /fault.state/i.test(message) ? { summary: "Disk controller % failed and is being reset" } : {},
     // A file system that fails with it is critical by its own lines.
     severity: "warning",
-    advice: "Drain the node. Check the controller log (storcli, ssacli), and update its firmware.",
-    drainAdvice: "drain",
+    remedy: [
+      advise.drain(),
+      advise.service("Check the controller log (storcli, ssacli), and update its firmware."),
+    ],
     windowSeconds: day,
   },
 ];

@@ -1,3 +1,4 @@
+import { advise } from "@ringrift/protocol/internal";
 import { day, type FaultRule, hour, minute } from "../fault-rule.ts";
 
 /** Of RAID 0 the kernel forgets the first colon. */
@@ -48,7 +49,12 @@ export const fileSystemRules: readonly FaultRule[] = [
     summary: "Thin pool % is full; writes to its volumes will block or fail",
     shapes: [/^device-mapper: thin: (\d+:\d+): switching pool to out-of-data-space/],
     severity: "warning",
-    advice: "Check the pool with `lvs`. Extend it (lvextend), or delete unused volumes and images.",
+    remedy: [
+      advise.task(
+        "Check the pool with `lvs`. Extend it (lvextend), or delete unused volumes and images.",
+        "lvs",
+      ),
+    ],
     windowSeconds: day,
   },
   {
@@ -63,8 +69,10 @@ export const fileSystemRules: readonly FaultRule[] = [
       /^(?:WARNING: )?Pool '([^']+)' has encountered an uncorrectable I\/O failure and has been suspended/,
     ],
     severity: "critical",
-    advice: "Drain the node. Check the drives and their controller, then reassemble the array.",
-    drainAdvice: "drain",
+    remedy: [
+      advise.drain(),
+      advise.service("Check the drives and their controller, then reassemble the array."),
+    ],
     windowSeconds: 7 * day,
   },
   {

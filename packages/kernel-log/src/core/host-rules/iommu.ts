@@ -1,3 +1,4 @@
+import { advise } from "@ringrift/protocol/internal";
 import { type FaultRule, hour, type Wording } from "../fault-rule.ts";
 import { majorDriver } from "./line-context.ts";
 
@@ -45,8 +46,12 @@ export const iommuRules: readonly FaultRule[] = [
       /^arm-smmu-v3 \S+ CMDQ error .*ATC invalidate timeout/,
     ],
     words: (groups) => ofDevice(groups, ""),
-    advice: "The device may hang. Drain the node and reboot it. If the fault recurs, boot with pci=noats.",
-    drainAdvice: "drain",
+    remedy: [
+      advise.note("The device may hang."),
+      advise.drain(),
+      advise.reboot(),
+      advise.note("If the fault recurs, boot with pci=noats."),
+    ],
     windowSeconds: hour,
   },
 ];

@@ -1,3 +1,4 @@
+import { advise } from "@ringrift/protocol/internal";
 import { day, type FaultRule, minute } from "../fault-rule.ts";
 
 /** The kernel itself: its bugs, what is stuck in it, its interrupts and its clock. */
@@ -27,8 +28,10 @@ export const kernelErrorRules: readonly FaultRule[] = [
     summary: "A kernel workqueue has been stalled for at least 30 s",
     shapes: [/^BUG: workqueue lockup - pool/],
     severity: "warning",
-    advice:
-      "Check for a real-time process or driver monopolizing the CPU (top). If this persists, drain the node and reboot it.",
+    remedy: [
+      advise.task("Check for a real-time process or driver monopolizing the CPU (top)."),
+      advise.note("If this persists, drain the node and reboot it."),
+    ],
     windowSeconds: 5 * minute,
   },
   {
@@ -37,7 +40,9 @@ export const kernelErrorRules: readonly FaultRule[] = [
     summary: "The kernel cannot unregister network device %, so containers may hang",
     shapes: [/^unregister_netdevice: waiting for (\S+) to become free/],
     severity: "warning",
-    advice: "If this persists, drain the node and reboot it. A kernel upgrade may fix the bug.",
+    remedy: [
+      advise.note("If this persists, drain the node and reboot it. A kernel upgrade may fix the bug."),
+    ],
     // The kernel says it every 10 seconds for as long as it lasts.
     windowSeconds: 2 * minute,
     needed: 3,

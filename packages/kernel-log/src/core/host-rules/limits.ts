@@ -1,14 +1,14 @@
-import { shellWord } from "@ringrift/protocol/internal";
+import { advise, type Remedy, shellWord } from "@ringrift/protocol/internal";
 import { day, type FaultRule, minute, type Wording } from "../fault-rule.ts";
 
 /** A table or a reserve of the kernel that is full. @param subject What it holds. */
-function limit(subject: string, summary: string, advice: string, ...shapes: readonly RegExp[]): FaultRule {
+function limit(subject: string, summary: string, remedy: Remedy, ...shapes: readonly RegExp[]): FaultRule {
   return {
     name: "limit",
     kind: "kernel_limit",
     part: "limit",
     summary,
-    advice,
+    remedy,
     shapes,
     // All share one name, so each fault keeps its own summary.
     words: () => ({ subject, summary }),
@@ -25,7 +25,11 @@ function processLimit(group: string): Wording {
   return {
     subject: service,
     summary: "Service % reached its process and thread limit",
-    advice: `Inspect the service's tasks (systemctl status ${shellWord(service)}), or increase its TasksMax.`,
+    remedy: [
+      advise.task(
+        `Inspect the service's tasks (systemctl status ${shellWord(service)}), or increase its TasksMax.`,
+      ),
+    ],
   };
 }
 
@@ -50,27 +54,36 @@ export const limitRules: readonly FaultRule[] = [
   limit(
     "neighbours",
     "The neighbor table is full; connections may fail intermittently",
-    "Increase net.ipv4.neigh.default.gc_thresh3 and gc_thresh2 above the number of addresses that the node communicates with. For ndisc_cache, use the net.ipv6 settings.",
+    [
+      advise.task(
+        "Increase net.ipv4.neigh.default.gc_thresh3 and gc_thresh2 above the number of addresses that the node communicates with.",
+      ),
+      advise.note("For ndisc_cache, use the net.ipv6 settings."),
+    ],
     /^(?:\w+: ){0,2}neighbou?r table overflow/i,
   ),
   limit(
     "routes",
     "The route cache is full; packets are being dropped",
-    "Increase net.ipv6.route.max_size or net.ipv4.route.max_size.",
+    [advise.task("Increase net.ipv6.route.max_size or net.ipv4.route.max_size.")],
     /^(?:\w+: )?Route cache is full/,
     /^(?:\w+: )?dst cache overflow/,
   ),
   limit(
     "socket_memory",
     "TCP socket memory is exhausted; connections may stall or reset",
-    "Find sockets with full queues (ss -tmp), or increase net.ipv4.tcp_mem.",
+    [advise.task("Find sockets with full queues (ss -tmp), or increase net.ipv4.tcp_mem.")],
     /^(?:TCP: )?out of memory -- consider tuning tcp_mem/,
     /^(?:TCP: )?Out of socket memory/,
   ),
   limit(
     "closed_sockets",
     "Too many orphaned or TIME_WAIT TCP sockets; the kernel is dropping them",
-    "Find the source of the connection churn (ss -s), or increase net.ipv4.tcp_max_orphans and net.ipv4.tcp_max_tw_buckets.",
+    [
+      advise.task(
+        "Find the source of the connection churn (ss -s), or increase net.ipv4.tcp_max_orphans and net.ipv4.tcp_max_tw_buckets.",
+      ),
+    ],
     /^(?:TCP: )?too many (?:of )?orphaned sockets/,
     /^TCP: time wait bucket table overflow/,
   ),
@@ -78,7 +91,11 @@ export const limitRules: readonly FaultRule[] = [
     ...limit(
       "listen_queue",
       "A TCP listen queue overflowed",
-      "If ranks time out when a large job starts, increase net.core.somaxconn and net.ipv4.tcp_max_syn_backlog.",
+      [
+        advise.note(
+          "If ranks time out when a large job starts, increase net.core.somaxconn and net.ipv4.tcp_max_syn_backlog.",
+        ),
+      ],
       /^TCP: (?:\w+: )?Possible SYN flooding on port/,
     ),
     // The kernel answers with cookies, and the connections come about.
@@ -88,7 +105,11 @@ export const limitRules: readonly FaultRule[] = [
     ...limit(
       "processes",
       ownLimit,
-      "Reduce the thread count (OMP_NUM_THREADS), or increase pids.max (podPidsLimit, --pids-limit, TasksMax). This is not a node fault.",
+      [
+        advise.task(
+          "Reduce the thread count (OMP_NUM_THREADS), or increase pids.max (podPidsLimit, --pids-limit, TasksMax). This is not a node fault.",
+        ),
+      ],
       /^cgroup: fork rejected by pids controller in ?(\S*)/,
     ),
     words: ([group = ""]) => processLimit(group),
@@ -96,7 +117,7 @@ export const limitRules: readonly FaultRule[] = [
   limit(
     "swiotlb",
     "The DMA bounce buffer (swiotlb) is full",
-    "Boot with a larger buffer, such as swiotlb=524288 for 1 GiB.",
+    [advise.service("Boot with a larger buffer, such as swiotlb=524288 for 1 GiB.")],
     // Drivers of graphics cards once asked for 2 MiB first, and took less without harm.
     /^(?:\S+ \S+: )?swiotlb buffer is full(?! \(sz: 2097152 bytes\)$)/,
     /^(?:\S+ \S+: )?DMA: Out of SW-IOMMU space/,
@@ -104,7 +125,12 @@ export const limitRules: readonly FaultRule[] = [
   limit(
     "kernel_memory",
     "A kernel memory allocation failed",
-    "Check `free -h` and /proc/buddyinfo. If memory is free but fragmented, increase vm.min_free_kbytes and write 1 to /proc/sys/vm/compact_memory.",
+    [
+      advise.task("Check `free -h` and /proc/buddyinfo.", "free -h"),
+      advise.note(
+        "If memory is free but fragmented, increase vm.min_free_kbytes and write 1 to /proc/sys/vm/compact_memory.",
+      ),
+    ],
     /^.{1,40}: page allocation failure[:.] order:\d/,
     /^XFS: .*possible memory allocation deadlock/,
     /^vmap allocation for size \d+ failed/,
@@ -114,7 +140,11 @@ export const limitRules: readonly FaultRule[] = [
     ...limit(
       "hugepages",
       "The kernel reserved fewer huge pages than requested",
-      "Compare HugePages_Total in /proc/meminfo with the hugepages boot option, and request fewer pages.",
+      [
+        advise.task(
+          "Compare HugePages_Total in /proc/meminfo with the hugepages boot option, and request fewer pages.",
+        ),
+      ],
       /^HugeTLB: allocating \d+ of page size .* failed/,
     ),
     windowSeconds: day,
@@ -123,7 +153,10 @@ export const limitRules: readonly FaultRule[] = [
     ...limit(
       "rdma_memory",
       "RDMA memory registration failed; jobs cannot use the adapter",
-      "Check for processes left by finished jobs (rdma resource show), and check free memory. If this persists, reboot the node when convenient.",
+      [
+        advise.task("Check for processes left by finished jobs (rdma resource show), and check free memory."),
+        advise.note("If this persists, reboot the node when convenient."),
+      ],
       /^(?:infiniband )?mlx5_\w+:.*async reg mr failed/,
     ),
     needed: 10,
@@ -131,7 +164,7 @@ export const limitRules: readonly FaultRule[] = [
   limit(
     "interrupts",
     "No CPU interrupt vectors are left for a device",
-    "Reduce the number of NIC queues (ethtool -L) or virtual functions.",
+    [advise.task("Reduce the number of NIC queues (ethtool -L) or virtual functions.")],
     /^(?:\w+: )?Managed startup irq \d+, no vector available/,
   ),
 ];

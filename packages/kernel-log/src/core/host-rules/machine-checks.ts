@@ -1,3 +1,4 @@
+import { advise } from "@ringrift/protocol/internal";
 import { day, type FaultRule, hour, minute, type Wording } from "../fault-rule.ts";
 
 /** EDAC knows the module. Other lines do not even tell memory from a cache. */
@@ -10,7 +11,11 @@ function uncorrectedWords(message: string): Wording {
   if (module === undefined) return {};
   return {
     summary: "A memory module failed (%)",
-    advice: `Drain the node and replace memory module ${module}. Notify the job owners: their results may be corrupted.`,
+    remedy: [
+      advise.drain(),
+      advise.service(`Replace memory module ${module}.`),
+      advise.task("Notify the job owners: their results may be corrupted."),
+    ],
   };
 }
 
@@ -18,7 +23,9 @@ function correctedWords(message: string): Wording {
   const module = moduleOf(message);
   if (module !== undefined)
     return {
-      advice: `Replace memory module ${module} after the job finishes (ras-mc-ctl --error-count).`,
+      remedy: [
+        advise.service(`Replace memory module ${module} after the job finishes (ras-mc-ctl --error-count).`),
+      ],
     };
   const summary = "High rate of correctable memory or CPU errors";
   return message.includes("CMCI storm") ? { summary, needed: 1 } : { summary };
@@ -38,7 +45,10 @@ export const machineCheckRules: readonly FaultRule[] = [
       /^(?:mce: )?\[Hardware Error\]: CPU \d+: Machine Check: 0 Bank (?!128:|255:)\d+: [bf][2367abef]/,
     ],
     severity: "warning",
-    advice: "Check the BMC event log (ipmitool sel list). If the fault recurs, have the hardware inspected.",
+    remedy: [
+      advise.task("Check the BMC event log (ipmitool sel list)."),
+      advise.note("If the fault recurs, have the hardware inspected."),
+    ],
     windowSeconds: day,
   },
   {
@@ -67,7 +77,9 @@ export const machineCheckRules: readonly FaultRule[] = [
     shapes: [/^NMI: (?:PCI system error \((SERR)\)|(IOCK) error)/],
     // The kernel goes on, or has a line that it does not.
     severity: "warning",
-    advice: "Identify the device in the BMC event log (ipmitool sel list), and have it inspected.",
+    remedy: [
+      advise.task("Identify the device in the BMC event log (ipmitool sel list), and have it inspected."),
+    ],
     windowSeconds: day,
   },
   {
@@ -83,8 +95,11 @@ export const machineCheckRules: readonly FaultRule[] = [
     ],
     words: (_, message) => correctedWords(message),
     severity: "warning",
-    advice:
-      "Identify the component (ras-mc-ctl --errors, ipmitool sel list), and replace it after the job finishes.",
+    remedy: [
+      advise.task(
+        "Identify the component (ras-mc-ctl --errors, ipmitool sel list), and replace it after the job finishes.",
+      ),
+    ],
     windowSeconds: hour,
     needed: 20,
     events: /^EDAC \w+: (\d+) CE\b/,

@@ -1,3 +1,4 @@
+import { advise } from "@ringrift/protocol/internal";
 import { type FaultRule, minute } from "../fault-rule.ts";
 
 /** Processes that the kernel killed for memory. */
@@ -13,8 +14,11 @@ export const memoryRules: readonly FaultRule[] = [
       /^oom-kill:constraint=CONSTRAINT_MEMCG,(?!.*oom_memcg=\/kubepods(?:\.slice)?,).*,task=([^,]+),/,
     ],
     severity: "info",
-    advice:
-      "Increase the job or container memory limit, or reduce its memory usage. This is not a node fault.",
+    remedy: [
+      advise.task(
+        "Increase the job or container memory limit, or reduce its memory usage. This is not a node fault.",
+      ),
+    ],
     windowSeconds: 10 * minute,
   },
   {
@@ -30,8 +34,11 @@ export const memoryRules: readonly FaultRule[] = [
       /^oom-kill:constraint=CONSTRAINT_(?:CPUSET|MEMORY_POLICY)/.test(message)
         ? {
             summary: "Process % was OOM-killed: its NUMA nodes ran out of memory",
-            advice:
-              "Allow the job to use more NUMA nodes (numactl, cpuset.mems), or reduce its memory usage.",
+            remedy: [
+              advise.task(
+                "Allow the job to use more NUMA nodes (numactl, cpuset.mems), or reduce its memory usage.",
+              ),
+            ],
           }
         : {},
     windowSeconds: 10 * minute,

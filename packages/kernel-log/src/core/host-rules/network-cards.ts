@@ -1,3 +1,4 @@
+import { advise, type Remedy } from "@ringrift/protocol/internal";
 import { day, type FaultRule, hour, minute, type Wording } from "../fault-rule.ts";
 
 /** Old drivers leave out the address. The ports of a card share it up to the point. */
@@ -7,16 +8,25 @@ const card = `^${drivers} ([0-9a-f:]+)\\.\\d(?: [^:]+)?: .*`;
 /** `DRIVER ADDRESS PORT: `, or as much of it as the driver writes. */
 const port = "^(?:\\S+ ){0,2}?([\\w.:-]+?):? ";
 
-const moveCard = "Move the card to a higher-power slot, or connect its auxiliary power cable.";
-const restartCard =
-  "Drain the node and power-cycle it. If the fault recurs, update the NIC firmware or replace the card.";
+const moveCard = [
+  advise.service("Move the card to a higher-power slot, or connect its auxiliary power cable."),
+];
+const restartCard = [
+  advise.drain(),
+  advise.service("Power-cycle the node."),
+  advise.note("If the fault recurs, update the NIC firmware or replace the card."),
+];
+
+export const onboardCard: Remedy = [
+  advise.note("No action required. The onboard NIC of a DGX Spark logs this message on every boot."),
+];
 
 const firmwareError = "NIC % reported a firmware error";
 
 const stoppedByHeat: Wording = {
   summary: "NIC % shut down after overheating",
   severity: "critical",
-  advice: "Drain the node. Check fans and airflow, then power-cycle the node.",
+  remedy: [advise.drain(), advise.service("Check fans and airflow, then power-cycle the node.")],
 };
 
 /** Network cards, their ports and bonds. */
@@ -28,7 +38,7 @@ export const networkCardRules: readonly FaultRule[] = [
     summary: "NIC % has insufficient power from its PCIe slot",
     shapes: [new RegExp(`${mlx5}Detected insufficient power on the PCIe slot`)],
     severity: "warning",
-    advice: moveCard,
+    remedy: moveCard,
     windowSeconds: 7 * day,
   },
   {
@@ -46,7 +56,7 @@ export const networkCardRules: readonly FaultRule[] = [
     ],
     words: (_, message) => (/issue observed|synd 0x|freeze mode/.test(message) ? stoppedByHeat : {}),
     severity: "warning",
-    advice: "Check fans, airflow and inlet temperature.",
+    remedy: [advise.task("Check fans, airflow and inlet temperature.")],
     windowSeconds: 10 * minute,
   },
   {
@@ -60,10 +70,10 @@ export const networkCardRules: readonly FaultRule[] = [
     ],
     words: (_, message) =>
       message.includes("powered down")
-        ? { summary: "NIC % disabled its ports because of insufficient power", advice: moveCard }
+        ? { summary: "NIC % disabled its ports because of insufficient power", remedy: moveCard }
         : {},
     severity: "warning",
-    advice: "Reseat the cable. If that does not help, replace it.",
+    remedy: [advise.task("Reseat the cable."), advise.note("If that does not help, replace it.")],
     windowSeconds: day,
   },
   {
@@ -91,8 +101,7 @@ export const networkCardRules: readonly FaultRule[] = [
     // Any other card may be one that no job uses, or its driver resets it.
     words: (_, message) =>
       /^(?:mlx5|efa|infiniband|hfi1)|FW STALL/.test(message) ? {} : { severity: "warning" },
-    advice: restartCard,
-    drainAdvice: "drain",
+    remedy: restartCard,
     windowSeconds: day,
   },
   {
@@ -107,7 +116,10 @@ export const networkCardRules: readonly FaultRule[] = [
     ],
     words: () => ({ summary: firmwareError }),
     severity: "warning",
-    advice: "Check that the ports are active (ibstat). If the fault recurs, update the NIC firmware.",
+    remedy: [
+      advise.task("Check that the ports are active (ibstat)."),
+      advise.note("If the fault recurs, update the NIC firmware."),
+    ],
     windowSeconds: hour,
   },
   {
@@ -120,8 +132,11 @@ export const networkCardRules: readonly FaultRule[] = [
       new RegExp(`${card}probe with driver \\w+ failed with error`),
     ],
     severity: "warning",
-    advice:
-      "See the preceding dmesg lines for the cause. Check that the NIC firmware is compatible with the driver.",
+    remedy: [
+      advise.task(
+        "See the preceding dmesg lines for the cause. Check that the NIC firmware is compatible with the driver.",
+      ),
+    ],
     windowSeconds: day,
   },
   {
@@ -152,8 +167,11 @@ export const networkCardRules: readonly FaultRule[] = [
     summary: "Bond % has no active links",
     shapes: [/^(?:bonding: )?(\S+): now running without any active interface/],
     severity: "warning",
-    advice:
-      "Find the member ports in /proc/net/bonding. Check their cables and the switch's LACP configuration.",
+    remedy: [
+      advise.task(
+        "Find the member ports in /proc/net/bonding. Check their cables and the switch's LACP configuration.",
+      ),
+    ],
     windowSeconds: hour,
   },
   {

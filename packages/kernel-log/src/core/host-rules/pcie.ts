@@ -1,4 +1,6 @@
+import { advise, type Remedy, remedyText } from "@ringrift/protocol/internal";
 import { day, type FaultRule, hour, type Wording } from "../fault-rule.ts";
+import type { LoggedFault } from "../kernel-memory.ts";
 import { majorDriver } from "./line-context.ts";
 
 const checkSlot = "Reseat the device, and check its riser and cable.";
@@ -19,13 +21,16 @@ function containedDevice([port = ""]: readonly (string | undefined)[], message: 
   return { subject: `${port.split(":")[0]}:${bus}:${device}.${number & 7}` };
 }
 
+export const disableAcs: Remedy = [
+  advise.note("Access Control Services (ACS) blocked a peer-to-peer transfer."),
+  advise.service("Disable ACS on the PCIe switches (lspci -vvv | grep ACSCtl)."),
+];
+
 /** What a later line adds to a PCIe error that was not corrected; null for a line about something else. */
-export function afterPcieError(message: string): Wording | null {
-  if (/\[21\] ACSViol/.test(message))
-    return {
-      advice:
-        "Access Control Services (ACS) blocked a peer-to-peer transfer. Disable ACS on the PCIe switches (lspci -vvv | grep ACSCtl).",
-    };
+export function afterPcieError(
+  message: string,
+): Partial<Pick<LoggedFault, "advice" | "severity" | "summary">> | null {
+  if (/\[21\] ACSViol/.test(message)) return { advice: remedyText(disableAcs) };
   const result = /: AER: [Dd]evice recovery (successful|failed)/.exec(message)?.[1];
   if (result === undefined) return null;
   return result === "failed"
@@ -48,7 +53,7 @@ export const pcieRules: readonly FaultRule[] = [
       new RegExp(`${ofFirmware}\\((?:fatal|recoverable)\\)`),
     ],
     words: containedDevice,
-    advice: checkSlot,
+    remedy: [advise.service(checkSlot)],
     windowSeconds: hour,
   },
   {
@@ -62,7 +67,7 @@ export const pcieRules: readonly FaultRule[] = [
       new RegExp(`${ofFirmware}\\(corrected\\)`),
     ],
     severity: "warning",
-    advice: checkSlot,
+    remedy: [advise.service(checkSlot)],
     windowSeconds: hour,
     needed: 100,
     limitedBy: ["aer_ratelimit"],
@@ -79,8 +84,11 @@ export const pcieRules: readonly FaultRule[] = [
     ],
     // Jobs may do without a drive or an Ethernet port.
     words: (_, message) => (/^(?:nvidia|amdgpu|vfio|mlx5|efa)/.test(message) ? {} : { severity: "warning" }),
-    advice: `Drain the node and power-cycle it. If the fault recurs: ${checkSlot}`,
-    drainAdvice: "drain",
+    remedy: [
+      advise.drain(),
+      advise.service("Power-cycle the node."),
+      advise.note(`If the fault recurs: ${checkSlot}`),
+    ],
     windowSeconds: day,
   },
   {
@@ -93,7 +101,7 @@ export const pcieRules: readonly FaultRule[] = [
       /^(?:pcieport|pciehp) ([0-9a-f]{4}:[0-9a-f:]+\.\d)(?::pcie\d+)?: (?:pciehp: )?Slot\([^)]*\): (?:Link Down(?!\/)|Power fault|Cannot train link)/i,
     ],
     severity: "warning",
-    advice: `If the device was not removed intentionally: ${checkSlot}`,
+    remedy: [advise.note(`If the device was not removed intentionally: ${checkSlot}`)],
     windowSeconds: hour,
   },
   {
@@ -106,8 +114,10 @@ export const pcieRules: readonly FaultRule[] = [
       /^pci (\S+): BAR [0-5](?:: failed to assign \[mem| \[mem[^\]]*\]: failed to assign)(?!.*minor device)/,
     ],
     severity: "warning",
-    advice:
-      "Enable Above 4G Decoding in the BIOS, or boot with pci=realloc. For a virtual machine, increase the 64-bit MMIO window.",
+    remedy: [
+      advise.service("Enable Above 4G Decoding in the BIOS, or boot with pci=realloc."),
+      advise.note("For a virtual machine, increase the 64-bit MMIO window."),
+    ],
     windowSeconds: day,
   },
   {
@@ -117,8 +127,12 @@ export const pcieRules: readonly FaultRule[] = [
     summary: "Passthrough of PCIe device % failed: in use by the host",
     shapes: [/^vfio-pci (\S+): BAR \d: can't reserve \[mem/],
     severity: "warning",
-    advice:
-      "Check /proc/iomem for the owner of the device's memory region. If it is the console, boot with initcall_blacklist=sysfb_init. This is not a hardware fault.",
+    remedy: [
+      advise.task("Check /proc/iomem for the owner of the device's memory region."),
+      advise.note(
+        "If it is the console, boot with initcall_blacklist=sysfb_init. This is not a hardware fault.",
+      ),
+    ],
     windowSeconds: hour,
   },
 ];
