@@ -1,7 +1,7 @@
 import { createFault } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { repairableNodes } from "./repairable-nodes.ts";
-import { RecoveryServer } from "./server-recovery.test.kit.ts";
+import { RecoveryServer, repairUntil, serverWithFault } from "./server-recovery.test.kit.ts";
 
 type Change = (server: RecoveryServer) => unknown;
 
@@ -44,9 +44,49 @@ it("recommends no repair for a member of a shared incident", async () => {
     canReboot: () => true,
     maxDrains: 3,
   };
-  const alert = { node: "gpu-1", kind: "nvlink_down", state: "firing" } as const;
+  const alert = { id: "a", since: 0, node: "gpu-1", kind: "nvlink_down", state: "firing" } as const;
   const found = [null, "incident"].map((explainedBy) =>
     repairableNodes({ ...facts, alerts: [{ ...alert, explainedBy }] }),
   );
   expect(found).toEqual([["gpu-1"], []]);
 });
+
+const drain = (server: RecoveryServer) =>
+  server.request("POST", "nodes/gpu-1/drain", { reason: "Do not reboot" });
+
+it.each<[string, string, (server: RecoveryServer) => Promise<unknown>, string[]]>([
+  ["in response to the fault", "advise", (server) => server.tick(10, 5).then(() => drain(server)), ["gpu-1"]],
+  [
+    "before the fault",
+    "advise",
+    async (server) => {
+      server.node.recover();
+      await drain(server);
+      await server.tick(600);
+      server.node.loseGpu();
+    },
+    [],
+  ],
+  ["to take over an automatic drain", "act", (server) => server.tick(10, 5).then(() => drain(server)), []],
+  [
+    "to stop a manual repair",
+    "advise",
+    async (server) => {
+      await server.tick(10, 5);
+      server.slurm.jobs.set("gpu-1", ["7"]);
+      await server.request("POST", "nodes/gpu-1/repair", {});
+      await repairUntil(server, 1);
+      await server.tick(10, 2);
+      await drain(server);
+    },
+    [],
+  ],
+])(
+  "when an operator drained the node %s, recommends a repair only if nothing suggests a hold",
+  async (_, policy, act, repairable) => {
+    const server = await serverWithFault(`gpu_lost: { recovery: ${policy} }`);
+    await act(server);
+    await server.tick(10, 5);
+    expect(server.overview.recovery()).toMatchObject({ drains: [{ alert: null }], remedies: { repairable } });
+  },
+);
