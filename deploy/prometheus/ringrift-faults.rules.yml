@@ -355,7 +355,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Node down: {{ $labels.node }}"
-          description: "The node is unreachable, as confirmed by a majority of servers. Remediation: Check the node's power and network, then its agent."
+          description: "The node is unreachable, as confirmed by a majority of servers. Remediation: Check the node's power and network, then its agent. If it was permanently removed: ringrift forget NODE"
           runbook_url: http://ringrift:8790/runbooks/node_down
       - alert: NodeSendsNoReports
         expr: 'min without (job, instance) (ringrift_node_report_age_seconds{job="ringrift-servers"}) > 60 and on (node) max without (job, instance) (ringrift_node_up{job="ringrift-servers", role="agent"}) == 1'

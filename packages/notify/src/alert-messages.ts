@@ -13,7 +13,7 @@ import {
   type ReceiverTest,
   type Shape,
 } from "@ringrift/protocol";
-import { isOwnerReceiver } from "@ringrift/protocol/internal";
+import { advise, isOwnerReceiver, remedyOf, remedyText } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { composeMessage, type Message, type MessageContext, testMessage } from "./message.ts";
 import type { Outbox } from "./message-sender.ts";
@@ -29,7 +29,6 @@ import { hiddenTarget, titleOf } from "./settings.ts";
 /** Another server has what was sent to it within this time, even if this one is killed. */
 const shareMs = 150;
 const failingSeconds = 60;
-const generalAdvice = faultCatalog.messages_not_taken.action;
 
 /** The alerts as this server knows them, and where it notes the messages that it sent. */
 export interface AlertSource {
@@ -37,7 +36,9 @@ export interface AlertSource {
   changeNotification(id: string, next: (notification: Notification) => Notification): void;
   /** Whether operators take care of all its open alerts, or none is open. */
   isTakenCareOf(notification: Notification): boolean;
-  adviseOn(notification: Notification): Pick<MessageContext, "effects" | "command">;
+  adviseOn(notification: Notification): Pick<MessageContext, "effects" | "action" | "command">;
+  /** @internal */
+  currentActions?(): (alert: ListedAlert) => string;
   /** The alerts with messages to people, and those that ended in the last minutes. */
   toldAlerts(): readonly Alert[];
   /** The leader's last decision; null without one. */
@@ -179,9 +180,12 @@ export class AlertMessages extends HealthCheckBase {
       .map(({ name, answer, advice = "", seconds, isForOwners }) => {
         const summary = `notifications to receiver ${name} are failing`;
         // Followers get the advice with the fault.
-        const action = `${generalAdvice} ${advice}`.trim();
+        const remedy = [
+          ...faultCatalog.messages_not_taken.remedy,
+          ...(advice === "" ? [] : [advise.note(advice)]),
+        ];
         const fault = createFault("messages_not_taken", subjectOf(name), summary, {
-          action,
+          remedy,
           evidence: answer,
           // A user without a mailbox must not page an operator.
           ...(isForOwners && { severity: "info" }),
@@ -244,7 +248,7 @@ export class AlertMessages extends HealthCheckBase {
       return {
         works: false,
         answer: fault.evidence ?? "",
-        advice: fault.action.replace(generalAdvice, "").trim(),
+        advice: remedyText(remedyOf(fault).slice(1)),
       };
     // By now the leader would have said that its calls fail.
     const isOld = this.#options.nowSeconds() - this.#settingsAt > 2 * failingSeconds;
@@ -372,6 +376,12 @@ export class AlertMessages extends HealthCheckBase {
     const missing: readonly ListedAlert[] =
       outage === null ? [] : [{ ...outage, state: "firing", goneSeconds: null }];
     const open = isLeader ? notified : notified.filter(({ state }) => state === "firing");
-    return { cluster, pageUrl, wallSeconds: wallSeconds(), alerts: [...open, ...missing] };
+    return {
+      cluster,
+      pageUrl,
+      wallSeconds: wallSeconds(),
+      alerts: [...open, ...missing],
+      currentActions: () => alerts().currentActions?.(),
+    };
   }
 }

@@ -78,6 +78,8 @@ export interface MessageContext {
   readonly wallSeconds: number;
   /** What has happened because of the fault, as whole sentences. */
   readonly effects: readonly string[];
+  /** The recommended actions for the current state. The default is the fault's own action. */
+  readonly action?: string;
   readonly command: string | null;
   /** It may have arrived before. */
   readonly isRepeat: boolean;
@@ -90,7 +92,7 @@ const longestTitle = 100;
 const longestName = 28;
 
 export function composeMessage(raw: Notification, reason: MessageReason, context: MessageContext): Message {
-  const notification = withInertTexts(raw);
+  const notification = withInertTexts({ ...raw, action: context.action ?? raw.action });
   const { severity, id, node, nodes, kind, subject, since, lastedSeconds } = notification;
   const isOver = reason === "over";
   const alerts = messageAlerts(membersOf(raw));

@@ -53,6 +53,8 @@ export type ListedAlert = Fault &
 export interface AlertList {
   readonly cluster: string;
   readonly alerts: readonly ListedAlert[];
+  /** @internal Gives the recommended actions for the current state. Call it only when the list is sent. */
+  currentActions?(): ((alert: ListedAlert) => string) | undefined;
   readonly pageUrl: string | null;
   readonly wallSeconds: number;
 }

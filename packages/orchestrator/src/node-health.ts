@@ -11,9 +11,10 @@ import {
   type OpenFault,
   type SignalState,
 } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { advise } from "@ringrift/protocol/internal";
 import type { Retirement } from "./decisions/retirements.ts";
 import { withGpuStates } from "./gpu-states.ts";
+import { withNodeName } from "./node-name.ts";
 import { withoutLostGpus, withoutOldValues } from "./present-values.ts";
 
 /**
@@ -225,7 +226,7 @@ function incompleteFaults(record: NodeRecord): OpenFault[] {
     "full_report_missing",
     "node",
     `full report not received${missing}`,
-    isFirstRelease ? { action: upgrade } : {},
+    isFirstRelease ? { remedy: [advise.task(upgrade)] } : {},
   );
   return [{ ...fault, ageSeconds: Math.round(reportsForSeconds) }];
 }
@@ -239,9 +240,7 @@ function offlineFaults(
   if (link !== "left")
     return [
       {
-        ...createFault("node_down", "node", "not responding", {
-          action: `Check the node's power and network, then its agent. ${forgetAdvice(id)}`,
-        }),
+        ...withNodeName(createFault("node_down", "node", "not responding"), id),
         ageSeconds,
       },
     ];
@@ -250,15 +249,10 @@ function offlineFaults(
 }
 
 export function notBackFault(id: string, ageSeconds: number): OpenFault {
-  const action = `Restart the agent. ${forgetAdvice(id)}`;
   return {
-    ...createFault("node_not_back", "node", "agent stopped and not restarted", { action }),
+    ...withNodeName(createFault("node_not_back", "node", "agent stopped and not restarted"), id),
     ageSeconds,
   };
-}
-
-function forgetAdvice(id: string): string {
-  return `If it was permanently removed: ringrift forget ${shellWord(id)}`;
 }
 
 function evidence(text: string): { readonly evidence?: string } {

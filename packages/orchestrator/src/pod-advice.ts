@@ -1,23 +1,33 @@
 // core: pure
 import type { OpenFault } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { advise, type Remedy, withRemedy } from "@ringrift/protocol/internal";
+import { withNodeName } from "./node-name.ts";
 
-/** The fault of a node with advice for Kubernetes, where its own is for systemd or a package. */
+const findPod = advise.task(
+  "Find the agent's pod:",
+  "kubectl get pods -A -l app.kubernetes.io/name=ringrift --field-selector spec.nodeName=NODE",
+);
+const absentAgent: Remedy = [
+  findPod,
+  advise.task("Check its events and logs."),
+  advise.note("If the node was permanently removed: ringrift forget NODE"),
+];
+const remedies: ReadonlyMap<string, Remedy> = new Map([
+  ["agent_stopped", absentAgent],
+  ["node_not_back", absentAgent],
+  [
+    "agent_refused",
+    [
+      findPod,
+      advise.task(
+        "Its key or certificate, cluster ID, version and clock must be compatible with the servers. Fix the mismatch, then delete the pod to restart it.",
+      ),
+    ],
+  ],
+]);
+
+/** The fault with a remedy for Kubernetes, if its own is for systemd or a package. */
 export function withPodAdvice(fault: OpenFault, node: string): OpenFault {
-  const find = `Find the agent's pod: \`kubectl get pods -A -l app.kubernetes.io/name=ringrift --field-selector spec.nodeName=${shellWord(node)}\`.`;
-  switch (fault.kind) {
-    case "agent_stopped":
-    case "node_not_back":
-      return {
-        ...fault,
-        action: `${find} Check its events and logs. If the node was permanently removed: ringrift forget ${shellWord(node)}`,
-      };
-    case "agent_refused":
-      return {
-        ...fault,
-        action: `${find} Its key or certificate, cluster ID, version and clock must be compatible with the servers. Fix the mismatch, then delete the pod to restart it.`,
-      };
-    default:
-      return fault;
-  }
+  const remedy = remedies.get(fault.kind);
+  return remedy === undefined ? fault : withNodeName(withRemedy(fault, remedy), node);
 }

@@ -1,6 +1,10 @@
 // core: pure
-import { createFault, faultCatalog, type LinkState, type OpenFault } from "@ringrift/protocol";
-import { clip, isRebooting, type Repair, repairStallSeconds, shellWord } from "@ringrift/protocol/internal";
+import { createFault, type LinkState, type OpenFault } from "@ringrift/protocol";
+import { advise, isRebooting, type Repair, remedyOf, repairStallSeconds } from "@ringrift/protocol/internal";
+import { withNodeName } from "./node-name.ts";
+
+/** Leaves room for the undrain command in the action. */
+const maxInspectionSteps = 3;
 
 const absences: ReadonlySet<string> = new Set([
   "node_down",
@@ -22,8 +26,8 @@ export function withRepairFault(
   const ageSeconds = Math.max(0, Math.round(now - last.at));
   if (repair.state === "failed" && !faults.some(({ kind }) => kind === "inspection_required")) {
     const summary = `${repair.manual ? "manual" : "automatic"} repair failed at the ${last.step} step`;
-    const action = faultCatalog.repair_failed.action.replaceAll("NODE", () => shellWord(repair.node));
-    const fault = createFault("repair_failed", "node", summary, { action, evidence: last.detail });
+    const failure = createFault("repair_failed", "node", summary, { evidence: last.detail });
+    const fault = withNodeName(failure, repair.node);
     // Without a reboot, an outage has its own cause, and its alert may be firing.
     return [{ ...fault, ageSeconds }, ...(repair.rebootAt === undefined ? faults : others)];
   }
@@ -53,10 +57,18 @@ export function withStallDelay(fault: OpenFault, repair: Repair | undefined): Op
 export function inspectionFaults(node: string, hidden: readonly OpenFault[]): readonly OpenFault[] {
   const [first] = hidden;
   if (first === undefined) return [];
-  const advice = clip([...new Set(hidden.map(({ action }) => action))].join(" "), 300);
-  const fault = createFault("inspection_required", "node", `held for inspection: ${first.summary}`, {
-    action: `A reboot or expiry only cleared the evidence, so the node remains drained. Original advice: ${advice} Then run \`ringrift undrain ${shellWord(node)}\`.`,
-    evidence: `Last reported: ${hidden.map(({ summary }) => summary).join("; ")}`,
-  });
+  const steps = hidden.flatMap(remedyOf).filter(({ type }) => type === "service" || type === "task");
+  const work = [...new Map(steps.map((step) => [step.text, step])).values()].slice(0, maxInspectionSteps);
+  const fault = withNodeName(
+    createFault("inspection_required", "node", `held for inspection: ${first.summary}`, {
+      remedy: [
+        advise.note("A reboot or expiry only cleared the evidence, so the node remains drained."),
+        ...(work.length > 0 ? work : [advise.service("Have the hardware inspected.")]),
+        advise.undrain(),
+      ],
+      evidence: `Last reported: ${hidden.map(({ summary }) => summary).join("; ")}`,
+    }),
+    node,
+  );
   return [{ ...fault, ageSeconds: Math.round(first.ageSeconds) }];
 }

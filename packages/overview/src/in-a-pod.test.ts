@@ -28,6 +28,8 @@ describe("a server in a pod", () => {
       /spec.nodeName=a`.* permanently removed: ringrift forget a\b/,
     );
     expect(overview.live(null).needs[0]?.steps?.[0]).toEqual({
+      type: "task",
+      isNext: true,
       text: "Find the agent's pod:",
       command: `${find}a`,
     });

@@ -1,6 +1,15 @@
 // For RingRift packages only. These names can change in any version.
 
 export {
+  briefAdvice,
+  briefSteps,
+  nextStepOf,
+  textBesideCommand,
+  withoutRepeats,
+} from "./advice/advice-text.ts";
+export { type ClusterState, nodeStateOf } from "./advice/cluster-state.ts";
+export { planAdvice } from "./advice/plan-advice.ts";
+export {
   type Audience,
   type JobAdviceState,
   planJobAdvice,
@@ -39,7 +48,6 @@ export {
 } from "./nodes/fault-history.ts";
 export { labelTexts } from "./nodes/labels.ts";
 export { byNodeSeverity } from "./nodes/node-order.ts";
-export { evidenceAdvice, repairAdvice, repairSuggestion } from "./nodes/repair-advice.ts";
 export { repairCause, repairTimeline, repairTitle } from "./nodes/repair-timeline.ts";
 export { schedulingText } from "./nodes/scheduler-state.ts";
 export { type MonitoredSource, setupNote, unmonitoredSources } from "./nodes/setup-note.ts";

@@ -35,11 +35,12 @@ async function localStatus(line: CommandLine, error: unknown): Promise<FirstAnsw
   return { value, server: agent.server, failed: [] };
 }
 
-/** Who gives work to the nodes, where one must be drained; null where that is unknown. */
+/** Servers up to 0.3.0 do not report the scheduler. Null if it is unknown, or no node must be drained. */
 async function schedulerFor(
-  { nodes, schedulable }: StatusDocument,
+  { nodes, schedulable, scheduler }: StatusDocument,
   line: CommandLine,
 ): Promise<Scheduler | null> {
+  if (scheduler !== undefined) return scheduler;
   if (schedulable?.[0] !== undefined) return schedulable[0].scheduler;
   if (!nodes.some(({ faults }) => faults.some(asksForDrain))) return null;
   const answer = line.ask((server) => getAnswer("/v1/jobs", jobListSchema, server));

@@ -1,14 +1,17 @@
 // core: pure
 
-import { schedulingText } from "@ringrift/presentation/internal";
+import { briefAdvice, planAdvice, schedulingText, withoutRepeats } from "@ringrift/presentation/internal";
 import {
   isDrill,
   joinGpuFaults,
+  type OpenFault,
   type SignalState,
   type StatusDocument,
   type StatusNode,
   stateText,
 } from "@ringrift/protocol";
+import type { AdviceStep } from "@ringrift/protocol/internal";
+import { clusterStateOf } from "../screens/cluster-state.ts";
 
 /** The answer of a monitoring plugin: one line with performance data, and an exit code. */
 export interface PluginAnswer {
@@ -66,8 +69,15 @@ export function checkNode(status: StatusDocument, id: string): PluginAnswer | nu
   if (node === undefined) return null;
   const { state, link, score, reasons, gpus } = node;
   const faults = joinGpuFaults(node.faults, gpus?.total ?? null);
+  const cluster = clusterStateOf(status);
+  const shown: AdviceStep[] = [];
+  const describe = (fault: OpenFault): string => {
+    const steps = withoutRepeats(planAdvice(fault, [id], cluster), shown);
+    shown.push(...steps);
+    return `${fault.summary}. ${briefAdvice(steps)}`.trim();
+  };
   const why = [
-    ...(faults.length > 0 ? faults.map(({ summary, action }) => `${summary}. ${action}`.trim()) : reasons),
+    ...(faults.length > 0 ? faults.map(describe) : reasons),
     schedulingText([id], status, (seconds) => new Date(seconds * 1000).toISOString()),
   ].filter((text) => text !== "");
   return {

@@ -1,4 +1,5 @@
 import { type AlertRow, durationText, toldText } from "@ringrift/protocol";
+import { isSharedFault } from "@ringrift/protocol/internal";
 import { dateTime } from "./table.ts";
 
 /**
@@ -10,11 +11,13 @@ export function remarksOf(alert: AlertRow, followers: number, now: number): stri
   const { node, evidence = "", action, acknowledged, silenced } = alert;
   const { state, explainedBy, returns, quietSince, firesAt } = alert;
   const soon = firesAt === undefined ? "" : ` in ${durationText(Math.max(1, firesAt - now))}`;
+  // An incident's steps depend on the state of its nodes, which this list does not have.
+  const advice = isSharedFault(alert) ? "For the next steps, run: ringrift status" : action;
   const told = toldText(alert, now);
   return [
     ...(alert.user === undefined ? [] : [`User: ${alert.user}`]),
     // Those of a node are on its own screen.
-    ...(node === null ? [evidence, action].filter((text) => text !== "") : []),
+    ...(node === null ? [evidence, advice].filter((text) => text !== "") : []),
     ...(acknowledged === null
       ? []
       : [

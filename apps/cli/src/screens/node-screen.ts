@@ -1,13 +1,11 @@
 import {
-  evidenceAdvice,
   labelTexts,
-  repairAdvice,
-  repairSuggestion,
+  planAdvice,
   schedulingText,
   unmonitoredSources,
+  withoutRepeats,
 } from "@ringrift/presentation/internal";
 import {
-  asksForDrain,
   type Drain,
   durationText,
   jobText,
@@ -18,8 +16,9 @@ import {
   runText,
   shownFault,
 } from "@ringrift/protocol";
-import { gpuNumbers, jobUser, shellWord } from "@ringrift/protocol/internal";
+import { type AdviceStep, gpuNumbers, jobUser, shellWord } from "@ringrift/protocol/internal";
 import { worstFirst } from "../scan/checks.ts";
+import { adviceLines } from "./advice-lines.ts";
 import { faultTone } from "./fault-tone.ts";
 import { gpuCells, gpuHeading, gpuName, powerText, renumberingNote, withStableIndices } from "./gpu-cells.ts";
 import { latestValidationScreen, repairScreen } from "./maintenance-screen.ts";
@@ -33,16 +32,11 @@ import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "
  * @param runbooks Addresses. They are not wrapped, so that a terminal can open them.
  */
 export function nodeScreen(
-  {
-    remedies,
-    node,
-    drain,
-    repair,
-    schedulable,
-  }: Pick<NodeDetail, "remedies" | "node" | "drain" | "repair" | "schedulable">,
+  detail: Pick<NodeDetail, "advice" | "remedies" | "node" | "drain" | "repair" | "schedulable">,
   all: boolean,
   runbooks: readonly string[] = [],
 ): string {
+  const { node, drain, repair, schedulable } = detail;
   const isAway = isDisconnected(node);
   const others = node.checks.filter(
     (one) => isAway || one.state === "healthy" || (one.state === "not_applicable" && !isUnmonitored(one)),
@@ -56,10 +50,7 @@ export function nodeScreen(
   const blocks = [
     headText(node),
     wrap(scheduling + (drain !== null && node.link === "alive" ? backText(drain) : ""), 0),
-    joinGpuFaults(node.faults, node.gpus?.length ?? null)
-      .map((fault) => faultText({ ...fault, action: repairAdvice(fault, repair) ?? fault.action }))
-      .join("\n"),
-    repair?.state === "running" || isAway ? "" : remedyText(node, remedies),
+    faultsText(joinGpuFaults(node.faults, node.gpus?.length ?? null), (fault) => stepsOf(fault, detail)),
     runbooks.map((address) => `Runbook: ${address}`).join("\n"),
     repair === undefined ? "" : repairScreen(repair),
     latestValidationScreen(node, all),
@@ -76,10 +67,20 @@ export function nodeScreen(
   return blocks.filter((text) => text !== "").join("\n\n");
 }
 
-function remedyText({ id, faults }: NodeHealth, remedies: NodeDetail["remedies"]): string {
-  const [repair] = faults.flatMap((fault) => repairSuggestion(fault, [id], remedies) ?? []);
-  if (repair !== undefined) return `${wrap(repair.text, 0)}\n  ${repair.command}`;
-  return faults.some(asksForDrain) ? wrap(evidenceAdvice, 0) : "";
+/** Servers up to 0.3.0 send no advice. */
+function stepsOf(
+  fault: OpenFault,
+  { advice, node, drain, repair, schedulable, remedies }: Parameters<typeof nodeScreen>[0],
+): readonly AdviceStep[] {
+  const planned = advice?.find(({ kind, subject }) => kind === fault.kind && subject === fault.subject);
+  const cluster = {
+    drains: drain ? [drain] : [],
+    repairs: repair && [repair],
+    schedulable,
+    remedies,
+    node: () => node,
+  };
+  return planned?.steps ?? planAdvice(fault, [node.id], cluster);
 }
 
 function isDisconnected({ link }: NodeHealth): boolean {
@@ -112,15 +113,31 @@ function headText({
   return lines.join("\n");
 }
 
-/** A fault since when, with what was measured and what to do. */
-export function faultText(fault: OpenFault, width?: number): string {
-  const { summary, action, evidence = "", ageSeconds, backSeconds } = shownFault(fault);
+/** Each fault of a node with its age, its evidence and its steps. A step is shown only once. */
+export function faultsText(
+  faults: readonly OpenFault[],
+  plan: (fault: OpenFault) => readonly AdviceStep[],
+  width?: number,
+): string {
+  const shown: AdviceStep[] = [];
+  return faults
+    .map((fault) => {
+      const steps = withoutRepeats(plan(fault), shown);
+      shown.push(...steps);
+      return faultText(fault, steps, width);
+    })
+    .join("\n");
+}
+
+function faultText(fault: OpenFault, steps: readonly AdviceStep[], width?: number): string {
+  const { summary, evidence = "", ageSeconds, backSeconds } = shownFault(fault);
   const tone = faultTone(fault);
   const since = backSeconds === undefined ? `, for ${durationText(ageSeconds)}` : "";
   const what = wrap(`${tint(summary, tone)}${since}`, 2, width).trimStart();
   const lines = [
     `${tint(glyphs[tone], tone)} ${what}`,
-    ...[evidence, action].filter((text) => text !== "").map((text) => wrap(text, 2, width)),
+    ...(evidence === "" ? [] : [wrap(evidence, 2, width)]),
+    ...adviceLines(steps, 2, width),
   ];
   return lines.join("\n");
 }

@@ -118,7 +118,7 @@ describe("the screen of the status", () => {
     expect(text.split("\n").slice(2, 8)).toEqual([
       "■ 2 nodes  a lost GPU, 30 s",
       "           a, b",
-      "           Drain the node.",
+      "           Drain the nodes.",
       "           scontrol update nodename=a,b state=drain reason='a lost GPU'",
       "           ringrift ack k3f9 --same",
       "",
@@ -130,9 +130,9 @@ describe("the screen of the status", () => {
     const nodes = ["a", "b"].map((id) => node(id, { faults: [lost] }));
     const one = screen({ nodes: nodes.slice(0, 1), drains: [drainOf("a")] });
     expect(one.split("\n").slice(3, 6)).toEqual([
-      "     Drain the node.",
       "     Drained by anna in Slurm at 2027-01-15 08:00 UTC: new fans. Job 88121 is still running.",
-      "",
+      "     Save a support bundle before any reset or reboot.",
+      "     ssh a sudo ringrift bundle -o - > a.tar.gz",
     ]);
     const both = screen({ nodes, drains: [drainOf("a")] });
     expect(both).toContain("1 of them is drained. 1 job is still running.");

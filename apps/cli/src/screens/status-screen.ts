@@ -1,7 +1,8 @@
 import {
+  briefSteps,
+  type ClusterState,
   describeElection,
-  repairAdvice,
-  repairSuggestion,
+  planAdvice,
   schedulingText,
 } from "@ringrift/presentation/internal";
 import {
@@ -10,14 +11,15 @@ import {
   jobOfSubject,
   joinIncidents,
   listConcerns,
-  nextCommand,
   type OpenFault,
   type Scheduler,
   type StatusDocument,
   type StatusNode,
 } from "@ringrift/protocol";
-import { drainTool, shellWord } from "@ringrift/protocol/internal";
+import { type AdviceStep, shellWord } from "@ringrift/protocol/internal";
+import { adviceLines } from "./advice-lines.ts";
 import { automationNotice, policyLines } from "./automation-screen.ts";
+import { clusterStateOf } from "./cluster-state.ts";
 import { causeName, clusterName, concernText, isOfConcern } from "./concern-text.ts";
 import { leaderText, problemText } from "./election-text.ts";
 import { faultTone } from "./fault-tone.ts";
@@ -35,7 +37,7 @@ export interface StatusScreenOptions {
   readonly failed: readonly string[];
   /** Also how the score is calculated, every node and every daemon. */
   readonly all: boolean;
-  /** Who gives work to the nodes, where that is known. */
+  /** For a server that does not report it. */
   readonly scheduler?: Scheduler | null;
 }
 
@@ -50,7 +52,8 @@ export function statusScreen(status: StatusDocument, options: StatusScreenOption
   const tone = headlineTones[headline.tone ?? headline.severity];
   const concerns = listConcerns({ nodes, faults: faults.filter(isOfConcern) }, status.alerts);
   const byId = new Map(nodes.map((node) => [node.id, node]));
-  const rows = joinIncidents(concerns, status.timestamp).map((cause) => rowOf(cause, byId, status, options));
+  const cluster = clusterStateOf({ scheduler: options.scheduler, ...status });
+  const rows = joinIncidents(concerns, status.timestamp).map((cause) => rowOf(cause, byId, status, cluster));
   const job = jobOfSubject(concerns[0]?.fault.subject ?? "");
   const node = concerns.find(({ id }) => id !== null)?.id ?? null;
   const worst =
@@ -95,8 +98,9 @@ interface Row {
   readonly fault: OpenFault;
   /** What happened, since when, and what it hit. */
   readonly what: string;
-  /** Where it is, and what to do. */
+  /** Its nodes and their scheduler state. */
   readonly remarks: readonly string[];
+  readonly steps: readonly AdviceStep[];
   /** To be copied, so they are not wrapped. */
   readonly commands: readonly string[];
   /** The person who handles it; empty without one. */
@@ -107,23 +111,12 @@ function rowOf(
   cause: Cause,
   byId: ReadonlyMap<string, StatusNode>,
   status: StatusDocument,
-  { scheduler = null }: StatusScreenOptions,
+  cluster: ClusterState,
 ): Row {
   const { nodes, fault, handled, alerts } = cause;
   const name = causeName(cause);
   const [alert] = alerts;
-  const drain =
-    nodes.length === 0
-      ? null
-      : nextCommand(fault, nodes, drainTool({ ...status, scheduler }, nodes), status.drains, alerts);
-  const repair = repairSuggestion(fault, nodes, status.remedies);
-  const command = repair?.command ?? drain;
-  const advice = nodes.map((id) =>
-    repairAdvice(
-      fault,
-      status.repairs?.find(({ node }) => node === id),
-    ),
-  );
+  const steps = briefSteps(planAdvice(fault, nodes, cluster, alerts));
   return {
     name,
     fault,
@@ -133,14 +126,10 @@ function rowOf(
     ),
     remarks: [
       name === clusterName ? (fault.evidence ?? "") : namesText(nodes),
-      advice.includes(null) ? fault.action : (advice[0] ?? fault.action),
       schedulingText(nodes, status, dateTime),
-      repair?.text ?? "",
     ],
-    commands: [
-      ...(command === null || fault.action.includes(command) ? [] : [command]),
-      ...(nodes.length < 2 || alert === undefined ? [] : [`ringrift ack ${shellWord(alert.id)} --same`]),
-    ],
+    steps,
+    commands: nodes.length < 2 || alert === undefined ? [] : [`ringrift ack ${shellWord(alert.id)} --same`],
     handled: handledText(handled),
   };
 }
@@ -169,7 +158,9 @@ function rowText({ name, fault, what: text, handled, ...more }: Row, rows: reado
   if (handled !== "") return tint(`${mark}${what}\n${wrap(handled, mark.length)}`, tone);
   const remarks = more.remarks.filter((text) => text !== "").map((text) => wrap(text, mark.length));
   const commands = more.commands.map((text) => " ".repeat(mark.length) + text);
-  const below = [...remarks, ...commands].map((text) => `\n${tint(text, "dim")}`);
+  const below = [...remarks, ...adviceLines(more.steps, mark.length), ...commands].map(
+    (text) => `\n${tint(text, "dim")}`,
+  );
   return `${tint(mark, tone)}${what}${below.join("")}`;
 }
 

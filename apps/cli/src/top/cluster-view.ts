@@ -1,4 +1,5 @@
 // core: pure
+import type { ClusterState } from "@ringrift/presentation/internal";
 import {
   type Cause,
   type Concern,
@@ -13,6 +14,7 @@ import {
   type StatusNode,
   worstFaultText,
 } from "@ringrift/protocol";
+import { clusterStateOf } from "../screens/cluster-state.ts";
 import { isOfConcern } from "../screens/concern-text.ts";
 import { worstNodesFirst } from "../screens/node-order.ts";
 
@@ -31,7 +33,7 @@ export interface ClusterView {
 export interface NodeRow {
   readonly node: StatusNode;
   readonly gpus: readonly GpuRow[];
-  readonly scheduling: Pick<StatusDocument, "drains" | "schedulable">;
+  readonly scheduling: ClusterState;
   /** Its worst fault. */
   readonly concern: Concern | null;
   /** Mean of its GPUs, 0-1. */
@@ -49,6 +51,7 @@ export function composeView(status: StatusDocument, gpus: GpuList | null, receiv
   const all = listConcerns({ nodes, faults }, status.alerts);
   const places = new Map(all.map((concern, place) => [concern.id, { concern, place }]));
   const gpusOfNode = Map.groupBy(gpus?.gpus ?? [], ({ node }) => node);
+  const scheduling = clusterStateOf(status);
   const placeOf = ({ id }: StatusNode): number => places.get(id)?.place ?? all.length;
   return {
     status,
@@ -58,7 +61,7 @@ export function composeView(status: StatusDocument, gpus: GpuList | null, receiv
       .toSorted((a, b) => placeOf(a) - placeOf(b))
       .map((node) => ({
         ...rowOf(node, gpusOfNode.get(node.id) ?? [], places.get(node.id)?.concern ?? null),
-        scheduling: status,
+        scheduling,
       })),
   };
 }

@@ -1,7 +1,7 @@
-import { schedulingText } from "@ringrift/presentation/internal";
+import { briefSteps, planAdvice, schedulingText } from "@ringrift/presentation/internal";
 import { jobText, joinGpuFaults } from "@ringrift/protocol";
 import { gpuName, withStableIndices } from "../screens/gpu-cells.ts";
-import { faultText } from "../screens/node-screen.ts";
+import { faultsText } from "../screens/node-screen.ts";
 import { dateTime, stateWord, table, wrap } from "../screens/table.ts";
 import type { NodeRow } from "./cluster-view.ts";
 import { bar, degrees, percent, watts } from "./gauges.ts";
@@ -15,9 +15,11 @@ export function nodeLines({ node, gpus, scheduling }: NodeRow, columns: number):
     wrap(`${node.id}  ${stateWord(node.state)}${usable}`, 0, columns),
     wrap(schedulingText([node.id], scheduling, dateTime), 0, columns),
     node.faults.length > 0
-      ? joinGpuFaults(node.faults, gpus.length)
-          .map((fault) => faultText(fault, columns))
-          .join("\n")
+      ? faultsText(
+          joinGpuFaults(node.faults, gpus.length),
+          (fault) => briefSteps(planAdvice(fault, [node.id], scheduling)),
+          columns,
+        )
       : node.state === "healthy"
         ? "No faults."
         : node.reasons.join("\n"),

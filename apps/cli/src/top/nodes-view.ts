@@ -1,9 +1,10 @@
-import type { Cause } from "@ringrift/protocol";
+import { briefAdvice, planAdvice } from "@ringrift/presentation/internal";
+import { clusterStateOf } from "../screens/cluster-state.ts";
 import { causeName, concernText } from "../screens/concern-text.ts";
 import { faultTone } from "../screens/fault-tone.ts";
 import { gpusText } from "../screens/gpu-cells.ts";
 import { glyphs, highlight, stateWord, table, tint, wrap } from "../screens/table.ts";
-import { type NodeRow, remarkOf } from "./cluster-view.ts";
+import { type ClusterView, type NodeRow, remarkOf } from "./cluster-view.ts";
 import { degrees, kilowatts, percent } from "./gauges.ts";
 import { bodyHeight, selectedRow, type TopState } from "./state.ts";
 
@@ -16,7 +17,7 @@ export function nodesLines(state: TopState): readonly string[] {
   if (clusterView === null) return [];
   const height = bodyHeight(size);
   const selected = selectedRow(state);
-  const alerts = alertLines(clusterView.concerns, clusterView.rows, selected, size.columns);
+  const alerts = alertLines(clusterView, selected, size.columns);
   // Some nodes stay in sight on the smallest screen.
   const shown = alerts.slice(0, height < 4 ? 0 : Math.floor(height / 2));
   const listed =
@@ -27,8 +28,7 @@ export function nodesLines(state: TopState): readonly string[] {
 }
 
 function alertLines(
-  concerns: readonly Cause[],
-  rows: readonly NodeRow[],
+  { concerns, rows, status }: ClusterView,
   selected: NodeRow | null,
   columns: number,
 ): readonly string[] {
@@ -42,9 +42,8 @@ function alertLines(
     const tone = faultTone(fault);
     const own = rows.flatMap(({ node }) => (ids.has(node.id) ? [node] : []));
     const line = `${tint(`${glyphs[tone]} ${shortName(causeName(concern), Math.floor(columns / 3))}`, tone)}  ${concernText(concern, own)}`;
-    if (concern !== chosen || fault.action === "") return [line];
-    const action = wrap(fault.action, 4, columns).split("\n").slice(0, mostActionLines);
-    return [line, ...action];
+    const advice = concern === chosen ? briefAdvice(planAdvice(fault, nodes, clusterStateOf(status))) : "";
+    return advice === "" ? [line] : [line, ...wrap(advice, 4, columns).split("\n").slice(0, mostActionLines)];
   });
   return [...lines, ""];
 }

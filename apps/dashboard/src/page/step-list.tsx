@@ -1,22 +1,24 @@
-import type { JobAdvice } from "@ringrift/protocol";
+import type { AdviceStep } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { Advice } from "./advice.tsx";
 import { CommandLine } from "./copy-button.tsx";
+import { StepButton } from "./step-button.tsx";
 
-/** What to do, one step after the other, each with its command. */
-export function StepList({ steps }: { steps: readonly JobAdvice[] }): JSX.Element {
+/** The recommended actions in order, each with its command and button. */
+export function StepList({ steps }: { steps: readonly AdviceStep[] }): JSX.Element {
   return (
     <ol class="numbered">
-      {steps.map(({ text, command }, index) => (
-        <li key={text}>
+      {steps.map((step, index) => (
+        <li key={step.text} aria-current={step.isNext ? "step" : undefined}>
           <span class="number" aria-hidden="true">
             {index + 1}
           </span>
           <div class="todo">
             <p>
-              <Advice text={text} />
+              <Advice text={step.text} />
             </p>
-            {command !== null && <CommandLine command={command} />}
+            {step.command !== null && <CommandLine command={step.command} />}
+            <StepButton step={step} />
           </div>
         </li>
       ))}

@@ -1,4 +1,4 @@
-import { repairAdvice } from "@ringrift/presentation/internal";
+import { nextStepOf, planAdvice } from "@ringrift/presentation/internal";
 import { type AlertRow, createFault, type OpenFault } from "@ringrift/protocol";
 import { expect, it, vi } from "vitest";
 import { type RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
@@ -27,7 +27,9 @@ it.each([
     const { overview } = server;
     addMemoryError(server);
     await server.tick(10, 8);
-    expect(repairAdvice(memoryError, overview.recovery().repairs?.[0])).toBeNull();
+    expect(nextStepOf(planAdvice(memoryError, ["gpu-1"], overview.recovery()))?.type).toBe(
+      resolution === "recovered" ? "save_evidence" : "service",
+    );
     server.node.boot();
     await server.tick(10, 8);
     expect(alertOf(server, "gpu_lost")?.resolution).toBe(resolution);

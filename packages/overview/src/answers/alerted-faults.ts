@@ -10,7 +10,7 @@ import {
   type OpenFault,
   type ViewNode,
 } from "@ringrift/protocol";
-import { isGroupAlert } from "@ringrift/protocol/internal";
+import { adviceOf, isGroupAlert } from "@ringrift/protocol/internal";
 
 /** No verdict may be OK while this is true of an alert. */
 export function isUnhandledCritical(alert: AlertRow): boolean {
@@ -70,10 +70,12 @@ export class AlertedFaults {
     return [...others, ...missing.map((alert) => this.#faultOf(alert))].sort(byUrgency);
   }
 
-  #faultOf({ kind, subject, severity, summary, action, drainAdvice, evidence, since }: AlertRow): OpenFault {
+  #faultOf(alert: AlertRow): OpenFault {
+    const { kind, subject, severity, summary, evidence, needsInspection, gpuIndex, xid, since } = alert;
     const ageSeconds = Math.max(0, Math.round(this.#wallSeconds - since));
-    const details = { ...(drainAdvice && { drainAdvice }), ...(evidence && { evidence }) };
-    return { kind, subject, severity, summary, action, ...details, ageSeconds };
+    const details = Object.entries({ evidence: evidence || undefined, needsInspection, gpuIndex, xid });
+    const known = Object.fromEntries(details.filter(([, value]) => value !== undefined));
+    return { kind, subject, severity, summary, ...adviceOf(alert), ...known, ageSeconds };
   }
 }
 

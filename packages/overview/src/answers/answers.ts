@@ -3,6 +3,7 @@ import { composeJobs, jobKey } from "@ringrift/jobs";
 import { findJob } from "@ringrift/jobs/internal";
 import { judgeCredentials, type MeshStatus } from "@ringrift/mesh";
 import type { MetricFamily } from "@ringrift/metrics";
+import { planAdvice } from "@ringrift/presentation/internal";
 import {
   type AlertRow,
   type ClusterHealthSummary,
@@ -13,8 +14,10 @@ import {
   type JobDetail,
   type JobList,
   type JobRow,
+  joinGpuFaults,
   type ListedEvent,
   type LiveSummary,
+  type NodeDetail,
   type NodeHealth,
   type PastJobList,
   pastJobListSchemaName,
@@ -36,6 +39,7 @@ import { electionOf } from "../memory/election.ts";
 import type { KnownCluster } from "../memory/known-cluster.ts";
 import { differingVoters, ownDifference } from "../memory/listed-servers.ts";
 import type { OverviewOptions } from "../options.ts";
+import { adviceState } from "./advice-state.ts";
 import { AlertedFaults } from "./alerted-faults.ts";
 import { statusFamilies } from "./families.ts";
 import { composeFirstRun } from "./first-run/first-run.ts";
@@ -68,6 +72,8 @@ export interface Answers extends LiveAnswers {
   cluster(): StatusCluster;
   nodes(): StatusDocument["nodes"];
   node(id: string): NodeHealth | null;
+  /** @internal The recommended actions for each fault of a node. */
+  advice(node: NodeHealth): NodeDetail["advice"];
   /** What is known of drained nodes. */
   recovery(): RecoveryMemory;
   summary(): ClusterHealthSummary;
@@ -192,7 +198,13 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     const waiting = isCut ? quorumLossText(mesh) : alone;
     const headline =
       waiting === null
-        ? composeHeadline({ view, ownFaults: own, alerts, wallSeconds: wallSeconds() })
+        ? composeHeadline({
+            view,
+            ownFaults: own,
+            alerts,
+            cluster: () => adviceState(known, alerts),
+            wallSeconds: wallSeconds(),
+          })
         : waitingHeadline(`${identity.id} ${waiting}`);
     // Most clusters have GPUs, and their thousands of nodes are not looked at.
     const firstRun =
@@ -241,6 +253,14 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
       const aheadSeconds = wallSeconds() - nowSeconds();
       const checks = node.checks.map((check) => ({ ...check, observedAt: check.observedAt + aheadSeconds }));
       return new AlertedFaults(alertRows(), wallSeconds()).addToNode({ ...node, checks });
+    },
+    advice: (node) => {
+      const state = adviceState(known, alertRows());
+      return joinGpuFaults(node.faults, node.gpus?.length ?? null).map((fault) => ({
+        kind: fault.kind,
+        subject: fault.subject,
+        steps: planAdvice(fault, [node.id], state),
+      }));
     },
     recovery: () => memory.recovery,
     summary: () => summarize(known.ownNodes()),

@@ -1,4 +1,5 @@
 // core: pure
+import { briefAdvice, type ClusterState, planAdvice } from "@ringrift/presentation/internal";
 import {
   type AlertRow,
   type Cause,
@@ -27,6 +28,8 @@ export interface HeadlineFacts {
   /** What is wrong with this program's own connection to the cluster. */
   readonly ownFaults?: readonly OpenFault[];
   readonly alerts?: readonly AlertRow[];
+  /** Called only if there is a fault to describe. */
+  readonly cluster?: () => ClusterState;
   /** The host's clock, in seconds since 1970. */
   readonly wallSeconds?: number;
 }
@@ -56,7 +59,11 @@ export function composeHeadline(facts: HeadlineFacts): StatusHeadline {
     .map(capitalized)
     .join(". ");
   const named = joinIncidents(entries, wallSeconds).filter(({ fault }) => !ownFaults.includes(fault));
-  const details = [...named.slice(0, mostDescribed).map(describe), ...moreText(named.slice(mostDescribed))];
+  const state = (named.length > 0 && facts.cluster?.()) || { drains: [] };
+  const details = [
+    ...named.slice(0, mostDescribed).map((cause) => describe(cause, state)),
+    ...moreText(named.slice(mostDescribed)),
+  ];
   // A new fault may hide an older one of its node, which still counts.
   const lasting = all.some(({ isNew }) => isNew)
     ? listConcerns({ nodes: view.nodes.map(({ state, ...node }) => node), faults }, alerts)
@@ -207,9 +214,10 @@ function severityOf(
 }
 
 /** "gpu-3: GPU 5 fell off the bus (Xid 79), for 48 min. Drain the node, then reboot it." */
-function describe(cause: Cause): string {
+function describe(cause: Cause, cluster: ClusterState): string {
   const { nodes, fault, incident, isNew } = cause;
-  const { summary, action, ageSeconds } = fault;
+  const { summary, ageSeconds } = fault;
+  const action = briefAdvice(planAdvice(fault, nodes, cluster));
   const more = nodes.length > mostInGroup ? ", …" : "";
   const names = nodes.length < 2 ? "" : ` (${nodes.slice(0, mostInGroup).join(", ")}${more})`;
   // An alert of nodes that stopped together says how many.

@@ -99,8 +99,9 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
         overview.operatorDecisions(),
         overview.wallSeconds(),
       ).find((each) => each.node === id);
-      if (node !== null) return { schema: nodeDetailSchemaName, node, drain, repair, schedulable, remedies };
-      throw unknownNode(id, overview.identity);
+      if (node === null) throw unknownNode(id, overview.identity);
+      const advice = overview.advice(node);
+      return { schema: nodeDetailSchemaName, node, drain, repair, schedulable, remedies, advice };
     },
   });
   addRoute("GET /v1/gpus", {

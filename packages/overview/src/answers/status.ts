@@ -1,6 +1,6 @@
 // core: pure
 
-import { gpuCounts } from "@ringrift/cluster-monitor";
+import { gpuCounts, schedulerOf } from "@ringrift/cluster-monitor";
 import { hitJobs } from "@ringrift/jobs/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { gateText } from "@ringrift/pipeline";
@@ -74,6 +74,7 @@ export function composeStatus(parts: StatusParts): StatusDocument {
     repairs: parts.view.recovery?.repairs?.filter(({ state }) => state === "running"),
     automation: parts.automation,
     remedies: parts.view.recovery?.remedies,
+    scheduler: schedulerOf(parts.nodes),
     schedulable: parts.view.recovery?.schedulable,
     ...(parts.firstRun === undefined ? {} : { firstRun: parts.firstRun }),
     ...(parts.refusedNote === undefined ? {} : { refusedNote: parts.refusedNote }),

@@ -1,4 +1,3 @@
-import { evidenceAdvice } from "@ringrift/presentation/internal";
 import type { Alert, Notification } from "@ringrift/protocol";
 import { node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
@@ -21,16 +20,15 @@ it("What a message adds is true of all nodes that it is about, and its command d
   ];
   const others = [alertOf("c", { state: "resolved" }), alertOf("d", { kind: "disk_full" })];
   expect(adviseOn(notification, [alertOf("a"), alertOf("b"), ...others], nodes, gate)).toEqual({
-    effects: [
-      "1 of them is unhealthy.",
-      "Training is paused: 50% of nodes are unhealthy or offline.",
-      evidenceAdvice,
-    ],
+    effects: ["1 of them is unhealthy.", "Training is paused: 50% of nodes are unhealthy or offline."],
+    action:
+      "Drain the nodes. Save a support bundle before any reset or reboot: run `sudo ringrift bundle` on each node. Reboot each node.",
     command: `scontrol update nodename=a,b state=drain reason='GPU 5 fell off the bus'`,
   });
   expect(adviseOn(notification, [alertOf("b")], nodes, gate).effects[0]).toBe("The node is unhealthy.");
   expect(adviseOn({ ...notification, node: null }, [], nodes, gate)).toEqual({
     effects: ["Training is paused: 50% of nodes are unhealthy or offline."],
+    action: "Drain the node, then reboot it.",
     command: null,
   });
 });
@@ -56,16 +54,17 @@ it("A message says whether its nodes are drained, and offers no command to drain
     effects: [
       "The node is unhealthy.",
       "Drained by RingRift Health in Slurm at 02:04 UTC. Job 88121 is still running.",
-      evidenceAdvice,
     ],
-    command: null,
+    action:
+      "Save a support bundle before any reset or reboot. Reboot the node. This also terminates the running jobs.",
+    command: "ssh b sudo ringrift bundle -o - > b.tar.gz",
   });
   // A reminder of the next day.
   expect(advise([alertOf("b")], { drains, undrained: [] }, 86_400).effects[1]).toContain(
     "at 1970-01-01 02:04 UTC.",
   );
   expect(advise([alertOf("a"), alertOf("b")], { drains, undrained: [] })).toMatchObject({
-    effects: ["1 of them is unhealthy.", "1 of them is drained. 1 job is still running.", evidenceAdvice],
+    effects: ["1 of them is unhealthy.", "1 of them is drained. 1 job is still running."],
     command: expect.stringContaining("nodename=a state=drain"),
   });
   const undrained = [
@@ -81,7 +80,8 @@ it("warns that an undrained node can still get jobs, and offers the command even
   expect(
     adviseOn(notification, [alertOf("b")], nodes, running, { drains: [], undrained: [], schedulable }),
   ).toEqual({
-    effects: ["Unhealthy, not drained: Kubernetes can still schedule jobs here.", evidenceAdvice],
+    effects: ["Unhealthy, not drained: Kubernetes can still schedule jobs here."],
+    action: expect.stringContaining("ringrift manual bundle"),
     command: "kubectl cordon b",
   });
 });
@@ -98,14 +98,16 @@ it.each([
   expect(adviseOn(notification, alerts, nodes, gate).command).toBe(command);
 });
 
-it("offers `ringrift drain` where the servers can drain, and a repair only for a single node", () => {
+it("offers `ringrift drain` where the servers can drain, and a repair of one node at a time", () => {
   const nodes = ["a", "b"].map((id) => node({ id, state: "unhealthy", faults: [drain] }));
   const schedulable = nodes.map(({ id, state }) => ({ node: id, state, scheduler: "slurm" as const }));
   const recovery = { drains: [], undrained: [], schedulable, remedies: { repairable: ["a", "b"] } };
   const one = adviseOn(notification, [alertOf("b")], nodes, gate, recovery);
   expect(one.command).toBe("ringrift drain b --reason 'GPU 5 fell off the bus'");
-  expect(one.effects.at(-1)).toContain("ringrift repair b");
-  expect(adviseOn(notification, [alertOf("a")], nodes, gate, recovery).effects.at(-1)).toBe(evidenceAdvice);
+  expect(one.action).toContain("ringrift repair b");
+  expect(adviseOn(notification, [alertOf("a")], nodes, gate, recovery).action).toMatch(
+    /one node first.*repair a`$/,
+  );
 });
 
 it("describes the members of a shared incident", () => {

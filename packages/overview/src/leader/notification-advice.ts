@@ -3,33 +3,33 @@
 import { byRoleAndId, isAvailable, schedulerOf } from "@ringrift/cluster-monitor";
 import { hitJobs, mostHitJobs } from "@ringrift/jobs/internal";
 import { inertText } from "@ringrift/notify/internal";
-import { evidenceAdvice, repairSuggestion, schedulingText } from "@ringrift/presentation/internal";
+import {
+  type ClusterState,
+  nextStepOf,
+  nodeStateOf,
+  planAdvice,
+  schedulingText,
+  textBesideCommand,
+} from "@ringrift/presentation/internal";
 import {
   type Alert,
-  asksForDrain,
   type GateDecision,
   type NodeHealth,
   type Notification,
-  nextCommand,
   noRecovery,
   pauseReasonText,
   type RecoveryMemory,
   stateText,
 } from "@ringrift/protocol";
-import {
-  asRepairDrain,
-  drainTool,
-  type GroupMember,
-  isSharedFault,
-  type Repair,
-} from "@ringrift/protocol/internal";
+import { type GroupMember, isSharedFault } from "@ringrift/protocol/internal";
 import { holdsTraining } from "../memory/gate-questions.ts";
 
 type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable" | "repairs" | "remedies">;
 
-/** What a message adds to the fault: what has happened because of it, and what to type next. */
+/** What a notification adds to the fault: its impact, the recommended actions and the next command. */
 export interface MessageAdvice {
   readonly effects: readonly string[];
+  readonly action: string;
   readonly command: string | null;
 }
 
@@ -38,7 +38,7 @@ export function adviseOn(
   alerts: readonly Alert[],
   nodes: readonly NodeHealth[],
   gate: Pick<GateDecision, "state" | "reasons" | "unasked">,
-  recovery: Scheduling = noRecovery,
+  recovery: Scheduling & Pick<ClusterState, "isAlone"> = noRecovery,
 ): MessageAdvice {
   const { id, kind, node: first } = notification;
   const members: readonly (Alert | GroupMember)[] =
@@ -56,7 +56,17 @@ export function adviseOn(
   const pause = holdsTraining(gate) ? [`Training is paused: ${causes}.`] : [];
   const jobs = [...new Set(hit.flatMap(hitJobs))].slice(0, mostHitJobs);
   const names = hit.map((node) => node.id);
-  const scheduler = recovery.schedulable?.find(({ node }) => ids.has(node))?.scheduler ?? schedulerOf(nodes);
+  const byId = new Map(hit.map((node) => [node.id, node]));
+  // A drain reason that several nodes share must hold for all of them.
+  const summary = ids.size > 1 && !isSharedFault(notification) ? kind : inertText(notification.summary);
+  const cluster = {
+    ...recovery,
+    alerts,
+    scheduler: schedulerOf(nodes),
+    node: (name: string) => withoutJobs(byId.get(name)),
+  };
+  const steps = planAdvice({ ...notification, summary }, names, cluster, own);
+  const next = nextStepOf(steps);
   return {
     effects: [
       ...healthText(hit, recovery),
@@ -64,27 +74,16 @@ export function adviseOn(
       ...repairTexts(hit, recovery),
       ...jobs.map((job) => `${job.charAt(0).toUpperCase()}${job.slice(1)}.`),
       ...pause,
-      ...remedyTexts(notification, names, recovery),
     ],
-    command:
-      hit.length === 0
-        ? null
-        : nextCommand(
-            { ...notification, summary: ids.size > 1 ? kind : inertText(notification.summary) },
-            names,
-            drainTool({ ...recovery, scheduler }, names),
-            recovery.drains,
-            own,
-          ),
+    // The effects report the repair.
+    action: next?.type === "wait" ? next.text : textBesideCommand(steps),
+    command: next?.command ?? null,
   };
 }
 
-/** The command of a notification is always the drain, which is safe to run without investigating. */
-function remedyTexts(fault: Notification, nodes: readonly string[], recovery: Scheduling): readonly string[] {
-  const isRepairing = runningRepairs(recovery).some(({ node }) => nodes.includes(node));
-  if (nodes.length === 0 || isRepairing || !asksForDrain(fault)) return [];
-  const repair = repairSuggestion(fault, nodes, recovery.remedies);
-  return [repair === null ? evidenceAdvice : `${repair.text} \`${repair.command}\`.`];
+/** Users choose job names, and the action is not escaped. The effects name the affected jobs. */
+function withoutJobs(node: NodeHealth | undefined): Pick<NodeHealth, "faults"> | undefined {
+  return node && { faults: node.faults };
 }
 
 function healthText(nodes: readonly NodeHealth[], { schedulable = [] }: Scheduling): readonly string[] {
@@ -110,19 +109,10 @@ function drainTexts(nodes: readonly NodeHealth[], recovery: Scheduling, now: num
   );
 }
 
-/** A repair whose drain was taken over is closed only at a later step, which a new leader delays. */
-function runningRepairs({ repairs = [], drains }: Scheduling): readonly Repair[] {
-  return repairs.filter(
-    ({ node, state, alert }) =>
-      state === "running" &&
-      !drains.some((drain) => drain.node === node && asRepairDrain(drain).alert !== alert),
-  );
-}
-
 function repairTexts(nodes: readonly NodeHealth[], recovery: Scheduling): readonly string[] {
-  const running = runningRepairs(recovery).filter(
-    ({ node, isPaused }) => !isPaused && nodes.some(({ id }) => id === node),
-  );
+  const running = nodes
+    .flatMap(({ id }) => nodeStateOf(id, recovery).repair ?? [])
+    .filter(({ isPaused }) => !isPaused);
   if (running.length === 0) return [];
   const where = nodes.length === 1 ? "" : ` on ${running.length} of them`;
   return [

@@ -2,8 +2,10 @@
 
 import type { JobFilter } from "@ringrift/history/internal";
 import type { RunningJob } from "@ringrift/jobs";
-import type { Alert, AlertRow, Notification } from "@ringrift/protocol";
+import { briefAdvice, type ClusterState, planAdvice } from "@ringrift/presentation/internal";
+import type { Alert, AlertRow, Fault, Notification } from "@ringrift/protocol";
 import type { OwnerState, Resolution } from "@ringrift/protocol/internal";
+import { adviceState } from "../answers/advice-state.ts";
 import type { StoredJob } from "../job-history/job-records.ts";
 import type { JobProblem } from "../job-history/job-resolution.ts";
 import type { KnownCluster } from "../memory/known-cluster.ts";
@@ -18,6 +20,8 @@ export interface NotificationSource {
   /** Whether every firing alert of a notification is acknowledged or silenced. */
   isTakenCareOf(notification: Notification): boolean;
   adviseOn(notification: Notification): MessageAdvice;
+  /** @internal Returns a function that gives the recommended actions for an alert, as of this call. */
+  currentActions(): (alert: Fault & Pick<Alert, "id" | "node">) => string;
   /** @internal */
   ownerState(): OwnerState | undefined;
   /** @internal */
@@ -49,7 +53,21 @@ export function createNotificationSource(known: KnownCluster): NotificationSourc
       );
     },
     adviseOn: (notification) =>
-      adviseOn(notification, memory.alerts, orchestrator.getNodes(), known.gate(), memory.recovery),
+      adviseOn(notification, memory.alerts, orchestrator.getNodes(), known.gate(), {
+        ...adviceState(known, []),
+        undrained: memory.recovery.undrained,
+      }),
+    currentActions: () => {
+      const state = adviceState(known, memory.alerts);
+      const members = Map.groupBy(memory.alerts, ({ explainedBy }) => explainedBy);
+      const cluster: ClusterState = { ...state, node: (id) => ({ faults: state.node?.(id)?.faults ?? [] }) };
+      return (alert) => {
+        const nodes = (members.get(alert.id) ?? []).flatMap(({ node }) => node ?? []);
+        return briefAdvice(
+          planAdvice(alert, alert.node === null ? [...new Set(nodes)] : [alert.node], cluster),
+        );
+      };
+    },
   };
 }
 

@@ -5,6 +5,7 @@ import { nodeFactsSchema } from "../messages/node-report.ts";
 import { drainSchema, remediesSchema, schedulableSchema } from "../messages/recovery.ts";
 import { repairSchema } from "../messages/repair.ts";
 import type { Shape } from "../shape.ts";
+import { adviceStepSchema } from "./advice.ts";
 import { answer } from "./answer.ts";
 import { statusRetirementSchema } from "./mesh.ts";
 
@@ -107,6 +108,12 @@ export const nodeDetailSchema = answer("NodeDetail", nodeDetailSchemaName, {
     .describe("Null if the node is not drained, or no scheduler is connected."),
   repair: repairSchema.optional(),
   remedies: remediesSchema,
+  advice: z
+    .array(z.object({ kind: z.string(), subject: z.string(), steps: z.array(adviceStepSchema) }))
+    .optional()
+    .describe(
+      "The recommended actions for each fault, given the node's state. Faults of several GPUs have one entry.",
+    ),
   schedulable: schedulableSchema,
 });
 /** The answer of `GET /v1/nodes/{id}`. */

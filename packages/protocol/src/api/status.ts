@@ -3,7 +3,7 @@ import { openFaultSchema } from "../faults/fault.ts";
 import { nodeRoles } from "../health/health.ts";
 import { automationSchema } from "../messages/automation.ts";
 import { clusterScoreSchema, nodeCountsSchema } from "../messages/leader-view.ts";
-import { drainSchema, remediesSchema, schedulableSchema } from "../messages/recovery.ts";
+import { drainSchema, remediesSchema, schedulableSchema, schedulers } from "../messages/recovery.ts";
 import { repairSchema } from "../messages/repair.ts";
 import type { Shape } from "../shape.ts";
 import { stateTones } from "../words/state-text.ts";
@@ -56,6 +56,12 @@ export const statusDocumentSchema = clusterScoreSchema
     automation: automationSchema.optional(),
     schedulable: schedulableSchema,
     remedies: remediesSchema,
+    scheduler: z
+      .enum(schedulers)
+      .nullable()
+      .optional()
+      .catch(undefined)
+      .describe("The scheduler of the observed jobs. Null if there is none."),
     /** Of a server, only while no node has a GPU. */
     firstRun: firstRunSchema.optional(),
     refusedNote: setupNoteSchema

@@ -2,6 +2,8 @@
 import { faultsOfPart } from "./cataloged-fault.ts";
 import { advise } from "./remedy-step.ts";
 
+const forgetIfRemoved = advise.note("If it was permanently removed: ringrift forget NODE");
+
 /** Faults that the servers find: nodes that do not answer, and the servers among themselves. */
 export const clusterFaults = faultsOfPart({
   node_down: {
@@ -10,7 +12,7 @@ export const clusterFaults = faultsOfPart({
     meaning: "The node is unreachable, as confirmed by a majority of servers.",
     howToTell:
       "`ringrift members` shows how long the node has been unreachable, and from which servers. Test its network with `ping NODE`.",
-    remedy: [advise.task("Check the node's power and network, then its agent.")],
+    remedy: [advise.task("Check the node's power and network, then its agent."), forgetIfRemoved],
     jobEffect: "none",
     blocks: "collective",
     explains: "node",
@@ -80,7 +82,7 @@ export const clusterFaults = faultsOfPart({
     meaning:
       "The agent of an undrained node shut down cleanly more than 15 minutes ago, or along with several others, and has not reconnected. A reboot may have failed.",
     howToTell: "`ringrift members` shows the node as `left`. `ssh NODE uptime` shows whether it has booted.",
-    remedy: [advise.task("Restart the agent, or forget the node if it has been decommissioned.")],
+    remedy: [advise.task("Restart the agent."), forgetIfRemoved],
     jobEffect: "none",
     explains: "node",
   },

@@ -62,3 +62,9 @@ export function parseJobStep(step: AdviceStep): AdviceStep {
 export function isRankBusy({ isBusy, doing }: Pick<JobRank, "isBusy" | "doing">): boolean {
   return isBusy ?? doing.startsWith("at work");
 }
+
+/** The first quoted command of an action that does not dismiss the fault. */
+export function firstCommand(action: string): string | null {
+  const commands = [...action.matchAll(/`([^`]+)`/g)].map(([, text = ""]) => text);
+  return commands.find((text) => !removal.test(text) && !/^ringrift (?:accept|undrain)\b/.test(text)) ?? null;
+}

@@ -51,7 +51,7 @@ export const advise = {
   }),
   undrain: (): RemedyStep => ({
     type: "undrain",
-    text: "Then return it to service:",
+    text: "Once the fix is confirmed, return it to service:",
     command: "ringrift undrain NODE",
   }),
   /** @param condition Completes "If …, run `ringrift accept NODE`." */
@@ -62,12 +62,12 @@ export const advise = {
   note: (text: string): RemedyStep => ({ type: "note", text }),
 } as const;
 
-export function isRestart({ type }: { readonly type: string }): boolean {
+export function isRestart({ type }: Pick<RenderedStep, "type">): boolean {
   return type === "reset_gpu" || type === "reboot";
 }
 
 interface RenderedStep {
-  readonly type: string;
+  readonly type?: string | undefined;
   readonly text: string;
   readonly command?: string | null | undefined;
 }

@@ -1,6 +1,7 @@
 // core: pure
 import { asksForDrain } from "../faults/drain-advice.ts";
 import { clip, type Fault } from "../faults/fault.ts";
+import { firstCommand } from "../faults/legacy-advice.ts";
 import type { Alert } from "../messages/alert.ts";
 import type { JobKind } from "../messages/node-job.ts";
 import type { Drain, RecoveryMemory, Scheduler } from "../messages/recovery.ts";
@@ -23,9 +24,6 @@ export function drainTool(
   return remedies && [...schedulable, ...drains].some(({ node }) => ids.has(node)) ? "ringrift" : scheduler;
 }
 
-/** For a part, node or server that is gone for good: nobody should type it before that is certain. */
-const endsTheFault = /^ringrift (?:accept|retire|forget|servers (?:replace|remove|reset))\b/;
-
 /** One for each GPU of a typical node. */
 const maxDrainReasons = 8;
 const maxReasonLength = 200;
@@ -34,7 +32,7 @@ type NodeSummary = Pick<Alert, "node" | "summary">;
 
 /**
  * The command line for the first step of the fault's action; null if there is none, or if all nodes are already drained.
- * It never kills running jobs.
+ * It never kills running jobs. This released export reads only the action; RingRift itself uses `planAdvice`.
  *
  * @param scheduler Whose command drains the nodes. Use `ringrift` if the servers have scheduler access.
  * @param alerts Give each node its own drain reason. The fault's summary is the fallback, so it must hold for all nodes.
@@ -50,25 +48,24 @@ export function nextCommand(
     const working = nodes.filter(
       (node) => !drains.some((drain) => drain.node === node && drain.state === undefined),
     );
-    if (working.length === 0) return null;
-    if (scheduler !== "kubernetes") return drainCommand(scheduler, working, summary, alerts);
-    // Not "kubectl drain", which ends the pods that run.
-    return `kubectl cordon ${working.map((node) => shellWord(node.toLowerCase())).join(" ")}`;
+    return working.length === 0 ? null : drainCommand(scheduler, working, summary, alerts);
   }
-  const [command = null] = [...action.matchAll(/`([^`]+)`/g)].flatMap(([, text = ""]) =>
-    endsTheFault.test(text) ? [] : text,
-  );
+  const command = firstCommand(action);
   const [node = ""] = nodes;
   if (command === null || !/\bNODE\b/.test(command)) return command;
   return nodes.length === 1 ? command.replace(/\bNODE\b/, () => shellWord(node)) : null;
 }
 
-function drainCommand(
-  tool: "slurm" | "ringrift",
+/** @param alerts Give each node its own reason. `common` is the fallback. */
+export function drainCommand(
+  tool: Scheduler | "ringrift",
   nodes: readonly string[],
   common: string,
-  alerts: readonly NodeSummary[],
+  alerts: readonly NodeSummary[] = [],
 ): string {
+  // Not "kubectl drain", which evicts running pods.
+  if (tool === "kubernetes")
+    return `kubectl cordon ${nodes.map((node) => shellWord(node.toLowerCase())).join(" ")}`;
   const summaries = new Map(alerts.toReversed().map(({ node, summary }) => [node, summary]));
   const byReason = Map.groupBy(nodes, (node) => summaries.get(node) ?? common);
   const drain = (reason: string, names: readonly string[]): string =>

@@ -1,12 +1,14 @@
 // core: pure
+
+import { briefAdvice, planAdvice } from "@ringrift/presentation/internal";
 import {
   asksForDrain,
   type Drain,
   type EventOccurrence,
-  type OpenFault,
   type PastRecovery,
   type RecoveryMemory,
 } from "@ringrift/protocol";
+import { clip, maxTextLength } from "@ringrift/protocol/internal";
 import { isInspectionHold, isWell, type RecoveryNode } from "./node-signs.ts";
 import { keepOwn } from "./own-drain.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
@@ -37,7 +39,7 @@ export function compareDrains(
     const isNew = old?.alert !== drain.alert;
     return [
       ...(isNew ? drained(drain, past, before.isKnown, now) : []),
-      ...(drain.jobs === 0 && (isNew || old.jobs !== 0) ? emptied(drain, nodes) : []),
+      ...(drain.jobs === 0 && (isNew || old.jobs !== 0) ? emptied(drain, nodes, before) : []),
     ];
   });
   const ended = [...known.values()].flatMap((drain) => {
@@ -100,13 +102,15 @@ function drained(
   return [{ name: "RECOVERY_STARTED", data: { ...dataOf(drain), alertId: alert } }];
 }
 
-function emptied(drain: Drain, nodes: Nodes): readonly EventOccurrence[] {
+function emptied(drain: Drain, nodes: Nodes, { remedies }: RecoveryMemory): readonly EventOccurrence[] {
   // A person who drained a node may not want it repaired.
   if (drain.alert === null || drain.manualRepair !== undefined) return [];
+  const faults = nodes.get(drain.node)?.faults ?? [];
+  const fault = faults.find(asksForDrain) ?? faults.find(({ severity }) => severity !== "info");
+  const cluster = { drains: [drain], remedies, node: () => ({ faults }) };
+  const advice = (fault && briefAdvice(planAdvice(fault, [drain.node], cluster))) || "Repair the node.";
   const action =
-    drain.repairBoot === undefined
-      ? nextStep(nodes.get(drain.node)?.faults ?? [])
-      : "An automatic repair is in progress.";
+    drain.repairBoot === undefined ? clip(advice, maxTextLength) : "An automatic repair is in progress.";
   return [{ name: "NODE_EMPTY", data: { ...dataOf(drain), action } }];
 }
 
@@ -135,11 +139,4 @@ function dataOf({ node, scheduler, by, reason, alert }: Drain): {
 } {
   const who = alert !== null || by === "" ? "" : by;
   return { nodeId: node, scheduler, reason: [who, reason].filter((text) => text !== "").join(": ") };
-}
-
-/** What is left of the advice once the node is drained: "Reboot it." */
-function nextStep(faults: readonly OpenFault[]): string {
-  const action = faults.find(asksForDrain)?.action ?? "";
-  const rest = action.replace(/\bDrain the node(?: when [^,.]+)?,? (?:then|and) /, "").trim();
-  return rest === "" ? "Repair the node." : `${rest.charAt(0).toUpperCase()}${rest.slice(1)}`;
 }

@@ -309,7 +309,10 @@ describe("what became of drained nodes", () => {
     expect(names(busy)).toEqual(["RECOVERY_STARTED"]);
     const empty = step({ drains: [drainOf("a")], memory: busy.memory });
     expect(empty.events).toMatchObject([
-      { name: "NODE_EMPTY", data: { action: expect.stringMatching(/^Reboot it/) } },
+      {
+        name: "NODE_EMPTY",
+        data: { action: expect.stringMatching(/^Save a support bundle.* Reboot the node/) },
+      },
     ]);
     expect(names(step({ drains: [drainOf("a")], memory: empty.memory }))).toEqual([]);
     const over = step({ drains: [], memory: empty.memory, nodes: [well("a"), ...others(19)] });

@@ -5,13 +5,12 @@ import {
   type Drain,
   type EventOccurrence,
   isSameFault,
-  nextCommand,
   type OpenFault,
   type RecoveryMemory,
   type Scheduler,
   type Undrained,
 } from "@ringrift/protocol";
-import { asRepairDrain, bootTag, isManagedDrain, shellWord } from "@ringrift/protocol/internal";
+import { asRepairDrain, bootTag, drainCommand, isManagedDrain, shellWord } from "@ringrift/protocol/internal";
 import { type Brake, brakeOf } from "./brakes.ts";
 import type { HeldOrder } from "./failed-orders.ts";
 import { isProven, isWell, mayHaveCleared, type RecoveryNode } from "./node-signs.ts";
@@ -211,7 +210,7 @@ function judgeNodes(
       faults.find(mayAct) ??
       faults.find((each) => each.severity === "critical" && asksForDrain(each));
     if (fault === undefined) return [];
-    const command = nextCommand({ ...fault, drainAdvice: "drain" }, [node.id], tool);
+    const command = tool && drainCommand(tool, [node.id], fault.summary);
     const advise = ({ why, reason }: Brake): Judged[] => [
       { order: null, advice: { node: node.id, why, reason, command } },
     ];

@@ -1,4 +1,5 @@
-import { asksForDrain, jobOfSubject, type LiveNeed, type StateTone, toldText } from "@ringrift/protocol";
+import { briefSteps, textBesideCommand } from "@ringrift/presentation/internal";
+import { jobOfSubject, type LiveNeed, type StateTone, toldText } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { jobLink, link, nodeLink } from "../address.ts";
 import { Advice } from "../advice.tsx";
@@ -8,6 +9,7 @@ import { dataTime, runbookLink } from "../live.ts";
 import { openRow, rowKey } from "../open-row.ts";
 import { RespondButtons } from "../respond.tsx";
 import { Sign } from "../sign.tsx";
+import { StepButton } from "../step-button.tsx";
 import { capitalized, counted, span, timeText } from "../words.ts";
 import { costText } from "./cost-text.ts";
 import { whyUntold } from "./untold.tsx";
@@ -43,7 +45,7 @@ export function toneOf({ handled, fault, phase }: LiveNeed): StateTone {
 
 /** Older servers give the action as one text. */
 export function stepsOf({ steps, fault, command }: LiveNeed): NonNullable<LiveNeed["steps"]> {
-  return steps ?? [{ text: fault.action, command }];
+  return steps ?? [{ text: fault.action, command, isNext: true }];
 }
 
 function Need({
@@ -71,7 +73,7 @@ function Need({
       <Age need={need} />
     </>
   );
-  const body = <NeedBody need={need} here={here} isBrief={isBrief} />;
+  const body = <NeedBody need={need} isBrief={isBrief} />;
   const look = handled === null ? "need" : "need handled";
   return isBrief ? (
     <details class="fold">
@@ -107,16 +109,13 @@ export function NodesButton({ need }: { need: LiveNeed }): JSX.Element | null {
 }
 
 /** What a fault costs, what to do, who knows of it, and the buttons. */
-export function NeedBody(props: {
-  need: LiveNeed;
-  here?: string | undefined;
-  isBrief?: boolean;
-}): JSX.Element {
-  const { need, here, isBrief } = props;
+export function NeedBody({ need, isBrief }: { need: LiveNeed; isBrief?: boolean }): JSX.Element {
   const { node, nodes = [], shared, fault, handled, drains = [] } = need;
   const of = node === null ? nodes : [node];
   const job = jobOfSubject(fault.subject ?? "");
-  const canDrain = asksForDrain(fault) && (here === undefined || need.canDrain !== false);
+  // With a drain, the button stays in place after an undrain, until the server reports the new state.
+  const canDrain = need.canDrain === true || drains.length > 0;
+  const otherSteps = stepsOf(need).filter(({ type }) => type === "repair" || type === "validate");
   return (
     <div class="body">
       {nodes.length > 0 && (isBrief || openRow.value === rowKey(need)) && (
@@ -155,6 +154,9 @@ export function NeedBody(props: {
           </a>
         )}
         <DrainButtons nodes={of} drains={drains} canDrain={canDrain} />
+        {otherSteps.map((step) => (
+          <StepButton key={step.type} step={step} />
+        ))}
       </div>
     </div>
   );
@@ -205,14 +207,12 @@ export function Answers({ need }: { need: LiveNeed }): JSX.Element {
   );
 }
 
-/** The steps up to the first one with a command, that command, and the rest. */
+/** The steps up to the next one, its command, and the rest. */
 function ToDo({ need }: { need: LiveNeed }): JSX.Element {
-  const steps = stepsOf(need);
-  const place = steps.findIndex(({ command }) => command !== null);
+  const steps = briefSteps(stepsOf(need));
+  const place = steps.findIndex(({ isNext, command }) => isNext && command !== null);
   const command = steps[place]?.command ?? null;
-  const [first = "", rest = ""] = [steps.slice(0, place + 1), steps.slice(place + 1)].map((part) =>
-    part.map(({ text }) => text).join(" "),
-  );
+  const [first = "", rest = ""] = [steps.slice(0, place + 1), steps.slice(place + 1)].map(textBesideCommand);
   return (
     <div class="todo">
       {first !== "" && (

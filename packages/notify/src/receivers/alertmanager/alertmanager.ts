@@ -100,7 +100,11 @@ function alertmanagerAlerts(state: AlertList): readonly AlertmanagerAlert[] {
     startsAt: isoTime(wallSeconds),
     endsAt: isoTime(wallSeconds + keptSeconds),
   };
-  return [watchdog, ...alerts.map((alert) => alertOf(withInertTexts(alert), state))];
+  const actionOf = state.currentActions?.() ?? (({ action }) => action);
+  const current = alerts.map((alert) =>
+    alert.state === "firing" ? { ...alert, action: actionOf(alert) } : alert,
+  );
+  return [watchdog, ...current.map((alert) => alertOf(withInertTexts(alert), state))];
 }
 
 function alertOf(alert: ListedAlert, { cluster, pageUrl, wallSeconds }: AlertList): AlertmanagerAlert {

@@ -107,5 +107,5 @@ function cardOf(
       ? cause.nodes
       : [...new Set(following.flatMap(({ node }) => node ?? []))].sort(naturalOrder);
   // The other faults of its nodes have cards of their own.
-  return { ...needOf({ ...cause, nodes }, { ...parts, alerts: [] }), others: [], also: [] };
+  return { ...needOf({ ...cause, nodes }, { ...parts, alerts: [] }, parts), others: [], also: [] };
 }

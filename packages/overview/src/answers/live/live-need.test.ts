@@ -33,12 +33,14 @@ it("replaces the advice to drain and reboot while a repair runs", () => {
 });
 
 it("keeps that advice for other nodes, before the drain, and after a failure", () => {
-  const manual = "Drain the node. $ Reboot it.";
+  const manual = "Drain the node. $ Save a support bundle before any reset or reboot: $ Reboot the node. $";
   expect(advice(["b"], running)).toBe(manual);
   expect(advice(["a"], { ...running, state: "failed" })).toBe(manual);
-  expect(advice(["a"], { ...running, steps: [{ ...step, step: "drain", state: "waiting" }] })).toBe(manual);
-  expect(advice(["a", "b"], running)).toBe(
-    `A repair is in progress on a. The next steps apply to the other nodes. ${manual}`,
+  expect(advice(["a"], { ...running, steps: [{ ...step, step: "drain", state: "waiting" }] })).toBe(
+    "Drain the node. $ Automatic repair is in progress. Current step: drain. No manual reboot is needed.",
+  );
+  expect(advice(["a", "b"], running)).toMatch(
+    /^A repair is in progress on a. The next steps apply to the other nodes. Drain b. \$ Save/,
   );
 });
 

@@ -32,7 +32,7 @@ export function composeLiveNodePage(node: NodeHealth, parts: NeedParts & JobFact
     );
     const causes = joinIncidents(concerns, wallSeconds);
     return causes.map((cause) => ({
-      ...needOf(cause, { ...parts, node: () => ({ ...node, faults: [fault] }) }),
+      ...needOf(cause, { ...parts, node: () => ({ ...node, faults: [fault] }) }, parts),
       // A silence that is created on this page must not match other nodes.
       ...(isSharedFault(cause.fault) && { node: id }),
     }));

@@ -1,0 +1,156 @@
+// core: pure
+import { type Alert, type Fault, type FaultKind, isDrill, type OpenFault } from "@ringrift/protocol";
+import {
+  type AdviceStep,
+  advise,
+  catalogEntry,
+  isManagedDrain,
+  isRepairable,
+  isRestart,
+  isSharedFault,
+  needsInspection,
+  type Remedy,
+  type RemedyStep,
+  remedyOf,
+} from "@ringrift/protocol/internal";
+import { type ClusterState, incidentOf, isDraining, type NodeState, nodeStateOf } from "./cluster-state.ts";
+import {
+  drainStep,
+  evidenceStep,
+  filledStep,
+  repairProgress,
+  repairStep,
+  type Target,
+} from "./node-steps.ts";
+
+type PlannedFault = Fault & Pick<OpenFault, "backSeconds">;
+
+/** A reset, a reboot or an undrain is never next: we cannot know that the steps before it are done. */
+const safeTypes: ReadonlySet<AdviceStep["type"]> = new Set([
+  "drain",
+  "wait",
+  "save_evidence",
+  "repair",
+  "service",
+  "task",
+] as const);
+
+/**
+ * The remaining steps for a fault, in order. `isNext` marks the first one that is safe to take now.
+ *
+ * @param nodes All nodes with this fault. Empty for a fault of the cluster or a job.
+ * @param reasons Give each node its own drain reason. The fault's summary is the fallback.
+ */
+export function planAdvice(
+  fault: PlannedFault,
+  nodes: readonly string[],
+  cluster: ClusterState,
+  reasons: readonly Pick<Alert, "node" | "summary">[] = [],
+): AdviceStep[] {
+  if (fault.backSeconds !== undefined) return [];
+  const incident = nodes.length === 1 ? incidentOf(fault, nodes[0] ?? "", cluster) : undefined;
+  const states = nodes.map((id) => nodeStateOf(id, cluster));
+  const target: Target = {
+    fault: incident ?? fault,
+    nodes: states,
+    isGroup: nodes.length > 1,
+    cluster,
+    reasons,
+  };
+  const steps = [
+    ...(incident === undefined
+      ? []
+      : [filledStep(advise.note("This fault is part of an incident on several nodes."), target)]),
+    ...stepsFor(target),
+  ];
+  const next = fault.severity === "info" ? undefined : steps.find(({ type }) => safeTypes.has(type));
+  return steps.map((step) => (step === next ? { ...step, isNext: true } : step));
+}
+
+function stepsFor(target: Target): AdviceStep[] {
+  const { fault, nodes } = target;
+  const remedy = remedyOf(fault);
+  const isCovered = ({ repair }: NodeState): boolean =>
+    repair !== undefined && !needsInspection(fault) && (repair.kind === fault.kind || remedy.some(isDrain));
+  const repairing = nodes.filter(isCovered);
+  if (repairing.length === 0) return manualSteps(remedy, target);
+  const progress = repairProgress(repairing, target);
+  const others = nodes.filter((node) => !isCovered(node) || node.repair?.isPaused);
+  if (others.length > 0) return [progress, ...manualSteps(remedy, { ...target, nodes: others })];
+  // Until the repair has drained a node, an operator should still do so.
+  const exposed = nodes.filter(({ drain, repair }) => drain === undefined && repair && isDraining(repair));
+  const wait: AdviceStep = {
+    type: "wait",
+    text: `No manual ${exposed.length === 0 ? "drain or " : ""}reboot is needed.`,
+    command: null,
+  };
+  return [...drainStep(advise.drain(), { ...target, nodes: exposed }), progress, wait];
+}
+
+function manualSteps(remedy: Remedy, target: Target): AdviceStep[] {
+  const { fault, nodes } = target;
+  const fill = (steps: Remedy): AdviceStep[] => steps.map((step) => filledStep(step, target));
+  if (nodes.length === 0) return fill(remedy);
+  // A held node has already been rebooted, so its evidence is gone.
+  const hold = needsInspection(fault) ? commonFault(nodes, "inspection_required") : undefined;
+  if (hold !== undefined || fault.kind === "inspection_required")
+    return fill(remedyOf(hold ?? fault).filter((step) => !isDrain(step) && !isRestart(step)));
+  const ownDrain = remedy.find(isDrain);
+  const rest = remedy.filter((step) => !isDrain(step));
+  const undrained = nodes.filter(
+    (node) => node.drain === undefined && (ownDrain || endangersJobs(fault, node)),
+  );
+  const drain = drainStep(ownDrain ?? advise.drain(), { ...target, nodes: undrained });
+  if (fault.severity === "info")
+    return [...drain.map(({ type, text }) => ({ type, text, command: null })), ...fill(rest)];
+  if (ownDrain === undefined) return [...drain, ...fill(rest)];
+  const failure = commonFault(nodes, "repair_failed");
+  // Another reset or reboot would not help.
+  if (failure !== undefined) {
+    const remarks = rest.filter(({ type }) => type === "note" || type === "accept");
+    return [...drain, ...fill([...remedyOf(failure).filter(({ type }) => type !== "note"), ...remarks])];
+  }
+  // The repair saves the evidence and reboots, but cannot do the rest.
+  if (nodes.every(({ repair }) => repair !== undefined && !repair.isPaused))
+    return [...drain, ...fill(rest.filter((step) => !isRestart(step)))];
+  if (isRepairable(fault) && nodes.every((node) => node.isRepairable))
+    return [
+      ...drain,
+      ...rest.flatMap((step, index) => {
+        if (!isRestart(step)) return filledStep(step, target);
+        return index === rest.findIndex(isRestart) ? repairStep(target) : [];
+      }),
+      ...(drain.length === 0 ? fill(returnSteps([advise.undrain()], rest, target)) : []),
+    ];
+  const closing = returnSteps([advise.validate(), advise.undrain()], rest, target);
+  return [...drain, evidenceStep(target), ...fill([...rest, ...closing])];
+}
+
+function isDrain({ type }: RemedyStep): boolean {
+  return type === "drain";
+}
+
+/** Whether a node should be drained although its fault's remedy does not require that. */
+function endangersJobs(fault: Fault, { exposure }: NodeState): boolean {
+  // An unreachable node is left to its scheduler: the fault may be in our own network.
+  const isUnhealthy = exposure === "unhealthy" || exposure === "evicted";
+  if (isSharedFault(fault)) return isUnhealthy || exposure === "degraded";
+  const affectsJobs =
+    (catalogEntry(fault.kind)?.jobEffect ?? "none") !== "none" ||
+    catalogEntry(fault.kind)?.stopsWork === true;
+  return isUnhealthy && affectsJobs && fault.severity === "critical" && !isDrill(fault);
+}
+
+/** A fault of this kind, if all these nodes have one. */
+function commonFault(nodes: readonly NodeState[], kind: FaultKind): Fault | undefined {
+  const found = nodes.map(({ faults }) => faults.find((fault) => fault.kind === kind));
+  return found.includes(undefined) ? undefined : found[0];
+}
+
+/** Those of these steps that return one node to service, unless its remedy has them or the leader does that. */
+function returnSteps(steps: Remedy, own: Remedy, { nodes: [node], isGroup, cluster }: Target): Remedy {
+  if (node?.scheduler === undefined || isGroup || cluster.remedies === undefined) return [];
+  const isHeld = node.faults.some(({ kind }) => kind === "inspection_required");
+  if (isHeld || (node.drain !== undefined && isManagedDrain(node.drain))) return [];
+  return steps.filter((step) => !own.some(({ type }) => type === step.type));
+}
