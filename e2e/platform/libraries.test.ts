@@ -98,6 +98,7 @@ const exampleOutput: Readonly<Record<string, RegExp>> = {
   orchestrator: /disk: \/data is full.*\n50$/m,
   overview: /^No nodes have reported/,
   pipeline: /^healthy\nrunning\n.*paused/s,
+  presentation: /^kubectl cordon gpu-1$/m,
   "probe-kit": /^\w+ \/tmp has [\d.]+ GiB free/,
   probes: /^memory \w+ .*^xid /ms,
   "probes-gpu": /^gpu \w+ .*^gpu-memory /ms,

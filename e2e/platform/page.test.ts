@@ -115,7 +115,7 @@ describe("the page", () => {
     await page.getByRole("heading", { name: "1 GPU is lost" }).waitFor({ timeout: 20_000 });
     await text(page, "1 of 2 nodes needs attention.");
     const row = page.getByRole("article").filter({ hasText: "gpu-02" });
-    expect(await row.textContent()).toMatch(/GPU 5 fell off the bus.*Drain the node\..*Reboot gpu-02\./);
+    expect(await row.textContent()).toMatch(/GPU 5 fell off the bus.*Drain the node\..*Reboot the node\./);
     expect(await page.title()).toMatch(/^1 GPU is lost/);
     expect(complaints).toEqual([]);
     // It reads on from another server while its own is slow.

@@ -63,7 +63,7 @@ describe("the page of one node with GPUs", () => {
     await title(page, "GPU 2 is lost, and a job is stuck");
     await page.getByText("No notification was delivered for this fault.").waitFor(long);
     expect(await textOf(page.getByRole("article"))).toMatch(
-      /fell off the bus.*llama-sft \(ada\) has been stuck since .*Drain the node\. scontrol update.*Reboot agent-1\. This also terminates job/,
+      /fell off the bus.*llama-sft \(ada\) has been stuck since .*Drain the node\. scontrol update.*Reboot the node\. This also terminates job/,
     );
     expect(await page.title()).toMatch(/^GPU 2 is lost/);
     expect(await page.locator("link[rel=icon]").getAttribute("href")).toContain("d93a2f");

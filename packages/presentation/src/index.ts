@@ -1,1 +1,2 @@
-export { describeElection } from "./election-status.ts";
+export type { ClusterState } from "./advice/cluster-state.ts";
+export { planAdvice } from "./advice/plan-advice.ts";
