@@ -20,7 +20,7 @@ import {
   type ThresholdValues,
   unknownFacts,
 } from "@ringrift/protocol";
-import { namedAction } from "@ringrift/protocol/internal";
+import { withNodeName } from "@ringrift/protocol/internal";
 import { eventOfFault, eventsOfGpuErrors } from "./host-events.ts";
 
 export interface HostReportOptions {
@@ -154,7 +154,7 @@ export function createHostReport(options: HostReportOptions): HostReport {
 
   /** What to do, as it works wherever people read it. */
   const named = (faults: readonly Fault[]): readonly Fault[] =>
-    faults.map((fault) => ({ ...fault, action: namedAction(fault.action, nodeId, fault.subject) }));
+    faults.map((fault) => withNodeName(fault, nodeId));
 
   /**
    * Call this before the faults are taken over. A fault that is open already is no event, whichever

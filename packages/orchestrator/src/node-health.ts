@@ -1,4 +1,5 @@
 // core: pure
+
 import type { NodeRecord } from "@ringrift/cluster-monitor";
 import {
   byUrgency,
@@ -11,10 +12,9 @@ import {
   type OpenFault,
   type SignalState,
 } from "@ringrift/protocol";
-import { advise } from "@ringrift/protocol/internal";
+import { advise, withNodeName } from "@ringrift/protocol/internal";
 import type { Retirement } from "./decisions/retirements.ts";
 import { withGpuStates } from "./gpu-states.ts";
-import { withNodeName } from "./node-name.ts";
 import { withoutLostGpus, withoutOldValues } from "./present-values.ts";
 
 /**

@@ -1,7 +1,7 @@
 // core: pure
+
 import type { OpenFault } from "@ringrift/protocol";
-import { advise, type Remedy, withRemedy } from "@ringrift/protocol/internal";
-import { withNodeName } from "./node-name.ts";
+import { advise, type Remedy, withNodeName, withRemedy } from "@ringrift/protocol/internal";
 
 const findPod = advise.task(
   "Find the agent's pod:",

@@ -1,7 +1,14 @@
 // core: pure
+
 import { createFault, type LinkState, type OpenFault } from "@ringrift/protocol";
-import { advise, isRebooting, type Repair, remedyOf, repairStallSeconds } from "@ringrift/protocol/internal";
-import { withNodeName } from "./node-name.ts";
+import {
+  advise,
+  isRebooting,
+  type Repair,
+  remedyOf,
+  repairStallSeconds,
+  withNodeName,
+} from "@ringrift/protocol/internal";
 
 /** Leaves room for the undrain command in the action. */
 const maxInspectionSteps = 3;

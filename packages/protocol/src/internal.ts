@@ -258,7 +258,7 @@ export { runOnText } from "./words/drain-text.ts";
 export { rankEnds } from "./words/end-text.ts";
 export { jobAliases, jobOwnerOf, jobUser, trainingTone } from "./words/job-text.ts";
 export { outcomeLabels, problemText, repairStepLabels, validationText } from "./words/maintenance-text.ts";
-export { namedAction } from "./words/named-action.ts";
+export { withNodeName } from "./words/named-action.ts";
 export { drainCommand, drainTool } from "./words/next-command.ts";
 export { stepText } from "./words/progress-text.ts";
 export { isOwnerReceiver } from "./words/receiver-text.ts";

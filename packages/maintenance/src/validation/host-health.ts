@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createBootCheck } from "@ringrift/probe-kit/internal";
 import { createProbes, type HostParts, type Probe, type ProbeOutcome, runProbe } from "@ringrift/probes";
-import { blocksUndrain, namedAction } from "@ringrift/protocol/internal";
+import { blocksUndrain, withNodeName } from "@ringrift/protocol/internal";
 import type { MaintenanceOptions } from "../config/maintenance-options.ts";
 import { untilAborted } from "../host/deadline.ts";
 import type { GpuSurvey } from "../host/occupancy.ts";
@@ -42,7 +42,7 @@ export function createHealthReader(options: HealthOptions): ReadHealth {
       faults: outcomes
         .flatMap((outcome) => outcome.faults.filter((fault) => !isSlowDriver(outcome, fault.kind)))
         .concat(failedRecoveries(initial, outcomes))
-        .map((fault) => ({ ...fault, action: namedAction(fault.action, options.nodeId, fault.subject) })),
+        .map((fault) => withNodeName(fault, options.nodeId)),
       agentFaults: await readAgentFaults(options),
       timedOut: names(({ report, gpus }) => report.details.hung === true || gpus === null),
       incomplete: names(isIncomplete),

@@ -9,7 +9,7 @@ import {
   type OpenFault,
   type ViewNode,
 } from "@ringrift/protocol";
-import { namedAction } from "@ringrift/protocol/internal";
+import { withNodeName } from "@ringrift/protocol/internal";
 import { compareHosts, type Difference } from "./compare-hosts.ts";
 
 /** How long a difference lasts before it is a warning: an upgrade of all hosts takes its time. */
@@ -99,7 +99,7 @@ export class LikeHosts {
         ...(evidence === undefined ? {} : { evidence }),
         ...(ageSeconds < patienceSeconds[kind] ? { severity: "info" } : {}),
       });
-      return { ...fault, action: namedAction(fault.action, id, fault.subject), ageSeconds };
+      return { ...withNodeName(fault, id), ageSeconds };
     });
   }
 

@@ -1,12 +1,18 @@
 // core: pure
+import { clip, type Fault, maxTextLength } from "../faults/fault.ts";
 import { shellWord } from "../untrusted/shell-word.ts";
 
 /** Fills in the node and GPU in a recommended action, so that its commands can be copied and run on any host. */
 export function namedAction(action: string, nodeId: string, subject: string): string {
   const named = action
-    .replace(/(?<=ringrift (?:accept|validate) |--node )NODE\b/g, () => shellWord(nodeId))
+    .replace(/(?<=ringrift [a-z]+ |--node |nodeName=)NODE\b/g, () => shellWord(nodeId))
     .replace(/on NODE\b/g, `on ${nodeId}`);
   return subject.startsWith("gpu:") ? named.replaceAll("BUS_ID", subject.slice("gpu:".length)) : named;
+}
+
+/** The fault with its action filled in. The remedy keeps its placeholders. */
+export function withNodeName<Own extends Fault>(fault: Own, nodeId: string): Own {
+  return { ...fault, action: clip(namedAction(fault.action, nodeId, fault.subject), maxTextLength) };
 }
 
 /** Reverses {@link namedAction}. Only a name in the position of an argument is replaced: a node can be called "node". */
