@@ -1,5 +1,6 @@
 // core: pure
 import type { Alert, Notification } from "@ringrift/protocol";
+import { adviceFields } from "./advice-fields.ts";
 import { listedMembers, type MessageReason } from "./due-message.ts";
 import { isHang } from "./hang-groups.ts";
 import { incidentName } from "./incident-names.ts";
@@ -33,6 +34,14 @@ export function messageContent(
   const isOfHangs = members.some(isHang) && (isHang(first) || first.kind === notification.kind);
   if ((isOfHangs ? members : [first]).some((member) => incidentName(member) === described)) return content;
   const { node, kind, subject, summary } = first;
-  const { action = "", evidence } = alerts.find(({ id }) => id === first.id) ?? {};
-  return { ...content, node, kind, subject, summary, action, evidence };
+  const alert = alerts.find(({ id }) => id === first.id);
+  return {
+    ...content,
+    node,
+    kind,
+    subject,
+    summary,
+    ...adviceFields(alert ?? { action: "" }),
+    evidence: alert?.evidence,
+  };
 }
