@@ -134,6 +134,12 @@ it("adds a drain only for a critical fault that can fail new jobs on a reachable
   expect(plan(createFault("memory_low", "node", ""), { schedulable: [exposed("a")] })).toBe("task*");
 });
 
+it("drains before work that disrupts jobs, even if automation would not", () => {
+  const damaged = createFault("filesystem_damaged", "mount:/data", "", { severity: "warning" });
+  expect(plan(damaged, { scheduler: "slurm" })).toBe("drain* service task");
+  expect(plan(damaged, { drains: [drained("a")] })).toBe("service* task");
+});
+
 it("gives a member of an incident the incident's steps instead of a reset", () => {
   const fault = createFault("nvlink_down", "gpu:0", "");
   const incident = createFault("shared_fault", "nvlink_down@rack=r1", "");

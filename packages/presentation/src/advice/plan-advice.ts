@@ -97,8 +97,10 @@ function manualSteps(remedy: Remedy, target: Target): AdviceStep[] {
     return fill(remedyOf(hold ?? fault).filter((step) => !isDrain(step) && !isRestart(step)));
   const ownDrain = remedy.find(isDrain);
   const rest = remedy.filter((step) => !isDrain(step));
+  const disrupts =
+    fault.severity !== "info" && rest.some((step) => step.type === "service" || isRestart(step));
   const undrained = nodes.filter(
-    (node) => node.drain === undefined && (ownDrain || endangersJobs(fault, node)),
+    (node) => node.drain === undefined && (ownDrain || disrupts || endangersJobs(fault, node)),
   );
   const drain = drainStep(ownDrain ?? advise.drain(), { ...target, nodes: undrained });
   if (fault.severity === "info")
