@@ -61,7 +61,7 @@ const secondGpu = (field: string, value: string): Environment => ({
 });
 
 it.each<[string, number, Environment, RegExp]>([
-  ["healthy GPUs", 0, {}, /^healthy: 2 GPUs healthy\n.*H100/],
+  ["healthy GPUs", 0, {}, /^healthy: 2 GPUs found; nvidia-smi reports no faults\n.*H100/],
   ["a pending row remap", 1, secondGpu("remapped_rows/remapped_row_pending", "Yes"), /^degraded: GPU 1 /],
   [
     "a failed row remap",

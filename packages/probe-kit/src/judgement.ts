@@ -24,7 +24,7 @@ export interface SourceAccess {
 export interface Judgement {
   /** What is wrong, one for each thing; empty where nothing is. */
   readonly faults: readonly Fault[];
-  /** One sentence for a check without faults: "8 GPUs healthy", or why nothing could be read. */
+  /** One sentence for a check without faults: "8 GPUs found", or why nothing could be read. */
   readonly reason: string;
   /** `reason` without quoted command output, for a summary that would otherwise be truncated. */
   readonly shortReason?: string;

@@ -139,7 +139,7 @@ function judgeListed(observation: GpuObservation, report: SmiReport): GpuJudgeme
       ],
       ...(report.gpus.every(isWithoutValues)
         ? { absence: "not_applicable", reason: `${counted} found, but the driver reports no metrics` }
-        : { reason: unchecked === undefined ? `${counted} healthy` : `${counted} found; ${unchecked}` }),
+        : { reason: `${counted} found; ${unchecked ?? "nvidia-smi reports no faults"}` }),
       details: {
         driverVersion: report.driverVersion,
         ...(domain && { nvlinkDomain: domain }),
