@@ -47,7 +47,11 @@ function judge(stdout: string) {
 
 describe("a host with eight GPUs", () => {
   it("is healthy under load", () => {
-    expect(judge(eight)).toMatchObject({ state: "healthy", reason: "8 GPUs found; nvidia-smi reports no faults", faults: [] });
+    expect(judge(eight)).toMatchObject({
+      state: "healthy",
+      reason: "8 GPUs found; nvidia-smi reports no faults",
+      faults: [],
+    });
   });
 
   it.each(oneGpu)("is not healthy when %s of one GPU is %j", (place, text) => {

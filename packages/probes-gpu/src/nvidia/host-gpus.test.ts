@@ -53,7 +53,10 @@ function observe(changes: Partial<GpuObservation> & { readonly stdout?: string; 
 describe("a host with GPUs", () => {
   it("reports every GPU, with labels, in the form that servers accept", () => {
     const { judgement, gpus, utilizationRatio } = observe({ stdout: hostXml(8), expectedGpus: 8 });
-    expect(judgement).toMatchObject({ state: "healthy", reason: "8 GPUs found; nvidia-smi reports no faults" });
+    expect(judgement).toMatchObject({
+      state: "healthy",
+      reason: "8 GPUs found; nvidia-smi reports no faults",
+    });
     expect(gpus?.map(({ index, state }) => [index, state])).toEqual(
       Array.from({ length: 8 }, (_, index) => [index, "healthy"]),
     );
@@ -78,7 +81,9 @@ describe("a host with GPUs", () => {
   });
 
   it("with one GPU says so", () => {
-    expect(observe({ stdout: hostXml(1) }).judgement.reason).toBe("1 GPU found; nvidia-smi reports no faults");
+    expect(observe({ stdout: hostXml(1) }).judgement.reason).toBe(
+      "1 GPU found; nvidia-smi reports no faults",
+    );
   });
 
   it("is unhealthy with fewer GPUs than expected, and names the slot from the PCI bus", () => {
@@ -142,7 +147,10 @@ describe("a host with GPUs", () => {
       seen,
       hardware: { pciGpus, driverLoaded: true },
     });
-    expect(judgement).toMatchObject({ state: "healthy", reason: "3 GPUs found; nvidia-smi reports no faults" });
+    expect(judgement).toMatchObject({
+      state: "healthy",
+      reason: "3 GPUs found; nvidia-smi reports no faults",
+    });
     expect(gpus).toHaveLength(3);
   });
 
