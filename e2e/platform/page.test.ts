@@ -14,7 +14,7 @@ import { startLargeFleet } from "../harness/fleet/large-fleet.ts";
 
 const lost: OpenFault = {
   kind: "gpu_lost",
-  subject: "gpu:0000:65:00.0",
+  subject: "gpu:0000:15:00.0",
   severity: "critical",
   summary: "GPU 5 fell off the bus (Xid 79)",
   action: "Drain the node, then reboot it.",
