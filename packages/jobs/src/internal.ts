@@ -23,7 +23,15 @@ export {
 } from "./hangs.ts";
 export { JobCurves } from "./job-curves.ts";
 export { causingFault, jobProblem } from "./job-faults.ts";
-export { concernsJob, hitJobs, liveParts, mostHitJobs, progressOf, silentNodeSeconds } from "./jobs.ts";
+export {
+  concernsJob,
+  hitJobs,
+  interruptedJobs,
+  liveParts,
+  mostHitJobs,
+  progressOf,
+  silentNodeSeconds,
+} from "./jobs.ts";
 export { lostParts } from "./lost-parts.ts";
 export { composePastJob, hasFailed } from "./past-jobs.ts";
 export { requeuedRuns } from "./requeued-runs.ts";

@@ -76,16 +76,24 @@ export const mostHitJobs = 8;
  * answering.
  */
 export function hitJobs(node: NodeHealth): readonly string[] {
+  // A job that starts again keeps its number, and may end each time that a fault comes back.
+  const texts = interruptedJobs(node).map(
+    ({ job, isLost }) => `${jobText(job)} ${isLost ? "was running on it" : "ended"}`,
+  );
+  return [...new Set(texts)].slice(0, mostHitJobs);
+}
+
+/** The jobs that ended with one of the node's open faults, or were running when it went down. */
+export function interruptedJobs(
+  node: NodeHealth,
+): readonly { readonly job: JobOwner; readonly isLost: boolean }[] {
   const { faults, endedJobs, link, state, jobs } = node;
   const isOpen = ({ fault }: EndedJob): boolean => faults.some((open) => isSameFault(open, fault));
   const lost = link === "down" && state === "offline" && isKnown(node) ? (jobs ?? []) : [];
-  if (endedJobs.length + lost.length === 0) return [];
-  // A job that starts again keeps its number, and may end each time that a fault comes back.
-  const texts = new Set([
-    ...endedJobs.filter(isOpen).map((job) => `${jobText(job)} ended`),
-    ...lost.filter(({ kind }) => kind !== "unknown").map((job) => `${jobText(job)} was running on it`),
-  ]);
-  return [...texts].slice(0, mostHitJobs);
+  return [
+    ...endedJobs.filter(isOpen).map((job) => ({ job, isLost: false })),
+    ...lost.filter(({ kind }) => kind !== "unknown").map((job) => ({ job, isLost: true })),
+  ];
 }
 
 function isKnown(node: NodeHealth): boolean {

@@ -5,19 +5,21 @@ import { capitalized, count, counted, jobName, span, timeText } from "../words.t
 type HitJob = NonNullable<LiveNeed["cost"]>["jobs"][number];
 
 /** What a fault costs, in sentences: the jobs that it ended, holds up or puts at risk, and the unusable GPUs. */
-export function costText({ jobs: ended, cost, node, nodes }: LiveNeed, now: number): string {
+export function costText({ jobs: ended, cost, node, nodes, drains = [] }: LiveNeed, now: number): string {
   const { gpus = 0, jobs = [], moreJobs = 0 } = cost ?? {};
   const stopped = jobs.filter(({ stoppedAt }) => stoppedAt !== null);
-  const running = jobs.filter(
-    (job) => job.stoppedAt === null && !ended.some((text) => text.startsWith(`${jobText(job)} `)),
-  );
+  const running = jobs.filter(({ stoppedAt }) => stoppedAt === null);
   const names = [...running.map(whose), ...(moreJobs > 0 ? [counted(moreJobs, "more job")] : [])];
   const isOfJob = node === null && nodes === undefined;
-  const there = running.length + moreJobs === 1 ? "is still running there" : "are still running there";
+  // The agents can see processes that the scheduler has no job for.
+  const isEmpty = drains.length === (nodes?.length ?? 1) && drains.every((drain) => drain.jobs === 0);
+  const [is, has] = running.length + moreJobs === 1 ? ["is", "has"] : ["are", "have"];
+  const there = isEmpty
+    ? `still ${has} processes there, although the scheduler lists no job`
+    : `${is} still running there`;
   const out = `Usable capacity is down by ${counted(gpus, "GPU")}`;
   return [
-    // It may go on elsewhere.
-    ...ended.map((text) => capitalized(text).replace(/ ended$/, " ended there")),
+    ...ended.map(capitalized),
     ...stopped.flatMap((job) => stoppedText(job, now)),
     ...(names.length === 0 || isOfJob ? [] : [`${names.join(", ")} ${there}`]),
     ...(gpus === 0 ? [] : [out]),

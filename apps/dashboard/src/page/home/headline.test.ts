@@ -139,9 +139,8 @@ it("says what a fault costs", () => {
   );
   const cost = { gpus: 8, jobs: [{ ...job, stoppedAt: null }], moreJobs: 0 };
   expect(costText({ ...lost, cost, jobs: ["job 6 ended"] }, now)).toBe(
-    "Job 6 ended there. llama (ada) is still running there. Usable capacity is down by 8 GPUs.",
+    "Job 6 ended. llama (ada) is still running there. Usable capacity is down by 8 GPUs.",
   );
-  expect(costText({ ...lost, cost: { ...cost, gpus: 0 }, jobs: ["job 7 was running on it"] }, now)).toBe(
-    "Job 7 was running on it.",
-  );
+  const drains = [{ node: "gpu-1", jobs: 0 }] as unknown as LiveNeed["drains"];
+  expect(costText({ ...lost, cost, jobs: [], drains }, now)).toContain("although the scheduler lists no job");
 });

@@ -1,6 +1,7 @@
 // core: pure
 
 import { gpuCounts, isAvailable } from "@ringrift/cluster-monitor";
+import { interruptedJobs } from "@ringrift/jobs/internal";
 import {
   type AlertRow,
   alertDelaySeconds,
@@ -28,7 +29,7 @@ export function costOf(
 ): NonNullable<LiveNeed["cost"]> {
   const ids = new Set(nodes.map(({ id }) => id));
   const isHolding = stopsWork(fault) || fault.kind === "node_down" || isGroupAlert(fault);
-  const hit = jobs.filter((job) =>
+  const affected = jobs.filter((job) =>
     nodes.length === 0
       ? fault.subject === `job:${job.kind}:${job.id}`
       : fault.severity === "critical" &&
@@ -36,6 +37,9 @@ export function costOf(
   );
   const stoppedAt = (job: JobRow): number | null =>
     standsStill(job) && (isHolding || nodes.length === 0) ? (job.progress?.since ?? null) : null;
+  // The card lists these separately.
+  const interrupted = new Set(nodes.flatMap(interruptedJobs).map(({ job }) => `${job.kind}:${job.id}`));
+  const hit = affected.filter((job) => stoppedAt(job) !== null || !interrupted.has(`${job.kind}:${job.id}`));
   return {
     gpus: nodes.reduce(
       (total, node) =>
