@@ -1,6 +1,7 @@
 // For RingRift packages only. These names can change in any version.
 
 export {
+  actionAfterDrain,
   briefAdvice,
   briefSteps,
   nextStepOf,

@@ -1,4 +1,5 @@
 import type { GpuList, GpuRow } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import {
   gpuCells,
   gpuHeading,
@@ -21,10 +22,10 @@ export function gpusScreen({ gpus, unknownNodes, timestamp }: GpuList, more: str
     blocks.push(
       [
         "Kernel log errors",
-        ...errors.map(
-          ({ node, reason, action, at }) =>
-            `${wrap(`${tint(node, "warn")}  ${reason} (${age(Math.max(0, timestamp - at))})`, 2)}\n${wrap(action, 4)}`,
+        ...errors.map(({ node, reason, at }) =>
+          wrap(`${tint(node, "warn")}  ${reason} (${age(Math.max(0, timestamp - at))})`, 2),
         ),
+        `Next steps: ringrift node ${shellWord(errors[0]?.node ?? "")}`,
       ].join("\n"),
     );
   if (unknownNodes.length > 0) blocks.push(unknownNodesText("GPUs", unknownNodes));

@@ -54,7 +54,9 @@ export function repairStep({ nodes: [node], isGroup }: Target): AdviceStep[] {
   if (node === undefined) return [];
   const steps = "waits for its jobs, saves a support bundle, then reboots and validates it:";
   const text =
-    node.drain === undefined ? `A repair also drains the node, ${steps}` : `Repair the node. This ${steps}`;
+    node.drain === undefined
+      ? `To fix it, start a repair. This also drains the node, ${steps}`
+      : `Repair the node. This ${steps}`;
   return [
     {
       type: "repair",
