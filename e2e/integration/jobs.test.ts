@@ -34,7 +34,7 @@ it("Whose work is on a GPU is shown, and with a fault the job that ended then", 
   loseGpu();
   await job.kill("SIGKILL");
   await shows(/^■ gpu-1 .*GPU.*, job 88121 ended/m, "status");
-  expect(await shows(/^○ job 88121 \(llama\): Ended/, "job", "88121")).toMatch(
+  expect(await shows(/^○ job 88121 \(llama\): All ranks have exited/, "job", "88121")).toMatch(
     /gpu-1 +■ GPU .* fell off the bus/,
   );
 });

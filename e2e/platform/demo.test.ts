@@ -165,10 +165,12 @@ describe("the demo", () => {
       String(execFileSync(process.execPath, [ringrift, ...args, "--server", "127.0.0.1:8890"]));
     await expect
       .poll(() => cli("job", "mixtral-sft"), { timeout: 40_000, interval: 2000 })
-      .toMatch(/Attempt 1: failed.*data loader.*s of unsaved work.*Decision:.*Attempt 2: running.*1 of 3/s);
+      .toMatch(
+        /Attempt 1: failed.*data loader.*s of unsaved work.*Decision:.*Attempt 2: (?:starting|training|checkpoint).*1 of 3/s,
+      );
     await expect
       .poll(() => cli("job", "mixtral-sft"), { timeout: 90_000, interval: 3000 })
-      .toContain("Attempt 2: ended");
+      .toContain("Attempt 2: completed");
     expect(cli("audit").match(/automation.*Requeue job/g)).toHaveLength(1);
     expect(readdirSync(realTools).filter((name) => name.endsWith(".called"))).toEqual([]);
   }, 450_000);

@@ -92,7 +92,7 @@ it.each(["mesh", "etcd"])(
         .poll(() => nodeEvents(frozen, gone.id, name))
         .toMatchObject([{ reason: "The node was forgotten by an operator: returned" }]);
     expect(await nodeEvents(leader, dead.id, "ALERT_RESOLVED")).toEqual([]);
-    expect((await runCli(leader, "events", "--node", gone.id)).output).toContain("NODE_FORGOTTEN");
+    expect((await runCli(leader, "events", "--node", gone.id)).output).toContain("Node forgotten");
 
     gone.program.process.kill("SIGCONT");
     for (const server of cluster.servers)

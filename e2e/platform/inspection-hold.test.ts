@@ -34,11 +34,11 @@ it("waits for a silence, holds a node whose memory error the reboot hid, and rec
   await run("undrain", node);
   await until(() => run("alerts", "--since", "1h"), /\(removed\)\. A reboot only cleared the evidence/);
   expect(await run("alerts", "--since", "1h")).toContain("(Xid 79) (repaired)");
-  expect(await run("events")).not.toContain("UNEXPECTED_REBOOT");
+  expect(await run("events")).not.toContain("Unexpected reboot");
 
   await cluster.agent(node).program.kill("SIGKILL");
   cluster.host(node).reboot();
   cluster.agent(node).start();
-  await until(() => run("events"), /UNEXPECTED_REBOOT/);
+  await until(() => run("events"), /Unexpected reboot/);
   expect(reboots()).toBe("slurm\n");
 });

@@ -65,7 +65,7 @@ it("sends each user only the diagnosis of their own jobs", { timeout: 900_000 },
 
   expect(await mailTo("daemon", 0)).toContain(`scontrol requeue ${hung}`);
   writeFileSync(join(work, "time-out"), "");
-  expect(await mailTo("daemon", 1)).toMatch(new RegExp(`FAILED .*job ${hung} failed.*(hung|stalled)`));
+  expect(await mailTo("daemon", 1)).toMatch(new RegExp(`FAILED .*job ${hung} failed.*(stuck|stalled)`));
   expect(await mailTo("games", 0)).toMatch(
     new RegExp(`job ${failed} failed.*CUDA out of memory.*Verdict: job.*Reduce the batch size`, "s"),
   );

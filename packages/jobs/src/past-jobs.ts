@@ -59,6 +59,7 @@ export function composePastJob(
   const failed = hungSince !== undefined || hasInvalidLoss || hasFailed(ends);
   const isPreempted = ends.some(({ scheduler }) => scheduler?.state === "preempted");
   const diagnosis = failed === true || isPreempted ? diagnose(ends) : undefined;
+  const outcome = outcomeOf(ends, failed, diagnosis);
   const progress = finalProgress(ends);
   const { checkpoint } = progress;
   // Checkpoints after an invalid loss save nothing.
@@ -73,12 +74,32 @@ export function composePastJob(
     nodes: ends.map(({ nodeId }) => nodeId),
     gpus,
     failed,
+    ...(outcome && { outcome }),
     why: whyText(ends, failed, diagnosis, { hungSince, hasInvalidLoss }),
     ...progress,
     lostGpuHours: lostGpuHoursOf({ failed, checkpoint: usable, startedAt, endedAt, gpus }),
     ...(hungSince !== undefined && { hungSince }),
     ...(diagnosis && { diagnosis }),
   };
+}
+
+const schedulerStops = [
+  ["preempted", "preempted"],
+  ["timeout", "timed_out"],
+  ["cancelled", "canceled"],
+] as const;
+
+/** A job that the scheduler stopped after an error or a hang has failed. */
+function outcomeOf(
+  ends: readonly JobOutcome[],
+  failed: boolean | null,
+  diagnosis: JobDiagnosis | undefined,
+): PastJob["outcome"] {
+  if (failed === true && diagnosis?.verdict !== "scheduler") return "failed";
+  const [, stop] =
+    schedulerStops.find(([state]) => ends.some(({ scheduler }) => scheduler?.state === state)) ?? [];
+  if (stop !== undefined || failed === null) return stop;
+  return failed ? "failed" : "completed";
 }
 
 /** Reported steps take precedence over those in a log. */

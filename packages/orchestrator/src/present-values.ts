@@ -6,6 +6,7 @@ import {
   maxReasonLength,
   type NodeHealth,
   type NodeJob,
+  stateText,
 } from "@ringrift/protocol";
 import { gpuIndexOf } from "@ringrift/protocol/internal";
 
@@ -84,7 +85,7 @@ function asOld(check: CheckReport): CheckReport {
   return {
     ...check,
     state: "unknown",
-    reason: `The last result was ${check.state}: ${check.reason}`.slice(0, maxReasonLength),
+    reason: `The last result was ${stateText(check.state)}: ${check.reason}`.slice(0, maxReasonLength),
     details: {},
     // The cluster's total of memory includes nodes that do not answer.
     readings:

@@ -123,7 +123,7 @@ it("says of a silent job what is known, and that it has ended as soon as all ran
     title: "Running on a",
     more: ["progress tracking is not enabled"],
   });
-  expect(headlineWith({ process: "ended" })).toMatchObject({ title: "Ended" });
+  expect(headlineWith({ process: "ended" })).toMatchObject({ title: "All ranks have exited" });
   expect(host.overview.job("4711")?.ranks).toMatchObject([{ doing: "", process: "exited" }]);
 });
 

@@ -75,7 +75,7 @@ describe("a hang", () => {
     await train(200, 50, { since: 0 });
     end(-3600, 210);
     expect(host.names().filter((name) => name === "JOB_HUNG")).toHaveLength(1);
-    const why = "The job hung: rank 0 on a is blocked in the data loader";
+    const why = "The job was stuck: rank 0 on a is blocked in the data loader";
     expect(await failures()).toMatchObject([{ why }]);
     const unknown = { failed: null, first: null, step: null, loss: null, checkpoint: null };
     const data = { nodeId: "a", job, startedAt: start - 3600, gpus: 8, ranks: 8, ...unknown };

@@ -17,13 +17,14 @@ export {
   plannedJobAdvice,
 } from "./advice/plan-job-advice.ts";
 export { describeElection } from "./election-status.ts";
+export { eventLabel } from "./event-label.ts";
 export {
   attemptTimeline,
   isAboutAttempt,
   maxTimelineAttempts,
   type TimelineAttempt,
 } from "./jobs/attempt-timeline.ts";
-export { arrayHeadline, arrayOutcomeTones } from "./jobs/job-array.ts";
+export { arrayHeadline, taskGroupState } from "./jobs/job-array.ts";
 export { logSourceText, partialExitText, restartText, slowdownText } from "./jobs/job-details.ts";
 export { coverageTones, isRequeued, requeuePath, unknownCoverage } from "./jobs/requeue-status.ts";
 export {

@@ -5,7 +5,7 @@ const usageLabels: Readonly<Record<UsageClass, string>> = {
   unknown: "Unknown",
   unavailable: "Unavailable",
   free: "Free",
-  hung: "Hung",
+  hung: "Stuck",
   idle: "Allocated, idle",
   inUse: "In use",
 };

@@ -256,7 +256,14 @@ export { hangText } from "./words/attempt-text.ts";
 export { pendingFaultText } from "./words/concerns.ts";
 export { runOnText } from "./words/drain-text.ts";
 export { rankEnds } from "./words/end-text.ts";
-export { jobAliases, jobOwnerOf, jobUser, trainingTone } from "./words/job-text.ts";
+export {
+  endedJobState,
+  type JobStateName,
+  jobAliases,
+  jobOwnerOf,
+  jobUser,
+  trainingTone,
+} from "./words/job-text.ts";
 export { outcomeLabels, problemText, repairStepLabels, validationText } from "./words/maintenance-text.ts";
 export { withNodeName } from "./words/named-action.ts";
 export { drainCommand, drainTool } from "./words/next-command.ts";

@@ -1,3 +1,4 @@
+import { createFault } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { intervalOf } from "./ledger/add-sample.ts";
 import { emptyBlock } from "./ledger/block.ts";
@@ -13,6 +14,7 @@ import {
   totals,
 } from "./ledger.test.kit.ts";
 import { UsageRecorder } from "./recorder.ts";
+import { faultName } from "./sample/causes.ts";
 import type { Hang, NodeSample } from "./sample/sample.ts";
 import { readCounters } from "./store/counters.ts";
 import { compact } from "./store/retention.ts";
@@ -31,7 +33,9 @@ it("backdates a hang once, across midnight and restarts, without lowering a coun
   expect(await totals(store, 26)).toEqual({ inUse: 12, hung: 20 });
   for (const by of ["job", "user", "node"] as const)
     expect((await report(store, 26, { by })).rows).toMatchObject([{ hours: { inUse: 12, hung: 20 } }]);
-  expect((await report(store, 26)).losses).toMatchObject([{ text: "Job 4711 hung on 8 GPUs for 2.5 hours" }]);
+  expect((await report(store, 26)).losses).toMatchObject([
+    { text: "Job 4711 was stuck on 8 GPUs for 2.5 hours" },
+  ]);
   expect((await readCounters(store)).get("inUse")).toBe(20 * 3600);
   await record(store, [28], [busy()]);
   expect((await readCounters(store)).get("inUse")).toBe(28 * 3600);
@@ -84,7 +88,7 @@ it("adds the hang and the lost work to a fault's cost without counting the hang 
   expect((await report(store, 3, { by: "fault" })).rows).toMatchObject([{ name: "Xid 79", gpuHours: 16 }]);
   expect((await report(store, 3)).losses[0]).toMatchObject({
     gpuHours: 16,
-    detail: "4 unavailable, 4 in hung jobs, 8 of lost work",
+    detail: "4 unavailable, 4 in stuck jobs, 8 of lost work",
   });
 });
 
@@ -175,4 +179,17 @@ it("continues the outage of a node that never reported its GPUs under the first 
     { name: "Xid 79", gpuHours: 8 },
     { name: "Node down", gpuHours: 4 },
   ]);
+});
+
+it("lists a fault in one row under its current title, also if 0.3.0 recorded a part of it", async () => {
+  const store = memoryStore();
+  const down = (name: string): NodeSample =>
+    node("gpu-1", { rest: "unavailable", cause: { name, isDiagnosed: true } });
+  const current = faultName({ faults: [], gpuErrors: [] }, createFault("port_down", "port:a", ""));
+  await record(store, [0, 1], [down("Port down")]);
+  await record(store, [2], [down(current)]);
+  expect((await report(store, 2, { by: "fault" })).rows).toMatchObject([
+    { name: "Network port down", gpuHours: 16 },
+  ]);
+  expect((await report(store, 2)).losses[0]?.text).toContain(": Network port down");
 });

@@ -141,7 +141,7 @@ describe("ringrift events", () => {
       .filter((line) => /^\d/.test(line));
     expect(code).toBe(0);
     expect(lines).toHaveLength(20);
-    expect(lines.at(-1)).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ {2}NODE_DOWN +gpu-150 +no heartbeat$/);
+    expect(lines.at(-1)).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ {2}Node down +gpu-150 +no heartbeat$/);
     expect(stderr).toContain("use --since");
     const all = await ringrift([server.url], "events", "--all");
     expect(all.stdout.trim().split("\n")).toHaveLength(150);

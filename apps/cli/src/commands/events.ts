@@ -1,3 +1,4 @@
+import { eventLabel } from "@ringrift/presentation/internal";
 import { exitCodes } from "@ringrift/program";
 import { listOption } from "@ringrift/program/internal";
 import {
@@ -49,9 +50,10 @@ export function addEvents(program: Command, line: CommandLine): void {
     .addOption(listOption("--node <nodes>", "Filter by node list, such as gpu-[01-04]"))
     .addOption(labelOption())
     .addOption(
-      listOption("--name <names>", "Filter by event name, such as NODE_DOWN (comma-separated)").argParser(
-        readNames,
-      ),
+      listOption(
+        "--name <names>",
+        'Filter by event name, such as NODE_DOWN or "Node down" (comma-separated)',
+      ).argParser(readNames),
     )
     .addOption(
       new Option("--limit <count>", `Show only the most recent events (maximum: ${mostPerPage})`).argParser(
@@ -177,7 +179,9 @@ async function printDocument(pages: AsyncIterable<EventList>): Promise<void> {
 /** Names of events, separated by commas and over several options. @throws CommanderError naming the nearest one */
 function readNames(text: string, before: readonly string[] = []): readonly string[] {
   const known = Object.keys(eventSchemas);
-  const titled = new Map(known.map((name) => [eventTitle(name), name]));
+  const titled = new Map(
+    known.flatMap((name) => [eventTitle(name), eventLabel(name).toUpperCase()].map((title) => [title, name])),
+  );
   const names = text
     .split(",")
     .map((name) => name.trim().toUpperCase())

@@ -1,4 +1,4 @@
-import { amountText, arrayHeadline, arrayOutcomeTones } from "@ringrift/presentation/internal";
+import { amountText, arrayHeadline, taskGroupState } from "@ringrift/presentation/internal";
 import type { JobArray } from "@ringrift/protocol/internal";
 import { columnTable, signed, wrap } from "./table.ts";
 
@@ -11,7 +11,7 @@ export function arrayScreen(array: JobArray): string {
     [wrap(signed(tone, title), 0), wrap(owner, 2), wrap(text, 2)].join("\n"),
     columnTable<JobArray["groups"][number]>(
       [
-        { heading: "OUTCOME", cell: ({ outcome }) => signed(arrayOutcomeTones[outcome], outcome) },
+        { heading: "STATE", cell: (group) => signed(taskGroupState(group).tone, taskGroupState(group).text) },
         { heading: "TASKS", cell: ({ tasks }) => amountText(tasks) },
         { heading: "EXAMPLES", cell: ({ examples }) => examples.join(", ") },
         { heading: "CAUSE", cell: ({ cause }) => cause },

@@ -3,14 +3,10 @@ import {
   noAutomationText,
   pauseText,
   policyTexts,
+  repairTimeline,
   repairTitle,
 } from "@ringrift/presentation/internal";
-import {
-  type Automation,
-  type AutomationAnswer,
-  type Repair,
-  repairStepLabels,
-} from "@ringrift/protocol/internal";
+import type { Automation, AutomationAnswer, Repair } from "@ringrift/protocol/internal";
 import { dateTime, signed, table, wrap } from "./table.ts";
 
 export function automationScreen(automation: AutomationAnswer): string {
@@ -60,10 +56,6 @@ function warningLine(text: string): string {
 }
 
 function repairRow(repair: Repair): string[] {
-  const current = repair.steps.at(-1);
-  return [
-    repair.node,
-    repairTitle(repair),
-    current ? `${repairStepLabels[current.step]}: ${current.state}` : "",
-  ];
+  const current = repairTimeline(repair).findLast(({ at }) => at !== null);
+  return [repair.node, repairTitle(repair), current ? `${current.label}: ${current.state}` : ""];
 }

@@ -1,3 +1,4 @@
+import { eventLabel } from "@ringrift/presentation/internal";
 import { type EventOccurrence, eventSchemas, toCloudEvent } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { eventLine } from "./event-line.ts";
@@ -29,6 +30,11 @@ it.each<[EventOccurrence["name"], Readonly<Record<string, unknown>>, string]>([
     "gpu-6 | recovered after 12 min",
   ],
   ["NODE_DRAINED", { ...drained, reason: "new fans" }, "gpu-6 | was drained in Slurm: new fans"],
+  [
+    "NODE_DRAINED",
+    { ...drained, reason: "ringrift-manual-repair new fans" },
+    "gpu-6 | was drained in Slurm for a manual repair: new fans",
+  ],
   ["NODE_UNDRAINED", drained, "gpu-6 | returned to service in Slurm"],
   [
     "NODE_EMPTY",
@@ -70,11 +76,11 @@ it.each<[EventOccurrence["name"], Readonly<Record<string, unknown>>, string]>([
   ["QUORUM_LOST", { have: 1, need: 2 }, "cluster | servers connected: 1 (2 required)"],
 ])("says of %s which node it is about, and what happened", (name, data, text) => {
   expect(eventSchemas[name].safeParse(data).error).toBeUndefined();
-  expect(line(name, data)).toBe(`2027-01-15T08:00:00Z | ${name} | ${text}`);
+  expect(line(name, data)).toBe(`2027-01-15T08:00:00Z | ${eventLabel(name)} | ${text}`);
 });
 
 it("shows the data of an event that only newer versions know", () => {
   expect(line("NODE_MOVED", { nodeId: "gpu-6", rack: "r13", floors: [1, 2] })).toBe(
-    "2027-01-15T08:00:00Z | NODE_MOVED | gpu-6 | rack=r13 floors=[1,2]",
+    "2027-01-15T08:00:00Z | Node moved | gpu-6 | rack=r13 floors=[1,2]",
   );
 });

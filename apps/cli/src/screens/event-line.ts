@@ -1,4 +1,5 @@
-import { type CloudEvent, eventTitle, occurrenceText, readOccurrence } from "@ringrift/protocol";
+import { eventLabel } from "@ringrift/presentation/internal";
+import { type CloudEvent, occurrenceText, readOccurrence } from "@ringrift/protocol";
 import { dateTime, screenWidth, tint, wrap } from "./table.ts";
 
 const nameWidth = "PIPELINE_STAGE_OVERDUE".length;
@@ -11,7 +12,7 @@ export function eventLine(event: CloudEvent, width: number = screenWidth()): str
   const node = typeof nodeId === "string" ? nodeId : typeof leaderId === "string" ? leaderId : "cluster";
   const time = event.time.replace(/\.\d+Z$/, "Z");
   const indent = time.length + 2;
-  const start = `${eventTitle(name).padEnd(nameWidth)}  ${node.padEnd(nodeWidth)}`;
+  const start = `${eventLabel(name).padEnd(nameWidth)}  ${node.padEnd(nodeWidth)}`;
   const text = eventText(name, event);
   const line = `${start}  ${text}`.trimEnd();
   if (indent + line.length <= width) return `${tint(time, "dim")}  ${line}`;

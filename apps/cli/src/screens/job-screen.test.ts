@@ -83,7 +83,7 @@ describe("the screen of one job", () => {
   it("says what holds the job up, what happened in which order, and what to do", () => {
     expect(jobDetailScreen(detail, false)).toBe(`■ job 4711 (llama-sft): Stuck for 3 min: rank 15 is stopped
   15 ranks waiting
-  user anna, 16 GPUs on 2 nodes, started 2 h ago
+  state stuck, user anna, 16 GPUs on 2 nodes, started 2 h ago
 
 RANK         NODE     GPU  STEP   GPU UTIL  ACTIVITY
 ■ rank 15    gpu-2    7    18204  0%        loading data for 3 min, stopped
@@ -118,7 +118,7 @@ Sources: the trainer's status file`);
   });
 
   it("shows the nodes of a job whose ranks are unknown", () => {
-    expect(jobDetailScreen({ ...detail, ranks: [] }, false)).toMatch(/^gpu-2 +● running +8$/m);
+    expect(jobDetailScreen({ ...detail, ranks: [] }, false)).toMatch(/^gpu-2 +■ stuck +8$/m);
   });
 });
 

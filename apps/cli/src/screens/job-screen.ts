@@ -6,6 +6,7 @@ import {
   type JobDetail,
   type JobOwner,
   type JobRow,
+  jobState,
   jobText,
   type RankGroup,
   rankRow,
@@ -67,7 +68,7 @@ export function counted(count: number, one: string): string {
 function ownerText(job: JobRow, now: number): string {
   const { gpus, nodes, startedAt } = job;
   const start = startedAt === null ? "" : `, started ${age(Math.max(0, now - startedAt))}`;
-  return `user ${jobUser(job) ?? "unknown"}, ${counted(gpus, "GPU")} on ${counted(nodes.length, "node")}${start}`;
+  return `state ${jobState(job).text}, user ${jobUser(job) ?? "unknown"}, ${counted(gpus, "GPU")} on ${counted(nodes.length, "node")}${start}`;
 }
 
 function ranksTable(rows: readonly RankGroup[], now: number): string {

@@ -47,7 +47,7 @@ describe("the screen of the jobs", () => {
         row({ kind: "container", id: "0f3c9a1b2d4e".repeat(6).slice(0, 64), name: "" }),
       ]).slice(1),
     ).toEqual([
-      "job 88121 | llama | alice | ■ running | 24 | 8.0 GiB | gpu-3 and 2 more | 2 h ago | gpu-3: GPU 5 fell off the bus, job ended there 48 min ago, and 1 more with a fault",
+      "job 88121 | llama | alice | ■ at risk | 24 | 8.0 GiB | gpu-3 and 2 more | 2 h ago | gpu-3: GPU 5 fell off the bus, job ended there 48 min ago, and 1 more with a fault",
       "pod ml/trainer-0 | python3 train.py | ml | ● running | 8 | gpu-1 | ?",
       "container 0f3c9a1b2d4e | python3 train.py | alice | ● running | 8 | 8.0 GiB | gpu-1 | 2 h ago",
     ]);
@@ -94,7 +94,7 @@ describe("the screen of the jobs", () => {
       "\n",
     );
     expect(lines[0]).toBe("job 88121 (llama), user alice, 16 GPUs, started 2 h ago");
-    expect(lines[3]).toMatch(/^gpu-4 +■ running +8 +8\.0 GiB +GPU 5 fell off the bus, 48 min$/);
+    expect(lines[3]).toMatch(/^gpu-4 +■ at risk +8 +8\.0 GiB +GPU 5 fell off the bus, 48 min$/);
     expect(lines[4]).toMatch(/^gpu-5 +● running/);
   });
 });

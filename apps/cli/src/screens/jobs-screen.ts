@@ -10,17 +10,7 @@ import {
   jobText,
 } from "@ringrift/protocol";
 import { jobUser } from "@ringrift/protocol/internal";
-import {
-  age,
-  columnTable,
-  glyphs,
-  megabytes,
-  severityTones,
-  signed,
-  type Tone,
-  table,
-  tint,
-} from "./table.ts";
+import { age, columnTable, megabytes, signed, table } from "./table.ts";
 import { unknownNodesText } from "./unknown-nodes.ts";
 
 /** The screen of `ringrift jobs`: one line a job, as they came; `more` were left out. */
@@ -77,12 +67,12 @@ export function jobScreen(job: JobRow, timestamp: number): string {
   ].join("\n\n");
 }
 
-export function jobNodesTable({ nodes }: Pick<JobRow, "nodes">): string {
+export function jobNodesTable(job: JobRow): string {
   return table(
     ["NODE", "STATE", "GPUS", "MEMORY", "REASON"],
-    nodes.map((on) => [
+    job.nodes.map((on) => [
       on.node,
-      stateOf(on.endedAt, on.fault),
+      stateOn(on, job),
       String(on.gpus),
       on.memoryBytes === null ? "" : megabytes(on.memoryBytes),
       jobFaultText(on),
@@ -90,9 +80,9 @@ export function jobNodesTable({ nodes }: Pick<JobRow, "nodes">): string {
   );
 }
 
-function stateOf(endedAt: number | null, fault: JobNode["fault"]): string {
-  const tone: Tone = fault === null ? "ok" : severityTones[fault.severity];
-  return tint(`${glyphs[tone]} ${endedAt === null ? "running" : "ended"}`, tone);
+function stateOn(on: JobNode, job: JobRow): string {
+  const { tone, text } = jobState({ ...job, nodes: [on] });
+  return signed(tone, on.endedAt !== null && job.endedAt === null ? "exited" : text);
 }
 
 function nodesText(nodes: readonly JobNode[]): string {

@@ -1,20 +1,20 @@
 import { restartText } from "@ringrift/presentation/internal";
 import { durationText, figureText, jobText, type PastJob, type PastJobList } from "@ringrift/protocol";
-import { type JobDiagnosis, jobUser } from "@ringrift/protocol/internal";
+import { endedJobState, type JobDiagnosis, jobUser } from "@ringrift/protocol/internal";
 import { adviceText, counted, nameText } from "./job-screen.ts";
 import { age, columnTable, dateTime, signed, wrap } from "./table.ts";
 
 /** The screen of `ringrift job ID` for a job that has ended. */
 export function pastJobScreen(job: PastJob, now: number, wasRequeued: boolean = false): string {
-  const { startedAt, endedAt, nodes, gpus, failed, why, step, loss, checkpoint, lostGpuHours } = job;
-  const tone = failed === null ? "unknown" : failed ? "critical" : "ok";
+  const { startedAt, endedAt, nodes, gpus, why, step, loss, checkpoint, lostGpuHours } = job;
+  const { tone, text: state } = endedJobState(job);
   const ran = startedAt === null ? "" : `, after ${durationText(Math.max(0, endedAt - startedAt))}`;
   const lines = [
     signed(
       tone,
-      `${nameText(job)} ${pastJobWord(job)} ${age(Math.max(0, now - endedAt))} (${dateTime(endedAt)})${ran}${wasRequeued ? ", and was requeued" : ""}`,
+      `${nameText(job)} ${state} ${age(Math.max(0, now - endedAt))} (${dateTime(endedAt)})${ran}${wasRequeued ? ", and was requeued" : ""}`,
     ),
-    why === "" ? "Exit status unknown." : why,
+    why === "" && job.outcome === undefined ? "Exit status unknown." : why,
     `user ${jobUser(job) ?? "unknown"}, ${counted(gpus, "GPU")} on ${nodes.join(", ")}`,
     [
       ...(job.restarts ? [restartText(job)] : []),
@@ -73,8 +73,7 @@ export function pastJobsScreen(
       { heading: "USER", cell: (job) => jobUser(job) ?? "?", spare: 3 },
       {
         heading: "STATE",
-        cell: (job) =>
-          signed(job.failed === null ? "unknown" : job.failed ? "critical" : "ok", pastJobWord(job)),
+        cell: (job) => signed(endedJobState(job).tone, endedJobState(job).text),
       },
       { heading: "VERDICT", cell: ({ diagnosis }) => diagnosis?.verdict ?? "" },
       { heading: "ENDED", cell: ({ endedAt }) => age(Math.max(0, now - endedAt)) },
@@ -97,8 +96,4 @@ export function pastJobsScreen(
     ],
     jobs,
   );
-}
-
-function pastJobWord({ failed }: PastJob): string {
-  return failed === true ? "failed" : "ended";
 }

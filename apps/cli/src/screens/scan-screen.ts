@@ -1,5 +1,6 @@
 import { unmonitoredSources } from "@ringrift/presentation/internal";
 import type { CheckReport, Fault } from "@ringrift/protocol";
+import { stateText } from "@ringrift/protocol";
 import { signalOrder } from "../scan/checks.ts";
 import type { MachineFacts } from "../scan/machine-facts.ts";
 import { scanExitCode } from "../scan/plugin-check.ts";
@@ -82,7 +83,7 @@ function scanSummary(checks: readonly CheckReport[]): string {
     ["not monitored", unmonitored] as const,
   ]
     .filter(([, count]) => count > 0)
-    .map(([state, count]) => `${count} ${state.replace("_", " ")}`)
+    .map(([state, count]) => `${count} ${stateText(state)}`)
     .join(", ");
   const perfdata = counts.map(([state, count]) => `${state}=${count}`).join(" ");
   return `SCAN ${word} - ${checks.length} checks: ${text || "none"} | ${perfdata}`;

@@ -13,6 +13,7 @@ export interface Column<Row> {
   show?(row: Row): ComponentChildren;
   /** People can choose one of its values. */
   readonly choice?: boolean;
+  readonly optionText?: Filter<Row>["optionText"];
   /** It may take several lines. */
   readonly isText?: boolean;
 }
@@ -23,6 +24,8 @@ export interface Filter<Row> {
   values(row: Row): readonly string[];
   /** Offered even if no row has them. */
   readonly options?: readonly string[];
+  /** The label of a value in the list. The address keeps the value. */
+  readonly optionText?: ((value: string) => string) | undefined;
 }
 
 const rowsAtOnce = 200;
@@ -53,7 +56,13 @@ export function Table<Row>(props: {
   const [shown, setShown] = useState(props.pageSize ?? rowsAtOnce);
   const filters = columns
     .filter((column) => column.choice)
-    .map(({ name, value }): Filter<Row> => ({ name, values: (row) => [String(value(row) ?? "unknown")] }))
+    .map(
+      ({ name, value, optionText }): Filter<Row> => ({
+        name,
+        optionText,
+        values: (row) => [String(value(row) ?? "unknown")],
+      }),
+    )
     .concat(props.filters ?? []);
   const found = sorted(filtered(rows, columns, filters, query), columns, query.sort ?? "");
   return (
@@ -143,7 +152,7 @@ function Choice<Row>({ filter, rows }: { filter: Filter<Row>; rows: readonly Row
       <option value="">{filter.name}: all</option>
       {(values.includes(chosen) || chosen === "" ? values : [chosen, ...values]).map((value) => (
         <option key={value} value={value}>
-          {value}
+          {filter.optionText?.(value) ?? value}
         </option>
       ))}
     </select>

@@ -7,6 +7,7 @@ import { type JobAdviceState, planJobAdvice } from "@ringrift/presentation/inter
 import { type JobAdvice, type JobOwner, jobText, type OpenFault, type PastJob } from "@ringrift/protocol";
 import {
   arrayIdOf,
+  endedJobState,
   type OwnerEvent,
   ownerStep,
   type RequeueRecord,
@@ -71,7 +72,7 @@ export function ownerFailure(
   const failed =
     restarts >= crashLoopRestarts
       ? `failed in a crash loop (${restarts} restarts without progress)`
-      : "failed";
+      : outcomeText(job);
   const outcome =
     isRequeued && !isLoop ? "was requeued" : `${failed}${isRestarted ? " and was restarted" : ""}`;
   const event: OwnerEvent = {
@@ -138,6 +139,11 @@ export function ownerRequeue(record: RequeueRecord, recipient: Recipient): Owner
     isMuted,
     event,
   };
+}
+
+function outcomeText(job: PastJob): string {
+  const { text } = endedJobState(job);
+  return job.outcome === "canceled" || job.outcome === "preempted" ? `was ${text}` : text;
 }
 
 function failureDetails({ diagnosis, step, checkpoint, loss }: PastJob): readonly string[] {

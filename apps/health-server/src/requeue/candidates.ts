@@ -91,7 +91,7 @@ export function hangCandidate(job: RunningJob, cluster: ClusterFacts): Candidate
     since: since + aheadSeconds,
     cause: isCause
       ? `${found.node}: ${found.fault.summary}`
-      : `The job hung${hang ? `: ${hangText(hang)}` : ""}`,
+      : `The job was stuck${hang ? `: ${hangText(hang)}` : ""}`,
     faultyNode: found?.node ?? null,
     obstacle: hasSharedFault(job.nodes, cluster) ? "shared_fault" : ownDoubt,
   };

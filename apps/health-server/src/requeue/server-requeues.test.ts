@@ -131,7 +131,7 @@ describe("a hung job", () => {
       await scene.pass(40, 40);
     }
     expect(scene.commands).toEqual(commands);
-    expect((await scene.page()).records[0]?.cause).toMatch(rank.gpu === "a" ? "GPU lost" : "hung");
+    expect((await scene.page()).records[0]?.cause).toMatch(rank.gpu === "a" ? "GPU lost" : "was stuck");
   });
 
   it.each([

@@ -141,7 +141,7 @@ function ofHang(hang: JobHang, node: string | null): Cause {
     verdict: state === "running" ? "job" : state === "unreachable" ? "node" : "unknown",
     isHang: true,
     kind: `hang:${state ?? "unknown"}`,
-    summary: `The job hung: ${hangText(hang)}`,
+    summary: `The job was stuck: ${hangText(hang)}`,
     rank,
     node,
     action:

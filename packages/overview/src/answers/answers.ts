@@ -1,5 +1,5 @@
 import { byRoleAndId, composeGpus, composeResources, summarize } from "@ringrift/cluster-monitor";
-import { composeJobs, jobKey } from "@ringrift/jobs";
+import { jobKey } from "@ringrift/jobs";
 import { findJob } from "@ringrift/jobs/internal";
 import { judgeCredentials, type MeshStatus } from "@ringrift/mesh";
 import type { MetricFamily } from "@ringrift/metrics";
@@ -328,7 +328,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
           .filter(({ jobs, runs }) =>
             [...(jobs ?? []), ...runs].some((job) => arrayIdOf(job) === query.name),
           );
-        return composeJobs(nodes, nowSeconds(), wallSeconds()).jobs;
+        return known.jobList(nodes).jobs;
       };
       const array = await findJobArray(jobHistory, query, running, timestamp);
       const jobs = await withPlannedAdvice(known, found.jobs, query);

@@ -10,7 +10,7 @@ import {
   motionTones,
   type NodeHealth,
 } from "@ringrift/protocol";
-import { stepText, trainingTone } from "@ringrift/protocol/internal";
+import { endedJobState, stepText, trainingTone } from "@ringrift/protocol/internal";
 import { jobParts } from "./without-steps/job-parts.ts";
 import { loadHeadline, lossHeadline } from "./without-steps/known-headline.ts";
 import { composeWithoutSteps } from "./without-steps/without-steps.ts";
@@ -78,11 +78,13 @@ function loggedHeadline(
 }
 
 /** With the worst fault that began when it ended on a node. */
-function endHeadline({ nodes, failed, why }: JobRow): JobDetail["headline"] {
+function endHeadline(row: JobRow): JobDetail["headline"] {
+  const { nodes, why, endedAt } = row;
+  const { tone, text } = endedJobState(row);
   const hit = nodes.find(({ endedAt, fault }) => endedAt !== null && fault !== null);
   return {
-    tone: failed || hit?.fault?.severity === "critical" ? "critical" : "unknown",
-    title: failed ? "Failed" : "Ended",
+    tone: hit?.fault?.severity === "critical" && row.outcome === undefined ? "critical" : tone,
+    title: endedAt === null ? "All ranks have exited" : text.charAt(0).toUpperCase() + text.slice(1),
     more: why ? [why] : hit === undefined ? [] : [`${hit.node}: ${hit.fault?.summary}`],
   };
 }

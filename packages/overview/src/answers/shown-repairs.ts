@@ -1,7 +1,7 @@
 // core: pure
 import type { OperatorDecisions } from "@ringrift/orchestrator";
 import type { RecoveryMemory } from "@ringrift/protocol";
-import type { Repair } from "@ringrift/protocol/internal";
+import { catalogEntry, type Repair } from "@ringrift/protocol/internal";
 
 const detail = "Waiting for the leader, which takes up to 1 minute after its start.";
 
@@ -17,5 +17,8 @@ export function shownRepairs(
     const steps = [{ step: "drain", state: "waiting", at: Math.round(now), detail }] as const;
     byNode.set(node, { node, alert: id, kind: null, state: "running", manual: { by, keepsDrain }, steps });
   }
-  return [...byNode.values()];
+  return [...byNode.values()].map((repair) => {
+    const kindTitle = catalogEntry(repair.kind ?? "")?.title;
+    return kindTitle === undefined ? repair : { ...repair, kindTitle };
+  });
 }

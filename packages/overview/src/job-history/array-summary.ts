@@ -1,6 +1,13 @@
 // core: pure
-import type { JobOwner, JobRow } from "@ringrift/protocol";
-import { type ArrayOutcome, arrayIdOf, arrayOutcomes, type JobArray } from "@ringrift/protocol/internal";
+import { type JobOwner, type JobRow, jobState } from "@ringrift/protocol";
+import {
+  type ArrayOutcome,
+  arrayIdOf,
+  arrayOutcomes,
+  endedJobState,
+  type JobArray,
+  type JobStateName,
+} from "@ringrift/protocol/internal";
 import type { StoredJob } from "./job-records.ts";
 
 const maxExamples = 3;
@@ -8,6 +15,7 @@ const maxCauses = 10;
 
 interface Group {
   readonly outcome: ArrayOutcome;
+  readonly state?: JobStateName;
   readonly cause: string;
   tasks: number;
   readonly examples: string[];
@@ -25,13 +33,15 @@ export class ArraySummary {
   }
 
   addRunning(job: JobRow): void {
-    if (job.endedAt === null) this.#add(job, job.progress?.motion === "stuck" ? "stuck" : "running", "");
+    if (job.endedAt === null)
+      this.#add(job, job.progress?.motion === "stuck" ? "stuck" : "running", jobState(job), "");
   }
 
   addEnded({ job, stoppedAs }: StoredJob): void {
     const ownOutcome = job.failed === null ? "unknown" : "completed";
-    if (job.failed === true) this.#add(job, "failed", job.diagnosis?.summary ?? "");
-    else this.#add(job, stoppedAs === "cancelled" ? "canceled" : (stoppedAs ?? ownOutcome), "");
+    const state = endedJobState(job);
+    if (job.failed === true) this.#add(job, "failed", state, job.diagnosis?.summary ?? "");
+    else this.#add(job, stoppedAs === "cancelled" ? "canceled" : (stoppedAs ?? ownOutcome), state, "");
   }
 
   /** Undefined if no task belongs to the array. */
@@ -52,13 +62,14 @@ export class ArraySummary {
     return { id: this.#id, name, user, tasks: this.#tasks.size, groups, truncated };
   }
 
-  #add(job: JobOwner, outcome: ArrayOutcome, cause: string): void {
+  #add(job: JobOwner, outcome: ArrayOutcome, state: JobStateName, cause: string): void {
     const { arrayId = "" } = job;
     if (arrayIdOf(job) !== this.#id || this.#tasks.has(arrayId)) return;
     this.#tasks.add(arrayId);
     if (!this.#owner?.name) this.#owner = job;
-    const group = this.#groups.get(outcome + cause) ?? { outcome, cause, tasks: 0, examples: [] };
-    this.#groups.set(outcome + cause, group);
+    const key = JSON.stringify([outcome, state, cause]);
+    const group = this.#groups.get(key) ?? { outcome, state, cause, tasks: 0, examples: [] };
+    this.#groups.set(key, group);
     group.tasks += 1;
     if (group.examples.length < maxExamples) group.examples.push(arrayId);
   }

@@ -171,7 +171,9 @@ it("summarizes an array by the latest attempt of each task", async () => {
   record(sources, 8, "gpu-1", 10, { scheduler: { state: "cancelled" } });
   record(sources, 9, "gpu-1", 10, { job: { kind: "slurm", id: "9", name: "4", user: "ada" } });
   await sources.index?.update();
-  const running = () => [{ kind: "slurm", id: "101", name: "", arrayId: "4_101", endedAt: null } as JobRow];
+  const running = () => [
+    { kind: "slurm", id: "101", name: "", arrayId: "4_101", endedAt: null, nodes: [] } as unknown as JobRow,
+  ];
   const array = await findJobArray(sources, { name: "4" }, running, now);
   expect(array).toMatchObject({ name: "sweep", user: "ada", tasks: 502, truncated: false });
   expect(array?.groups.map(({ outcome, tasks }) => `${tasks} ${outcome}`).join()).toBe(

@@ -58,6 +58,7 @@ it("joins the ends of one job on its nodes, and names the rank that went first",
       nodes: ["gpu-1", "gpu-2"],
       gpus: 16,
       failed: true,
+      outcome: "failed",
       why: "rank 9 on gpu-2 exited first: killed by the kernel: out of memory",
       step: 400,
       loss: 2,
@@ -238,7 +239,7 @@ describe("a hang", () => {
   ])("decides the verdict after %s", (_, fields) => {
     expect(after(fields)).toMatchObject({
       failed: true,
-      why: "The job hung: rank 9 on gpu-2 has an idle GPU",
+      why: "The job was stuck: rank 9 on gpu-2 has an idle GPU",
       diagnosis: { verdict: "job", rank: 9, node: "gpu-2" },
     });
   });

@@ -48,7 +48,7 @@ import {
 
 const stoppedStates = ["preempted", "cancelled"] as const;
 /** Raise it when the records change between releases. */
-const recordRevision = 5;
+const recordRevision = 6;
 
 export interface StoredJob extends Attempt {
   /** When any of its ranks was last seen running. */

@@ -7,7 +7,7 @@ import {
   nextLaunchDeadline,
   restartedAttempt,
 } from "@ringrift/jobs/internal";
-import type { JobRow, NodeHealth, OpenFault } from "@ringrift/protocol";
+import type { JobRow, NodeHealth, OpenFault, PastJob } from "@ringrift/protocol";
 import { findPrecedingAttempts, type JobHistorySources } from "./job-history.ts";
 import type { StoredJob } from "./job-records.ts";
 
@@ -76,8 +76,7 @@ export class LatestAttempts {
       const own = attempts.findLast(
         ({ job }) => (job.startedAt ?? 0) < endedAt - 1 && endedAt <= job.endedAt + intervalSeconds,
       )?.job;
-      if (!own?.failed || own.diagnosis?.verdict === "unknown") return row;
-      return { ...row, failed: true, why: own.why, ...(own.restarts && { restarts: own.restarts }) };
+      return own === undefined ? row : withOutcome(row, own);
     }
     const before = restartedAttempt(attempts, { ...row, nodes })?.job;
     // The GPU check can still list the processes of the attempt that has just ended.
@@ -157,4 +156,13 @@ export class LatestAttempts {
     }
     return loops;
   }
+}
+
+function withOutcome(row: JobRow, { outcome, failed, diagnosis, why, restarts }: PastJob): JobRow {
+  const isExplained = failed === true && diagnosis?.verdict !== "unknown";
+  return {
+    ...row,
+    ...(outcome && { outcome }),
+    ...(isExplained && { failed: true, why, ...(restarts && { restarts }) }),
+  };
 }

@@ -101,7 +101,7 @@ it("follows a restart from the decision to the queue", () => {
   expect(facts(timeline([], stuck, { ...released, state: "scheduled" }))).toMatchObject({
     "Time at risk": "9 min of unsaved work and 23 min stuck",
   });
-  expect(titles(timeline([], stuck, { ...released, state: "held" }))).toEqual(["Attempt 1: interrupted"]);
+  expect(titles(timeline([], stuck, { ...released, state: "held" }))).toEqual(["Attempt 1: stuck"]);
   for (const stale of [stuck, null])
     expect(titles(timeline([hung], stale, released))).toEqual([
       "Attempt 1: failed",

@@ -1,7 +1,7 @@
 // core: pure
 import type { JobRow, PastJob, StateTone } from "@ringrift/protocol";
 import { heldUpText, jobState } from "@ringrift/protocol";
-import type { RequeueRecord } from "@ringrift/protocol/internal";
+import { endedJobState, type RequeueRecord } from "@ringrift/protocol/internal";
 import { type LostTime, lostByEnded, lostByRunning, unknownLoss } from "./lost-time.ts";
 import { isRequeued } from "./requeue-status.ts";
 
@@ -15,6 +15,8 @@ export interface TimelineAttempt extends Pick<PastJob, "startedAt" | "nodes" | "
   readonly number: number;
   /** `unknown`: its ranks have just exited, or are unreachable. `interrupted`: its end is not recorded. */
   readonly state: "running" | "stuck" | "unknown" | "interrupted" | "failed" | "ended";
+  /** As in the job lists. */
+  readonly stateName: string;
   readonly tone: StateTone;
   readonly endedAt: number | null;
   readonly cause: string;
@@ -64,9 +66,11 @@ function isSameLaunch({ startedAt, endedAt, restarts }: PastJob, running: JobRow
 
 function endedAttempt(job: PastJob): Attempt {
   const { startedAt, endedAt, nodes, step, checkpoint, failed, why, diagnosis, restarts } = job;
+  const { tone, text } = endedJobState(job);
   return {
     state: failed ? "failed" : "ended",
-    tone: failed === null ? "unknown" : failed ? "critical" : "ok",
+    stateName: text,
+    tone,
     startedAt,
     endedAt,
     nodes,
@@ -82,11 +86,13 @@ function endedAttempt(job: PastJob): Attempt {
 
 function runningAttempt(job: JobRow, now: number): Attempt {
   const { startedAt, nodes, progress, restarts } = job;
+  const { tone, text } = jobState(job);
   const isStuck = progress?.motion === "stuck";
   const isUnseen = !isStuck && progress?.ranks === 0;
   return {
     state: isUnseen ? "unknown" : isStuck ? "stuck" : "running",
-    tone: isUnseen ? "unknown" : jobState(job).tone,
+    stateName: text,
+    tone,
     startedAt,
     endedAt: null,
     nodes: nodes.map(({ node }) => node),
@@ -104,6 +110,7 @@ function runningAttempt(job: JobRow, now: number): Attempt {
 function unrecordedAttempt(decision: RequeueRecord): Attempt {
   return {
     state: "interrupted",
+    stateName: "interrupted",
     tone: "critical",
     startedAt: decision.startedAt,
     endedAt: null,

@@ -1,10 +1,10 @@
 // core: pure
 
 import type { StateTone } from "@ringrift/protocol";
-import { type ArrayOutcome, arrayOutcomes } from "@ringrift/protocol/internal";
+import type { ArrayOutcome, JobArray, JobStateName } from "@ringrift/protocol/internal";
 import { amountText } from "../usage-report.ts";
 
-export const arrayOutcomeTones: Readonly<Record<ArrayOutcome, StateTone>> = {
+const arrayOutcomeTones: Readonly<Record<ArrayOutcome, StateTone>> = {
   failed: "critical",
   stuck: "critical",
   preempted: "warning",
@@ -14,11 +14,18 @@ export const arrayOutcomeTones: Readonly<Record<ArrayOutcome, StateTone>> = {
   completed: "ok",
 };
 
+type TaskGroup = Pick<JobArray["groups"][number], "outcome" | "state" | "tasks">;
+
 interface ArrayCounts {
   readonly id: string;
   readonly tasks: number;
-  readonly groups: readonly { readonly outcome: ArrayOutcome; readonly tasks: number }[];
+  readonly groups: readonly TaskGroup[];
   readonly truncated: boolean;
+}
+
+/** Servers up to 0.3.0 send only the outcome. */
+export function taskGroupState({ outcome, state }: TaskGroup): JobStateName {
+  return state ?? { tone: arrayOutcomeTones[outcome], text: outcome === "unknown" ? "ended" : outcome };
 }
 
 /** Such as `Job array 7: 20 failed, 80 completed`, and what the counts cover. */
@@ -27,11 +34,12 @@ export function arrayHeadline({ id, tasks, groups, truncated }: ArrayCounts): {
   readonly title: string;
   readonly text: string;
 } {
-  const counts = arrayOutcomes.flatMap((outcome) => {
-    const count = groups.reduce((sum, group) => sum + (group.outcome === outcome ? group.tasks : 0), 0);
-    return count === 0 ? [] : `${amountText(count)} ${outcome}`;
-  });
-  const tone = arrayOutcomeTones[groups[0]?.outcome ?? "unknown"];
+  const counts = [...Map.groupBy(groups, (group) => taskGroupState(group).text)].map(
+    ([name, own]) => `${amountText(own.reduce((sum, group) => sum + group.tasks, 0))} ${name}`,
+  );
+  const tones = groups.map((group) => taskGroupState(group).tone);
+  const tone =
+    (["critical", "warning", "unknown", "ok"] as const).find((each) => tones.includes(each)) ?? "unknown";
   const total = `${amountText(tasks)} ${tasks === 1 ? "task" : "tasks"} observed in the last 30 days. Pending tasks are not included.`;
   return {
     tone: truncated && tone === "ok" ? "unknown" : tone,

@@ -30,7 +30,7 @@ export function timelineEntries(
   const entries = attempts.map(
     (attempt): TimelineEntry => ({
       tone: attempt.tone,
-      title: `Attempt ${attempt.number}: ${attempt.state}`,
+      title: `Attempt ${attempt.number}: ${attempt.stateName}`,
       period: periodText(attempt, now, timeText),
       facts: factsOf(attempt, now),
       advice: attempt === last && hasCurrentDecision(attempts) ? (attempt.decision?.advice ?? []) : [],

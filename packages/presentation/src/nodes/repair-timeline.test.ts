@@ -23,3 +23,13 @@ it.each(["failed", "canceled"] as const)("shows no step of a %s repair as contin
   const rows = repairTimeline({ ...repair, state }).slice(2);
   expect(rows.map((row) => row.state + row.detail).join()).toBe("stopped,not run,not run,not run");
 });
+
+it("shows the step that a cancellation interrupted as canceled", () => {
+  const steps = repair.steps.map((step) => ({ ...step, state: "skipped" as const }));
+  const states = (state: Repair["state"]): string[] =>
+    repairTimeline({ ...repair, state, steps })
+      .slice(0, 3)
+      .map((row) => row.state);
+  expect(states("canceled")).toEqual(["skipped", "not recorded", "canceled"]);
+  expect(states("completed")).toEqual(["skipped", "not recorded", "skipped"]);
+});

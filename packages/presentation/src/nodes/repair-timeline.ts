@@ -6,7 +6,13 @@ import { repairStepLabels } from "@ringrift/protocol/internal";
 
 export interface TimelineRow {
   readonly label: string;
-  readonly state: Repair["steps"][number]["state"] | "pending" | "stopped" | "not run" | "not recorded";
+  readonly state:
+    | Repair["steps"][number]["state"]
+    | "pending"
+    | "canceled"
+    | "stopped"
+    | "not run"
+    | "not recorded";
   readonly tone: StateTone;
   readonly at: number | null;
   readonly detail: string;
@@ -28,9 +34,9 @@ export function repairTitle({ state, manual, isPaused }: Repair): string {
   return `${manual ? "Manual" : "Automatic"} repair ${state === "running" ? progress : state}`;
 }
 
-export function repairCause({ kind, alert, manual }: Repair): readonly string[] {
+export function repairCause({ kind, kindTitle, alert, manual }: Repair): readonly string[] {
   return [
-    ...(kind === null ? [] : [kind]),
+    ...(kind === null ? [] : [kindTitle ?? kind]),
     manual ? `requested by ${manual.by || "an operator"}` : `alert ${alert}`,
   ];
 }
@@ -46,6 +52,9 @@ export function repairTimeline({ state, steps }: Repair): readonly TimelineRow[]
       return { ...row, state: index < reached ? "not recorded" : isRunning ? "pending" : "not run" };
     if (!isRunning && (step.state === "running" || step.state === "waiting"))
       return { ...row, state: "stopped" };
+    // Released versions accept no other state for the step that a cancellation interrupts.
+    if (state === "canceled" && step === steps.at(-1) && step.state === "skipped")
+      return { ...row, state: "canceled", detail: step.detail };
     return { ...row, state: step.state, tone: tones[step.state], detail: step.detail };
   });
 }

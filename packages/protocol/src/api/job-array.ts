@@ -1,9 +1,15 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
+import { stateTones } from "../words/state-text.ts";
 import { arrayOutcomes } from "./array-tasks.ts";
 
 const taskGroup = z.object({
   outcome: z.enum(arrayOutcomes).catch("unknown"),
+  state: z
+    .object({ tone: z.enum(stateTones), text: z.string() })
+    .optional()
+    .catch(undefined)
+    .describe("The display name that these tasks have in the job lists, such as `training`."),
   cause: z.string().describe("The diagnosis that these tasks share. Can be empty."),
   tasks: z.int(),
   examples: z.array(z.string()).describe("Up to 3 task IDs, such as `4_1`."),

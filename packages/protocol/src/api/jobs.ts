@@ -97,6 +97,12 @@ const progress = z
   .meta({ id: "JobProgress", description: "Training progress of a job." });
 export interface JobProgress extends Shape<typeof progress> {}
 
+export const attemptOutcomeSchema = z
+  .enum(["completed", "failed", "timed_out", "preempted", "canceled"])
+  .optional()
+  .catch(undefined)
+  .describe("How the attempt ended. Absent if unknown, and in the responses of versions up to 0.3.0.");
+
 const row = jobOwnerSchema.extend({
   command: z.string().describe("Command of one of the job's processes. Empty after the job ends."),
   /** Start of its oldest process; null where unknown. */
@@ -106,6 +112,7 @@ const row = jobOwnerSchema.extend({
   gpus: z.number(),
   memoryBytes: maybeNumber,
   failed: z.boolean().optional().describe("True if the job has ended and failed."),
+  outcome: attemptOutcomeSchema,
   why: z.string().optional().describe("Why the job failed, as in `/v1/past-jobs`. Ended jobs only."),
   restarts: z.number().optional().describe("Restarts after a failure or preemption. Absent if none."),
   isCrashLooping: z.boolean().optional().describe("True after 3 restarts without progress."),

@@ -6,7 +6,7 @@ import type { Shape } from "../shape.ts";
 import { adviceStepSchema } from "./advice.ts";
 import { answer, incompleteHistory } from "./answer.ts";
 import { jobArraySchema } from "./job-array.ts";
-import { savedStepSchema, userFilterSchema } from "./jobs.ts";
+import { attemptOutcomeSchema, savedStepSchema, userFilterSchema } from "./jobs.ts";
 
 const maybeNumber = z.number().nullable();
 
@@ -33,6 +33,7 @@ const pastJob = jobOwnerSchema.extend({
   nodes: z.array(z.string()),
   gpus: z.number(),
   failed: z.boolean().nullable().describe("Null if the outcome is unknown."),
+  outcome: attemptOutcomeSchema,
   why: z.string().describe("The first rank to fail and its error. Empty if unknown."),
   step: maybeNumber,
   loss: lossSchema.nullable(),

@@ -28,6 +28,7 @@ export const repairSchema = z
     node: z.string().max(200),
     alert: z.string().max(20),
     kind: z.string().max(100).nullable().describe("The fault kind that started it. Null if unknown."),
+    kindTitle: z.string().max(100).optional().describe("The display name of `kind`. Only in responses."),
     state: z
       .enum(["running", "failed", "completed", "canceled"])
       .describe("`failed`: the node remains drained. `canceled`: an operator undrained it or took over."),

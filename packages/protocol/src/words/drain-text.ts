@@ -21,15 +21,20 @@ export const schedulerNames: Readonly<Record<Scheduler, string>> = {
 export function drainText(drain: Drain, timeText: (seconds: number) => string): string {
   const { scheduler, by, since, alert } = drain;
   const isForRepair = drain.reason.startsWith(manualRepairMark);
-  const reason = isForRepair
-    ? drain.reason.slice(manualRepairMark.length).replace(/^[ :]+/, "")
-    : drain.reason;
-  if (drain.state !== undefined) return downText(drain, drain.state, timeText);
+  const reason = withoutRepairMark(drain.reason);
+  if (drain.state !== undefined) return downText({ ...drain, reason }, drain.state, timeText);
   const who = alert !== null ? " by RingRift Health" : by === "" ? "" : ` by ${by}`;
   const when = since === null ? "" : ` at ${timeText(since)}`;
   const why = alert !== null || reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
   const purpose = isForRepair ? " for a manual repair" : drain.repairBoot ? " for an automatic repair" : "";
   return `Drained${who} in ${schedulerNames[scheduler]}${when}${purpose}${why}. ${runOnText(drain)}`;
+}
+
+/** A drain reason without the marker by which the servers recognize a manual repair. */
+export function withoutRepairMark(reason: string): string {
+  return reason.startsWith(manualRepairMark)
+    ? reason.slice(manualRepairMark.length).replace(/^[ :]+/, "")
+    : reason;
 }
 
 /** "Slurm has it as down since 02:14: Node unexpectedly rebooted." */

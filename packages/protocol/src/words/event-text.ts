@@ -1,9 +1,10 @@
 // core: pure
 
 import type { EventOccurrence } from "../messages/events.ts";
+import { manualRepairMark } from "../messages/repair-drain.ts";
 import { decodeResolution } from "../messages/resolution.ts";
 import { hangText } from "./attempt-text.ts";
-import { schedulerNames } from "./drain-text.ts";
+import { schedulerNames, withoutRepairMark } from "./drain-text.ts";
 import { durationText } from "./duration.ts";
 import { jobText } from "./job-text.ts";
 import { repairStepLabels, validationText } from "./maintenance-text.ts";
@@ -44,18 +45,24 @@ export function occurrenceText(
     case "NODE_RECOVERED":
       return `recovered after ${durationText(data.durationSeconds)}`;
     case "NODE_DRAINED":
-      return withReason(`was drained in ${schedulerNames[data.scheduler]}`, data.reason);
+      return withReason(
+        `was drained in ${schedulerNames[data.scheduler]}${purposeText(data.reason)}`,
+        withoutRepairMark(data.reason),
+      );
     case "RECOVERY_STARTED":
       return withReason(
         `was drained in ${schedulerNames[data.scheduler]} by RingRift Health (alert ${data.alertId})`,
         data.reason,
       );
     case "NODE_UNDRAINED":
-      return withReason(`returned to service in ${schedulerNames[data.scheduler]}`, data.reason);
+      return withReason(
+        `returned to service in ${schedulerNames[data.scheduler]}`,
+        withoutRepairMark(data.reason),
+      );
     case "RECOVERY_FINISHED":
       return withReason(
         `returned to service in ${schedulerNames[data.scheduler]} after ${durationText(data.durationSeconds)}`,
-        data.reason,
+        withoutRepairMark(data.reason),
       );
     case "NODE_EMPTY":
       return `is drained and has no running jobs. ${data.action}`;
@@ -115,7 +122,7 @@ export function occurrenceText(
     case "JOB_REQUEUE":
       return `${jobText(data.job)}: ${[data.cause, data.text].filter(Boolean).join(". ")}`;
     case "JOB_HUNG":
-      return `${jobText(data.job)} hung: ${hangText(data)}`;
+      return `${jobText(data.job)} is stuck: ${hangText(data)}`;
     case "JOB_RESUMED":
       return `${jobText(data.job)} resumed after a hang`;
     case "CIRCUIT_OPENED":
@@ -128,6 +135,10 @@ export function occurrenceText(
     case "PIPELINE_STAGE_OVERDUE":
       return `${data.stage}: ${data.reason}`;
   }
+}
+
+function purposeText(drainReason: string): string {
+  return drainReason.startsWith(manualRepairMark) ? " for a manual repair" : "";
 }
 
 function transitionText(before: string, after: string): string {

@@ -65,23 +65,47 @@ export function jobFaultText({ endedAt, fault }: Pick<JobNode, "endedAt" | "faul
     : `${fault.summary}, job ended there ${duration} ago`;
 }
 
-/** Whether a job runs, and whether it moves where that is known. The sign stands for its worst fault as well. */
-export function jobState({ endedAt, isCrashLooping, failed, progress, nodes }: JobRow): {
+export interface JobStateName {
   readonly tone: StateTone;
   readonly text: string;
-} {
-  if (failed === true) return { tone: "critical", text: "failed" };
+}
+
+/** The display name of a listed job's state. The tone also reflects the worst fault of its nodes. */
+export function jobState(job: JobRow): { readonly tone: StateTone; readonly text: string } {
+  const { endedAt, isCrashLooping, failed, progress, nodes } = job;
+  if (failed === true || job.outcome !== undefined) return endedJobState(job);
   const motion = endedAt === null ? (progress?.motion ?? "unknown") : "unknown";
-  const text = endedAt === null ? activityText(progress) : "ended";
   const severity = nodes[0]?.fault?.severity;
   const ofFault = severity === undefined ? "ok" : severity === "info" ? "unknown" : severity;
   const ofTraining = isCrashLooping ? "warning" : trainingTone(progress);
-  const ofMotion = motion === "unknown" ? "ok" : motionTones[motion];
+  const ofMotion = progress?.ranks === 0 || motion !== "unknown" ? motionTones[motion] : "ok";
   const order: readonly StateTone[] = ["critical", "warning", "unknown"];
+  const tone = order.find((each) => each === ofFault || each === ofMotion || each === ofTraining) ?? "ok";
+  if (endedAt !== null) return { tone, text: endedJobState(job).text };
+  return { tone, text: problemText(job) ?? (tone === "critical" ? "at risk" : activityText(progress)) };
+}
+
+/** The display name of an ended attempt's state. Older servers report only whether it failed. */
+export function endedJobState({
+  failed,
+  outcome,
+}: Pick<JobRow, "outcome"> & { readonly failed?: boolean | null | undefined }): JobStateName {
+  const text = stateText(outcome ?? (failed ? "failed" : "ended"));
+  if (failed || outcome === "failed") return { tone: "critical", text };
+  if (outcome === "preempted") return { tone: "warning", text };
   return {
-    tone: order.find((tone) => tone === ofFault || tone === ofMotion || tone === ofTraining) ?? "ok",
+    tone: outcome === "completed" || (outcome === undefined && failed === false) ? "ok" : "unknown",
     text,
   };
+}
+
+/** What makes a running job's activity a misleading name for its state. */
+function problemText({ progress, isCrashLooping, exitedRanks }: JobRow): string | null {
+  if (progress?.motion === "stuck" || progress?.motion === "may_be_stuck") return stateText(progress.motion);
+  if (isCrashLooping) return "crash loop";
+  if (progress?.ranks === 0) return "unknown";
+  if (exitedRanks !== undefined) return "rank exited";
+  return typeof progress?.loss === "string" ? "invalid loss" : null;
 }
 
 function activityText(progress: JobProgress | null): string {

@@ -1,4 +1,5 @@
 // core: pure
+
 import { type JobOwner, jobText } from "@ringrift/protocol";
 import {
   type LostWork,
@@ -8,6 +9,7 @@ import {
   type UsageRow,
   usageClasses,
 } from "@ringrift/protocol/internal";
+import { shownFaultName } from "../ledger/fault-names.ts";
 import { type Amounts, gpuSeconds, overflowKey, type Row } from "../ledger/rows.ts";
 
 export interface ReportContext {
@@ -56,6 +58,7 @@ export function rowOf(by: UsageGrouping, row: Row, { price, hasNode }: ReportCon
   if (by === "fault")
     return {
       ...plain,
+      name: shownFaultName(key),
       incidents,
       gpuHours: toHours(faultSeconds(row)),
       cost: costOf(faultSeconds(row), price),

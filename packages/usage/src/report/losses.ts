@@ -1,6 +1,8 @@
 // core: pure
+
 import { amountText } from "@ringrift/presentation/internal";
 import type { UsageLoss } from "@ringrift/protocol/internal";
+import { shownFaultName } from "../ledger/fault-names.ts";
 import { nodeOfRow, overflowKey, type Row, sumOf } from "../ledger/rows.ts";
 import { costOf, faultSeconds, nodeLink, type ReportContext, rowOf, toHours } from "./amounts.ts";
 
@@ -45,13 +47,14 @@ function nodeLoss(node: string, faults: readonly Row[], { hasNode }: ReportConte
   const seconds = faultSeconds(total);
   const names = faults
     .toSorted((a, b) => faultSeconds(b) - faultSeconds(a))
-    .map(({ label, incidents }) =>
-      incidents < 2 ? label : `${label}, ${repeats[incidents - 2] ?? `${incidents} times`}`,
+    .map(
+      ({ label, incidents }) =>
+        shownFaultName(label) + (incidents < 2 ? "" : `, ${repeats[incidents - 2] ?? `${incidents} times`}`),
     );
   const more = names.length > namedFaults ? [counted(names.length - namedFaults, "other cause")] : [];
   const parts = [
     [total.unavailable, "unavailable"],
-    [total.hung, "in hung jobs"],
+    [total.hung, "in stuck jobs"],
     [total.lost, "of lost work"],
   ] as const;
   const detail = parts
@@ -87,7 +90,7 @@ function jobLosses(row: Row, context: ReportContext): Loss[] {
       ...common,
       kind: "hung",
       seconds: hung,
-      text: `${subject} hung on ${gpusText(hung, hungElapsed, "GPU")}`,
+      text: `${subject} was stuck on ${gpusText(hung, hungElapsed, "GPU")}`,
     },
     { ...common, kind: "lost_work", seconds: lost, text: `${subject} lost ${work} of work ${when}` },
   ];

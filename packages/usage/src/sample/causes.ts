@@ -1,13 +1,7 @@
 // core: pure
-import {
-  type Fault,
-  type FaultKind,
-  faultCatalog,
-  isDrill,
-  type NodeHealth,
-  runbookOf,
-} from "@ringrift/protocol";
+import { type Fault, isDrill, type NodeHealth } from "@ringrift/protocol";
 import type { Cause } from "../ledger/block.ts";
+import { storedFaultName } from "../ledger/fault-names.ts";
 
 type FaultyNode = Pick<NodeHealth, "faults" | "gpuErrors" | "bootId">;
 
@@ -35,7 +29,7 @@ export function faultName({ gpuErrors, bootId }: FaultyNode, fault: Fault): stri
       each.bootId === (bootId ?? each.bootId),
   );
   if (error !== undefined) return `Xid ${error.xid}`;
-  return Object.hasOwn(faultCatalog, fault.kind) ? runbookOf(fault.kind as FaultKind).title : fault.kind;
+  return storedFaultName(fault.kind);
 }
 
 /** Why some GPUs of the node are unavailable. */

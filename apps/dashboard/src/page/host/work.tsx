@@ -1,5 +1,5 @@
 import { slowdownText } from "@ringrift/presentation/internal";
-import { figureText, jobText, type LiveJob, signs } from "@ringrift/protocol";
+import { figureText, jobText, type LiveJob, signs, stateText } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { jobLink } from "../address.ts";
 import { Plot } from "../curve/plot.tsx";
@@ -70,18 +70,18 @@ function othersText({ nodes }: LiveJob, here: string | undefined): string {
   return here === undefined || others.length === 0 ? "" : `also on ${others.join(", ")}`;
 }
 
-/** Only for a job that does not simply go on. */
-function Motion({ job: { progress, state } }: { job: LiveJob }): JSX.Element | null {
+/** Omitted for a job that is simply running. */
+function Motion({ job: { progress, state, tone } }: { job: LiveJob }): JSX.Element | null {
   const { motion = "unknown", since = null } = progress ?? {};
   const slowdown = slowdownText(progress);
   if (slowdown !== "") return <b class={progress?.speed?.cause ? "warning" : "dim"}>{slowdown}</b>;
-  if (motion === "moving" || motion === "unknown") return null;
-  const tone = motion === "stuck" ? "critical" : motion === "may_be_stuck" ? "warning" : null;
+  if ((motion === "moving" || motion === "unknown") && tone !== "critical") return null;
+  const isBad = tone === "critical" || motion === "may_be_stuck";
   return (
-    <b class={tone ?? "dim"}>
-      {tone !== null && <span aria-hidden="true">{signs[tone]} </span>}
+    <b class={isBad ? tone : "dim"}>
+      {isBad && <span aria-hidden="true">{signs[tone]} </span>}
       {state}
-      {since !== null && ` for ${span(since, dataTime.value)}`}
+      {since !== null && state === stateText(motion) && ` for ${span(since, dataTime.value)}`}
     </b>
   );
 }

@@ -1,4 +1,4 @@
-import { amountText, arrayOutcomeTones } from "@ringrift/presentation/internal";
+import { amountText, taskGroupState } from "@ringrift/presentation/internal";
 import type { JobArray } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { link } from "../address.ts";
@@ -7,11 +7,11 @@ import { type Column, Table } from "../table.tsx";
 
 const columns: readonly Column<JobArray["groups"][number]>[] = [
   {
-    name: "Outcome",
-    value: ({ outcome }) => outcome,
-    show: ({ outcome }) => (
+    name: "State",
+    value: (group) => taskGroupState(group).text,
+    show: (group) => (
       <span>
-        <Sign tone={arrayOutcomeTones[outcome]} /> {outcome}
+        <Sign tone={taskGroupState(group).tone} /> {taskGroupState(group).text}
       </span>
     ),
   },
@@ -42,7 +42,7 @@ export function ArrayOutcomes({ array }: { array: JobArray }): JSX.Element {
         label="outcomes"
         columns={columns}
         rows={array.groups}
-        keyOf={({ outcome, cause }) => outcome + cause}
+        keyOf={({ examples }) => examples.join()}
         empty=""
       />
     </section>

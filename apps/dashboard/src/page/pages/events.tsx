@@ -1,3 +1,4 @@
+import { eventLabel } from "@ringrift/presentation/internal";
 import { type EventList, eventTitle, joinEvents, type ListedEvent } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { view } from "../address.ts";
@@ -21,10 +22,11 @@ const columns: readonly Column<ListedEvent>[] = [
     value: ({ name }) => eventTitle(name),
     show: (event) => (
       <>
-        <Sign tone={eventTone(event)} /> {eventTitle(event.name)}
+        <Sign tone={eventTone(event)} /> {eventLabel(event.name)}
       </>
     ),
     choice: true,
+    optionText: eventLabel,
   },
   { name: "Node", value: (event) => eventNode(event) ?? "", show: (event) => <EventNode event={event} /> },
   { name: "Details", value: eventText, isText: true },

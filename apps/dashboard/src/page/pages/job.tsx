@@ -14,6 +14,7 @@ import {
   groupRanks,
   type JobDetail,
   type JobOwner,
+  jobState,
   jobText,
   type LiveHost,
   type PastJob,
@@ -24,6 +25,7 @@ import {
 } from "@ringrift/protocol";
 import {
   arrayIdOf,
+  endedJobState,
   type JobArray,
   type JobRequeueAnswer,
   jobUser,
@@ -241,13 +243,14 @@ function EndedJob({
   detail: JobDetail | null;
 }): JSX.Element {
   const faults = (job.diagnosis?.verdict ?? "unknown") === "unknown" ? detail : null;
+  const state = endedJobState(job);
   return (
     <>
       <Top
         job={job}
         headline={{
-          tone: job.failed ? "critical" : (faults?.headline.tone ?? "unknown"),
-          title: `${job.name || jobText(job)} ${job.failed ? "failed" : "ended"} ${span(job.endedAt, dataTime.value)} ago${isRequeued(attempts.at(-1)?.decision) ? " and was requeued" : ""}`,
+          tone: job.failed || job.outcome ? state.tone : (faults?.headline.tone ?? "unknown"),
+          title: `${job.name || jobText(job)} ${state.text} ${span(job.endedAt, dataTime.value)} ago${isRequeued(attempts.at(-1)?.decision) ? " and was requeued" : ""}`,
           text: [job.why, restartText(job), ...(faults?.headline.more ?? [])].filter(Boolean).join(" · "),
         }}
       />
@@ -310,6 +313,7 @@ function Job({
   const need = summary.value?.needs.find(({ fault }) => fault.subject === `job:${kind}:${id}`);
   const ago = startedAt === null ? "" : ` ${span(startedAt, dataTime.value)} ago`;
   const start = `Started by **${jobUser(job) ?? "an unknown user"}**${ago} on **${nodes.length > 1 ? counted(nodes.length, "node") : nodes[0]?.node}**`;
+  const state = jobState(job).text;
   const isFromLog = job.progress?.log !== undefined;
   const { hosts = [], moreHosts = 0 } = withoutSteps ?? {};
   return (
@@ -322,6 +326,7 @@ function Job({
       {withoutSteps && !isFromLog ? (
         <Top
           job={job}
+          facts={[state]}
           headline={{
             tone,
             title: `${jobName(job)}: ${title.charAt(0).toLowerCase()}${title.slice(1)}`,
@@ -331,7 +336,7 @@ function Job({
       ) : (
         <Top
           job={job}
-          facts={[kind === "slurm" ? job.name : "", start.replaceAll("**", "")]}
+          facts={[kind === "slurm" ? job.name : "", state, start.replaceAll("**", "")]}
           headline={{ tone, title, text: more.join(" · ") }}
         />
       )}

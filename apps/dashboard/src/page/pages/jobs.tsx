@@ -12,7 +12,7 @@ import {
   type PastJobList,
   signs,
 } from "@ringrift/protocol";
-import { jobUser } from "@ringrift/protocol/internal";
+import { endedJobState, jobUser } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { jobLink, nodeLink } from "../address.ts";
@@ -166,11 +166,10 @@ const pastColumns: readonly Column<PastJob>[] = [
   ...ownerColumns,
   {
     name: "State",
-    value: ({ failed }) => (failed === true ? "failed" : "ended"),
-    show: ({ failed }) => (
+    value: (job) => endedJobState(job).text,
+    show: (job) => (
       <>
-        <Sign tone={failed === null ? "unknown" : failed ? "critical" : "ok"} />{" "}
-        {failed === true ? "failed" : "ended"}
+        <Sign tone={endedJobState(job).tone} /> {endedJobState(job).text}
       </>
     ),
   },
