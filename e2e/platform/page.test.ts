@@ -231,7 +231,7 @@ describe("the page", () => {
   it("opens a node, and a link shows a colleague the same", async () => {
     const { page } = await openPage(browser, server(0).url);
     await page.getByRole("link", { name: "gpu-02" }).first().click();
-    await page.getByRole("heading", { name: "gpu-02" }).waitFor();
+    await page.getByRole("heading", { name: "gpu-02", level: 1 }).waitFor();
     await text(page, "ssh gpu-02 sudo systemctl reboot");
     await page.goto(`${server(0).url}/#/alerts?q=nothing`);
     await text(page, "No open alerts match the search.");
