@@ -55,7 +55,7 @@ export function testRequeue(version: SlurmVersion): void {
     const jobs = await trainFive("hang");
     const delays = [];
     for (const job of jobs) {
-      const restartedAt = await expectResumed(job, /hung: rank 1/);
+      const restartedAt = await expectResumed(job, /stuck: rank 1/);
       const { events } = await cluster.get<{ events: ListedEvent[] }>("events?name=JOB_HUNG");
       const hang = events.map(({ data }) => data as unknown as JobHang).find((each) => each.job.id === job);
       delays.push(Math.round(restartedAt - Number(hang?.detectedAt) - graceSeconds));
