@@ -32,8 +32,8 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     edits: [
       [
         "overview/src/answers/answers.ts",
-        "({ view, ownFaults: own, alerts,",
-        "({ view: decided, ownFaults: own, alerts: [],",
+        "view,\n            ownFaults: own,\n            alerts,",
+        "view: decided, ownFaults: own, alerts: [],",
       ],
     ],
   },

@@ -1,4 +1,5 @@
 import { now } from "@ringrift/health-server/test-kit";
+import { catalogEntry } from "@ringrift/protocol/internal";
 import { type Fault, outage } from "../world/faults.ts";
 import type { Host } from "../world/host.ts";
 import type { World } from "../world/world.ts";
@@ -100,8 +101,8 @@ function faultProblem({ operator, hosts }: World, host: Host, fault: Fault): Pro
         new RegExp(`${component} ${type.text} on .* in (rack ${host.rack}|the cluster)`).test(text)
       )
         return true;
-      if (!text.includes(type.text.replace(/^needs | \(.*/g, ""))) return false;
-      const isCounted = text.includes(" of 8 GPUs");
+      const isCounted = text.includes(` of 8 GPUs ${catalogEntry(type.kind)?.plural}`);
+      if (!isCounted && !text.includes(type.text.replace(/^needs | \(.*/g, ""))) return false;
       return / \d+ more/.test(text) || (mentions(text, host) && (text.includes(component) || isCounted));
     },
   };

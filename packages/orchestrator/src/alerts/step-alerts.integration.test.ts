@@ -120,11 +120,11 @@ describe("the alert of several GPUs of one node", () => {
     time.run(70, broken(...gpus(0, 1, 2)), { handled });
     const second = time.alerts.find(({ id }) => id !== first?.id);
     expect(time.alerts).toHaveLength(2);
-    expect(second).toMatchObject({ summary: "3 of 8 GPUs fell off the bus", explainedBy: null, told: true });
+    expect(second).toMatchObject({ summary: "3 of 8 GPUs are lost", explainedBy: null, told: true });
     expect(time.alerts).toContainEqual(
       expect.objectContaining({
         id: first?.id,
-        summary: "2 of 8 GPUs fell off the bus",
+        summary: "2 of 8 GPUs are lost",
         explainedBy: second?.id,
       }),
     );
