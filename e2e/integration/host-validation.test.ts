@@ -162,7 +162,7 @@ it.each<[string, (node: IdleHost) => unknown]>([
   expect(await running).toMatchObject({
     outcome: "failed",
     summary: expect.stringContaining(fault),
-    nextStep: expect.not.stringMatching(/BUS_ID|NODE/),
+    nextStep: expect.not.stringMatching(/BUS_ID|NODE|Drain the node/),
   });
 });
 

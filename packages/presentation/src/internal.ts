@@ -1,7 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
 export {
-  actionAfterDrain,
   briefAdvice,
   briefSteps,
   nextStepOf,

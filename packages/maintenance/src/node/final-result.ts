@@ -1,6 +1,6 @@
 // core: pure
 
-import { actionAfterDrain, bandwidthText } from "@ringrift/presentation/internal";
+import { bandwidthText } from "@ringrift/presentation/internal";
 import type { Fault } from "@ringrift/protocol";
 import {
   blocksUndrain,
@@ -42,7 +42,7 @@ export function withClusterFaults(result: ValidationResult, faults: readonly Fau
   const blocker = faults.find((fault) => fault.kind !== "inspection_required" && blocksUndrain(fault));
   if (blocker !== undefined) {
     const summary = clip(`The tests passed, but the node has a fault: ${blocker.summary}.`, text);
-    return { ...result, outcome: "failed", summary, nextStep: clip(actionAfterDrain(blocker), text) };
+    return { ...result, outcome: "failed", summary, nextStep: clip(blocker.action, text) };
   }
   const notes = faults.map(({ summary, action }) =>
     clip(`Not covered by the tests: ${summary}. ${action}`, text),

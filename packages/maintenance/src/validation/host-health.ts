@@ -2,7 +2,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createBootCheck } from "@ringrift/probe-kit/internal";
 import { createProbes, type HostParts, type Probe, type ProbeOutcome, runProbe } from "@ringrift/probes";
-import { blocksUndrain, withNodeName } from "@ringrift/protocol/internal";
+import { asksForDrain, type Fault } from "@ringrift/protocol";
+import { blocksUndrain, remedyOf, withNodeName, withRemedy } from "@ringrift/protocol/internal";
 import type { MaintenanceOptions } from "../config/maintenance-options.ts";
 import { untilAborted } from "../host/deadline.ts";
 import type { GpuSurvey } from "../host/occupancy.ts";
@@ -42,8 +43,8 @@ export function createHealthReader(options: HealthOptions): ReadHealth {
       faults: outcomes
         .flatMap((outcome) => outcome.faults.filter((fault) => !isSlowDriver(outcome, fault.kind)))
         .concat(failedRecoveries(initial, outcomes))
-        .map((fault) => withNodeName(fault, options.nodeId)),
-      agentFaults: await readAgentFaults(options),
+        .map((fault) => withoutDrainStep(fault, options.nodeId)),
+      agentFaults: (await readAgentFaults(options)).map((fault) => withoutDrainStep(fault, options.nodeId)),
       timedOut: names(({ report, gpus }) => report.details.hung === true || gpus === null),
       incomplete: names(isIncomplete),
       isBooting: createBootCheck(join(options.hostRoot, "proc"))(),
@@ -95,4 +96,11 @@ function isIncomplete({ report, faults, querySeconds = 0 }: ProbeOutcome): boole
 /** The agent needs several timeouts in a row to tell a hung driver from a slow one. */
 function isSlowDriver({ gpus }: ProbeOutcome, kind: string): boolean {
   return gpus === null && kind === "gpu_driver_hung";
+}
+
+/** A node under validation is already drained. The fault still blocks its undrain. */
+function withoutDrainStep(fault: Fault, nodeId: string): Fault {
+  if (!asksForDrain(fault)) return withNodeName(fault, nodeId);
+  const steps = remedyOf(fault).filter(({ type }) => type !== "drain");
+  return withNodeName({ ...withRemedy(fault, steps), drainAdvice: "drain" }, nodeId);
 }

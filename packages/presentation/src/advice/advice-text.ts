@@ -1,7 +1,4 @@
-// core: pure
-
-import { asksForDrain, type Fault } from "@ringrift/protocol";
-import { type AdviceStep, remedyOf, remedyText } from "@ringrift/protocol/internal";
+import { type AdviceStep, remedyText } from "@ringrift/protocol/internal";
 
 /** The steps that apply to a whole node, so that one mention covers all its faults. */
 const nodeStepTypes: ReadonlySet<AdviceStep["type"]> = new Set([
@@ -44,13 +41,4 @@ export function textBesideCommand(steps: readonly AdviceStep[]): string {
 /** One short paragraph that includes its commands. */
 export function briefAdvice(steps: readonly AdviceStep[]): string {
   return remedyText(briefSteps(steps));
-}
-
-/** A fault's action for a node that is known to be drained, such as one under validation. */
-export function actionAfterDrain(fault: Fault): string {
-  if (!asksForDrain(fault)) return fault.action;
-  const text = remedyText(remedyOf(fault).filter(({ type }) => type !== "drain"));
-  return fault.subject.startsWith("gpu:")
-    ? text.replaceAll("BUS_ID", fault.subject.slice("gpu:".length))
-    : text;
 }

@@ -1,7 +1,7 @@
 import { createCustomFault, createFault, type Drain, type Fault, faultCatalog } from "@ringrift/protocol";
 import { advise, type Repair } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
-import { actionAfterDrain, briefAdvice, withoutRepeats } from "./advice-text.ts";
+import { briefAdvice, withoutRepeats } from "./advice-text.ts";
 import type { ClusterState } from "./cluster-state.ts";
 import { planAdvice } from "./plan-advice.ts";
 
@@ -199,10 +199,4 @@ it("gives a held node the steps of its hold, also for the original fault and fro
   const cluster = { drains: [drained("a", "x")], node: () => ({ faults: [hold] }) };
   expect(plan(hold, cluster)).toBe("note service* undrain");
   expect(plan(createFault("gpu_broken", "gpu:1", ""), cluster)).toBe("note service* undrain");
-});
-
-it("omits the drain for a node under validation", () => {
-  expect(actionAfterDrain(createFault("gpu_needs_reset", "gpu:0000:3b:00.0", ""))).toBe(
-    "Reset the GPU (nvidia-smi --gpu-reset -i 0000:3b:00.0) or reboot.",
-  );
 });

@@ -1,5 +1,4 @@
 // core: pure
-import { actionAfterDrain } from "@ringrift/presentation/internal";
 import { distinctFaults, isLoadEffect, isStartupFault } from "@ringrift/probe-kit/internal";
 import type { Fault, FaultKind } from "@ringrift/protocol";
 import { blocksUndrain } from "@ringrift/protocol/internal";
@@ -100,10 +99,7 @@ function failure(
   });
   const more = causes.length > 1 ? ` (and ${causes.length - 1} more)` : "";
   return {
-    ...failed(
-      `Fault ${phase} the tests: ${worst.summary}${more}.`,
-      actionAfterDrain(worst) || "Keep the node drained.",
-    ),
+    ...failed(`Fault ${phase} the tests: ${worst.summary}${more}.`, worst.action || "Keep the node drained."),
     gpus: new Map(blamed),
     allowsTests: worst.severity !== "critical",
   };
