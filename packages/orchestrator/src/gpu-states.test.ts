@@ -1,4 +1,10 @@
-import { createFault, type FaultKind, type GpuStatus, type OpenFault } from "@ringrift/protocol";
+import {
+  createFault,
+  type FaultKind,
+  type GpuStatus,
+  type NodeFacts,
+  type OpenFault,
+} from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { member, setUp } from "./orchestrator.test.kit.ts";
 import { noRules } from "./rules/alert-rule.ts";
@@ -82,4 +88,19 @@ it("a GPU stays unhealthy while its node is held for inspection", () => {
     state: "unhealthy",
     reason: "held for inspection: gpu_broken",
   });
+});
+
+it("a GPU that failed the validation is degraded while the node has that fault", () => {
+  const gpus = [{ index: 7, uuid: "GPU-1", serial: null, outcome: "failed", summary: "Memory test failed." }];
+  const maintenance = {
+    validation: { result: { outcome: "failed", gpus } },
+  } as unknown as NodeFacts["maintenance"];
+  const statesWith = (faults: readonly OpenFault[]): unknown => {
+    const kit = setUp();
+    kit.members(0, member("alive"));
+    kit.report(0, "degraded", { gpus: [gpu(0), gpu(1)], faults, maintenance });
+    return kit.orchestrator.getNodeHealth("gpu-1")?.gpus?.map(({ state }) => state);
+  };
+  expect(statesWith([fault("validation_failed", { subject: "node" })])).toEqual(["healthy", "degraded"]);
+  expect(statesWith([])).toEqual(["healthy", "healthy"]);
 });

@@ -3,6 +3,7 @@ import {
   byUrgency,
   type GpuStatus,
   isDrill,
+  type NodeFacts,
   type OpenFault,
   type SignalState,
   shownFault,
@@ -43,4 +44,21 @@ function affectsState(fault: OpenFault): boolean {
 
 function stateOf(fault: OpenFault): SignalState {
   return fault.kind === "check_gave_no_result" ? "unknown" : statusOfFaults([fault]);
+}
+
+/** The node's `validation_failed` fault for each GPU that failed the latest validation. */
+export function failedTestFaults({
+  faults,
+  gpus,
+  maintenance,
+}: Pick<NodeFacts, "faults" | "gpus" | "maintenance">): readonly OpenFault[] {
+  const failure = faults.find(({ kind }) => kind === "validation_failed");
+  if (failure === undefined) return [];
+  const failed = maintenance?.validation?.result?.gpus.filter(({ outcome }) => outcome === "failed") ?? [];
+  return failed.flatMap(({ uuid, index, summary }) => {
+    const gpu = gpus?.find((each) => (uuid === null ? each.index === index : each.uuid === uuid));
+    return gpu === undefined
+      ? []
+      : { ...failure, subject: `gpu:${gpu.busId}`, summary: `validation failed: ${summary}` };
+  });
 }

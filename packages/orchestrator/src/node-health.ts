@@ -14,7 +14,7 @@ import {
 } from "@ringrift/protocol";
 import { advise, withNodeName } from "@ringrift/protocol/internal";
 import type { Retirement } from "./decisions/retirements.ts";
-import { withGpuStates } from "./gpu-states.ts";
+import { failedTestFaults, withGpuStates } from "./gpu-states.ts";
 import { withoutLostGpus, withoutOldValues } from "./present-values.ts";
 
 /**
@@ -87,7 +87,10 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
     score: isCurrent && record.checks.length > 0 ? Math.max(0, 100 - points) : null,
     faults,
     reasons: reasonsOf(record, decided, joinGpuFaults(faults, gpusOf(record))),
-    gpus: isCurrent && gpus !== null ? withGpuStates(gpus, record.faults, decided.hiddenFaults) : null,
+    gpus:
+      isCurrent && gpus !== null
+        ? withGpuStates(gpus, [...record.faults, ...failedTestFaults(record)], decided.hiddenFaults)
+        : null,
     // The GPUs of a node that does not report them still count in the totals.
     expectedGpus:
       isCurrent && gpus !== null ? record.expectedGpus : record.lastGpuCount || record.expectedGpus,
