@@ -213,3 +213,13 @@ describe("the cause of a fault", () => {
     expect(causeOf(one)).not.toBe(causeOf(other));
   });
 });
+
+it("counts a node once if a rule fires for several of its GPUs", () => {
+  const concerns = ["gpu:0", "gpu:1"].flatMap((subject) =>
+    listConcerns(
+      { nodes: [node("a", { ...fault("gpu_error"), kind: "custom:warm", subject })], faults: [] },
+      [],
+    ),
+  );
+  expect(joinIncidents(concerns, now)).toMatchObject([{ id: "a", nodes: ["a"] }]);
+});

@@ -145,7 +145,8 @@ export function joinIncidents(concerns: readonly Concern[], wallSeconds: number)
   return [...Map.groupBy(concerns, groupOf).values()].flatMap((group): Cause[] => {
     const [first] = group;
     if (first === undefined) return [];
-    const nodes = group.flatMap(({ id }) => id ?? []).sort(naturalOrder);
+    // A rule can fire for several GPUs of one node.
+    const nodes = [...new Set(group.flatMap(({ id }) => id ?? []))].sort(naturalOrder);
     const { incident } = first;
     if (incident !== null) {
       const ageSeconds = Math.max(0, Math.round(wallSeconds - incident.since));
@@ -153,7 +154,8 @@ export function joinIncidents(concerns: readonly Concern[], wallSeconds: number)
     }
     const alerts = group.flatMap(({ alert }) => alert ?? []);
     if (group.length === 1) return [{ ...first, fault: shownFault(first.fault), nodes, alerts }];
-    return [{ ...first, id: null, fault: shownFault(commonFault(first, group)), nodes, alerts }];
+    const id = nodes.length === 1 ? first.id : null;
+    return [{ ...first, id, fault: shownFault(commonFault(first, group)), nodes, alerts }];
   });
 }
 
