@@ -74,7 +74,7 @@ export function checkNode(status: StatusDocument, id: string): PluginAnswer | nu
   const describe = (fault: OpenFault): string => {
     const steps = withoutRepeats(planAdvice(fault, [id], cluster), shown);
     shown.push(...steps);
-    return `${fault.summary}. ${briefAdvice(steps)}`.trim();
+    return `${fault.summary}. ${briefAdvice(steps)}`.trim().replace(/\.?$/, ".");
   };
   const why = [
     ...(faults.length > 0 ? faults.map(describe) : reasons),

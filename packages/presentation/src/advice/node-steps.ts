@@ -60,7 +60,12 @@ export function repairStep({ nodes: [node], isGroup }: Target): AdviceStep[] {
   return [
     {
       type: "repair",
-      text: isGroup ? `Repair one node first, in case the cause is shared. This ${steps}` : text,
+      text:
+        node.repair !== undefined
+          ? "To continue it now:"
+          : isGroup
+            ? `Repair one node first, in case the cause is shared. This ${steps}`
+            : text,
       command: `ringrift repair ${shellWord(node.id)}`,
       nodes: [node.id],
     },
@@ -70,7 +75,7 @@ export function repairStep({ nodes: [node], isGroup }: Target): AdviceStep[] {
 export function repairProgress(repairing: readonly NodeState[], { nodes, isGroup }: Target): AdviceStep {
   const note = (text: string): AdviceStep => ({ type: "note", text, command: null });
   const isPaused = repairing.every(({ repair }) => repair?.isPaused);
-  if (isPaused) return note("The repair continues when automation is resumed. The manual steps follow.");
+  if (isPaused) return note("The repair is paused until automation is resumed.");
   if (!isGroup) {
     const { manual, steps = [] } = repairing[0]?.repair ?? {};
     const step = repairStepLabels[steps.at(-1)?.step ?? "drain"].toLowerCase();
@@ -136,7 +141,7 @@ function canOperate({ nodes, cluster }: Target): boolean {
   return cluster.remedies !== undefined && nodes.some(({ scheduler }) => scheduler !== undefined);
 }
 
-function listText(names: readonly string[]): string {
+export function listText(names: readonly string[]): string {
   const more = names.length - maxNamed;
   return names.slice(0, maxNamed).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }

@@ -52,24 +52,24 @@ it.each<[string, Partial<ClusterState>, string]>([
   [
     "drained manually",
     { drains: [drained("a")], remedies: canDrain },
-    "save_evidence* reboot note accept validate+ undrain+",
+    "save_evidence* note reboot note accept validate+ undrain+",
   ],
   [
     "drained manually and repairable",
     { drains: [drained("a")], remedies: canRepair },
-    "repair*+ note accept undrain+",
+    "note repair*+ note accept undrain+",
   ],
   ["drained automatically", { drains: [drained("a", "x")], remedies: canRepair }, "repair*+ note accept"],
   ["being repaired", { drains: [drained("a", "x")], repairs: [repair] }, "note wait*"],
   [
     "in a paused repair",
     { drains: [drained("a", "x")], repairs: [{ ...repair, isPaused: true }] },
-    "note save_evidence* reboot note accept",
+    "note repair*+",
   ],
   [
     "taken over from a repair",
     { drains: [drained("a")], repairs: [repair] },
-    "save_evidence* reboot note accept",
+    "save_evidence* note reboot note accept",
   ],
   [
     "past a failed repair",
@@ -87,7 +87,7 @@ it.each<[string, Partial<ClusterState>, string]>([
       remedies: canDrain,
       node: () => ({ faults: [createFault("inspection_required", "node", "")] }),
     },
-    "save_evidence* reboot note accept",
+    "save_evidence* note reboot note accept",
   ],
 ])("plans for a lost GPU on a node that is %s", (_, cluster, steps) => {
   expect(plan(lost, cluster)).toBe(steps);
@@ -199,4 +199,44 @@ it("gives a held node the steps of its hold, also for the original fault and fro
   const cluster = { drains: [drained("a", "x")], node: () => ({ faults: [hold] }) };
   expect(plan(hold, cluster)).toBe("note service* undrain");
   expect(plan(createFault("gpu_broken", "gpu:1", ""), cluster)).toBe("note service* undrain");
+});
+
+it("puts the fix for a fault that a reboot hides before the reboot for another", () => {
+  const faults = [lost, createFault("gpu_broken", "gpu:1", "")];
+  const node = (id: string) => ({ faults: id === "a" ? faults : [lost] });
+  expect(briefAdvice(planAdvice(lost, ["a"], { drains: [], node }))).toMatch(
+    /would hide.* Replace the GPU\. Reboot the node/,
+  );
+  expect(briefAdvice(planAdvice(lost, ["a", "b"], { drains: [], node }))).toMatch(
+    /Inspect a first.* Reboot each node/,
+  );
+});
+
+it("repairs the repairable node of a group", () => {
+  const steps = planAdvice(lost, ["a", "b"], {
+    drains: [drained("a"), drained("b")],
+    remedies: { repairable: ["b"] },
+  });
+  expect(steps.find((step) => step.isNext)?.command).toBe("ringrift repair b");
+});
+
+it("drains all undrained members of a critical incident, even before their scheduler state is known", () => {
+  const cluster = {
+    drains: [drained("c")],
+    schedulable: [exposed("b"), exposed("d", "offline")],
+    remedies: canDrain,
+  };
+  const [step] = planAdvice(createFault("shared_fault", "port_down@rack=r1", "x"), [..."abcd"], cluster);
+  expect(step?.command).toBe("ringrift drain a,b --reason x");
+});
+
+it.each([
+  "Never run `probe` here.",
+  "Do not use `probe`.",
+  "Run `sudo reboot`.",
+  "Run `nvidia-smi --gpu-reset`.",
+  "Run `scancel 7`.",
+])("shows the user's action, but offers no command for: %s", (action) => {
+  const fault = createCustomFault("x", { severity: "warning", summary: "", action });
+  expect(planAdvice(fault, ["a"], { drains: [] })).toMatchObject([{ text: action, command: null }]);
 });

@@ -1,5 +1,12 @@
 // core: pure
-import { type Alert, type Fault, type FaultKind, isDrill, type OpenFault } from "@ringrift/protocol";
+import {
+  type Alert,
+  type Fault,
+  type FaultKind,
+  isDrill,
+  isSameFault,
+  type OpenFault,
+} from "@ringrift/protocol";
 import {
   type AdviceStep,
   advise,
@@ -18,6 +25,7 @@ import {
   drainStep,
   evidenceStep,
   filledStep,
+  listText,
   repairProgress,
   repairStep,
   type Target,
@@ -75,16 +83,22 @@ function stepsFor(target: Target): AdviceStep[] {
   const repairing = nodes.filter(isCovered);
   if (repairing.length === 0) return manualSteps(remedy, target);
   const progress = repairProgress(repairing, target);
-  const others = nodes.filter((node) => !isCovered(node) || node.repair?.isPaused);
+  const others = nodes.filter((node) => !isCovered(node));
   if (others.length > 0) return [progress, ...manualSteps(remedy, { ...target, nodes: others })];
   // Until the repair has drained a node, an operator should still do so.
   const exposed = nodes.filter(({ drain, repair }) => drain === undefined && repair && isDraining(repair));
+  const paused = nodes.filter(({ repair }) => repair?.isPaused);
   const wait: AdviceStep = {
     type: "wait",
     text: `No manual ${exposed.length === 0 ? "drain or " : ""}reboot is needed.`,
     command: null,
   };
-  return [...drainStep(advise.drain(), { ...target, nodes: exposed }), progress, wait];
+  const drain = drainStep(advise.drain(), { ...target, nodes: exposed });
+  return [
+    ...drain,
+    progress,
+    ...(paused.length === nodes.length ? repairStep({ ...target, nodes: paused }) : [wait]),
+  ];
 }
 
 function manualSteps(remedy: Remedy, target: Target): AdviceStep[] {
@@ -105,27 +119,58 @@ function manualSteps(remedy: Remedy, target: Target): AdviceStep[] {
   const drain = drainStep(ownDrain ?? advise.drain(), { ...target, nodes: undrained });
   if (fault.severity === "info")
     return [...drain.map(({ type, text }) => ({ type, text, command: null })), ...fill(rest)];
-  if (ownDrain === undefined) return [...drain, ...fill(rest)];
+  return [...drain, ...(ownDrain === undefined ? fill(rest) : stepsAfterDrain(rest, target))];
+}
+
+function stepsAfterDrain(remedy: Remedy, target: Target): AdviceStep[] {
+  const { fault, nodes } = target;
+  const fill = (steps: Remedy): AdviceStep[] => steps.map((step) => filledStep(step, target));
   const failure = commonFault(nodes, "repair_failed");
   // Another reset or reboot would not help.
   if (failure !== undefined) {
-    const remarks = rest.filter(({ type }) => type === "note" || type === "accept");
-    return [...drain, ...fill([...remedyOf(failure).filter(({ type }) => type !== "note"), ...remarks])];
+    const remarks = remedy.filter(({ type }) => type === "note" || type === "accept");
+    return fill([...remedyOf(failure).filter(({ type }) => type !== "note"), ...remarks]);
   }
   // The repair saves the evidence and reboots, but cannot do the rest.
-  if (nodes.every(({ repair }) => repair !== undefined && !repair.isPaused))
-    return [...drain, ...fill(rest.filter((step) => !isRestart(step)))];
-  if (isRepairable(fault) && nodes.every((node) => node.isRepairable))
+  if (nodes.every(({ repair }) => repair !== undefined))
+    return fill(remedy.filter((step) => !isRestart(step)));
+  const restartAt = remedy.findIndex(isRestart);
+  const isManual = nodes.some(({ drain }) => drain?.alert === null && drain.manualRepair === undefined);
+  const consent = isManual
+    ? [advise.note("If another operator drained the node, check with them before a reset or reboot.")]
+    : [];
+  const repairable = isRepairable(fault) ? nodes.filter((node) => node.isRepairable) : [];
+  if (repairable.length > 0)
     return [
-      ...drain,
-      ...rest.flatMap((step, index) => {
-        if (!isRestart(step)) return filledStep(step, target);
-        return index === rest.findIndex(isRestart) ? repairStep(target) : [];
-      }),
-      ...(drain.length === 0 ? fill(returnSteps([advise.undrain()], rest, target)) : []),
+      ...fill([...remedy.slice(0, restartAt), ...consent]),
+      ...repairStep({ ...target, nodes: repairable }),
+      ...fill(remedy.slice(restartAt).filter((step) => !isRestart(step))),
+      ...fill(isManual ? returnSteps([advise.undrain()], remedy, target) : []),
     ];
-  const closing = returnSteps([advise.validate(), advise.undrain()], rest, target);
-  return [...drain, evidenceStep(target), ...fill([...rest, ...closing])];
+  // Other work, such as a power cycle, can also restart the node.
+  const before = needsInspection(fault) && restartAt < 0 ? [] : [...hiddenByReboot(target), ...consent];
+  const steps = remedy.toSpliced(Math.max(0, restartAt), 0, ...before);
+  return [
+    evidenceStep(target),
+    ...fill([...steps, ...returnSteps([advise.validate(), advise.undrain()], remedy, target)]),
+  ];
+}
+
+/** The work for the nodes' other faults, whose evidence a reboot would clear. */
+function hiddenByReboot({ fault, nodes, isGroup }: Target): Remedy {
+  const othersOf = ({ faults }: NodeState): readonly Fault[] =>
+    faults.filter(
+      (other) => other.severity !== "info" && needsInspection(other) && !isSameFault(other, fault),
+    );
+  const affected = nodes.filter((node) => othersOf(node).length > 0);
+  const [first] = affected;
+  if (first === undefined) return [];
+  const warning = "a reboot would hide another fault without fixing it.";
+  if (isGroup) return [advise.note(`Inspect ${listText(affected.map(({ id }) => id))} first: ${warning}`)];
+  const work = othersOf(first)
+    .flatMap(remedyOf)
+    .filter(({ type }) => type === "service" || type === "task");
+  return [advise.note(`Caution: ${warning}`), ...new Map(work.map((step) => [step.text, step])).values()];
 }
 
 function isDrain({ type }: RemedyStep): boolean {
@@ -136,7 +181,11 @@ function isDrain({ type }: RemedyStep): boolean {
 function endangersJobs(fault: Fault, { exposure }: NodeState): boolean {
   // An unreachable node is left to its scheduler: the fault may be in our own network.
   const isUnhealthy = exposure === "unhealthy" || exposure === "evicted";
-  if (isSharedFault(fault)) return isUnhealthy || exposure === "degraded";
+  // The scheduler state of an incident's latest members can still be unknown.
+  if (isSharedFault(fault))
+    return (
+      isUnhealthy || exposure === "degraded" || (exposure === undefined && fault.severity === "critical")
+    );
   const affectsJobs =
     (catalogEntry(fault.kind)?.jobEffect ?? "none") !== "none" ||
     catalogEntry(fault.kind)?.stopsWork === true;

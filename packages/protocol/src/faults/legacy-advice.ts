@@ -36,6 +36,10 @@ const remark = /^(?:If|Otherwise|For a vendor ticket|No action|This is|A reboot 
 /** They remove a node or server, so they must never be offered before that is certain. */
 const removal = /\bringrift (?:retire|forget|servers (?:replace|remove|reset))\b/;
 
+/** A sentence that forbids its command, or whose command can end jobs. */
+const unsafe =
+  /\b(?:never|not|don't|avoid)\b[^`]*`|`[^`]*\b(?:reboot|shutdown|poweroff|halt|reset|rm|p?kill|scancel|requeue|delete)\b[^`]*`/i;
+
 function parseStep(text: string, isAfterDrain: boolean): RemedyStep {
   if (/^Drain\b/.test(text)) return { type: "drain", text };
   if (/\bringrift accept\b/.test(text)) return { type: "accept", text };
@@ -46,7 +50,8 @@ function parseStep(text: string, isAfterDrain: boolean): RemedyStep {
   if (isAfterDrain) return /^Reset\b/.test(text) ? advise.resetGpu(text) : advise.service(text);
   const [, command] = /`([^`]+)`/.exec(text) ?? [];
   // Released versions mention it only as the step after a fix.
-  if (command === undefined || command.startsWith("ringrift validate ")) return advise.task(text);
+  if (command === undefined || unsafe.test(text) || command.startsWith("ringrift validate "))
+    return advise.task(text);
   return advise.task(text.replace(/^([^`]*): `[^`]+`\.?$/, "$1:"), command);
 }
 

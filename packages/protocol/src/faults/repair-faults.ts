@@ -26,7 +26,7 @@ export const repairFaults = faultsOfPart({
     remedy: [
       advise.service("Fix the cause of the failure."),
       advise.validate(),
-      advise.note("For a vendor ticket, run `sudo ringrift bundle` on the node."),
+      advise.note("For a vendor ticket, see `ringrift manual incident-guide`."),
     ],
     jobEffect: "none",
     // An undrain aborts the validation, and the leader may see it only at its next poll.
