@@ -73,3 +73,12 @@ export function firstCommand(action: string): string | null {
   const commands = [...action.matchAll(/`([^`]+)`/g)].map(([, text = ""]) => text);
   return commands.find((text) => !removal.test(text) && !/^ringrift (?:accept|undrain)\b/.test(text)) ?? null;
 }
+
+/** Restores the placeholders in a parsed or stored text. Only a name in the position of an argument is replaced: a node can be called "node". */
+export function withPlaceholders(text: string, nodeId: string | null, subject: string): string {
+  const general = text.replace(/(?<=ringrift [a-z]+ |--node |nodeName=|\bon )[\w-]+(?:\.[\w-]+)*/g, (word) =>
+    word === nodeId ? "NODE" : word,
+  );
+  const [, busId] = /^gpu:(\w+:\S+)$/.exec(subject) ?? [];
+  return busId === undefined ? general : general.replaceAll(busId, "BUS_ID");
+}

@@ -1,8 +1,10 @@
 // core: pure
+
 import { clip, type Fault, maxTextLength, type OpenFault } from "../faults/fault.ts";
+import { withPlaceholders } from "../faults/legacy-advice.ts";
 import { remedyOf } from "../faults/remedy.ts";
+import { type Remedy, remedyText } from "../faults/remedy-step.ts";
 import { commonSummary } from "./common-summary.ts";
-import { withPlaceholders } from "./named-action.ts";
 
 interface NodeFault {
   readonly id: string | null;
@@ -15,19 +17,25 @@ export function commonFault(first: NodeFault, all: readonly NodeFault[]): OpenFa
   const faults = all.map((each) => each.fault);
   const isCommon = (field: keyof Fault): boolean =>
     faults.every((each) => each[field] === first.fault[field]);
-  const general = (text: string): string => withPlaceholders(text, first.id, fault.subject);
+  const remedy = generalRemedy(first);
   const summaries = all.map((each) => `${each.id}: ${each.fault.summary}`);
   return {
     ...fault,
     subject: isCommon("subject") ? fault.subject : "gpu:BUS_ID",
     summary: commonSummary(faults),
-    action: general(fault.action),
-    remedy: remedyOf(fault).map(({ type, text, command }) => ({
-      type,
-      text: general(text),
-      ...(command !== undefined && { command: general(command) }),
-    })),
+    action: clip(remedyText(remedy), maxTextLength),
+    remedy,
     ...(gpuIndex !== undefined && isCommon("gpuIndex") && { gpuIndex }),
     ...(!isCommon("summary") && { evidence: clip(summaries.join("; "), maxTextLength) }),
   };
+}
+
+/** A remedy that was parsed from an action names its node and GPU. */
+export function generalRemedy({ id, fault }: NodeFault): Remedy {
+  const general = (text: string): string => withPlaceholders(text, id, fault.subject);
+  return remedyOf(fault).map(({ type, text, command }) => ({
+    type,
+    text: general(text),
+    ...(command !== undefined && { command: general(command) }),
+  }));
 }

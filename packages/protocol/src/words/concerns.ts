@@ -8,9 +8,8 @@ import { xidOf } from "../faults/legacy-summary.ts";
 import { remedyOf } from "../faults/remedy.ts";
 import { isSharedFault } from "../faults/shared-fault.ts";
 import type { LinkState, NodeRole, NodeState } from "../health/health.ts";
-import { commonFault } from "./common-fault.ts";
+import { commonFault, generalRemedy } from "./common-fault.ts";
 import { isSameFault, joinGpuFaults } from "./joined-faults.ts";
-import { withPlaceholders } from "./named-action.ts";
 import { naturalOrder } from "./natural-order.ts";
 import { shownFault } from "./shown-fault.ts";
 
@@ -189,9 +188,9 @@ function groupOf({ id, role, fault, handled, incident }: Concern): string {
   if (id === null) return `cluster ${fault.kind} ${fault.subject}`;
   const { acknowledged = null, silenced = null } = handled ?? {};
   const answer = acknowledged === null ? silenced?.id : [acknowledged.by, acknowledged.reason];
-  // A group shows one action, which must apply to all of its nodes.
-  const action = withPlaceholders(fault.action, id, fault.subject);
-  return JSON.stringify([role, causeOf(fault), action, answer, fault.backSeconds === undefined]);
+  // A group shows one remedy, which must apply to all of its nodes.
+  const remedy = generalRemedy({ id, fault });
+  return JSON.stringify([role, causeOf(fault), remedy, answer, fault.backSeconds === undefined]);
 }
 
 function ifHandled(row: AlertRow | null | undefined): AlertRow | null {
