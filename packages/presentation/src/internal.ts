@@ -53,7 +53,7 @@ export { repairCause, repairTimeline, repairTitle } from "./nodes/repair-timelin
 export { schedulingText } from "./nodes/scheduler-state.ts";
 export { type MonitoredSource, setupNote, unmonitoredSources } from "./nodes/setup-note.ts";
 export { bandwidthText, gpuSpeedText } from "./nodes/test-results.ts";
-export { undrainWarnings } from "./nodes/undrain-warnings.ts";
+export { undrainAlertsPath, undrainWarnings } from "./nodes/undrain-warnings.ts";
 export {
   amountText,
   costText,

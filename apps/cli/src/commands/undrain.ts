@@ -1,4 +1,4 @@
-import { undrainWarnings } from "@ringrift/presentation/internal";
+import { undrainAlertsPath, undrainWarnings } from "@ringrift/presentation/internal";
 import { exitCodes } from "@ringrift/program";
 import {
   alertListSchema,
@@ -29,7 +29,7 @@ export function addUndrain(program: Command, line: CommandLine): void {
     .addHelpText(
       "after",
       `
-Warns about open critical faults, offline nodes and drains with a different reason.
+Warns about open critical faults, pending inspections, offline nodes and unrelated drains.
 On a terminal, it then asks for confirmation. With redirected input or output, it proceeds.
 A silence from \`ringrift drain --silence\` ends for these nodes.
 ${examples("ringrift undrain gpu-7", "ringrift undrain --label rack=r2")}`,
@@ -52,14 +52,12 @@ ${examples("ringrift undrain gpu-7", "ringrift undrain --label rack=r2")}`,
 
 async function warningsFor(line: CommandLine, nodes: readonly string[]): Promise<readonly string[]> {
   try {
-    const { value } = await line.ask((server) =>
-      Promise.all([
-        getAnswer("/v1/nodes", nodeListSchema, server),
-        getAnswer("/v1/alerts", alertListSchema, server),
-      ]),
-    );
-    const [list, { alerts }] = value;
-    return undrainWarnings(nodes, { ...list, alerts });
+    const { value } = await line.ask(async (server) => {
+      const list = await getAnswer("/v1/nodes", nodeListSchema, server);
+      const path = `/${undrainAlertsPath(nodes, list.drains)}`;
+      return { ...list, alerts: (await getAnswer(path, alertListSchema, server)).alerts };
+    });
+    return undrainWarnings(nodes, value);
   } catch (error) {
     return [`Failed to check for open faults: ${errorText(error)}`];
   }

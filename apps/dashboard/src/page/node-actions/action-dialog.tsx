@@ -1,5 +1,5 @@
 import { type Signal, signal } from "@preact/signals";
-import { undrainWarnings } from "@ringrift/presentation/internal";
+import { undrainAlertsPath, undrainWarnings } from "@ringrift/presentation/internal";
 import { type AlertList, type Drain, drainsText, type NodeList } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { getAsOperator } from "../ask.ts";
@@ -51,8 +51,8 @@ export function openActionDialog(action: NodeAction, nodes: readonly string[]): 
 async function loadWarnings({ nodes, progress }: Props): Promise<void> {
   try {
     const list = await getAsOperator<NodeList>("v1/nodes");
-    const { alerts } = await getAsOperator<AlertList>("v1/alerts");
     const drains = drainedOf(nodes, list.drains);
+    const { alerts } = await getAsOperator<AlertList>(undrainAlertsPath(nodes, drains));
     progress.value = {
       ...progress.value,
       drains,
