@@ -83,10 +83,12 @@ export function composePastJob(
   };
 }
 
+/** The scheduler's state, the diagnosis of its message in the output, and the outcome. */
 const schedulerStops = [
-  ["preempted", "preempted"],
-  ["timeout", "timed_out"],
-  ["cancelled", "canceled"],
+  ["preempted", "preempted", "preempted"],
+  ["timeout", "time_limit", "timed_out"],
+  [null, "requeued", "requeued"],
+  ["cancelled", "cancelled", "canceled"],
 ] as const;
 
 /** A job that the scheduler stopped after an error or a hang has failed. */
@@ -96,8 +98,12 @@ function outcomeOf(
   diagnosis: JobDiagnosis | undefined,
 ): PastJob["outcome"] {
   if (failed === true && diagnosis?.verdict !== "scheduler") return "failed";
-  const [, stop] =
-    schedulerStops.find(([state]) => ends.some(({ scheduler }) => scheduler?.state === state)) ?? [];
+  // Once Slurm has requeued a job, only its output says how the attempt ended.
+  const [rule] = diagnosis?.verdict === "scheduler" ? (diagnosis.kind ?? "").split(":") : [];
+  const [, , stop] =
+    schedulerStops.find(([state]) => ends.some(({ scheduler }) => scheduler?.state === state)) ??
+    schedulerStops.find(([, id]) => id === rule) ??
+    [];
   if (stop !== undefined || failed === null) return stop;
   return failed ? "failed" : "completed";
 }

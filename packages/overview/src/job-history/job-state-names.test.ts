@@ -51,6 +51,7 @@ it.each<[string, Partial<JobRow>]>([
 });
 
 const bug = [[{ rule: "gpu_oom", line: 1, rank: 0, severity: "fatal" }]] as const;
+const logged = (rule: string): JobOutcome["logs"] => [[{ rule, line: 1, rank: null, severity: "fatal" }]];
 
 it.each<[string, Partial<JobOutcome>]>([
   ["completed", { failed: false, scheduler: { state: "completed" } }],
@@ -58,6 +59,8 @@ it.each<[string, Partial<JobOutcome>]>([
   ["failed", { logs: bug, scheduler: { state: "cancelled" } }],
   ["canceled", { failed: false, scheduler: { state: "cancelled" } }],
   ["preempted", { failed: false, scheduler: { state: "preempted" } }],
+  ["preempted", { logs: logged("preempted") }],
+  ["requeued", { logs: logged("requeued") }],
   ["timed out", { scheduler: { state: "timeout" } }],
   ["ended", { failed: null }],
 ])("calls an ended job %s in both lists, the timeline and its array", (name, fields) => {

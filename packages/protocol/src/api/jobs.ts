@@ -98,7 +98,7 @@ const progress = z
 export interface JobProgress extends Shape<typeof progress> {}
 
 export const attemptOutcomeSchema = z
-  .enum(["completed", "failed", "timed_out", "preempted", "canceled"])
+  .enum(["completed", "failed", "timed_out", "preempted", "requeued", "canceled"])
   .optional()
   .catch(undefined)
   .describe("How the attempt ended. Absent if unknown, and in the responses of versions up to 0.3.0.");

@@ -91,8 +91,8 @@ export function endedJobState({
   outcome,
 }: Pick<JobRow, "outcome"> & { readonly failed?: boolean | null | undefined }): JobStateName {
   const text = stateText(outcome ?? (failed ? "failed" : "ended"));
+  if (outcome === "preempted" || outcome === "requeued") return { tone: "warning", text };
   if (failed || outcome === "failed") return { tone: "critical", text };
-  if (outcome === "preempted") return { tone: "warning", text };
   return {
     tone: outcome === "completed" || (outcome === undefined && failed === false) ? "ok" : "unknown",
     text,

@@ -30,7 +30,8 @@ export const schedulerRules: readonly Rule[] = [
       "DRAIN_NODE_REASON_PREEMPTION",
     ],
     summary: "The job was preempted",
-    action: "Resume from the last checkpoint, or use a queue without preemption.",
+    action:
+      "Check whether the scheduler has requeued the job. If not, resume from the last checkpoint, or use a queue without preemption.",
   },
   {
     ...scheduler,
