@@ -37,7 +37,7 @@ export function planJobAdvice(
   audience: Audience = "operator",
 ): readonly AdviceStep[] {
   const own = audience === "owner" ? stepsForOwner(steps, state) : steps;
-  const block = restartBlock(state, audience);
+  const block = restartBlock(state);
   const kept = own.filter(({ type }) => !block?.omits.includes(type));
   const planned = [
     ...kept.flatMap((step) => withNodeState(step, state)),
@@ -65,10 +65,7 @@ function stepsForOwner(steps: readonly AdviceStep[], { isRunning }: JobAdviceSta
   return hasLostItsChecks ? [checkOutput, ...own] : own;
 }
 
-function restartBlock(
-  { isRunning, decision, hasLaterAttempt }: JobAdviceState,
-  audience: Audience,
-): RestartBlock | null {
+function restartBlock({ isRunning, decision, hasLaterAttempt }: JobAdviceState): RestartBlock | null {
   const ofAttempt = ["restart_job", "inspect_job", "resume_job"] as const;
   const omits = isRunning ? (["restart_job"] as const) : ([...ofAttempt, "fix_job"] as const);
   if (isRequeued(decision))
@@ -81,9 +78,8 @@ function restartBlock(
       omits: ofAttempt,
       replacement: ownerStep("wait", "The job has already been restarted or requeued."),
     };
-  const isPending = decision?.state === "scheduled" || decision?.state === "waiting";
-  // A running job can be restarted sooner, but an owner may read the notification during the next attempt.
-  if (isPending && (!isRunning || audience === "owner"))
+  // The advice may be read during the next attempt.
+  if (decision?.state === "scheduled" || decision?.state === "waiting")
     return { omits, replacement: ownerStep("wait", "Wait for the automatic restart.") };
   if (decision?.state !== "refused" || !harmfulRefusals.includes(decision.reason)) return null;
   const text =
