@@ -49,3 +49,19 @@ it("says how far a job is on one node by its slowest rank, and nothing where no 
   expect(runText([run], job)).toBe("step 400, 2 steps/s, loss 1.93");
   expect(runText([run], { ...job, id: "4712" })).toBe("");
 });
+
+it("replaces the rate with the last step's age once the next step is overdue", () => {
+  const job = { kind: "slurm", id: "4711" } as const;
+  const textAt = (seenAt: number): string =>
+    runText(
+      [
+        {
+          ...job,
+          seenAt,
+          ranks: [{ progress: { step: 4, stepSeconds: 20, stepAt: 0 } }],
+        } as unknown as NodeRun,
+      ],
+      job,
+    );
+  expect([textAt(50), textAt(180)]).toEqual(["step 4, 3 steps/min", "step 4, 3 min ago"]);
+});

@@ -82,7 +82,10 @@ export function stepText({ step, stepsPerMinute, log, speed }: JobProgress): str
   return `${log?.epoch == null ? "" : `epoch ${log.epoch}, `}step ${step}${rate}`;
 }
 
-/** "step 400, 1.5 steps a second, loss 1.93": how far a job is on one node; empty if unknown. */
+/** After this long without a step, and at least three step times, the last rate is no longer current. */
+const minOverdueSeconds = 30;
+
+/** "step 400, 1.5 steps/s, loss 1.93": a job's progress on one node. Empty if unknown. */
 export function runText(runs: readonly NodeRun[], { kind, id }: Pick<JobOwner, "kind" | "id">): string {
   const { ranks = [], log, seenAt = 0 } = runs.find((run) => run.kind === kind && run.id === id) ?? {};
   const reported = ranks.flatMap((rank) => rank.progress ?? []);
@@ -91,13 +94,15 @@ export function runText(runs: readonly NodeRun[], { kind, id }: Pick<JobOwner, "
   const progress = logged === null ? reported : [logged];
   if (progress.length === 0) return "";
   const slowest = Math.max(...progress.map(({ stepSeconds }) => stepSeconds ?? 0));
+  const age = Math.max(0, seenAt - Math.min(...progress.map(({ stepAt }) => stepAt ?? seenAt)));
+  const isOverdue = age > Math.max(minOverdueSeconds, 3 * slowest);
   const loss = progress.flatMap((rank) => rank.loss ?? [])[0] ?? null;
   return [
     `step ${Math.min(...progress.map(({ step }) => step))}`,
-    rateText(slowest > 0 ? 60 / slowest : null),
+    rateText(slowest > 0 && !isOverdue ? 60 / slowest : null),
     loss === null ? "" : `loss ${figureText(loss)}`,
     logged === null ? "" : "from log",
-    logged?.stepAt == null ? "" : `${durationText(Math.max(0, seenAt - logged.stepAt))} ago`,
+    logged?.stepAt != null || isOverdue ? `${durationText(age)} ago` : "",
   ]
     .filter((text) => text !== "")
     .join(", ");
