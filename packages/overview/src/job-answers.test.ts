@@ -61,6 +61,20 @@ function reportAt(host: Host, second: number): void {
   host.report("b", { ...sent, runs: [run(start + second, [rank(2, at, {}, data), rank(3, at)])] });
 }
 
+it("names a stuck array task by its array ID in the headline", () => {
+  const host = createHost();
+  for (let second = 0; second <= 70; second += 5) {
+    host.at(second);
+    const task = {
+      ...run(start + second, [rank(0, start, {}, { phase: "data" }), rank(1, start)]),
+      world: 2,
+      arrayId: "4700_3",
+    };
+    host.report("a", { sentAt: start + second, full: true, runs: [task] });
+  }
+  expect(host.overview.status().headline.title).toMatch(/^Job 4700_3 is stuck/);
+});
+
 it("says of a stuck job which rank holds it up, in every answer, until it moves again", () => {
   const host = createHost();
   for (let second = 0; second <= 70; second += 5) {

@@ -203,6 +203,11 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
             ownFaults: own,
             alerts,
             cluster: () => adviceState(known, alerts),
+            jobOwner: ({ kind, id }) =>
+              known
+                .ownNodes()
+                .flatMap(({ runs }) => runs ?? [])
+                .find((run) => run.kind === kind && run.id === id),
             wallSeconds: wallSeconds(),
           })
         : waitingHeadline(`${identity.id} ${waiting}`);

@@ -6,6 +6,7 @@ import {
   type Concern,
   durationText,
   type Fault,
+  type JobOwner,
   jobOfSubject,
   jobText,
   joinIncidents,
@@ -30,6 +31,8 @@ export interface HeadlineFacts {
   readonly alerts?: readonly AlertRow[];
   /** Called only if there is a fault to describe. */
   readonly cluster?: () => ClusterState;
+  /** Looks up a running job's array ID or pod name, which a fault's subject lacks. */
+  readonly jobOwner?: (job: Pick<JobOwner, "kind" | "id">) => JobOwner | undefined;
   /** The host's clock, in seconds since 1970. */
   readonly wallSeconds?: number;
 }
@@ -51,7 +54,7 @@ export function composeHeadline(facts: HeadlineFacts): StatusHeadline {
   // That nothing is known of them follows from it.
   const areAllRefused =
     refused.length > 0 && others.length === 0 && view.counts.unknown === view.counts.total;
-  const cluster = [...(areAllRefused ? [] : [titleOf(view, others)]), ...pause, ...handledTexts(all)].join(
+  const cluster = [...(areAllRefused ? [] : [titleOf(facts, others)]), ...pause, ...handledTexts(all)].join(
     ", ",
   );
   const title = [...ownFaults.map(({ summary }) => summary), ...refusedTitle(refused), cluster]
@@ -85,7 +88,8 @@ export function waitingHeadline(title: string): StatusHeadline {
   return { severity: "unknown", title, text: `${title}. Retry in a few seconds.` };
 }
 
-function titleOf({ counts, faults, nodes }: LeaderView, concerns: readonly Concern[]): string {
+function titleOf({ view, jobOwner }: HeadlineFacts, concerns: readonly Concern[]): string {
+  const { counts, faults, nodes } = view;
   const { total, takeWork, unknown, justLeft = 0 } = counts;
   const entries = concerns.filter((concern) => !concern.isNew && !isBack(concern));
   const back = concerns.filter(isBack).length;
@@ -93,7 +97,7 @@ function titleOf({ counts, faults, nodes }: LeaderView, concerns: readonly Conce
     ...counted(concerns.length - entries.length - back, "new fault", "new faults"),
     ...counted(back, "is recovering", "are recovering"),
   ];
-  const jobs = jobsTitle(entries);
+  const jobs = jobsTitle(entries, jobOwner);
   const agents = entries.filter(({ id, role }) => id !== null && role === "agent");
   const critical = agents.filter(({ fault }) => fault.severity === "critical").length;
   if (critical > 0) {
@@ -144,7 +148,7 @@ function counted(count: number, one: string, several: string): readonly string[]
 }
 
 /** "job 4711 is stuck", "3 jobs are stuck"; empty for none. */
-function jobsTitle(entries: readonly Concern[]): readonly string[] {
+function jobsTitle(entries: readonly Concern[], jobOwner: HeadlineFacts["jobOwner"]): readonly string[] {
   const critical = entries.filter(({ fault }) => fault.severity === "critical");
   const jobs = critical.flatMap(({ fault }) => jobOfSubject(fault.subject) ?? []);
   const [first] = jobs;
@@ -152,8 +156,10 @@ function jobsTitle(entries: readonly Concern[]): readonly string[] {
   // The rules file can make other job faults critical.
   const areStuck = critical.filter(({ fault }) => fault.kind === "job_stuck").length === jobs.length;
   if (jobs.length > 1) return [`${jobs.length} jobs ${areStuck ? "are stuck" : "need attention"}`];
+  const owner = jobOwner?.(first);
   // The subject of a single pod has its UID, not its name.
-  const name = first.kind === "kubernetes" && !first.id.includes("/") ? "a pod" : jobText(first);
+  const isUnnamed = owner === undefined && first.kind === "kubernetes" && !first.id.includes("/");
+  const name = isUnnamed ? "a pod" : jobText(owner ?? first);
   return [`${name} ${areStuck ? "is stuck" : "needs attention"}`];
 }
 
