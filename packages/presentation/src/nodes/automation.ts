@@ -49,6 +49,6 @@ export function repairAnswerText({ node, changed, drain, warnings = [] }: Repair
   const jobs = drain.jobs ? ` ${runOnText(drain)} The reboot waits until the node is empty.` : "";
   const end = drain.manualRepair.keepsDrain
     ? `The earlier drain${drain.by && ` by ${drain.by}`}${drain.reason && ` (${drain.reason})`} stays in place afterward.`
-    : "The node returns to service if it passes validation.";
+    : "The node returns to service if it passes validation and needs no inspection.";
   return `${start}${jobs} ${end}`;
 }
