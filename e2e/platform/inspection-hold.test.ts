@@ -17,7 +17,7 @@ it("waits for a silence, holds a node whose memory error the reboot hid, and rec
   cluster.host(node).log("Memory failure: 0x10a2f3: recovery action for dirty LRU page: Recovered");
   cluster.host(node).begin("lost", [5]);
   await until(() => timeline(node), /reboot waiting: Silence/);
-  expect(await run("node", node)).toContain("have the hardware inspected");
+  expect(await run("node", node)).toContain("Have the hardware inspected");
   expect(reboots()).toBe("");
 
   await run("unsilence", /Silence (\w+)/.exec(await timeline(node))?.[1] ?? "");

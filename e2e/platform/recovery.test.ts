@@ -40,7 +40,7 @@ it("a node that loses a GPU gets no new jobs, its job runs on, and it comes back
   expect(drain).toMatchObject({ scheduler: "slurm", jobs: 1, jobIds: [id] });
   expect(() => process.kill(pid, 0)).not.toThrow();
   await all.slurm.ask("scancel", id);
-  expect((await eventOf("NODE_EMPTY", "agent-2")).data.action).toMatch(/^Reboot/);
+  expect((await eventOf("NODE_EMPTY", "agent-2")).data.action).toContain("`ringrift repair agent-2`");
   all.repair("agent-2");
   await all.untilState("agent-2", /^idle/);
   await eventOf("RECOVERY_FINISHED", "agent-2");
