@@ -42,3 +42,18 @@ it("waits for a silence, holds a node whose memory error the reboot hid, and rec
   await until(() => run("events"), /Unexpected reboot/);
   expect(reboots()).toBe("slurm\n");
 });
+
+it("warns before the undrain of a manually drained node whose memory error a reboot hid", async () => {
+  const cluster = await startRepairCluster({ servers: 1, agents: [{}], resumeTimeoutSeconds: 1800 });
+  onTestFinished(cluster.stop);
+  const run = (...args: string[]): Promise<string> => output(cluster.cli(...args), 0);
+  await run("drain", node, "--reason", "firmware");
+  cluster.host(node).log("Memory failure: 0x10a2f3: recovery action for dirty LRU page: Recovered");
+  await until(async () => (await cluster.firedKinds(node)).join(), /hardware_error/);
+
+  await cluster.agent(node).program.kill("SIGKILL");
+  cluster.host(node).reboot();
+  cluster.agent(node).start();
+  await until(() => run("alerts", "--since", "1h"), /\(removed\)/);
+  expect(await run("undrain", node)).toMatch(/warning: agent-1 needs an inspection .*0x10a2f3/);
+});
