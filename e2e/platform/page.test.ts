@@ -409,7 +409,7 @@ describe.each([1000, 10_000])("the map of %i nodes", (nodes) => {
       await page.getByRole("heading", { name: "gpu-1 is healthy" }).waitFor();
       await page.getByLabel("Search nodes, jobs").fill(`gpu-${nodes}`);
       await page.keyboard.press("Enter");
-      await page.getByRole("heading", { name: `gpu-${nodes}: GPU 5 fell off the bus` }).waitFor();
+      await page.getByRole("heading", { name: `gpu-${nodes}: GPU 5 is lost` }).waitFor();
       expect(complaints.filter((text) => !text.includes("404"))).toEqual([]);
     } finally {
       await fleet.close();
