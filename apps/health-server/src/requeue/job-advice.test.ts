@@ -74,36 +74,37 @@ describe.each<[string, Change]>([
   ["an exited rank", secondRank(() => ({ process: "ended" }))],
   ["a missing rank", set({ run: { world: 2 } })],
 ])("a stuck job with %s", (_, change) => {
-  it.each(decisions)(
-    "has one safe next step everywhere after the decision %j",
-    async (given, operator, owner) => {
-      const scene = await createScene();
-      const { overview } = scene.server;
-      change(scene);
-      await scene.pass(300);
-      const before = overview.job("7")?.advice ?? [];
-      const decision = decide(scene, given);
-      await scene.pass(20);
-      const { advice } = (await scene.server.request("GET", "jobs/7")) as unknown as JobDetail;
-      const [alert] = overview.alerts()?.filter(({ kind }) => kind === "job_stuck") ?? [];
-      const [job] = overview.jobsAtRisk();
-      if (alert === undefined || job === undefined) throw new Error("The job is not stuck.");
-      const email = ownerProblem(job, { ...alert, ageSeconds: 0 } as never, undefined, recipient, now()).event
-        .advice;
+  // A scheduled restart applies only while the job is stuck.
+  it.each<(typeof decisions)[number]>([
+    ...decisions,
+    [{ state: "scheduled", reason: "" }, false, false, true],
+  ])("has one safe next step everywhere after the decision %j", async (given, operator, owner) => {
+    const scene = await createScene();
+    const { overview } = scene.server;
+    change(scene);
+    await scene.pass(300);
+    const before = overview.job("7")?.advice ?? [];
+    const decision = decide(scene, given);
+    await scene.pass(20);
+    const { advice } = (await scene.server.request("GET", "jobs/7")) as unknown as JobDetail;
+    const [alert] = overview.alerts()?.filter(({ kind }) => kind === "job_stuck") ?? [];
+    const [job] = overview.jobsAtRisk();
+    if (alert === undefined || job === undefined) throw new Error("The job is not stuck.");
+    const email = ownerProblem(job, { ...alert, ageSeconds: 0 } as never, undefined, recipient, now()).event
+      .advice;
 
-      const { text, command } = nextOf(advice);
-      expect(plannedJobAdvice(advice, [])).toBe(advice);
-      expect(alert.action).toBe(command === null ? text : `${text.slice(0, -1)}: \`${command}\``);
-      expectOwnerPlan(email, advice);
-      expect([nextOf(advice).type, nextOf(email).type]).not.toContain("restart_job");
-      expect(hasRestart(advice)).toBe(operator && hasRestart(before));
-      if (!owner) expect(hasRestart(email)).toBe(false);
-      expectTextIgnored(jobAdvice(job.owner, job.judged, job.run.ranks, job.requeue), {
-        isRunning: true,
-        decision,
-      });
-    },
-  );
+    const { text, command } = nextOf(advice);
+    expect(plannedJobAdvice(advice, [])).toBe(advice);
+    expect(alert.action).toBe(command === null ? text : `${text.slice(0, -1)}: \`${command}\``);
+    expectOwnerPlan(email, advice);
+    expect([nextOf(advice).type, nextOf(email).type]).not.toContain("restart_job");
+    expect(hasRestart(advice)).toBe(operator && hasRestart(before));
+    if (!owner) expect(hasRestart(email)).toBe(false);
+    expectTextIgnored(jobAdvice(job.owner, job.judged, job.run.ranks, job.requeue), {
+      isRunning: true,
+      decision,
+    });
+  });
 });
 
 const logged = (rule: string): Partial<JobOutcome> => ({

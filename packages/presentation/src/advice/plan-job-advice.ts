@@ -37,7 +37,7 @@ export function planJobAdvice(
   audience: Audience = "operator",
 ): readonly AdviceStep[] {
   const own = audience === "owner" ? stepsForOwner(steps, state) : steps;
-  const block = restartBlock(state);
+  const block = restartBlock(state, audience);
   const kept = own.filter(({ type }) => !block?.omits.includes(type));
   const planned = [
     ...kept.flatMap((step) => withNodeState(step, state)),
@@ -65,7 +65,10 @@ function stepsForOwner(steps: readonly AdviceStep[], { isRunning }: JobAdviceSta
   return hasLostItsChecks ? [checkOutput, ...own] : own;
 }
 
-function restartBlock({ isRunning, decision, hasLaterAttempt }: JobAdviceState): RestartBlock | null {
+function restartBlock(
+  { isRunning, decision, hasLaterAttempt }: JobAdviceState,
+  audience: Audience,
+): RestartBlock | null {
   const ofAttempt = ["restart_job", "inspect_job", "resume_job"] as const;
   const omits = isRunning ? (["restart_job"] as const) : ([...ofAttempt, "fix_job"] as const);
   if (isRequeued(decision))
@@ -78,8 +81,9 @@ function restartBlock({ isRunning, decision, hasLaterAttempt }: JobAdviceState):
       omits: ofAttempt,
       replacement: ownerStep("wait", "The job has already been restarted or requeued."),
     };
-  // The advice may be read during the next attempt.
-  if (decision?.state === "scheduled" || decision?.state === "waiting")
+  // A waiting restart can be blocked for long, so an operator may restart a running job instead.
+  const mayOverride = isRunning && audience === "operator";
+  if (decision?.state === "scheduled" || (decision?.state === "waiting" && !mayOverride))
     return { omits, replacement: ownerStep("wait", "Wait for the automatic restart.") };
   if (decision?.state !== "refused" || !harmfulRefusals.includes(decision.reason)) return null;
   const text =

@@ -147,7 +147,8 @@ it("removes a manual restart from an older server's advice while ours is pending
   for (const state of ["not_covered", "advised", "refused"] as const)
     expect(remaining(timeline([hung], null, { ...released, state }))).toEqual(advice);
   expect(remaining(timeline([], stuck, released))).toEqual([inspect]);
-  expect(remaining(timeline([], stuck, { ...released, state: "waiting" }))).toEqual([inspect]);
+  expect(remaining(timeline([], stuck, { ...released, state: "waiting" }))).toEqual(advice);
+  expect(remaining(timeline([], stuck, { ...released, state: "scheduled" }))).toEqual([inspect]);
   expect(remaining(timeline([hung], second, released))).toEqual(advice);
   const forks = { ...released, state: "refused", reason: "chain" } as const;
   expect(remaining(timeline([hung], null, forks))).toEqual([inspect]);
