@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { killLeftovers } from "../harness/cluster/program.ts";
 import { output, startRepairCluster, until } from "../harness/recovery/repair-cluster.ts";
@@ -55,5 +56,11 @@ it("warns before the undrain of a manually drained node whose memory error a reb
   cluster.host(node).reboot();
   cluster.agent(node).start();
   await until(() => run("alerts", "--since", "1h"), /\(removed\)/);
-  expect(await run("undrain", node)).toMatch(/warning: agent-1 needs an inspection .*0x10a2f3/);
+  // A new drain has a later time than the alert's resolution.
+  await run("undrain", node);
+  await sleep(2000);
+  await run("drain", node, "--reason", "cabling");
+  expect(await run("undrain", node)).toMatch(
+    /warning: agent-1 had a fault that needs an inspection.*0x10a2f3/,
+  );
 });

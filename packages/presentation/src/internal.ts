@@ -48,12 +48,12 @@ export {
   pastFaultCells,
 } from "./nodes/fault-history.ts";
 export { labelTexts } from "./nodes/labels.ts";
+export { loadUndrainWarnings } from "./nodes/load-undrain-warnings.ts";
 export { byNodeSeverity } from "./nodes/node-order.ts";
 export { repairCause, repairTimeline, repairTitle } from "./nodes/repair-timeline.ts";
 export { schedulingText } from "./nodes/scheduler-state.ts";
 export { type MonitoredSource, setupNote, unmonitoredSources } from "./nodes/setup-note.ts";
 export { bandwidthText, gpuSpeedText } from "./nodes/test-results.ts";
-export { undrainAlertsPath, undrainWarnings } from "./nodes/undrain-warnings.ts";
 export {
   amountText,
   costText,

@@ -1,4 +1,4 @@
-import { undrainAlertsPath, undrainWarnings } from "@ringrift/presentation/internal";
+import { loadUndrainWarnings } from "@ringrift/presentation/internal";
 import { exitCodes } from "@ringrift/program";
 import {
   alertListSchema,
@@ -52,12 +52,12 @@ ${examples("ringrift undrain gpu-7", "ringrift undrain --label rack=r2")}`,
 
 async function warningsFor(line: CommandLine, nodes: readonly string[]): Promise<readonly string[]> {
   try {
-    const { value } = await line.ask(async (server) => {
-      const list = await getAnswer("/v1/nodes", nodeListSchema, server);
-      const path = `/${undrainAlertsPath(nodes, list.drains)}`;
-      return { ...list, alerts: (await getAnswer(path, alertListSchema, server)).alerts };
-    });
-    return undrainWarnings(nodes, value);
+    const { value } = await line.ask(async (server) =>
+      loadUndrainWarnings(nodes, await getAnswer("/v1/nodes", nodeListSchema, server), (query) =>
+        getAnswer(`/v1/alerts${query}`, alertListSchema, server),
+      ),
+    );
+    return value;
   } catch (error) {
     return [`Failed to check for open faults: ${errorText(error)}`];
   }

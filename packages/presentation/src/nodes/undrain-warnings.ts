@@ -1,5 +1,5 @@
 // core: pure
-import type { AlertRow, Drain, StatusNode } from "@ringrift/protocol";
+import { type AlertRow, type Drain, durationText, type StatusNode } from "@ringrift/protocol";
 import { needsInspection } from "@ringrift/protocol/internal";
 
 type NodeAlert = Pick<AlertRow, "node" | "kind" | "subject" | "severity" | "summary" | "state"> &
@@ -7,23 +7,16 @@ type NodeAlert = Pick<AlertRow, "node" | "kind" | "subject" | "severity" | "summ
 
 export interface UndrainFacts {
   readonly nodes: readonly Pick<StatusNode, "id" | "link" | "faults">[];
-  /** The response to `undrainAlertsPath`. */
+  /** Open alerts, and those resolved after `hiddenFaultsSince`. */
   readonly alerts: readonly NodeAlert[];
   readonly drains: readonly Drain[];
+  readonly timestamp: number;
 }
 
 const maxNamed = 5;
+const hiddenFaultSeconds = 7 * 86_400;
 /** Warnings that stand for a hardware fault that is no longer visible. */
 const unfixedKinds: readonly string[] = ["inspection_required", "validation_failed"];
-
-/** The request for the open alerts, and those that were resolved while these nodes were drained. */
-export function undrainAlertsPath(ids: readonly string[], drains: readonly Drain[]): string {
-  const batch = new Set(ids);
-  const starts = drains.flatMap(({ node, since }) => (batch.has(node) && since !== null ? [since] : []));
-  if (starts.length === 0) return "v1/alerts";
-  const node = ids.length === 1 ? `&node=${encodeURIComponent(ids[0] ?? "")}` : "";
-  return `v1/alerts?since=${Math.floor(Math.min(...starts))}${node}`;
-}
 
 /** What an operator should know before these nodes return to service. Acknowledgements and silences hide nothing. */
 export function undrainWarnings(ids: readonly string[], facts: UndrainFacts): readonly string[] {
@@ -52,24 +45,30 @@ export function undrainWarnings(ids: readonly string[], facts: UndrainFacts): re
             `has an open ${severity === "critical" ? "critical " : ""}fault: ${summary}`,
         ),
       ...(faults.length > maxNamed ? [`has ${faults.length} such faults in total`] : []),
-      ...hidden.map((summary) => `needs an inspection for a fault that is no longer visible: ${summary}`),
+      ...hidden,
       ...(link === "down" || link === "left" ? ["is offline, so its health is unknown"] : []),
       ...(other === undefined ? [] : [`was drained for another reason: ${other || "none recorded"}`]),
     ].map((text) => `${id} ${text.replace(/\.$/, "")}.`);
   });
 }
 
-/** The summaries of the faults whose evidence disappeared during the drain. A manual drain has no inspection hold. */
-function hiddenFaults(id: string, { alerts, drains }: UndrainFacts): readonly string[] {
-  const drainedAt = drains.find(({ node }) => node === id)?.since ?? Infinity;
-  const hidden = alerts.filter(
-    (alert) =>
-      alert.node === id &&
-      alert.resolution === "removed" &&
-      (alert.resolvedAt ?? -Infinity) >= drainedAt &&
-      needsInspection(alert),
-  );
-  return [...new Set(hidden.map(({ summary }) => summary))].slice(0, maxNamed);
+/** From when a fault that disappeared still counts. A drain's time alone is unreliable: Slurm renews it at each reboot. */
+export function hiddenFaultsSince(id: string, { drains, timestamp }: Omit<UndrainFacts, "alerts">): number {
+  return Math.min(timestamp - hiddenFaultSeconds, drains.find(({ node }) => node === id)?.since ?? Infinity);
+}
+
+/** The faults that need an inspection, but whose evidence is gone. Only automatic drains have an inspection hold. */
+function hiddenFaults(id: string, facts: UndrainFacts): readonly string[] {
+  const since = hiddenFaultsSince(id, facts);
+  const hidden = facts.alerts
+    .filter((alert) => alert.node === id && alert.resolution === "removed" && needsInspection(alert))
+    .map(({ summary, resolvedAt }) => [summary, resolvedAt ?? -Infinity] as const)
+    .filter(([, at]) => at >= since)
+    .toSorted(([, a], [, b]) => a - b);
+  return [...new Map(hidden)].slice(-maxNamed).map(([summary, at]) => {
+    const age = durationText(Math.max(0, Math.round(facts.timestamp - at)));
+    return `had a fault that needs an inspection, and whose alert closed ${age} ago: ${summary}`;
+  });
 }
 
 /** The reasons that most of the batch does not share: ending the work on a rack must not release a node that awaits a part. */

@@ -1,5 +1,5 @@
 import { type Signal, signal } from "@preact/signals";
-import { undrainAlertsPath, undrainWarnings } from "@ringrift/presentation/internal";
+import { loadUndrainWarnings } from "@ringrift/presentation/internal";
 import { type AlertList, type Drain, drainsText, type NodeList } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { getAsOperator } from "../ask.ts";
@@ -52,12 +52,10 @@ async function loadWarnings({ nodes, progress }: Props): Promise<void> {
   try {
     const list = await getAsOperator<NodeList>("v1/nodes");
     const drains = drainedOf(nodes, list.drains);
-    const { alerts } = await getAsOperator<AlertList>(undrainAlertsPath(nodes, drains));
-    progress.value = {
-      ...progress.value,
-      drains,
-      warnings: undrainWarnings(nodes, { ...list, drains, alerts }),
-    };
+    const warnings = await loadUndrainWarnings(nodes, { ...list, drains }, (query) =>
+      getAsOperator<AlertList>(`v1/alerts${query}`),
+    );
+    progress.value = { ...progress.value, drains, warnings };
   } catch (error) {
     progress.value = {
       ...progress.value,
