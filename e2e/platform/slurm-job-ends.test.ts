@@ -51,7 +51,7 @@ it.each(["22.05", "24.11"] as const)(
     const [failed, completed, running] = [
       await submit("exit 3"),
       await submit("true"),
-      await submit("sleep 900"),
+      await submit("exec sleep 900"),
     ];
     const array = await submit("exit $SLURM_ARRAY_TASK_ID", "--array=4-5");
     await expectEnd(failed, "failed, exit code 3");
