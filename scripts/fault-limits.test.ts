@@ -20,7 +20,7 @@ import {
   noFullReportSeconds,
   notBackSeconds,
 } from "../packages/orchestrator/src/node-health.ts";
-import { leaderStaleSeconds } from "../packages/overview/src/memory/last-decision.ts";
+import { leaderStaleSeconds } from "../packages/overview/src/state/latest-view.ts";
 import { bootSeconds } from "../packages/probe-kit/src/boot-grace.ts";
 import { recurrence } from "../packages/probe-kit/src/counter-history.ts";
 import { minAlike } from "../packages/probe-kit/src/parts/known-parts.ts";

@@ -31,7 +31,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     guarantee: 2,
     edits: [
       [
-        "overview/src/answers/answers.ts",
+        "overview/src/api/responses.ts",
         "view,\n            ownFaults: own,\n            alerts,",
         "view: decided, ownFaults: own, alerts: [],",
       ],

@@ -2,9 +2,9 @@ import type { MemberView } from "@ringrift/mesh";
 import { noRules, pastAlerts } from "@ringrift/orchestrator";
 import { type AlertRow, type CheckReport, createFault, type NodeReport } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { savedOverviewSchema } from "./memory/saved-overview-schema.ts";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host, lostGpu, start } from "./overview.test.kit.ts";
+import { savedOverviewSchema } from "./state/saved-overview-schema.ts";
 
 function wait(host: Host, seconds: number): void {
   for (let passed = 0; passed < seconds; passed += 1) host.at(host.overview.wallSeconds() - start + 1);

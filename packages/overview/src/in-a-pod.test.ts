@@ -1,6 +1,6 @@
 import { createFault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { homeSteps } from "./answers/first-run/next-steps.ts";
+import { homeSteps } from "./api/first-run/next-steps.ts";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host } from "./overview.test.kit.ts";
 

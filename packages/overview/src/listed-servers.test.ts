@@ -1,10 +1,10 @@
 import type { MeshStatus } from "@ringrift/mesh";
 import { createFault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { standsAside } from "./memory/listed-servers.ts";
-import { savedOverviewSchema } from "./memory/saved-overview-schema.ts";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host, type HostPlan, start } from "./overview.test.kit.ts";
+import { standsAside } from "./state/listed-servers.ts";
+import { savedOverviewSchema } from "./state/saved-overview-schema.ts";
 
 type Row = NonNullable<MeshStatus["servers"]>[number];
 

@@ -4,9 +4,9 @@ import type { MeshStatus } from "@ringrift/mesh";
 import type { Retirement } from "@ringrift/orchestrator";
 import type { LeaderView, OpenFault, ThresholdValues } from "@ringrift/protocol";
 import type { Automation, JobErrorDetail } from "@ringrift/protocol/internal";
-import type { OwnHost } from "./answers/first-run/next-steps.ts";
+import type { OwnHost } from "./api/first-run/next-steps.ts";
 import type { StoredJob } from "./job-history/job-records.ts";
-import type { SavedOverview } from "./memory/saved-overview-schema.ts";
+import type { SavedOverview } from "./state/saved-overview-schema.ts";
 
 /** The program that answers. */
 export interface Identity {

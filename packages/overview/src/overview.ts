@@ -3,26 +3,26 @@ import type { RunningJob } from "@ringrift/jobs";
 import type { HealthCheckOrchestrator, OperatorDecisions } from "@ringrift/orchestrator";
 import type { LeaderView } from "@ringrift/protocol";
 import type { NodeTable } from "@ringrift/protocol/internal";
-import { type Answers, createAnswers } from "./answers/answers.ts";
+import { createResponses, type Responses } from "./api/responses.ts";
 import type { RestartDecisions } from "./job-history/restart-decisions.ts";
 import { ClusterEvents } from "./leader/cluster-events.ts";
-import { createLeaderStep, type LeaderStep } from "./leader/leader-step.ts";
+import { createEvaluation, type Evaluation } from "./leader/evaluation.ts";
 import { LostJobs } from "./leader/lost-jobs.ts";
 import { createNotificationSource, type NotificationSource } from "./leader/notification-source.ts";
-import { GateQuestions } from "./memory/gate-questions.ts";
-import { KnownCluster } from "./memory/known-cluster.ts";
-import type { CurrentGate } from "./memory/last-decision.ts";
-import { Leadership } from "./memory/leadership.ts";
-import { savedOverview, urgentPart } from "./memory/saved-overview.ts";
-import type { SavedOverview } from "./memory/saved-overview-schema.ts";
 import type { Identity, OverviewOptions } from "./options.ts";
+import { ClusterStore } from "./state/cluster-store.ts";
+import { GateQueries } from "./state/gate-queries.ts";
+import type { CurrentGate } from "./state/latest-view.ts";
+import { MeshRole } from "./state/mesh-role.ts";
+import { savedOverview, urgentPart } from "./state/saved-overview.ts";
+import type { SavedOverview } from "./state/saved-overview-schema.ts";
 
 /**
  * All that one program knows, ready to answer: nodes, events, score, pipeline state. A server's
  * overview is of the cluster, an agent's of its own host. The leader decides, and the other servers
  * answer from its decision.
  */
-export interface Overview extends LeaderStep, NotificationSource, Answers {
+export interface Overview extends Evaluation, NotificationSource, Responses {
   readonly identity: Identity;
   readonly orchestrator: HealthCheckOrchestrator;
   readonly events: EventLog;
@@ -69,44 +69,44 @@ export interface Overview extends LeaderStep, NotificationSource, Answers {
 export function createOverview(options: OverviewOptions): Overview {
   const { identity, eventLog, nowSeconds } = options;
   const { wallSeconds = nowSeconds, isWaking = () => false } = options;
-  const leadership = new Leadership(options.mesh());
-  const events = new ClusterEvents({ log: eventLog, identity, wallSeconds, leadership, isWaking });
-  const known: KnownCluster = new KnownCluster(options, leadership, (event) => {
+  const role = new MeshRole(options.mesh());
+  const events = new ClusterEvents({ log: eventLog, identity, wallSeconds, role, isWaking });
+  const store: ClusterStore = new ClusterStore(options, role, (event) => {
     events.add(event);
     lostJobs.onEvent(event);
   });
-  const lostJobs = new LostJobs(known, eventLog, (event) => events.add(event));
-  const { orchestrator, decision, operators, agents } = known;
-  const questions = new GateQuestions();
+  const lostJobs = new LostJobs(store, eventLog, (event) => events.add(event));
+  const { orchestrator, latestView, operators, agents } = store;
+  const gateQueries = new GateQueries();
   return {
     identity,
     orchestrator,
     events: eventLog,
-    restartDecisions: known.restartDecisions,
+    restartDecisions: store.restartDecisions,
     nodeTable: agents,
     wallSeconds,
-    ...createLeaderStep(options, known, events, lostJobs),
-    ...createNotificationSource(known),
-    ...createAnswers(options, known),
-    isSettled: () => known.isSettled(),
-    hungJobs: () => (leadership.isLeader ? known.hungJobs : []),
-    gate: () => known.gate(),
+    ...createEvaluation(options, store, events, lostJobs),
+    ...createNotificationSource(store),
+    ...createResponses(options, store),
+    isSettled: () => store.isSettled(),
+    hungJobs: () => (role.isLeader ? store.hungJobs : []),
+    gate: () => store.gate(),
     askGate: () => {
-      questions.note(nowSeconds());
-      return known.gate();
+      gateQueries.note(nowSeconds());
+      return store.gate();
     },
-    wasGateAsked: () => questions.wasAsked(nowSeconds()),
+    wasGateAsked: () => gateQueries.wasAsked(nowSeconds()),
     operatorDecisions: () => operators.decisions,
     areDecisionsCurrent: () => operators.areCurrent,
     unconfirmedDecisions: () => operators.unconfirmed,
     agreedValue: () => operators.text,
-    decided: () => decision.fresh(nowSeconds()),
+    decided: () => latestView.fresh(nowSeconds()),
     toSave: () => ({
-      ...savedOverview(orchestrator.knownNodes(), decision.last),
+      ...savedOverview(orchestrator.knownNodes(), latestView.last),
       nodeListRevision: agents.revision(),
       boots: orchestrator.boots.save(),
     }),
     urgentPart: () =>
-      `${agents.revision().number} ${orchestrator.boots.revision} ${orchestrator.topology.revision} ${urgentPart(decision.last)}`,
+      `${agents.revision().number} ${orchestrator.boots.revision} ${orchestrator.topology.revision} ${urgentPart(latestView.last)}`,
   };
 }

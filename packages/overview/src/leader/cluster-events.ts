@@ -1,7 +1,7 @@
 import type { EventLog } from "@ringrift/history";
 import type { EventOccurrence } from "@ringrift/protocol";
-import type { Leadership } from "../memory/leadership.ts";
 import type { Identity } from "../options.ts";
+import type { MeshRole } from "../state/mesh-role.ts";
 import { PendingEvents } from "./pending-events.ts";
 
 /** Decisions of operators. They may reach the next leader just after the last one recorded them. */
@@ -17,7 +17,7 @@ export interface ClusterEventsOptions {
   readonly log: EventLog;
   readonly identity: Identity;
   readonly wallSeconds: () => number;
-  readonly leadership: Leadership;
+  readonly role: MeshRole;
   readonly isWaking: () => boolean;
 }
 
@@ -35,10 +35,10 @@ export class ClusterEvents {
   }
 
   add(event: EventOccurrence): void {
-    const { log, identity, wallSeconds, leadership } = this.#options;
+    const { log, identity, wallSeconds, role } = this.#options;
     if (identity.role === "agent") return;
-    const { epoch } = leadership;
-    const isLeader = !this.isWaking() && leadership.isLeader;
+    const { epoch } = role;
+    const isLeader = !this.isWaking() && role.isLeader;
     const isPending = !isLeader || ofOperators.has(event.name);
     if (isPending) this.#pending.add(event, wallSeconds());
     if (isLeader) this.recordPending();
@@ -54,13 +54,13 @@ export class ClusterEvents {
 
   /** Records what this server holds, unless another one has recorded it. */
   recordPending(): void {
-    const { log, leadership } = this.#options;
+    const { log, role } = this.#options;
     for (const { occurrence, time } of this.#pending.take(log.newest))
-      log.record(occurrence, time, leadership.epoch);
+      log.record(occurrence, time, role.epoch);
   }
 
   /** A message of the leader came, so it has recorded what this server holds. */
-  leaderHeard(): void {
-    this.#pending.leaderHeard(this.#options.wallSeconds());
+  onLeaderView(): void {
+    this.#pending.onLeaderView(this.#options.wallSeconds());
   }
 }

@@ -3,7 +3,7 @@ import { jobKey, runningJobs } from "@ringrift/jobs";
 import { describeHang, hangEvents, hasResumed, isHung, readHang } from "@ringrift/jobs/internal";
 import type { EventOccurrence } from "@ringrift/protocol";
 import type { JobHang } from "@ringrift/protocol/internal";
-import type { KnownCluster } from "../memory/known-cluster.ts";
+import type { ClusterStore } from "../state/cluster-store.ts";
 
 const maxHangs = 5000;
 /** Longer than a restarted agent needs to detect the hang again, and than a job needs to shut down. */
@@ -18,14 +18,14 @@ interface OpenHang {
 
 /** Records hangs and their ends as events, so that they become part of the attempt on every server. */
 export class HangRecorder {
-  readonly #known: KnownCluster;
+  readonly #store: ClusterStore;
   readonly #log: EventLog;
   readonly #emit: (event: EventOccurrence) => void;
   #open: Map<string, OpenHang> | null = null;
   #isLoading = false;
 
-  constructor(known: KnownCluster, log: EventLog, emit: (event: EventOccurrence) => void) {
-    this.#known = known;
+  constructor(store: ClusterStore, log: EventLog, emit: (event: EventOccurrence) => void) {
+    this.#store = store;
     this.#log = log;
     this.#emit = emit;
   }
@@ -48,7 +48,7 @@ export class HangRecorder {
     const events = await this.#log
       .query({ names: hangEvents, limit: maxHangs })
       .catch(() => this.#log.newest);
-    const now = this.#known.nowSeconds();
+    const now = this.#store.nowSeconds();
     this.#open = new Map();
     for (const { hasResumed: isOver, ...hang } of events.flatMap((event) => readHang(event) ?? [])) {
       const key = jobKey(hang.job, hang.nodeId);
@@ -59,12 +59,12 @@ export class HangRecorder {
   }
 
   #record(open: Map<string, OpenHang>): void {
-    const now = this.#known.nowSeconds();
-    for (const job of this.#known.hungJobs) {
+    const now = this.#store.nowSeconds();
+    for (const job of this.#store.hungJobs) {
       const key = jobKey(job.owner, "");
       const before = open.get(key)?.hang;
       if (before === undefined ? open.size >= maxHangs : before.stalled !== null) continue;
-      const hang = describeHang(job, now, this.#known.wallSeconds() - now);
+      const hang = describeHang(job, now, this.#store.wallSeconds() - now);
       // A rank that exits or disappears during a hang has not caused it.
       const isIdentified = hang?.stalled?.state === "running" || hang?.stalled?.state === "io_wait";
       if (hang === null || (before !== undefined && !isIdentified)) continue;
@@ -75,21 +75,21 @@ export class HangRecorder {
 
   #close(open: Map<string, OpenHang>): void {
     if (open.size === 0) return;
-    const known = this.#known;
-    const now = known.nowSeconds();
-    const hung = new Map(known.hungJobs.map((job) => [jobKey(job.owner, ""), job]));
+    const store = this.#store;
+    const now = store.nowSeconds();
+    const hung = new Map(store.hungJobs.map((job) => [jobKey(job.owner, ""), job]));
     const others = new Set([...open.keys()].filter((key) => !hung.has(key)));
     const nodes =
       others.size === 0
         ? []
-        : known.ownNodes().filter(({ id, runs }) => runs.some((run) => others.has(jobKey(run, id))));
+        : store.ownNodes().filter(({ id, runs }) => runs.some((run) => others.has(jobKey(run, id))));
     const running = runningJobs(nodes, now);
     for (const [key, entry] of open) {
       const job = hung.get(key) ?? running.get(key);
       if (job !== undefined) entry.seenAt = now;
       const isVisible = job?.run.ranks.every(({ isHeard, process }) => isHeard && process !== "ended");
       if (job === undefined || !isVisible || isHung(job.judged)) entry.hungAt = now;
-      const isRelaunched = (job?.run.startedAt ?? 0) + known.wallSeconds() - now > entry.hang.detectedAt;
+      const isRelaunched = (job?.run.startedAt ?? 0) + store.wallSeconds() - now > entry.hang.detectedAt;
       if (isRelaunched || now - entry.seenAt > clearSeconds) open.delete(key);
       else if (
         (job !== undefined && !hung.has(key) && hasResumed(entry.hang, job)) ||

@@ -3,7 +3,7 @@ import { jobKey } from "@ringrift/jobs";
 import { lostParts, requeuedRuns, silentNodeSeconds } from "@ringrift/jobs/internal";
 import { type EventOccurrence, type NodeHealth, type NodeReport, readOccurrence } from "@ringrift/protocol";
 import { bootTag, type JobOutcome } from "@ringrift/protocol/internal";
-import type { KnownCluster } from "../memory/known-cluster.ts";
+import type { ClusterStore } from "../state/cluster-store.ts";
 
 const intervalSeconds = 10;
 /** A node connects shortly before it reports its boot ID. */
@@ -16,7 +16,7 @@ type Loss = NonNullable<JobOutcome["confirmedLoss"]>;
 
 /** Records the jobs of a node that goes down, and revises those records once the jobs are known to be dead. */
 export class LostJobs {
-  readonly #known: KnownCluster;
+  readonly #store: ClusterStore;
   readonly #log: EventLog;
   readonly #emit: (event: EventOccurrence) => void;
   /** The node whose report is being applied, as it was in its previous boot. */
@@ -26,23 +26,23 @@ export class LostJobs {
   #queued = 0;
   #dueAt = 0;
 
-  constructor(known: KnownCluster, log: EventLog, emit: (event: EventOccurrence) => void) {
-    this.#known = known;
+  constructor(store: ClusterStore, log: EventLog, emit: (event: EventOccurrence) => void) {
+    this.#store = store;
     this.#log = log;
     this.#emit = emit;
   }
 
   beforeReport(nodeId: string, { bootId }: NodeReport): void {
-    const { orchestrator } = this.#known;
+    const { orchestrator } = this.#store;
     const boot = bootId === undefined ? undefined : orchestrator.boots.current(nodeId);
     this.#beforeBoot =
       boot === undefined || boot === bootTag(bootId) ? null : orchestrator.getNodeHealth(nodeId);
   }
 
   onEvent({ name, data }: EventOccurrence): void {
-    if (!this.#known.isServer) return;
+    if (!this.#store.isServer) return;
     if (name === "NODE_DOWN")
-      for (const part of this.#partsOf(this.#known.orchestrator.getNodeHealth(data.nodeId)))
+      for (const part of this.#partsOf(this.#store.orchestrator.getNodeHealth(data.nodeId)))
         this.#emit({ name: "JOB_OUTCOME", data: part });
     // A fast reboot can finish before the node is declared down.
     if (name === "UNEXPECTED_REBOOT") this.#confirm(data.nodeId, "rebooted", this.#partsOf(this.#beforeBoot));
@@ -51,22 +51,22 @@ export class LostJobs {
 
   /** Gives up the jobs of nodes that stay down, or whose jobs Slurm has restarted elsewhere. */
   tick(): void {
-    const now = this.#known.nowSeconds();
+    const now = this.#store.nowSeconds();
     if (now < this.#dueAt) return;
     this.#dueAt = now + intervalSeconds;
-    const gone = goneNodes(this.#known.orchestrator.getNodes());
+    const gone = goneNodes(this.#store.orchestrator.getNodes());
     for (const node of gone) if (!this.#confirmed.has(node)) this.#confirm(node, "gone");
     this.#confirmed = new Set(gone);
   }
 
   #partsOf(node: NodeHealth | null): readonly JobOutcome[] {
-    return node === null ? [] : lostParts(node, this.#known.nowSeconds(), this.#known.wallSeconds());
+    return node === null ? [] : lostParts(node, this.#store.nowSeconds(), this.#store.wallSeconds());
   }
 
   #confirm(node: string, confirmedLoss: Loss, lastKnown: readonly JobOutcome[] = []): void {
     if (this.#queued >= maxQueued) return;
     this.#queued += 1;
-    const at = this.#known.wallSeconds();
+    const at = this.#store.wallSeconds();
     this.#queue = this.#queue.then(async () => {
       const recorded = await this.#partsOfOutage(node, at).catch(() => []);
       this.#queued -= 1;

@@ -22,7 +22,7 @@ import {
   stateText,
 } from "@ringrift/protocol";
 import { type GroupMember, isSharedFault } from "@ringrift/protocol/internal";
-import { holdsTraining } from "../memory/gate-questions.ts";
+import { holdsTraining } from "../state/gate-queries.ts";
 
 type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable" | "repairs" | "remedies">;
 

@@ -5,10 +5,10 @@ import type { RunningJob } from "@ringrift/jobs";
 import { briefAdvice, type ClusterState, planAdvice } from "@ringrift/presentation/internal";
 import type { Alert, AlertRow, Fault, Notification } from "@ringrift/protocol";
 import type { OwnerState, Resolution } from "@ringrift/protocol/internal";
-import { adviceState } from "../answers/advice-state.ts";
+import { adviceState } from "../api/advice-state.ts";
 import type { StoredJob } from "../job-history/job-records.ts";
 import type { JobProblem } from "../job-history/job-resolution.ts";
-import type { KnownCluster } from "../memory/known-cluster.ts";
+import type { ClusterStore } from "../state/cluster-store.ts";
 import { adviseOn, type MessageAdvice } from "./notification-advice.ts";
 
 /** What the notification sender reads from the cluster state. */
@@ -32,34 +32,34 @@ export interface NotificationSource {
   jobResolution(problem: JobProblem): Resolution | null;
 }
 
-export function createNotificationSource(known: KnownCluster): NotificationSource {
-  const { memory, operators, orchestrator } = known;
+export function createNotificationSource(store: ClusterStore): NotificationSource {
+  const { leaderState, operators, orchestrator } = store;
   // Cached per evaluation, because it is read for every notification and receiver.
   let of: readonly [unknown, unknown] = [null, null];
   let handled: ReadonlySet<string> = new Set();
   return {
-    notifications: () => memory.notifications,
-    ownerState: () => memory.owners,
-    jobsAtRisk: () => known.jobsAtRisk(orchestrator.getNodes()),
-    endedAttempts: (filter, limit) => known.endedAttempts(filter, limit),
-    jobResolution: (problem) => (known.isSettled() ? known.jobResolutions.of(problem) : null),
-    toldAlerts: () => memory.alerts.filter((alert) => alert.notification !== null),
+    notifications: () => leaderState.notifications,
+    ownerState: () => leaderState.owners,
+    jobsAtRisk: () => store.jobsAtRisk(orchestrator.getNodes()),
+    endedAttempts: (filter, limit) => store.endedAttempts(filter, limit),
+    jobResolution: (problem) => (store.isSettled() ? store.jobResolutions.of(problem) : null),
+    toldAlerts: () => leaderState.alerts.filter((alert) => alert.notification !== null),
     isTakenCareOf: ({ id }) => {
-      const { alerts } = memory;
-      if (of[0] !== alerts || of[1] !== operators.decisions) handled = handledAlerts(known.alertRows());
+      const { alerts } = leaderState;
+      if (of[0] !== alerts || of[1] !== operators.decisions) handled = handledAlerts(store.alertRows());
       of = [alerts, operators.decisions];
       return alerts.every(
         (alert) => alert.notification !== id || alert.state !== "firing" || handled.has(alert.id),
       );
     },
     adviseOn: (notification) =>
-      adviseOn(notification, memory.alerts, orchestrator.getNodes(), known.gate(), {
-        ...adviceState(known, []),
-        undrained: memory.recovery.undrained,
+      adviseOn(notification, leaderState.alerts, orchestrator.getNodes(), store.gate(), {
+        ...adviceState(store, []),
+        undrained: leaderState.recovery.undrained,
       }),
     currentActions: () => {
-      const state = adviceState(known, memory.alerts);
-      const members = Map.groupBy(memory.alerts, ({ explainedBy }) => explainedBy);
+      const state = adviceState(store, leaderState.alerts);
+      const members = Map.groupBy(leaderState.alerts, ({ explainedBy }) => explainedBy);
       const cluster: ClusterState = { ...state, node: (id) => ({ faults: state.node?.(id)?.faults ?? [] }) };
       return (alert) => {
         const nodes = (members.get(alert.id) ?? []).flatMap(({ node }) => node ?? []);

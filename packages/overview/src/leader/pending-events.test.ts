@@ -27,16 +27,16 @@ describe("what a server has seen that does not lead", () => {
   it("is no news when it is how a server that has just started found the cluster", () => {
     const pending = new PendingEvents("server-1");
     pending.add(down("a"), start);
-    pending.leaderHeard(start + 1);
+    pending.onLeaderView(start + 1);
     expect(pending.take([])).toEqual([]);
   });
 
   it("is forgotten once the leader was heard later", () => {
     const pending = new PendingEvents("server-1");
-    pending.leaderHeard(start - 1);
+    pending.onLeaderView(start - 1);
     pending.add(down("a"), start);
     pending.add(down("b"), start + 8);
-    pending.leaderHeard(start + 10);
+    pending.onLeaderView(start + 10);
     expect(pending.take([]).map(({ occurrence }) => occurrence)).toEqual([down("b")]);
   });
 

@@ -20,7 +20,7 @@ const subjects = ["nodeId", "alertId", "silenceId", "leaderId", "circuit"] as co
 export class PendingEvents {
   readonly #server: string;
   #events: readonly PendingEvent[] = [];
-  #hasHeardLeader = false;
+  #hasSeenLeader = false;
 
   /** @param server the node id of this server */
   constructor(server: string) {
@@ -35,15 +35,15 @@ export class PendingEvents {
    * A message of the leader came, so it has recorded the older events. What a server saw before
    * its first message of a leader had happened before it started, and is no event.
    */
-  leaderHeard(now: number): void {
-    if (!this.#hasHeardLeader) this.#events = [];
-    this.#hasHeardLeader = true;
+  onLeaderView(now: number): void {
+    if (!this.#hasSeenLeader) this.#events = [];
+    this.#hasSeenLeader = true;
     if (this.#events.length > 0) this.#events = this.#events.filter(({ time }) => now - time < sameSeconds);
   }
 
   /** The next message of a leader counts as the first. */
   forgetLeader(): void {
-    this.#hasHeardLeader = false;
+    this.#hasSeenLeader = false;
   }
 
   /**

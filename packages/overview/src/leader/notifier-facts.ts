@@ -2,9 +2,9 @@
 import type { MeshStatus } from "@ringrift/mesh";
 import type { AlertMessages } from "@ringrift/notify";
 import type { NodeHealth } from "@ringrift/protocol";
-import { noLeaderForDisks, unsavedVotes } from "../answers/own-faults.ts";
-import { electionOf, leaderlessTexts, reportingServers } from "./election.ts";
-import { standsAside } from "./listed-servers.ts";
+import { noLeaderForDisks, unsavedVotes } from "../api/own-faults.ts";
+import { electionOf, leaderlessTexts, reportingServers } from "../state/election.ts";
+import { standsAside } from "../state/listed-servers.ts";
 
 type ServerFacts = ReturnType<ConstructorParameters<typeof AlertMessages>[0]["servers"]>;
 

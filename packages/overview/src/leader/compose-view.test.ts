@@ -7,10 +7,10 @@ import {
 } from "@ringrift/protocol";
 import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
-import type { ClusterFacts } from "../memory/known-cluster.ts";
 import { meshStatus } from "../mesh-status.test.kit.ts";
 import { lostGpu } from "../overview.test.kit.ts";
-import { composeView, systemInputs } from "./decide.ts";
+import type { ClusterFacts } from "../state/cluster-store.ts";
+import { composeView, systemInputs } from "./compose-view.ts";
 
 const facts = (nodes: readonly NodeHealth[], fields: Partial<ClusterFacts> = {}): ClusterFacts => ({
   nodes,

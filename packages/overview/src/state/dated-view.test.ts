@@ -2,7 +2,7 @@ import type { LeaderView, OpenFault, ViewNode } from "@ringrift/protocol";
 import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { lostGpu, start } from "../overview.test.kit.ts";
-import { fillFromView, offlineNodes, viewAt } from "./shared-view.ts";
+import { fillFromView, offlineNodes, viewAt } from "./dated-view.ts";
 
 const fault = (kind: string, ageSeconds: number): OpenFault => ({ ...lostGpu, kind, ageSeconds });
 const sick = (id: string, fields: Partial<ViewNode> = {}): ViewNode => ({

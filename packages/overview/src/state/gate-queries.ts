@@ -5,7 +5,7 @@ import type { GateDecision, NodeHealth } from "@ringrift/protocol";
 const askedSeconds = 600;
 
 /** Whether trainers ask the gate of this program. Times are seconds. */
-export class GateQuestions {
+export class GateQueries {
   #askedAt = Number.NEGATIVE_INFINITY;
 
   note(now: number): void {
@@ -18,7 +18,7 @@ export class GateQuestions {
 }
 
 /** The decision, marked where it is a pause that holds up nobody. An older program may have been asked. */
-export function withQuestions(
+export function withGateQueries(
   { unasked: _, ...gate }: GateDecision,
   nodes: readonly NodeHealth[],
 ): GateDecision {

@@ -1,8 +1,8 @@
 import type { LeaderView, ViewNode } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { lostGpu, start } from "../overview.test.kit.ts";
+import type { DatedView } from "./dated-view.ts";
 import { urgentPart } from "./saved-overview.ts";
-import type { DatedView } from "./shared-view.ts";
 
 const node = (state: ViewNode["state"], id: string, ageSeconds = 0): ViewNode => ({
   id,

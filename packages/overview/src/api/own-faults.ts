@@ -12,10 +12,10 @@ import {
   type OpenFault,
 } from "@ringrift/protocol";
 import { advise, blocksVoting } from "@ringrift/protocol/internal";
-import { electionOf, etcdFault, leaderlessTexts } from "../memory/election.ts";
-import { leaderStaleSeconds } from "../memory/last-decision.ts";
-import { ownDifference, standsAside } from "../memory/listed-servers.ts";
 import type { Identity } from "../options.ts";
+import { electionOf, etcdFault, leaderlessTexts } from "../state/election.ts";
+import { leaderStaleSeconds } from "../state/latest-view.ts";
+import { ownDifference, standsAside } from "../state/listed-servers.ts";
 
 export interface OwnFacts {
   readonly identity: Identity;

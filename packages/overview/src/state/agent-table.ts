@@ -6,7 +6,7 @@ import type { Departures, NodeListRevision, NodeTable } from "@ringrift/protocol
 /** Outlasts a new server's first minute, during which a missing node's alerts would otherwise stay open. */
 const reasonRetentionSeconds = 120;
 
-interface KnownAgentsOptions {
+interface AgentTableOptions {
   readonly orchestrator: HealthCheckOrchestrator;
   readonly emit: (event: EventOccurrence) => void;
   readonly nowSeconds: () => number;
@@ -14,13 +14,13 @@ interface KnownAgentsOptions {
 }
 
 /** The orchestrator's agents, as the table that the mesh synchronizes between servers. */
-export class KnownAgents implements NodeTable {
-  readonly #options: KnownAgentsOptions;
+export class AgentTable implements NodeTable {
+  readonly #options: AgentTableOptions;
   readonly #removed = new Map<string, { readonly reason: string; readonly at: number }>();
   #revision: NodeListRevision;
   onRemove: () => void = () => undefined;
 
-  constructor(options: KnownAgentsOptions) {
+  constructor(options: AgentTableOptions) {
     this.#options = options;
     this.#revision = options.revision ?? { origin: "", number: 0 };
   }

@@ -16,7 +16,7 @@ import {
   type StatusHeadline,
   type ViewNode,
 } from "@ringrift/protocol";
-import { holdsTraining } from "../memory/gate-questions.ts";
+import { holdsTraining } from "../state/gate-queries.ts";
 import { isUnhandledCritical } from "./alerted-faults.ts";
 
 const mostDescribed = 3;

@@ -26,10 +26,10 @@ import {
   type OwnerState,
   type Repair,
 } from "@ringrift/protocol/internal";
+import type { DatedView } from "./dated-view.ts";
 import { mergedRecovery } from "./merged-recovery.ts";
-import type { DatedView } from "./shared-view.ts";
 
-interface MemoryFacts extends Omit<AlertFacts, "handled">, Omit<NotificationFacts, "alerts"> {
+interface LeaderFacts extends Omit<AlertFacts, "handled">, Omit<NotificationFacts, "alerts"> {
   readonly nodes: readonly NodeHealth[];
 }
 
@@ -38,7 +38,7 @@ interface MemoryFacts extends Omit<AlertFacts, "handled">, Omit<NotificationFact
  * have taken no work. The leader keeps it and sends it with its view. So every server has it, and
  * goes on with it as the next leader or without one.
  */
-export class ClusterMemory {
+export class LeaderState {
   #alerts: readonly Alert[] = [];
   #notifications: readonly Notification[] = [];
   #droppedNotifications = 0;
@@ -185,7 +185,7 @@ export class ClusterMemory {
   }
 
   /** Steps to this moment. @returns the events to record */
-  step(facts: MemoryFacts, now: number): readonly EventOccurrence[] {
+  step(facts: LeaderFacts, now: number): readonly EventOccurrence[] {
     const elapsed = this.#at === 0 ? 0 : Math.max(0, now - this.#at);
     const { alerts, events } = stepAlerts(this.#alerts, facts, elapsed);
     // Those of people may be quite well.

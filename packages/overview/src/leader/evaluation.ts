@@ -3,20 +3,20 @@ import type { AgreedView, MeshEvent, MeshStatus } from "@ringrift/mesh";
 import { type AlertFacts, decisionEvents } from "@ringrift/orchestrator";
 import type { Alert, EventOccurrence, LeaderView, NodeReport, RecoveryMemory } from "@ringrift/protocol";
 import { maskReport, maskView, type OwnerState } from "@ringrift/protocol/internal";
-import type { ClusterMemory } from "../memory/cluster-memory.ts";
-import type { ClusterFacts, KnownCluster } from "../memory/known-cluster.ts";
-import { listedNames, serverStanding, standsAside } from "../memory/listed-servers.ts";
-import { decidedBefore } from "../memory/saved-overview.ts";
-import type { SavedOverview } from "../memory/saved-overview-schema.ts";
-import { type DatedView, offlineNodes, statesOf } from "../memory/shared-view.ts";
 import type { OverviewOptions } from "../options.ts";
+import type { ClusterFacts, ClusterStore } from "../state/cluster-store.ts";
+import { type DatedView, offlineNodes, statesOf } from "../state/dated-view.ts";
+import type { LeaderState } from "../state/leader-state.ts";
+import { listedNames, serverStanding, standsAside } from "../state/listed-servers.ts";
+import { decidedBefore } from "../state/saved-overview.ts";
+import type { SavedOverview } from "../state/saved-overview-schema.ts";
 import type { ClusterEvents } from "./cluster-events.ts";
-import { clusterFaults, decideAll } from "./decide.ts";
+import { clusterFaults, evaluateCluster } from "./compose-view.ts";
 import { HangRecorder } from "./hang-recorder.ts";
 import type { LostJobs } from "./lost-jobs.ts";
 import { MeshEvents } from "./mesh-events.ts";
 import { handledAlerts } from "./notification-source.ts";
-import { paced } from "./paced.ts";
+import { throttle } from "./throttle.ts";
 
 /** Another leader's decision calls for none here, a report has called for one itself, and strangers must cause no work. */
 const needNoStep: ReadonlySet<MeshEvent["type"]> = new Set(["view", "report", "refused", "blocked"]);
@@ -28,7 +28,7 @@ function isRoutineReplication(event: MeshEvent): boolean {
 }
 
 /** How a program's knowledge of the cluster changes. */
-export interface LeaderStep {
+export interface Evaluation {
   onMeshEvent(event: MeshEvent): void;
   applyReport(nodeId: string, report: NodeReport): void;
   /** Adds what an earlier run saved, if it was not available as the `saved` option. */
@@ -39,7 +39,7 @@ export interface LeaderStep {
    * Notes a message to people. The other servers get it at once, so that the next leader does not
    * send it again.
    */
-  changeNotification(...change: Parameters<ClusterMemory["changeNotification"]>): void;
+  changeNotification(...change: Parameters<LeaderState["changeNotification"]>): void;
   /** Notes which nodes are drained, and what happened to them. The other servers get it at once. */
   setRecovery(recovery: RecoveryMemory, occurrences: readonly EventOccurrence[]): void;
   /** @internal Replicates and saves the queued notifications of job owners. */
@@ -51,46 +51,46 @@ export interface LeaderStep {
 }
 
 /** Hears what happens, and decides for the cluster if this server leads. */
-export function createLeaderStep(
+export function createEvaluation(
   options: OverviewOptions,
-  known: KnownCluster,
+  store: ClusterStore,
   events: ClusterEvents,
   lostJobs: LostJobs,
-): LeaderStep {
+): Evaluation {
   const { identity, nowSeconds } = options;
-  const { isServer, leadership, orchestrator, decision, memory, operators, settling, wallSeconds } = known;
+  const { isServer, role, orchestrator, latestView, leaderState, operators, startup, wallSeconds } = store;
   const { topology } = orchestrator;
   const meshEvents = new MeshEvents(identity.elector === "etcd");
-  const hangs = new HangRecorder(known, options.eventLog, (event) => events.add(event));
+  const hangs = new HangRecorder(store, options.eventLog, (event) => events.add(event));
   const listeners: (() => void)[] = [];
   const reboots: NonNullable<AlertFacts["reboots"]> = {
     currentBoot: (node) => orchestrator.boots.current(node),
     crashedBoot: (node) => orchestrator.boots.crashed(node),
     earlierFaults: (node) => orchestrator.boots.earlierFaults(node, nowSeconds()),
     awaitsBootId: (node) => orchestrator.awaitsBootId(node),
-    wasOrdered: (node, boot) => memory.wasRebootOrdered(node, boot),
-    mayBeDrained: (node) => memory.isDrainedAutomatically(node) || memory.isDrainUnknown(node),
+    wasOrdered: (node, boot) => leaderState.wasRebootOrdered(node, boot),
+    mayBeDrained: (node) => leaderState.isDrainedAutomatically(node) || leaderState.isDrainUnknown(node),
   };
   let isAside = false;
   let hasFollowed = false;
   if (options.saved != null) restore(options.saved);
   // A pause that goes on is no event.
-  let gateState = isServer ? known.gate().state : "running";
+  let gateState = isServer ? store.gate().state : "running";
 
   /**
    * One step, about once a second and soon after each change that matters. The mesh lists all its
    * members for each status, so `mesh` can be passed on.
    */
   function step(mesh = options.mesh()): void {
-    leadership.follow(mesh);
+    role.follow(mesh);
     const isAwake = !events.isWaking();
     const isLeader = isAwake && mesh.isLeader;
     // Without a leader, each server reports what it sees.
-    const isAlone = isAwake && isServer && !known.isStarting() && decision.fresh(nowSeconds()) === null;
+    const isAlone = isAwake && isServer && !store.isStarting() && latestView.fresh(nowSeconds()) === null;
     // Only a leader queries the schedulers.
-    if (isAlone && !isLeader) memory.recovery = { ...memory.recovery, schedulable: undefined };
+    if (isAlone && !isLeader) leaderState.recovery = { ...leaderState.recovery, schedulable: undefined };
     if (isLeader || isAlone) {
-      const facts = known.facts(mesh);
+      const facts = store.facts(mesh);
       alert(facts);
       if (isLeader) share(decide(facts));
     }
@@ -99,22 +99,22 @@ export function createLeaderStep(
     if (isLeader || (isAlone && !standsAside(mesh))) events.recordPending();
     callListeners();
   }
-  const stepSoon = isServer ? paced(() => step()) : () => undefined;
-  known.agents.onRemove = stepSoon;
+  const stepSoon = isServer ? throttle(() => step()) : () => undefined;
+  store.agents.onRemove = stepSoon;
 
   function restore(saved: SavedOverview): void {
     const decided = decidedBefore(saved);
     const revision = saved.nodeListRevision ?? { origin: "", number: 0 };
-    const newerBy = revision.number - known.agents.revision().number;
+    const newerBy = revision.number - store.agents.revision().number;
     // Another leader's node list and view supersede the saved ones.
     if (!hasFollowed || newerBy >= 0) orchestrator.restoreNodes(saved.nodes, statesOf(decided?.view));
     if (hasFollowed) return;
     orchestrator.boots.restore(saved.boots ?? []);
-    if (newerBy > 0) known.agents.remove([], revision);
+    if (newerBy > 0) store.agents.remove([], revision);
     if (decided === null) return;
-    if (decision.last === null) hearLeader(decided);
+    if (latestView.last === null) hearLeader(decided);
     else {
-      memory.merge(maskView(decided.view, options.jobErrors));
+      leaderState.merge(maskView(decided.view, options.jobErrors));
       topology.adopt([...(decided.view.topology ?? []), ...topology.groups()]);
     }
   }
@@ -128,12 +128,12 @@ export function createLeaderStep(
       ...heard,
       view: { ...maskView(heard.view, options.jobErrors), topology: topology.groups() },
     };
-    decision.adopt(view);
-    memory.adopt(view);
-    known.jobSpeeds.adopt(view.view.slowdowns ?? [], wallSeconds() - nowSeconds());
+    latestView.adopt(view);
+    leaderState.adopt(view);
+    store.jobSpeeds.adopt(view.view.slowdowns ?? [], wallSeconds() - nowSeconds());
     // An outdated view may list nodes that have been forgotten since.
     const { nodeListRevision = Number.POSITIVE_INFINITY } = view.view;
-    if (nodeListRevision >= known.agents.revision().number)
+    if (nodeListRevision >= store.agents.revision().number)
       orchestrator.restoreNodes(offlineNodes(view), statesOf(view.view));
     if (isServer) orchestrator.restoreDifferences(view.view.nodes, view.at);
     callListeners();
@@ -142,11 +142,11 @@ export function createLeaderStep(
   function hearMembers(mesh: MeshStatus): void {
     isAside = standsAside(mesh);
     // Agents connect only to the servers of the list, and only to those that take them.
-    if (isAside) settling.restart(nowSeconds());
+    if (isAside) startup.restart(nowSeconds());
     const standing = serverStanding(mesh, identity.id);
     orchestrator.applyServers(standing);
-    const members = standing.members.filter((member) => known.isOwn(member));
-    if (!events.isWaking()) orchestrator.applyMembers(members, nowSeconds(), known.isSettled());
+    const members = standing.members.filter((member) => store.isOwn(member));
+    if (!events.isWaking()) orchestrator.applyMembers(members, nowSeconds(), store.isSettled());
   }
 
   function hearOperators(next: AgreedView): void {
@@ -154,7 +154,8 @@ export function createLeaderStep(
     if (!operators.take(next)) return;
     const { decisions } = operators;
     if (wasConfirmed)
-      for (const event of decisionEvents(before, decisions, memory.alerts, wallSeconds())) events.add(event);
+      for (const event of decisionEvents(before, decisions, leaderState.alerts, wallSeconds()))
+        events.add(event);
     orchestrator.setRetired(decisions.retired, wasConfirmed ? null : identity.startedAtSeconds);
     options.publishRetired?.(decisions.retired);
   }
@@ -193,7 +194,7 @@ export function createLeaderStep(
         hasFollowed = true;
         hearLeader({ view: event.view, at: nowSeconds() });
         orchestrator.boots.followLeader(event.view, nowSeconds());
-        events.leaderHeard();
+        events.onLeaderView();
         recordGate();
         break;
       case "gate":
@@ -203,7 +204,7 @@ export function createLeaderStep(
         orchestrator.setRetired(new Map(event.retired === null ? [] : [[identity.id, event.retired]]), null);
         break;
       case "member":
-        if (known.isOwn(event.member)) orchestrator.applyMember(event.member, nowSeconds());
+        if (store.isOwn(event.member)) orchestrator.applyMember(event.member, nowSeconds());
         break;
       case "servers":
         hearMembers(options.mesh());
@@ -222,7 +223,7 @@ export function createLeaderStep(
         hearOperators(event.agreed);
         break;
       case "leader":
-        leadership.follow(options.mesh());
+        role.follow(options.mesh());
         break;
       default:
     }
@@ -237,57 +238,57 @@ export function createLeaderStep(
       nodes: orchestrator.getNodes(),
       clusterFaults: clusterFaults(cluster),
       isSettled: cluster.isSettled,
-      removalReason: (node: string) => known.agents.removalReason(node),
+      removalReason: (node: string) => store.agents.removalReason(node),
       awaitsFullReport: (node: string) => orchestrator.awaitsFullReport(node),
       isCarriedOver: orchestrator.isCarriedOver.bind(orchestrator),
-      isInMaintenance: (node: string) => memory.isInMaintenance(node),
+      isInMaintenance: (node: string) => leaderState.isInMaintenance(node),
       servers: listedNames(cluster.mesh),
       wallMs: Math.floor(wallSeconds() * 1000),
       receivers: options.receivers?.() ?? [],
-      handled: (alerts: typeof memory.alerts) => handledAlerts(known.alertRows(alerts)),
+      handled: (alerts: typeof leaderState.alerts) => handledAlerts(store.alertRows(alerts)),
       rules: orchestrator.rules,
       reboots,
-      isRepairCompleted: (node: string) => memory.repairOf(node)?.state === "completed",
+      isRepairCompleted: (node: string) => leaderState.repairOf(node)?.state === "completed",
       jobResolution: (alert: Alert) =>
-        alert.state !== "resolved" || memory.notifications.some(({ id }) => id === alert.notification)
-          ? known.jobResolutions.of(alert)
+        alert.state !== "resolved" || leaderState.notifications.some(({ id }) => id === alert.notification)
+          ? store.jobResolutions.of(alert)
           : null,
-      sharesSlowdown: sharedSlowdowns(known.slowJobs),
+      sharesSlowdown: sharedSlowdowns(store.slowJobs),
       sharesCause: sharedCauses(
-        known.hungJobs,
+        store.hungJobs,
         (id) => orchestrator.getNodeHealth(id)?.faults ?? [],
         nowSeconds(),
       ),
     };
-    for (const event of memory.step(facts, nowSeconds())) events.add(event);
+    for (const event of leaderState.step(facts, nowSeconds())) events.add(event);
   }
 
   // Decide and share.
 
   /** @param before The facts before the alerts were stepped; all else in them still holds. */
   function decide(before: ClusterFacts): LeaderView {
-    const { alerts, notifications, stopped, returned } = memory;
+    const { alerts, notifications, stopped, returned } = leaderState;
     const facts = { ...before, alerts, notifications, stopped, returned };
-    const view = decideAll(facts, (score) => decision.judgeGate(score, nowSeconds()));
-    const slowdowns = known.jobSpeeds.toReplicate(wallSeconds() - nowSeconds());
+    const view = evaluateCluster(facts, (score) => latestView.judgeGate(score, nowSeconds()));
+    const slowdowns = store.jobSpeeds.toReplicate(wallSeconds() - nowSeconds());
     return {
       ...view,
       ...(slowdowns.length > 0 && { slowdowns }),
-      ...(memory.owners && { owners: memory.owners }),
+      ...(leaderState.owners && { owners: leaderState.owners }),
       topology: topology.groups(),
-      nodeListRevision: known.agents.revision().number,
+      nodeListRevision: store.agents.revision().number,
     };
   }
 
   function share(view: LeaderView, at = nowSeconds()): void {
-    decision.adoptOwn(view, at);
+    latestView.adoptOwn(view, at);
     options.publishView?.(view);
   }
 
   // Tell.
 
   function recordGate(mesh?: MeshStatus): void {
-    const { state, reasons } = known.gate(mesh);
+    const { state, reasons } = store.gate(mesh);
     if (state === gateState) return;
     gateState = state;
     events.add({ name: state === "paused" ? "PIPELINE_PAUSED" : "PIPELINE_RESUMED", data: { reasons } });
@@ -307,50 +308,50 @@ export function createLeaderStep(
       // Its peers have given it up, which says nothing of them. The first tick afterwards takes over all members.
       if ((event.type === "member" || event.type === "mass_failure") && events.isWaking()) return;
       hear(event);
-      const massFailure = event.type === "mass_failure" ? known.meshInUse().massFailure : null;
+      const massFailure = event.type === "mass_failure" ? store.activeMesh().massFailure : null;
       const occurrence = meshEvents.of(event, massFailure);
       if (occurrence !== null) events.add(occurrence);
       if (!needNoStep.has(event.type) && !isRoutineReplication(event)) stepSoon();
     },
     tick: () => {
       const mesh = options.mesh();
-      settling.note(mesh.refused.too_many ?? 0, nowSeconds());
+      startup.note(mesh.refused.too_many ?? 0, nowSeconds());
       hearMembers(mesh);
-      known.agents.tick();
-      if (mesh.isLeader && known.isSettled()) topology.keepOnly(orchestrator.agents.has);
-      known.recordJobs();
+      store.agents.tick();
+      if (mesh.isLeader && store.isSettled()) topology.keepOnly(orchestrator.agents.has);
+      store.recordJobs();
       step(mesh);
       if (!isServer) return;
       const isLeader = mesh.isLeader && !events.isWaking();
       hangs.tick(isLeader);
       if (isLeader) lostJobs.tick();
-      void known.latestAttempts.refresh(() => known.ownNodes(), nowSeconds(), wallSeconds());
+      void store.latestAttempts.refresh(() => store.ownNodes(), nowSeconds(), wallSeconds());
       // The leader reads them before each decision, and reports a failure.
-      if (!isLeader && (memory.recovery.requeue?.mode ?? "off") !== "off")
-        known.restartDecisions.records.update().catch(() => {});
+      if (!isLeader && (leaderState.recovery.requeue?.mode ?? "off") !== "off")
+        store.restartDecisions.records.update().catch(() => {});
     },
     changeNotification: (id, next) => {
-      memory.changeNotification(id, next);
-      const { last } = decision;
-      if (leadership.isLeader && last !== null)
-        share({ ...last.view, notifications: memory.notifications }, last.at);
+      leaderState.changeNotification(id, next);
+      const { last } = latestView;
+      if (role.isLeader && last !== null)
+        share({ ...last.view, notifications: leaderState.notifications }, last.at);
       // The step saves it. Calling the listeners here would reenter the sender.
       stepSoon();
     },
     setRecovery: (recovery, occurrences) => {
-      memory.recovery = recovery;
+      leaderState.recovery = recovery;
       for (const event of occurrences) events.add(event);
-      const { last } = decision;
-      if (leadership.isLeader && last !== null) share({ ...last.view, recovery }, last.at);
+      const { last } = latestView;
+      if (role.isLeader && last !== null) share({ ...last.view, recovery }, last.at);
     },
     setOwnerState: (owners) => {
-      memory.owners = owners;
-      const { last } = decision;
-      if (leadership.isLeader && last !== null) share({ ...last.view, owners }, last.at);
+      leaderState.owners = owners;
+      const { last } = latestView;
+      if (role.isLeader && last !== null) share({ ...last.view, owners }, last.at);
       stepSoon();
     },
     setUnknownDrains: (isUnknown) => {
-      memory.isDrainUnknown = isUnknown;
+      leaderState.isDrainUnknown = isUnknown;
     },
     onDecision: (listener) => {
       listeners.push(listener);

@@ -1,6 +1,6 @@
 import type { JobRow, LiveAlerts, LiveHome, LiveNodePage, NodeHealth, Scheduler } from "@ringrift/protocol";
-import type { KnownCluster } from "../../memory/known-cluster.ts";
 import type { OverviewOptions } from "../../options.ts";
+import type { ClusterStore } from "../../state/cluster-store.ts";
 import { AlertedFaults } from "../alerted-faults.ts";
 import { refusedNote } from "../refused-note.ts";
 import { shownRepairs } from "../shown-repairs.ts";
@@ -10,7 +10,7 @@ import type { NeedParts } from "./live-need.ts";
 import { composeLiveNodePage } from "./live-node-page.ts";
 
 /** What the page shows beside its summary. */
-export interface LiveAnswers {
+export interface LiveResponses {
   /** Every agent that is not retired, in any order. */
   fleet(): readonly NodeHealth[];
   /** @internal The same for display, with the faults of their firing alerts. */
@@ -28,21 +28,21 @@ export function receiversOf({ receivers, hasAlertmanager }: OverviewOptions): Ne
   return (receivers?.() ?? []).length > 0 ? "own" : "none";
 }
 
-export function createLiveAnswers(options: OverviewOptions, known: KnownCluster): LiveAnswers {
-  const { nowSeconds, wallSeconds } = known;
+export function createLiveResponses(options: OverviewOptions, store: ClusterStore): LiveResponses {
+  const { nowSeconds, wallSeconds } = store;
   const fleet = (): readonly NodeHealth[] =>
-    known.ownNodes().filter(({ role, retired }) => role === "agent" && retired === null);
+    store.ownNodes().filter(({ role, retired }) => role === "agent" && retired === null);
   const shown = (nodes: readonly NodeHealth[]): readonly NodeHealth[] => {
-    const alerted = new AlertedFaults(known.alertRows(), wallSeconds());
+    const alerted = new AlertedFaults(store.alertRows(), wallSeconds());
     return nodes.map((node) => alerted.addToNode(node));
   };
-  const jobFacts = (): JobFacts => ({ curves: known.jobCurves, aheadSeconds: wallSeconds() - nowSeconds() });
+  const jobFacts = (): JobFacts => ({ curves: store.jobCurves, aheadSeconds: wallSeconds() - nowSeconds() });
   const needParts = (scheduler: Scheduler | null, jobs: readonly JobRow[]): Omit<NeedParts, "node"> => ({
-    alerts: known.alertRows(),
-    drains: known.memory.recovery.drains,
-    remedies: known.memory.recovery.remedies,
-    schedulable: known.memory.recovery.schedulable,
-    repairs: shownRepairs(known.memory.recovery, known.operators.decisions, wallSeconds()),
+    alerts: store.alertRows(),
+    drains: store.leaderState.recovery.drains,
+    remedies: store.leaderState.recovery.remedies,
+    schedulable: store.leaderState.recovery.schedulable,
+    repairs: shownRepairs(store.leaderState.recovery, store.operators.decisions, wallSeconds()),
     scheduler,
     isAlone: fleet().length === 1,
     jobs,
@@ -54,26 +54,26 @@ export function createLiveAnswers(options: OverviewOptions, known: KnownCluster)
     shownFleet: () => shown(fleet()),
     home: () => {
       const nodes = fleet();
-      const { jobs } = known.jobList(nodes);
+      const { jobs } = store.jobList(nodes);
       const home = composeLiveHome({
         ...jobFacts(),
         nodes: shown(nodes),
         jobs,
-        alerts: known.alertRows(),
+        alerts: store.alertRows(),
         ownHost: options.ownHost?.() ?? { address: null, joinOptions: null },
         hasReceivers: receiversOf(options) !== "none",
         wallSeconds: wallSeconds(),
       });
-      const setupNote = refusedNote(options.mesh(), known) ?? home.setupNote;
+      const setupNote = refusedNote(options.mesh(), store) ?? home.setupNote;
       return { home: { ...home, setupNote }, jobs };
     },
     nodePage: (id, scheduler, jobs) => {
-      const [node] = shown(known.ownNodes().filter((each) => each.id === id));
+      const [node] = shown(store.ownNodes().filter((each) => each.id === id));
       if (node === undefined) return null;
       return composeLiveNodePage(node, { ...jobFacts(), ...needParts(scheduler, jobs), node: () => node });
     },
     alertsPage: (search, scheduler, jobs) => {
-      const nodes = new Map(known.orchestrator.getNodes().map((node) => [node.id, node]));
+      const nodes = new Map(store.orchestrator.getNodes().map((node) => [node.id, node]));
       return composeLiveAlerts(
         {
           ...needParts(scheduler, jobs),

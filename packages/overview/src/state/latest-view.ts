@@ -2,7 +2,7 @@
 import { createGate, type Gate } from "@ringrift/pipeline";
 import type { GateDecision, LeaderView, ThresholdValues } from "@ringrift/protocol";
 import type { SystemHealth } from "@ringrift/scorer";
-import { type DatedView, viewAt } from "./shared-view.ts";
+import { type DatedView, viewAt } from "./dated-view.ts";
 
 /**
  * Whether the pipeline may run, with the age of that decision. `known` is false when the last one
@@ -33,7 +33,7 @@ export function gateNow(decision: GateDecision | null, ageSeconds: number): Curr
  * The last decision of a leader: this server, another one, or an earlier run. Times are seconds
  * since 1970.
  */
-export class LastDecision {
+export class LatestView {
   readonly #gate: Gate;
   #last: DatedView | null = null;
 

@@ -7,7 +7,7 @@ import { RingRiftError } from "@ringrift/protocol";
  * The operator decisions that this process uses: the newest that most servers hold. Until it gets
  * those, it uses the ones on its disk.
  */
-export class AgreedDecisions {
+export class ReplicatedDecisions {
   #stamp: readonly [number, number] = [0, 0];
   #confirmed = false;
   #isLatestConfirmed = false;

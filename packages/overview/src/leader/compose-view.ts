@@ -14,10 +14,10 @@ import {
   type ViewNode,
 } from "@ringrift/protocol";
 import { type SystemHealth, type SystemInputs, UnifiedHealthManager } from "@ringrift/scorer";
-import { electionOf, etcdFaults } from "../memory/election.ts";
-import { withQuestions } from "../memory/gate-questions.ts";
-import type { ClusterFacts } from "../memory/known-cluster.ts";
-import { differences, differingVoters, standsAside } from "../memory/listed-servers.ts";
+import type { ClusterFacts } from "../state/cluster-store.ts";
+import { electionOf, etcdFaults } from "../state/election.ts";
+import { withGateQueries } from "../state/gate-queries.ts";
+import { differences, differingVoters, standsAside } from "../state/listed-servers.ts";
 
 /** How many expected agents have never come; 0 while they had no time to. */
 function neverReported({ nodes, expectedNodes, isSettled }: ClusterFacts): number {
@@ -86,7 +86,10 @@ function recoveriesOf(
 }
 
 /** All that a leader decides; `gateOf` says whether the pipeline may run with that score. */
-export function decideAll(facts: ClusterFacts, gateOf: (score: SystemHealth) => GateDecision): LeaderView {
+export function evaluateCluster(
+  facts: ClusterFacts,
+  gateOf: (score: SystemHealth) => GateDecision,
+): LeaderView {
   const { thresholds } = facts;
   const scoreOf = (shutDown?: ShutDown): SystemHealth =>
     new UnifiedHealthManager({ read: () => systemInputs(facts, shutDown), thresholds }).getSystemHealth();
@@ -100,7 +103,7 @@ export function decideAll(facts: ClusterFacts, gateOf: (score: SystemHealth) => 
 export function composeView(facts: ClusterFacts, score: ClusterScore, gate: GateDecision): LeaderView {
   const { score: points, level, partial, reasons, components } = score;
   return {
-    gate: withQuestions(gate, facts.nodes),
+    gate: withGateQueries(gate, facts.nodes),
     score: { score: points, level, partial, reasons, components },
     counts: {
       ...countNodes(facts.nodes, new Set(facts.recovery.drains.map(({ node }) => node))),

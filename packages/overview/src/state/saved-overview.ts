@@ -1,7 +1,7 @@
 import type { KnownNode } from "@ringrift/cluster-monitor";
 import { type LeaderView, packView, unpackView } from "@ringrift/protocol";
+import type { DatedView } from "./dated-view.ts";
 import type { SavedOverview } from "./saved-overview-schema.ts";
-import type { DatedView } from "./shared-view.ts";
 
 export function savedOverview(nodes: readonly KnownNode[], decided: DatedView | null): SavedOverview {
   return {

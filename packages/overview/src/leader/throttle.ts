@@ -10,7 +10,7 @@ const idlePerRun = 40;
  * Makes a function that does the work soon. Calls during a run or a pause get one more run
  * together.
  */
-export function paced(work: () => void): () => void {
+export function throttle(work: () => void): () => void {
   let isPlanned = false;
   return () => {
     if (isPlanned) return;

@@ -23,15 +23,15 @@ import { openAttempts } from "../job-history/open-attempt.ts";
 import { RequeueRecords } from "../job-history/requeue-records.ts";
 import { RestartDecisions } from "../job-history/restart-decisions.ts";
 import type { OverviewOptions } from "../options.ts";
-import { AgreedDecisions } from "./agreed-decisions.ts";
-import { ClusterMemory } from "./cluster-memory.ts";
-import { KnownAgents } from "./known-agents.ts";
-import { type CurrentGate, gateNow, LastDecision } from "./last-decision.ts";
-import type { Leadership } from "./leadership.ts";
+import { meshWithout } from "./active-mesh.ts";
+import { AgentTable } from "./agent-table.ts";
+import { fillFromView, viewAt } from "./dated-view.ts";
+import { type CurrentGate, gateNow, LatestView } from "./latest-view.ts";
+import { LeaderState } from "./leader-state.ts";
 import { standsAside } from "./listed-servers.ts";
-import { meshWithout } from "./mesh-in-use.ts";
-import { Settling } from "./settling.ts";
-import { fillFromView, viewAt } from "./shared-view.ts";
+import type { MeshRole } from "./mesh-role.ts";
+import { ReplicatedDecisions } from "./replicated-decisions.ts";
+import { StartupPeriod } from "./startup-period.ts";
 
 /** What a program knows at one moment, as far as decisions depend on it. */
 export interface ClusterFacts {
@@ -64,17 +64,17 @@ export interface ClusterFacts {
 const startingSeconds = 15;
 
 /** What one program knows of the cluster. The leader's step changes it, and the answers read it. */
-export class KnownCluster {
+export class ClusterStore {
   readonly isServer: boolean;
   readonly orchestrator: HealthCheckOrchestrator;
-  readonly agents: KnownAgents;
+  readonly agents: AgentTable;
   /** As of the last call of `facts`, which has to judge them anyway. */
   hungJobs: readonly RunningJob[] = [];
   slowJobs: readonly RunningJob[] = [];
-  readonly decision: LastDecision;
-  readonly memory: ClusterMemory = new ClusterMemory();
-  readonly operators: AgreedDecisions = new AgreedDecisions();
-  readonly settling: Settling;
+  readonly latestView: LatestView;
+  readonly leaderState: LeaderState = new LeaderState();
+  readonly operators: ReplicatedDecisions = new ReplicatedDecisions();
+  readonly startup: StartupPeriod;
   readonly jobCurves: JobCurves = new JobCurves();
   readonly jobSpeeds: JobSpeeds;
   readonly jobHistory: JobHistorySources;
@@ -83,12 +83,12 @@ export class KnownCluster {
   readonly restartDecisions: RestartDecisions;
   readonly nowSeconds: () => number;
   readonly wallSeconds: () => number;
-  readonly leadership: Leadership;
+  readonly role: MeshRole;
   readonly #options: OverviewOptions;
   /** As of the last call of `facts`. Listing them for each job would be expensive in a large cluster. */
   #nodes: readonly NodeHealth[] = [];
 
-  constructor(options: OverviewOptions, leadership: Leadership, emit: (event: EventOccurrence) => void) {
+  constructor(options: OverviewOptions, role: MeshRole, emit: (event: EventOccurrence) => void) {
     const { identity, thresholds, nowSeconds, wallSeconds = nowSeconds } = options;
     this.#options = options;
     this.nowSeconds = nowSeconds;
@@ -99,16 +99,16 @@ export class KnownCluster {
       thresholds,
       emit,
       isInPod,
-      repairOf: (node) => this.memory.repairOf(node),
-      isInMaintenance: (node) => this.memory.isInMaintenance(node),
-      heldFaultsOf: (node) => this.memory.heldAlertsOf(node),
-      wasRebootOrdered: (node, boot) => this.memory.wasRebootOrdered(node, boot),
+      repairOf: (node) => this.leaderState.repairOf(node),
+      isInMaintenance: (node) => this.leaderState.isInMaintenance(node),
+      heldFaultsOf: (node) => this.leaderState.heldAlertsOf(node),
+      wasRebootOrdered: (node, boot) => this.leaderState.wasRebootOrdered(node, boot),
     });
     const revision = options.saved?.nodeListRevision;
-    this.agents = new KnownAgents({ orchestrator: this.orchestrator, emit, nowSeconds, revision });
-    this.decision = new LastDecision(thresholds);
-    this.settling = new Settling(identity.startedAtSeconds);
-    this.leadership = leadership;
+    this.agents = new AgentTable({ orchestrator: this.orchestrator, emit, nowSeconds, revision });
+    this.latestView = new LatestView(thresholds);
+    this.startup = new StartupPeriod(identity.startedAtSeconds);
+    this.role = role;
     this.jobSpeeds = new JobSpeeds(thresholds.JOB_SPEED_WINDOW_SECONDS);
     this.jobHistory = {
       eventLog: options.eventLog,
@@ -118,7 +118,7 @@ export class KnownCluster {
     this.latestAttempts = new LatestAttempts(this.jobHistory);
     this.restartDecisions = new RestartDecisions({
       records: new RequeueRecords(options.eventLog, wallSeconds),
-      mode: () => this.memory.recovery.requeue?.mode,
+      mode: () => this.leaderState.recovery.requeue?.mode,
       nowSeconds,
       wallSeconds,
     });
@@ -158,7 +158,7 @@ export class KnownCluster {
    * for.
    */
   isSettled(): boolean {
-    return !this.isServer || this.settling.isSettled(this.nowSeconds());
+    return !this.isServer || this.startup.isSettled(this.nowSeconds());
   }
 
   /** A server that has not had the time to find the others. */
@@ -167,7 +167,7 @@ export class KnownCluster {
   }
 
   /** The mesh without the retired members. */
-  meshInUse(mesh: MeshStatus = this.#options.mesh()): MeshStatus {
+  activeMesh(mesh: MeshStatus = this.#options.mesh()): MeshStatus {
     const { orchestrator } = this;
     return meshWithout(
       mesh,
@@ -179,14 +179,14 @@ export class KnownCluster {
   /** The nodes that this program answers for, in any order. */
   ownNodes(): readonly NodeHealth[] {
     const nodes = this.orchestrator.getNodes().filter((node) => this.isOwn(node));
-    const { last } = this.decision;
+    const { last } = this.latestView;
     const isSettled = this.isSettled();
-    const { isLeader } = this.leadership;
+    const { isLeader } = this.role;
     // What a settled leader does not know is unknown: its last view only repeats what it had.
     if (last === null || (isLeader && isSettled)) return nodes;
     const now = this.nowSeconds();
     // The leader knows itself which nodes have not connected yet.
-    const isComplete = !isSettled && !isLeader && this.decision.fresh(now) !== null;
+    const isComplete = !isSettled && !isLeader && this.latestView.fresh(now) !== null;
     return fillFromView(nodes, viewAt(last, now), isComplete);
   }
 
@@ -230,29 +230,29 @@ export class KnownCluster {
   }
 
   gate(mesh?: MeshStatus): CurrentGate {
-    if (this.isServer) return this.decision.gate(this.nowSeconds());
+    if (this.isServer) return this.latestView.gate(this.nowSeconds());
     const { gate } = mesh ?? this.#options.mesh();
     return gateNow(gate, (gate?.ageMs ?? 0) / 1000);
   }
 
   /** Alerts with the decisions of operators, and the messages about them. */
-  alertRows(alerts: readonly Alert[] = this.memory.alerts): readonly AlertRow[] {
+  alertRows(alerts: readonly Alert[] = this.leaderState.alerts): readonly AlertRow[] {
     const { decisions } = this.operators;
     // Only silences need the nodes, which are expensive to list in a large cluster.
     const nodes = alerts.length > 0 && decisions.silences.length > 0 ? this.orchestrator.getNodes() : [];
-    return alertRows(alerts, decisions, nodes, this.wallSeconds(), this.memory.notifications);
+    return alertRows(alerts, decisions, nodes, this.wallSeconds(), this.leaderState.notifications);
   }
 
   facts(mesh: MeshStatus = this.#options.mesh()): ClusterFacts {
     const { identity, expectedNodes, moreFaults, thresholds } = this.#options;
-    const { alerts, notifications, stopped, returned, recovery } = this.memory;
+    const { alerts, notifications, stopped, returned, recovery } = this.leaderState;
     const nodes = this.ownNodes();
     this.#nodes = nodes;
     // A lone server may have got others since its start.
     const isLone = (mesh.elector?.kind ?? identity.elector) === "standalone";
     return {
       nodes,
-      mesh: this.meshInUse(mesh),
+      mesh: this.activeMesh(mesh),
       expectedNodes,
       alerts,
       notifications,

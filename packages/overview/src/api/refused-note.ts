@@ -2,7 +2,7 @@
 
 import type { MeshStatus } from "@ringrift/mesh";
 import type { SetupNote } from "@ringrift/protocol/internal";
-import type { KnownCluster } from "../memory/known-cluster.ts";
+import type { ClusterStore } from "../state/cluster-store.ts";
 
 /** A rejected agent retries at least every 30 s. */
 const recentSeconds = 60;
@@ -20,7 +20,7 @@ const causes: Readonly<Record<string, string>> = {
 /** The unknown nodes that a server rejected recently. Anyone can claim a name, so this is never a fault. */
 export function refusedNote(
   { refusedPeers, servers }: Pick<MeshStatus, "refusedPeers" | "servers">,
-  { orchestrator, operators }: Pick<KnownCluster, "orchestrator" | "operators">,
+  { orchestrator, operators }: Pick<ClusterStore, "orchestrator" | "operators">,
 ): SetupNote | undefined {
   if (servers === undefined) return undefined;
   const isKnown = (id: string): boolean =>

@@ -1,10 +1,10 @@
 import type { MeshStatus } from "@ringrift/mesh";
 import { faultSchema } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { ownFaults } from "../answers/own-faults.ts";
+import { ownFaults } from "../api/own-faults.ts";
+import { notifierFacts } from "../leader/notifier-facts.ts";
 import { meshStatus } from "../mesh-status.test.kit.ts";
 import { electionOf, etcdFaults } from "./election.ts";
-import { notifierFacts } from "./notifier-facts.ts";
 
 type Link = MeshStatus["links"][number];
 type Elector = NonNullable<MeshStatus["elector"]>;

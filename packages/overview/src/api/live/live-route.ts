@@ -25,7 +25,7 @@ const gapMs = 50;
 const idlePerLook = 20;
 
 /** Does the work when it is asked to, but no more often than its cost allows, unless that is forced. */
-function paced(work: () => void): (isForced?: boolean) => void {
+function throttle(work: () => void): (isForced?: boolean) => void {
   let againAt = 0;
   return (isForced = false) => {
     const from = performance.now();
@@ -43,12 +43,12 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
   let scheduler: Scheduler | null = null;
   let nodes: readonly NodeHealth[] = [];
   let jobs: readonly JobRow[] = [];
-  const lookAtNodes = paced(() => {
+  const lookAtNodes = throttle(() => {
     nodes = overview.shownFleet();
     feed.takeNodes(nodes);
     scheduler = schedulerOf(nodes);
   });
-  const lookAtJobs = paced(() => {
+  const lookAtJobs = throttle(() => {
     const found = overview.home();
     feed.takeHome(found.home);
     jobs = found.jobs;

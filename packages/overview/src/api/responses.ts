@@ -34,18 +34,18 @@ import { arrayIdOf } from "@ringrift/protocol/internal";
 import { withCauses } from "../job-history/event-causes.ts";
 import { findJobArray, findPastJobs, type PastJobQuery, scanPastJobs } from "../job-history/job-history.ts";
 import { openAttempts } from "../job-history/open-attempt.ts";
-import { decideAll } from "../leader/decide.ts";
-import { electionOf } from "../memory/election.ts";
-import type { KnownCluster } from "../memory/known-cluster.ts";
-import { differingVoters, ownDifference } from "../memory/listed-servers.ts";
+import { evaluateCluster } from "../leader/compose-view.ts";
 import type { OverviewOptions } from "../options.ts";
+import type { ClusterStore } from "../state/cluster-store.ts";
+import { electionOf } from "../state/election.ts";
+import { differingVoters, ownDifference } from "../state/listed-servers.ts";
 import { adviceState } from "./advice-state.ts";
 import { AlertedFaults } from "./alerted-faults.ts";
 import { statusFamilies } from "./families.ts";
 import { composeFirstRun } from "./first-run/first-run.ts";
 import { composeHeadline, waitingHeadline } from "./headline.ts";
 import { composeJobDetail } from "./job-detail.ts";
-import { createLiveAnswers, type LiveAnswers, receiversOf } from "./live/live-answers.ts";
+import { createLiveResponses, type LiveResponses, receiversOf } from "./live/live-responses.ts";
 import { composeLiveSummary } from "./live/live-summary.ts";
 import { statusMember } from "./mesh-view.ts";
 import { ownFaults, unsavedVotes, withoutOwn } from "./own-faults.ts";
@@ -62,7 +62,7 @@ import {
 } from "./status.ts";
 
 /** What screens, programs and Prometheus read. Each answer is composed when it is asked for. */
-export interface Answers extends LiveAnswers {
+export interface Responses extends LiveResponses {
   /**
    * The alerts with the decisions of operators; null while a server that has just started has not
    * received the current ones.
@@ -130,11 +130,11 @@ function quorumLossText({ elector }: MeshStatus): string {
   return elector?.kind === "etcd" ? "cannot use etcd" : "cannot reach a quorum";
 }
 
-export function createAnswers(options: OverviewOptions, known: KnownCluster): Answers {
+export function createResponses(options: OverviewOptions, store: ClusterStore): Responses {
   const { identity, thresholds, nowSeconds } = options;
-  const { isServer, orchestrator, decision, memory, operators, wallSeconds } = known;
-  const sortedNodes = (): readonly NodeHealth[] => [...known.ownNodes()].sort(byRoleAndId);
-  const alertRows = (): readonly AlertRow[] => (isServer ? known.alertRows() : []);
+  const { isServer, orchestrator, latestView, leaderState, operators, wallSeconds } = store;
+  const sortedNodes = (): readonly NodeHealth[] => [...store.ownNodes()].sort(byRoleAndId);
+  const alertRows = (): readonly AlertRow[] => (isServer ? store.alertRows() : []);
   const credentials = ({ proof }: MeshStatus): HealthCheckResult | null =>
     judgeCredentials(proof, thresholds, wallSeconds());
 
@@ -144,7 +144,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
   }
 
   function cluster(): StatusCluster {
-    const mesh = known.meshInUse();
+    const mesh = store.activeMesh();
     const ofDisks = unsaved(mesh).map((text) => `${text}. ${faultCatalog.server_cannot_save.action}`);
     return statusCluster(identity, { ...mesh, warnings: [...ofDisks, ...mesh.warnings] }, credentials(mesh));
   }
@@ -157,15 +157,15 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
   /** Why this server has not found the others yet, which says nothing of them; null where it should have. */
   function whyAlone(mesh: MeshStatus): string | null {
     if (options.isWaking?.() === true) return "was paused and is resynchronizing";
-    const isStarting = known.isStarting() && ownDifference(mesh) === null;
+    const isStarting = store.isStarting() && ownDifference(mesh) === null;
     return isStarting ? "is starting and has not synchronized yet" : null;
   }
 
   /** Alerts that an earlier run saved may be outdated, unless this server leads and continues from them. */
   function awaitsAlerts(): boolean {
-    if (!known.isStarting()) return false;
-    const { last } = decision;
-    return last === null || (last.at === options.saved?.decided?.at && !known.leadership.isLeader);
+    if (!store.isStarting()) return false;
+    const { last } = latestView;
+    return last === null || (last.at === options.saved?.decided?.at && !store.role.isLeader);
   }
 
   /** What there is to say of the cluster at this moment. */
@@ -174,12 +174,12 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     "headline" | "view" | "ownFaults" | "alerts" | "firstRun" | "differing" | "refusedNote"
   > {
     const mesh = options.mesh();
-    const fresh = decision.fresh(nowSeconds());
+    const fresh = latestView.fresh(nowSeconds());
     // Without a quorum the last score does not count. Most quorums are back within seconds, as in
     // an upgrade.
     const isCut = fresh !== null && isWithoutQuorum(mesh);
     const alone = fresh === null ? whyAlone(mesh) : null;
-    const decisionAgeSeconds = decision.last === null ? null : nowSeconds() - decision.last.at;
+    const decisionAgeSeconds = latestView.last === null ? null : nowSeconds() - latestView.last.at;
     const own =
       alone !== null
         ? []
@@ -193,7 +193,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     const alerts = alertRows();
     const decided = isCut
       ? { ...fresh, score: unknownScore }
-      : (fresh ?? decideAll(known.facts(mesh), () => decision.gateDecision));
+      : (fresh ?? evaluateCluster(store.facts(mesh), () => latestView.gateDecision));
     const view = withoutOwn(new AlertedFaults(alerts, wallSeconds()).addToView(decided), own);
     const waiting = isCut ? quorumLossText(mesh) : alone;
     const headline =
@@ -202,9 +202,9 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
             view,
             ownFaults: own,
             alerts,
-            cluster: () => adviceState(known, alerts),
+            cluster: () => adviceState(store, alerts),
             jobOwner: ({ kind, id }) =>
-              known
+              store
                 .ownNodes()
                 .flatMap(({ runs }) => runs ?? [])
                 .find((run) => run.kind === kind && run.id === id),
@@ -216,7 +216,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
       isServer && view.counts.gpus === 0
         ? composeFirstRun({
             headline,
-            nodes: known.ownNodes(),
+            nodes: store.ownNodes(),
             ownHost: options.ownHost?.() ?? { address: null, joinOptions: null },
             hasReceivers: receiversOf(options) !== "none",
           })
@@ -228,7 +228,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
       alerts,
       firstRun,
       differing: differingVoters(mesh),
-      refusedNote: refusedNote(mesh, known),
+      refusedNote: refusedNote(mesh, store),
     };
   }
 
@@ -240,39 +240,39 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
       automation: options.automation?.(),
       cluster: cluster(),
       nodes: shownNodes(current.alerts),
-      gate: known.gate(),
+      gate: store.gate(),
       thresholds,
       nowSeconds: nowSeconds(),
       wallSeconds: wallSeconds(),
     });
   }
 
-  const { jobHistory } = known;
+  const { jobHistory } = store;
   return {
     alerts: () => (awaitsAlerts() ? null : alertRows()),
     cluster,
     nodes: () => statusNodes(shownNodes()),
     node: (id) => {
-      const node = known.ownNodes().find((each) => each.id === id);
+      const node = store.ownNodes().find((each) => each.id === id);
       if (node === undefined) return null;
       const aheadSeconds = wallSeconds() - nowSeconds();
       const checks = node.checks.map((check) => ({ ...check, observedAt: check.observedAt + aheadSeconds }));
       return new AlertedFaults(alertRows(), wallSeconds()).addToNode({ ...node, checks });
     },
     advice: (node) => {
-      const state = adviceState(known, alertRows());
+      const state = adviceState(store, alertRows());
       return joinGpuFaults(node.faults, node.gpus?.length ?? null).map((fault) => ({
         kind: fault.kind,
         subject: fault.subject,
         steps: planAdvice(fault, [node.id], state),
       }));
     },
-    recovery: () => memory.recovery,
-    summary: () => summarize(known.ownNodes()),
+    recovery: () => leaderState.recovery,
+    summary: () => summarize(store.ownNodes()),
     daemons: () => statusDaemons(nodesInUse(sortedNodes(), identity.id)),
-    pipeline: () => statusPipeline(known.gate(), nodesInUse(sortedNodes(), identity.id), thresholds),
+    pipeline: () => statusPipeline(store.gate(), nodesInUse(sortedNodes(), identity.id), thresholds),
     status,
-    ...createLiveAnswers(options, known),
+    ...createLiveResponses(options, store),
     live: (scheduler, jobs = []) => {
       const mesh = options.mesh();
       const { leaderId, quorum } = mesh;
@@ -284,7 +284,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
         leaderId,
         quorum,
         election: electionOf(mesh).summary,
-        pipeline: statusPipeline(known.gate(), [], thresholds),
+        pipeline: statusPipeline(store.gate(), [], thresholds),
         node: (id) => nodes.get(id) ?? null,
         scheduler,
         jobs,
@@ -292,55 +292,55 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
         wallSeconds: wallSeconds(),
       });
     },
-    gpus: () => composeGpus(known.ownNodes(), { nowSeconds: nowSeconds(), wallSeconds: wallSeconds() }),
+    gpus: () => composeGpus(store.ownNodes(), { nowSeconds: nowSeconds(), wallSeconds: wallSeconds() }),
     resources: () =>
       composeResources({
         nodes: sortedNodes(),
-        drained: new Set(memory.recovery.drains.map(({ node }) => node)),
-        running: known.runningJobs(),
+        drained: new Set(leaderState.recovery.drains.map(({ node }) => node)),
+        running: store.runningJobs(),
         nowSeconds: nowSeconds(),
         wallSeconds: wallSeconds(),
       }),
-    jobs: () => known.jobList(sortedNodes()),
+    jobs: () => store.jobList(sortedNodes()),
     job: (name) => {
       const nodes = sortedNodes();
-      const running = known.runningJobs(nodes);
-      const { jobs } = known.jobList(nodes, running);
+      const running = store.runningJobs(nodes);
+      const { jobs } = store.jobList(nodes, running);
       const row = findJob(jobs, running, name);
       if (row === undefined) return null;
       const key = jobKey(row, row.nodes[0]?.node ?? "");
       const job = running.get(key);
       return composeJobDetail({
         row,
-        job: job && known.restartDecisions.addTo(job),
+        job: job && store.restartDecisions.addTo(job),
         nodes,
         alerts: alertRows(),
-        loaderShares: known.jobSpeeds.loaderShares(key, job?.run.ranks ?? []),
-        points: known.jobCurves.points(key),
-        checkpoints: known.jobCurves.checkpoints(key),
+        loaderShares: store.jobSpeeds.loaderShares(key, job?.run.ranks ?? []),
+        points: store.jobCurves.points(key),
+        checkpoints: store.jobCurves.checkpoints(key),
         nowSeconds: nowSeconds(),
         wallSeconds: wallSeconds(),
       });
     },
     pastJobs: async (query = {}) => {
       const timestamp = wallSeconds();
-      const isOpen = openAttempts(known.ownNodes(), timestamp - nowSeconds());
+      const isOpen = openAttempts(store.ownNodes(), timestamp - nowSeconds());
       const found = await findPastJobs(jobHistory, query, isOpen, timestamp);
       const running = (): JobList["jobs"] => {
         // Composing all jobs is expensive in a large cluster.
-        const nodes = known
+        const nodes = store
           .ownNodes()
           .filter(({ jobs, runs }) =>
             [...(jobs ?? []), ...runs].some((job) => arrayIdOf(job) === query.name),
           );
-        return known.jobList(nodes).jobs;
+        return store.jobList(nodes).jobs;
       };
       const array = await findJobArray(jobHistory, query, running, timestamp);
-      const jobs = await withPlannedAdvice(known, found.jobs, query);
+      const jobs = await withPlannedAdvice(store, found.jobs, query);
       return { schema: pastJobListSchemaName, ...found, jobs, ...(array && { array }), timestamp };
     },
     scanPastJobs: (period, visit) =>
-      scanPastJobs(jobHistory, period, openAttempts(known.ownNodes(), wallSeconds() - nowSeconds()), visit),
+      scanPastJobs(jobHistory, period, openAttempts(store.ownNodes(), wallSeconds() - nowSeconds()), visit),
     withCauses: (events) => withCauses(jobHistory, events),
     members: () =>
       options
@@ -354,23 +354,23 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
           )
         : undefined,
     families: () => {
-      const mesh = known.meshInUse();
+      const mesh = store.activeMesh();
       const { staleReports, nodesPastBound, nodesReplaced, checksPastBound } = orchestrator.dropped();
       return statusFamilies(
         status(),
         mesh,
         credentials(mesh),
-        known.ownNodes(),
+        store.ownNodes(),
         {
           ...mesh.dropped,
           stale_report: staleReports,
           node_past_bound: nodesPastBound,
           node_replaced: nodesReplaced,
           check_past_bound: checksPastBound,
-          notification_past_bound: memory.droppedNotifications,
+          notification_past_bound: leaderState.droppedNotifications,
           rule_fault_past_bound: orchestrator.rules.dropped,
         },
-        isServer ? known.runningJobs().values() : [],
+        isServer ? store.runningJobs().values() : [],
         nowSeconds(),
       );
     },

@@ -7,7 +7,7 @@ const settleSeconds = 60;
  * Whether this server knows the list of agents. After its start they connect one after the other,
  * and a busy server refuses some for a moment. A node that is missing then is unknown, not offline.
  */
-export class Settling {
+export class StartupPeriod {
   #since: number;
   #turnedAway = 0;
 

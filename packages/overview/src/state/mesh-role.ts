@@ -5,7 +5,7 @@ import type { MeshStatus } from "@ringrift/mesh";
  * Whether this server leads, and in which epoch. It is kept, since the mesh lists all its members
  * for each status, and a thousand events may come at once.
  */
-export class Leadership {
+export class MeshRole {
   #epoch = "";
   #isLeader = false;
 

@@ -22,9 +22,9 @@ import {
   statusSchemaName,
   type ThresholdValues,
 } from "@ringrift/protocol";
-import { electionOf } from "../memory/election.ts";
-import type { CurrentGate } from "../memory/last-decision.ts";
 import type { Identity } from "../options.ts";
+import { electionOf } from "../state/election.ts";
+import type { CurrentGate } from "../state/latest-view.ts";
 import { meshView } from "./mesh-view.ts";
 
 /** All that a status document is made of. */

@@ -1,7 +1,7 @@
 import type { AgreedView } from "@ringrift/mesh";
 import { applyProposal, proposalText } from "@ringrift/orchestrator";
 import { expect, it } from "vitest";
-import { AgreedDecisions } from "./agreed-decisions.ts";
+import { ReplicatedDecisions } from "./replicated-decisions.ts";
 
 const retiring = (...nodes: readonly string[]): string =>
   nodes.reduce(
@@ -9,11 +9,11 @@ const retiring = (...nodes: readonly string[]): string =>
     "",
   );
 /** The retired nodes after a change; null where there was none. */
-const taken = (agreed: AgreedDecisions, next: AgreedView): readonly string[] | null =>
+const taken = (agreed: ReplicatedDecisions, next: AgreedView): readonly string[] | null =>
   agreed.take(next) ? [...agreed.decisions.retired.keys()] : null;
 
 it("goes by what lay on the disk until a majority has spoken, and by a majority alone from then on", () => {
-  const agreed = new AgreedDecisions();
+  const agreed = new ReplicatedDecisions();
   expect(taken(agreed, { value: retiring("a"), stamp: "3.1", confirmed: false })).toEqual(["a"]);
   expect(agreed.confirmed).toBe(false);
   expect(taken(agreed, { value: retiring("a", "b"), stamp: "4.2", confirmed: true })).toEqual(["a", "b"]);
@@ -22,7 +22,7 @@ it("goes by what lay on the disk until a majority has spoken, and by a majority 
 });
 
 it("does not go back to an older value, whichever way it hears of it", () => {
-  const agreed = new AgreedDecisions();
+  const agreed = new ReplicatedDecisions();
   agreed.take({ value: retiring("a"), stamp: "10.2", confirmed: true });
   expect(agreed.take({ value: "", stamp: "9.30", confirmed: true })).toBe(false);
   expect(agreed.take({ value: "", stamp: "10.1", confirmed: true })).toBe(false);
@@ -30,7 +30,7 @@ it("does not go back to an older value, whichever way it hears of it", () => {
 });
 
 it("goes on by the last value when a newer one cannot be read, and says why", () => {
-  const agreed = new AgreedDecisions();
+  const agreed = new ReplicatedDecisions();
   agreed.take({ value: retiring("a"), stamp: "1.1", confirmed: true });
   expect(agreed.take({ value: "{", stamp: "1.2", confirmed: true })).toBe(false);
   expect(agreed.fault).toMatch(/cannot read the replicated state.*same version/);
