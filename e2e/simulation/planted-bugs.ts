@@ -63,9 +63,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   "ignored-pause": {
     guarantee: 4,
-    edits: [
-      ["../apps/health-server/src/recovery/server-automation.ts", 'return "paused"', 'return "running"'],
-    ],
+    edits: [["../apps/health-server/src/leader/leadership.ts", 'return "paused"', 'return "running"']],
   },
   "ignored-scope": {
     guarantee: 4,
@@ -107,7 +105,11 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   "restart-during-pause": {
     guarantee: 10,
     edits: [
-      ["../apps/health-server/src/requeue/server-requeues.ts", "automationState(overview)", '"running"'],
+      [
+        "../apps/health-server/src/requeue/server-requeues.ts",
+        "      automation,",
+        'automation: () => "running",',
+      ],
     ],
   },
   "duplicate-restart": {

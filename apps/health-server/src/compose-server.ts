@@ -6,8 +6,8 @@ import { asServerMesh } from "@ringrift/mesh/internal";
 import { createOverview, type Overview, type SavedOverview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import type { NodeHealth } from "@ringrift/protocol";
-import type { ManualRepair } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "@ringrift/recovery";
+import { stalledFaults } from "@ringrift/recovery/internal";
 import type { WorkScheduler } from "@ringrift/scheduler/internal";
 import { ServerAccess } from "./access/server-access.ts";
 import type { ServerConnection } from "./connect-server.ts";
@@ -15,9 +15,10 @@ import { NodeDepartures } from "./departures/node-departures.ts";
 import { historyDamage } from "./history/history-damage.ts";
 import { startHistory } from "./history/server-history.ts";
 import { hostSetup } from "./join/host-setup.ts";
+import { addLeaderTasks } from "./leader/leader-tasks.ts";
+import { Leadership } from "./leader/leadership.ts";
 import { BaselineRequests } from "./nodes/baseline-requests.ts";
 import { HostReachability } from "./nodes/host-reachability.ts";
-import { addTopologyTask } from "./nodes/topology-discovery.ts";
 import { ServerNotifications } from "./notifications/server-notifications.ts";
 import { manualRepairOf } from "./recovery/manual-repairs.ts";
 import { ServerRecovery } from "./recovery/server-recovery.ts";
@@ -80,6 +81,7 @@ export async function composeServer(
   const { log, version, clock, startedAtSeconds } = context;
   const { nodeId, clusterId, elector, thresholds } = config;
   const tasks = new TaskRunner(log);
+  const warn = (text: string): void => log.warn(text);
   const { cluster, events, store, outage, damaged } = storage;
   const report = new ServerReport({
     version,
@@ -101,27 +103,27 @@ export async function composeServer(
     meshUrl: ownUrl,
     mesh,
     file: outage,
-    warn: (text) => log.warn(text),
+    warn,
   });
   const reachability = new HostReachability();
-  const schedulers = await connectSchedulers(config, {
-    ...clock,
+  const leader = new Leadership({
+    nodeId,
     mesh,
-    overview: (): Overview => overview,
-    reservedIds: (): readonly string[] => departures.reservedIds(),
-    adapters: schedulerAdapters,
-    manualRepairOf: (id): ManualRepair | undefined => manualRepairOf(overview, id),
+    tasks,
+    pause: () => ({
+      isPaused: overview.operatorDecisions().pause !== undefined,
+      isConfirmed: overview.areDecisionsCurrent(),
+    }),
   });
-  const departures: NodeDepartures = new NodeDepartures({
+  const departures = new NodeDepartures({
     ...config,
     mesh,
-    overview: () => overview,
-    inventory: schedulers.inventory,
+    overview: (): Overview => overview,
     file: storage.scheduledNodes,
     nowSeconds: clock.nowSeconds,
-    warn: (text) => log.warn(text),
+    warn,
   });
-  const overview = createOverview({
+  const overview: Overview = createOverview({
     jobErrors: config.jobErrors,
     ...clock,
     identity: {
@@ -148,7 +150,11 @@ export async function composeServer(
     hasAlertmanager: notifications.hasAlertmanager,
     ownHost: () => hostSetup({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
     automation: () => recovery.automation.current(),
-    moreFaults: () => [...notifications.faults(), ...recovery.faults(), ...requeues.faults()],
+    moreFaults: () => [
+      ...notifications.faults(),
+      ...leader.faults(),
+      ...stalledFaults(overview.operatorDecisions().requeues ?? [], clock.wallSeconds()),
+    ],
   });
   mesh.syncNodes(overview.nodeTable);
   const baselines = new BaselineRequests({ mesh, overview });
@@ -163,33 +169,46 @@ export async function composeServer(
     orchestrator: overview.orchestrator,
     events,
     clock,
-    warn: (text) => log.warn(text),
+    warn,
   });
-  const recovery: ServerRecovery = new ServerRecovery({
-    nodeId,
+  const schedulers = await connectSchedulers(config, {
+    ...clock,
     mesh,
     overview,
-    rules: () => rules.current,
-    context,
-    limits,
-    schedulers,
+    reservedIds: () => departures.reservedIds(),
+    adapters: schedulerAdapters,
+    manualRepairOf: (id) => manualRepairOf(overview, id),
+  });
+  const access = new ServerAccess(config, context, { mesh, overview, tasks, dataDir: storage.dataDir });
+  const shared = { mesh, leader, overview, rules: () => rules.current, context, limits, schedulers };
+  const recovery: ServerRecovery = new ServerRecovery({
+    ...shared,
     isStateUnreadable: () => cluster.readProblem() !== null,
     pollSeconds: config.schedulerPollSeconds,
     kubernetesConditions: config.kubernetesConditions,
   });
-  const requeues: ServerRequeues = new ServerRequeues({
-    nodeId,
-    mesh,
-    overview,
-    rules: () => rules.current,
-    context,
-    limits,
-    schedulers,
+  const requeues = new ServerRequeues({
+    ...shared,
     audit: (record) => access.policy.audit?.(record),
     canSaveHistory: () => store.problem() === null,
   });
-  const notifier = notifications.start(overview, () => rules.current);
-  // These two come first, because the other tasks read their results.
+  const usage = new ServerUsage({
+    ...shared,
+    config,
+    store: storage.usage,
+    roomBytes: () => budget.roomBytes,
+  });
+  const notifier = notifications.start(overview, shared.rules);
+  const isBusy = (): boolean => notifier.isSending || tasks.isRunning("repairs");
+  const historyProblem = (): string | null => store.problem() ?? access.problem() ?? usage.problem();
+  const handover = new StorageHandover({
+    ...shared,
+    probe: new WriteProbe(storage.disk, clock.nowSeconds),
+    file: storage.handover,
+    hasProblem: () => (cluster.problem() ?? historyProblem()) !== null,
+    isBusy,
+  });
+  // The following tasks read the results of these two.
   tasks.every("server_report", tickMs, () => {
     report.gateAsked = overview.wasGateAsked();
     const full = report.full();
@@ -198,21 +217,6 @@ export async function composeServer(
   });
   addEvaluationTask(tasks, overview);
   const lastHour = startHistory({ storage, mesh, overview, budget, tasks });
-  const access = new ServerAccess(config, context, {
-    mesh,
-    overview,
-    tasks,
-    dataDir: storage.dataDir,
-  });
-  const usage = new ServerUsage({
-    roomBytes: () => budget.roomBytes,
-    store: storage.usage,
-    schedulers,
-    mesh,
-    overview,
-    context,
-    config,
-  });
   const http = createServerApp(config, context, {
     access,
     connection,
@@ -228,16 +232,6 @@ export async function composeServer(
     usage,
     budget,
   });
-  const isBusy = (): boolean => notifier.isSending || tasks.isRunning("repairs");
-  const historyProblem = (): string | null => store.problem() ?? access.problem() ?? usage.problem();
-  const handover: StorageHandover = new StorageHandover({
-    mesh,
-    probe: new WriteProbe(storage.disk, clock.nowSeconds),
-    file: storage.handover,
-    context,
-    hasProblem: () => (cluster.problem() ?? historyProblem()) !== null,
-    isBusy,
-  });
   let addressProblem = (): string | null => null;
   const selfCheck = (): void =>
     report.update(withExpiry(mesh.statusOfServers()), {
@@ -251,23 +245,15 @@ export async function composeServer(
     selfCheck();
     rules.checkHistory();
   });
-  baselines.addTasks(tasks);
-  notifications.addOwnerTasks(overview, requeues, tasks);
   tasks.every("slurm_detection", slurmDetectionMs, () => schedulers.detectSlurm());
-  departures.addTasks(tasks);
-  addTopologyTask(tasks, {
-    ...clock,
-    nodeId,
-    mesh,
-    overview,
-    inventory: schedulers.inventory,
-    warn: (text) => log.warn(text),
-  });
+  departures.addTasks(tasks, schedulers.inventory);
   usage.addTasks(tasks);
   // Before the repairs, which count as running for the rest of their tick.
   handover.addTasks(tasks);
-  recovery.addTasks(tasks);
-  requeues.addTasks(tasks);
+  addLeaderTasks(leader, {
+    ...{ ...clock, mesh, overview, inventory: schedulers.inventory, warn },
+    ...{ baselines, departures, recovery, requeues, usage, owners: notifications.owners(overview, requeues) },
+  });
   // The databases report their own problems.
   tasks.every("disk_budget", diskBudgetMs, async (task) => {
     await budget.enforce().catch(task.reportFailure);

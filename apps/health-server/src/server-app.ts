@@ -40,7 +40,6 @@ import { addRuleTest } from "./rules/rule-test-route.ts";
 import type { ServerRules } from "./rules/server-rules.ts";
 import { addRunbookRoutes } from "./runbooks/runbook-route.ts";
 import { addServerRoutes } from "./servers/server-routes.ts";
-import { startStackSampling } from "./stacks/stack-sampling.ts";
 import { addStacksRoute } from "./stacks/stacks-route.ts";
 import { budgetFamilies } from "./storage/budget-status.ts";
 import type { DiskBudget } from "./storage/disk-budget.ts";
@@ -161,7 +160,6 @@ export function createServerApp(
   addFaultHistoryRoute(app, overview, storage.usage);
   addDaemonRoutes(app, decisionParts);
   addStacksRoute(app, decisionParts);
-  startStackSampling(tasks, decisionParts);
   addOperatorDecisions(app, tasks, decisionParts);
   addRuleTest(app, {
     store,

@@ -1,5 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
+export type { AutomationState } from "./core/automation-hold.ts";
 export { hasLastingDrain, keepOwn } from "./core/own-drain.ts";
 export { isRebootPending } from "./core/return-gate.ts";
 export { ProblemPublisher } from "./node-problems/problem-publisher.ts";

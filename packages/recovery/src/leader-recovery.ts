@@ -129,11 +129,9 @@ export class LeaderRecovery {
     this.lookSoon();
   }
 
-  /** @internal True if the latest listing has an automatic drain of the node, or if a scheduler in use has not provided one. */
-  mayHaveDrained(node: string): boolean {
-    if (this.#drains !== null)
-      return this.#drains.some((drain) => drain.node === node && holdsHiddenFaults(drain));
-    return this.#options.inventory.schedulers.length > 0 && this.#options.cluster.recovery().isKnown;
+  /** @internal Whether the latest listing has an automatic drain of the node. Undefined without a listing. */
+  hasListedDrain(node: string): boolean | undefined {
+    return this.#drains?.some((drain) => drain.node === node && holdsHiddenFaults(drain));
   }
 
   /** Asks the job schedulers at the next tick. */

@@ -10,10 +10,8 @@ import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";
 import { addSilenceRoutes } from "../alerts/silence-routes.ts";
 import { addReceiverRoutes } from "../notifications/receiver-routes.ts";
 import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
-import { propose } from "./proposals.ts";
+import { type ProposalParts, propose } from "./proposals.ts";
 
-/** How often the leader removes the decisions about resolved alerts. */
-const cleanupIntervalMs = 30_000;
 /** For this long after startup, a server transfers acknowledgements to alerts whose IDs have changed. */
 const transferWindowSeconds = 600;
 
@@ -26,7 +24,7 @@ export interface DecisionParts {
   readonly rules: { readonly current: Pick<AlertRules, "receivers"> };
 }
 
-/** Adds the alert, silence and receiver routes, and the tasks that maintain their replicated state. */
+/** Adds the alert, silence and receiver routes, and the task that transfers acknowledgements. */
 export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts: DecisionParts): void {
   const { mesh, overview, events, wallSeconds, notifier, rules } = parts;
   const { alerts, operatorDecisions: decisions, orchestrator } = overview;
@@ -50,10 +48,13 @@ export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts
     const proposal = former.next(decisions(), alerts() ?? []);
     if (proposal !== null) await shared.propose(proposal).catch(task.reportFailure);
   });
-  tasks.every("decision_cleanup", cleanupIntervalMs, async (task) => {
-    if (!mesh.status().isLeader || !overview.isSettled()) return;
-    const proposal = tidyProposal(decisions(), alerts() ?? [], wallSeconds());
-    // The next run repeats a failed proposal.
-    if (proposal !== null) await shared.propose(proposal).catch(task.reportFailure);
-  });
+}
+
+export type DecisionCleanupParts = ProposalParts & { readonly overview: Overview };
+
+/** Removes the decisions about resolved alerts. @throws RingRiftError */
+export async function removeObsoleteDecisions(parts: DecisionCleanupParts): Promise<void> {
+  const { isSettled, operatorDecisions, alerts, wallSeconds } = parts.overview;
+  const proposal = isSettled() ? tidyProposal(operatorDecisions(), alerts() ?? [], wallSeconds()) : null;
+  if (proposal !== null) await propose(parts, proposal);
 }

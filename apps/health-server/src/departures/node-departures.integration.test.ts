@@ -7,6 +7,7 @@ import { createOverview } from "@ringrift/overview";
 import { HealthThresholds } from "@ringrift/protocol";
 import type { WorkScheduler } from "@ringrift/recovery";
 import { expect, it } from "vitest";
+import { leadWith } from "../leader/leadership.test.kit.ts";
 import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
 import { NodeDepartures } from "./node-departures.ts";
 
@@ -72,27 +73,25 @@ it("20,000 planned departures beside 100 live nodes raise no alert, cost no poin
     presence: async (names) => new Map(names.slice(0, 100).map((name) => [name, "leaving"])),
   };
   const departures = new NodeDepartures({
-    nodeId: "server",
     mesh: {
-      status,
-      isWaking: () => false,
-      onEvent: (listener) => {
-        listener({ type: "leader", leaderId: "server", previous: null, term: 1 });
-        return () => undefined;
-      },
+      onEvent: () => () => undefined,
       forgetNodes: async (nodes) => {
         for (const id of nodes.keys()) members.delete(id);
         overview.nodeTable.remove([...nodes.keys()], { origin: "", number: now }, nodes);
       },
     },
     overview: () => overview,
-    inventory: { allSchedulers: [scheduler as WorkScheduler] },
     file: { load: () => null, save: () => undefined },
     forgetOfflineSeconds: null,
     nowSeconds,
     warn: (text) => expect.fail(text),
   });
-  const tasks = createTestRunner(departures);
+  const tasks = createTestRunner();
+  departures.addTasks(tasks, { allSchedulers: [scheduler as WorkScheduler] });
+  leadWith(tasks, {
+    queries: (term, task) => departures.startQueries("kubernetes", term, task),
+    expiry: (_, task) => ({ tick: () => departures.forgetExpired(task) }),
+  });
   const named = (prefix: string, length: number): string[] =>
     Array.from({ length }, (_, index) => `${prefix}-${index}`);
   function setLinks(ids: readonly string[], link: MemberView["link"]): void {

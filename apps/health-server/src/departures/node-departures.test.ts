@@ -1,6 +1,7 @@
 import { createHost, member, start } from "@ringrift/overview/test-kit";
 import { createFault, noRecovery } from "@ringrift/protocol";
 import { expect, it } from "vitest";
+import { leadWith } from "../leader/leadership.test.kit.ts";
 import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
 import { NodeDepartures } from "./node-departures.ts";
 
@@ -9,26 +10,20 @@ it("forgets an ephemeral node after a clean shutdown, unless a repair is rebooti
   const host = createHost({ members: nodes.map((id) => member(id)) });
   const forgotten = new Set<string>();
   const departures = new NodeDepartures({
-    nodeId: "server-1",
     mesh: {
-      status: () => host.mesh,
-      isWaking: () => false,
-      onEvent: (listener) => {
-        listener({ type: "leader", leaderId: "server-1", previous: null, term: 1 });
-        return () => undefined;
-      },
+      onEvent: () => () => undefined,
       forgetNodes: async (departed) => {
         for (const id of departed.keys()) forgotten.add(id);
       },
     },
     overview: () => host.overview,
-    inventory: { allSchedulers: [] },
     file: { load: () => null, save: () => undefined },
     forgetOfflineSeconds: null,
     nowSeconds: host.overview.wallSeconds,
     warn: (text) => expect.fail(text),
   });
-  const tasks = createTestRunner(departures);
+  const tasks = createTestRunner();
+  leadWith(tasks, { expiry: (_, task) => ({ tick: () => departures.forgetExpired(task) }) });
   const faults = [{ ...createFault("hardware_error", "node", "memory error"), ageSeconds: 100 }];
   for (const second of [0, 1000]) {
     host.at(second);

@@ -9,7 +9,8 @@ import {
   needsInspection,
 } from "@ringrift/protocol/internal";
 import { type SavedScheduledNodes, ScheduledNodes } from "@ringrift/recovery/internal";
-import type { SchedulerInventory } from "@ringrift/scheduler/internal";
+import type { SchedulerInventory, SchedulerReader } from "@ringrift/scheduler/internal";
+import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import { type Task, type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 import { expiredNodes, hasCrashed } from "./departure-policy.ts";
 
@@ -18,10 +19,8 @@ const batchDelayMs = 200;
 const maxHoldSeconds = 8;
 
 export interface NodeDeparturesOptions {
-  readonly nodeId: string;
-  readonly mesh: Pick<Mesh, "forgetNodes" | "isWaking" | "onEvent" | "status">;
+  readonly mesh: Pick<Mesh, "forgetNodes" | "onEvent">;
   readonly overview: () => Pick<Overview, "orchestrator" | "isSettled" | "recovery" | "alerts">;
-  readonly inventory: Pick<SchedulerInventory, "allSchedulers">;
   readonly file: Pick<StateFile<SavedScheduledNodes>, "load" | "save">;
   readonly forgetOfflineSeconds: number | null;
   readonly nowSeconds: () => number;
@@ -34,16 +33,16 @@ export class NodeDepartures {
   readonly #schedulers = new Map<Scheduler, ScheduledNodes>();
   /** As loaded. The entries of a scheduler that has not been detected yet are saved unchanged. */
   #saved: SavedScheduledNodes["nodes"];
-  readonly #queryTasks: Task[] = [];
+  /** Empty unless this server is the leader. */
+  readonly #queryTasks = new Map<Scheduler, Task>();
   /** The nodes that disconnected within `maxHoldSeconds`. */
   readonly #disconnectedAt = new Map<string, number>();
-  #isLeader = false;
   #isQueryPlanned = false;
   #lastWarning = "";
 
   constructor(options: NodeDeparturesOptions) {
     this.#options = options;
-    const { nodeId, mesh, file, nowSeconds } = options;
+    const { mesh, file, nowSeconds } = options;
     const onLateLoad = ({ nodes }: SavedScheduledNodes): void => {
       this.#saved = nodes;
       for (const each of this.#schedulers.values()) each.restore(nodes);
@@ -51,8 +50,7 @@ export class NodeDepartures {
     };
     this.#saved = file.load(onLateLoad)?.nodes ?? [];
     mesh.onEvent((event) => {
-      if (event.type === "leader") this.#isLeader = event.leaderId === nodeId;
-      if (event.type !== "member" || event.previous !== "alive" || !this.#isLeader) return;
+      if (event.type !== "member" || event.previous !== "alive" || this.#queryTasks.size === 0) return;
       this.#disconnectedAt.set(event.member.id, nowSeconds());
       this.#querySoon();
     });
@@ -68,6 +66,8 @@ export class NodeDepartures {
   }
 
   holdAll(status: MeshStatus): MeshStatus {
+    for (const [id, at] of this.#disconnectedAt)
+      if (this.#options.nowSeconds() - at > maxHoldSeconds) this.#disconnectedAt.delete(id);
     if (this.#disconnectedAt.size === 0) return status;
     return { ...status, members: status.members.map((member) => this.hold(member)) };
   }
@@ -77,36 +77,36 @@ export class NodeDepartures {
     return [...this.#schedulers.values()].flatMap((each) => each.reservedIds());
   }
 
-  addTasks(tasks: TaskRunner): void {
-    this.#trackNewSchedulers(tasks);
-    tasks.every("node_expiry", tickMs, (task) => {
-      this.#trackNewSchedulers(tasks);
-      this.#expire(task);
-    });
+  /** Every server tracks the schedulers' nodes. Each scheduler has its own task, so that a slow one delays no other. */
+  addTasks(tasks: TaskRunner, inventory: Pick<SchedulerInventory, "allSchedulers">): void {
+    const { overview, nowSeconds } = this.#options;
+    for (const name of ["slurm", "kubernetes"] as const)
+      tasks.every(`${name}_nodes`, tickMs, (task) => {
+        const scheduler = inventory.allSchedulers.find((each) => each.scheduler === name);
+        const nodes = this.#schedulers.get(name) ?? (scheduler && this.#track(scheduler, task));
+        const { agents } = overview().orchestrator;
+        return nodes?.refresh(agents.ids(), agents.disconnected(nowSeconds()));
+      });
   }
 
-  /** Each scheduler has its own tasks, so that a slow one delays only its own queries. */
-  #trackNewSchedulers(tasks: TaskRunner): void {
-    const { overview, nowSeconds, inventory, warn } = this.#options;
-    for (const scheduler of inventory.allSchedulers) {
-      const name = scheduler.scheduler;
-      if (this.#schedulers.has(name)) continue;
-      const nodes: ScheduledNodes = new ScheduledNodes({
-        scheduler,
-        saved: this.#saved,
-        nowSeconds,
-        onChange: () => this.#save(),
-        onFailure: (kind) => (kind === "list" ? list : query).reportFailure(),
-        warn,
-      });
-      const list = tasks.every(`${name}_nodes`, tickMs, () => {
-        const { agents } = overview().orchestrator;
-        return nodes.refresh(agents.ids(), agents.disconnected(nowSeconds()));
-      });
-      const query = tasks.every(`${name}_departures`, tickMs, (task) => this.#query(nodes, task));
-      this.#schedulers.set(name, nodes);
-      this.#queryTasks.push(query);
-    }
+  /** Queries a scheduler about the nodes that have disconnected. */
+  startQueries(name: Scheduler, term: LeaderTerm, task: Task): LeaderWork {
+    this.#queryTasks.set(name, task);
+    term.onEnd(() => this.#queryTasks.delete(name));
+    return { tick: () => this.#query(this.#schedulers.get(name), term, task) };
+  }
+
+  #track(scheduler: SchedulerReader, listTask: Task): ScheduledNodes {
+    const nodes = new ScheduledNodes({
+      ...this.#options,
+      scheduler,
+      saved: this.#saved,
+      onChange: () => this.#save(),
+      onFailure: (kind) =>
+        (kind === "list" ? listTask : this.#queryTasks.get(scheduler.scheduler))?.reportFailure(),
+    });
+    this.#schedulers.set(scheduler.scheduler, nodes);
+    return nodes;
   }
 
   #save(): void {
@@ -115,12 +115,8 @@ export class NodeDepartures {
     this.#options.file.save({ version: 1, nodes: [...tracked, ...others] });
   }
 
-  /** It does not wait for the other servers, because holds must expire on time. */
-  #expire(task: Task): void {
+  forgetExpired(task: Task): void {
     const { overview, forgetOfflineSeconds, nowSeconds } = this.#options;
-    for (const [id, at] of this.#disconnectedAt)
-      if (nowSeconds() - at > maxHoldSeconds) this.#disconnectedAt.delete(id);
-    if (!this.#mayDecide()) return;
     const disconnected = overview().orchestrator.agents.disconnected(nowSeconds());
     const kept = disconnected.length === 0 ? new Set() : this.#keptNodes();
     const absent = disconnected.filter(({ id }) => !kept.has(id));
@@ -147,13 +143,13 @@ export class NodeDepartures {
     this.#isQueryPlanned = true;
     setTimeout(() => {
       this.#isQueryPlanned = false;
-      for (const task of this.#queryTasks) task.runNow();
+      for (const task of this.#queryTasks.values()) task.runNow();
     }, batchDelayMs).unref();
   }
 
-  async #query(scheduler: ScheduledNodes, task: Task): Promise<void> {
+  async #query(scheduler: ScheduledNodes | undefined, term: LeaderTerm, task: Task): Promise<void> {
     const { overview, nowSeconds } = this.#options;
-    if (!this.#mayDecide()) return;
+    if (scheduler === undefined) return;
     const disconnected = overview().orchestrator.agents.disconnected(nowSeconds());
     const departures = await scheduler.departures(
       disconnected.map((node) => ({
@@ -162,14 +158,10 @@ export class NodeDepartures {
         hasCrashed: hasCrashed(node),
       })),
     );
-    if (departures.size === 0) return;
+    if (departures.size === 0 || !term.mayAct()) return;
     void this.#forget(departures, task);
     // A large scale-down takes several queries.
-    await this.#query(scheduler, task);
-  }
-
-  #mayDecide(): boolean {
-    return this.#isLeader && !this.#options.mesh.isWaking();
+    await this.#query(scheduler, term, task);
   }
 
   /** After a failure, the nodes are found again. */

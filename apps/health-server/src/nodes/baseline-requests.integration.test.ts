@@ -4,6 +4,7 @@ import type { Mesh } from "@ringrift/mesh";
 import { applyProposal, HealthCheckOrchestrator, openAccepts } from "@ringrift/orchestrator";
 import { afterEach, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
+import { leadWith } from "../leader/leadership.test.kit.ts";
 import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
 import { BaselineRequests } from "./baseline-requests.ts";
 
@@ -17,8 +18,7 @@ async function startServer(isConnected: boolean) {
   orchestrator.applyMembers([{ id: "gpu-1", role: "agent", ...facts }], 0);
   const applied: string[] = [];
   let value = "";
-  const mesh: Pick<Mesh, "propose" | "publishAccepts" | "assertLeader"> = {
-    assertLeader: () => undefined,
+  const mesh: Pick<Mesh, "propose" | "publishAccepts"> = {
     propose: async (proposal) => {
       value = applyProposal(value, proposal);
       return { value, stamp: "1.1", confirmed: true };
@@ -54,7 +54,9 @@ async function startServer(isConnected: boolean) {
     const response = await fetch(`${base}/${node}/accept`, { method: "POST" });
     return { status: response.status, json: (await response.json()) as Record<string, unknown> };
   };
-  return { accept, tasks: createTestRunner(requests), orchestrator, applied, value: () => value };
+  const tasks = createTestRunner();
+  leadWith(tasks, { close: () => ({ tick: () => requests.closeOne() }) });
+  return { accept, tasks, orchestrator, applied, value: () => value };
 }
 
 it("responds once the agent has confirmed its new baseline, then closes the request", async () => {

@@ -12,14 +12,13 @@ import {
   propose,
   refusedOrUndecided,
 } from "../decisions/proposals.ts";
-import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 
 /** A connected agent responds within two heartbeats. */
 const confirmTimeoutMs = 5_000;
 const pollMs = 100;
 
 export interface BaselineRequestParts {
-  readonly mesh: Pick<Mesh, "propose" | "publishAccepts" | "assertLeader">;
+  readonly mesh: Pick<Mesh, "propose" | "publishAccepts">;
   readonly overview: Pick<Overview, "orchestrator" | "onMeshEvent" | "isSettled">;
 }
 
@@ -41,13 +40,8 @@ export class BaselineRequests {
     this.#parts.mesh.publishAccepts(pending);
   }
 
-  addTasks(tasks: TaskRunner): void {
-    // A proposal fails during a failover, and the next run repeats it.
-    tasks.every("baseline_requests", tickMs, (task) => this.#closeOne().catch(task.reportFailure));
-  }
-
   /** On the leader, closes one request that its node has confirmed, or whose node was forgotten. */
-  async #closeOne(): Promise<void> {
+  async closeOne(): Promise<void> {
     if (this.#pending.size === 0) return;
     const { overview } = this.#parts;
     const isForgotten = (node: string): boolean =>
@@ -55,7 +49,7 @@ export class BaselineRequests {
     const done = [...this.#pending].find(
       ([node, order]) => this.#isConfirmed(node, order) || isForgotten(node),
     );
-    if (done === undefined || !this.#isLeader()) return;
+    if (done === undefined) return;
     const [node, order] = done;
     await this.#parts.mesh.propose(proposalText({ type: "accepted", node, order }));
   }
@@ -97,14 +91,5 @@ export class BaselineRequests {
 
   #isConfirmed(node: string, order: string): boolean {
     return this.#parts.overview.orchestrator.getNodeHealth(node)?.acceptedOrder === order;
-  }
-
-  #isLeader(): boolean {
-    try {
-      this.#parts.mesh.assertLeader();
-      return true;
-    } catch {
-      return false;
-    }
   }
 }

@@ -1,16 +1,14 @@
-import type { Mesh } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
 import { errorText, type Scheduler, schedulerNames } from "@ringrift/protocol";
 import type { SchedulerInventory, SchedulerReader } from "@ringrift/scheduler/internal";
-import { type Task, type TaskRunner, tickMs } from "../tasks/task-runner.ts";
+import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
+import type { Task } from "../tasks/task-runner.ts";
 
 const intervalSeconds = 60;
 /** After an agent joins. */
 const minIntervalSeconds = 5;
 
-interface DiscoveryOptions {
-  readonly nodeId: string;
-  readonly mesh: Pick<Mesh, "onEvent">;
+export interface DiscoveryParts {
   readonly overview: Pick<Overview, "orchestrator">;
   readonly inventory: Pick<SchedulerInventory, "allSchedulers" | "topology">;
   readonly nowSeconds: () => number;
@@ -23,17 +21,11 @@ interface Query {
   hasFailed?: boolean;
 }
 
-/** Reads topology labels from the schedulers while this server leads. */
-export function addTopologyTask(tasks: TaskRunner, options: DiscoveryOptions): void {
-  const { nodeId, mesh, overview, inventory, nowSeconds, warn } = options;
+/** Reads topology labels from the schedulers. */
+export function startTopologyDiscovery(parts: DiscoveryParts, term: LeaderTerm, task: Task): LeaderWork {
+  const { overview, inventory, nowSeconds, warn } = parts;
   const { agents, topology } = overview.orchestrator;
   const queries = new Map<Scheduler, Query>();
-  let isLeader = false;
-  mesh.onEvent((event) => {
-    if (event.type !== "leader") return;
-    isLeader = event.leaderId === nodeId;
-    queries.clear();
-  });
 
   function isDue({ scheduler }: SchedulerReader): boolean {
     const last = queries.get(scheduler);
@@ -42,14 +34,14 @@ export function addTopologyTask(tasks: TaskRunner, options: DiscoveryOptions): v
     return agents.ids().some((id) => age >= intervalSeconds || !last?.agents.has(id));
   }
 
-  async function read(from: SchedulerReader, task: Task): Promise<void> {
+  async function read(from: SchedulerReader): Promise<void> {
     const { scheduler } = from;
     const wasFailing = queries.get(scheduler)?.hasFailed;
     const query: Query = { at: nowSeconds(), agents: new Set(agents.ids()) };
     queries.set(scheduler, query);
     try {
       const found = await inventory.topology(from);
-      if (found === null || !isLeader) return;
+      if (found === null || !term.mayAct()) return;
       const offline = new Set(agents.disconnected(nowSeconds()).map(({ id }) => id));
       topology.applyScheduler(scheduler, found, (id) => query.agents.has(id) && !offline.has(id));
     } catch (error) {
@@ -62,7 +54,5 @@ export function addTopologyTask(tasks: TaskRunner, options: DiscoveryOptions): v
     }
   }
 
-  tasks.every("topology", tickMs, (task) =>
-    isLeader ? Promise.all(inventory.allSchedulers.filter(isDue).map((from) => read(from, task))) : undefined,
-  );
+  return { tick: () => Promise.all(inventory.allSchedulers.filter(isDue).map(read)) };
 }

@@ -65,9 +65,8 @@ async function queued(
     hasReceiver: () => true,
     warn: () => undefined,
   };
-  new OwnerNotifications(parts as never).addTasks({
-    every: (...given: never[]) => tasks.push(given[2] as never),
-  } as never);
+  const owners = new OwnerNotifications(parts as never);
+  tasks.push(owners.startScan({ mayAct: () => true } as never, {} as never).tick, () => owners.step());
   for (const task of tasks) await task({});
   if (!isSettled) {
     // The agents have connected by the next scan.

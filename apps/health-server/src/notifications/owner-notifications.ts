@@ -11,19 +11,18 @@ import type { Overview } from "@ringrift/overview";
 import type { Clock } from "@ringrift/program";
 import { alertDelaySeconds, type JobOwner, type OpenFault } from "@ringrift/protocol";
 import { firstVersionWithOwners, jobUser, ownerProblemKinds } from "@ringrift/protocol/internal";
+import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import type { ServerRequeues } from "../requeue/server-requeues.ts";
-import type { TaskRunner } from "../tasks/task-runner.ts";
+import type { Task } from "../tasks/task-runner.ts";
 import { ownerFailure, ownerProblem, ownerRequeue, type Recipient } from "./owner-events.ts";
 
-const stepMs = 5000;
-const scanMs = 10_000;
 /** Most scans cover only this period. At the same interval, one covers the whole day, for records that arrived late. */
 const recentSeconds = 600;
 const maxScannedAttempts = 50_000;
 
 export interface OwnerParts {
   readonly overview: Overview;
-  readonly mesh: Pick<ServerMesh, "statusOfServers" | "isWaking" | "protocolOf">;
+  readonly mesh: Pick<ServerMesh, "protocolOf">;
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
   readonly requeues: Pick<ServerRequeues, "recordsSince" | "outcomeOf">;
   readonly tokenToRead: boolean;
@@ -42,20 +41,15 @@ export class OwnerNotifications {
     this.#parts = parts;
   }
 
-  /** Separate tasks, so that a slow disk does not delay the notification of a hang. */
-  addTasks(tasks: TaskRunner): void {
-    tasks.every("owner_failures", scanMs, (task) => this.#scan().catch(task.reportFailure));
-    tasks.every("owner_notifications", stepMs, () => this.#step());
+  /** A separate task, so that a slow disk does not delay the notification of a hang. */
+  startScan(term: LeaderTerm, task: Task): LeaderWork {
+    this.#failures = [];
+    this.#fullScanAt = Number.NEGATIVE_INFINITY;
+    return { tick: () => this.#scan().then(() => term.mayAct() && this.step(true), task.reportFailure) };
   }
 
-  #isLeader(): boolean {
-    const { mesh } = this.#parts;
-    return mesh.statusOfServers().isLeader && !mesh.isWaking();
-  }
-
-  #step(isAfterScan: boolean = false): void {
+  step(isAfterScan: boolean = false): void {
     const { overview, clock, hasReceiver } = this.#parts;
-    if (!this.#isLeader()) return;
     const before = overview.ownerState();
     if (!hasReceiver()) {
       if (before?.since != null && overview.areDecisionsCurrent())
@@ -104,7 +98,7 @@ export class OwnerNotifications {
   async #scan(): Promise<void> {
     const { overview, clock } = this.#parts;
     const addedAt = overview.ownerState()?.since;
-    if (addedAt == null || !this.#isLeader()) {
+    if (addedAt == null) {
       this.#failures = [];
       this.#fullScanAt = Number.NEGATIVE_INFINITY;
       return;
@@ -140,7 +134,6 @@ export class OwnerNotifications {
         isMuted: !isTrusted || requeue === "restarted",
       };
     });
-    this.#step(true);
   }
 
   #requeues(): readonly OwnerFailure[] {

@@ -7,7 +7,6 @@ import { notifierFacts } from "@ringrift/overview/internal";
 import type { Clock, StateFile } from "@ringrift/program";
 import { isLoopbackAddress, type OpenFault, type ReceiverSettings } from "@ringrift/protocol";
 import { isOwnerReceiver } from "@ringrift/protocol/internal";
-import type { TaskRunner } from "../tasks/task-runner.ts";
 import { OwnerNotifications, type OwnerParts } from "./owner-notifications.ts";
 
 export interface NotificationParts {
@@ -66,10 +65,10 @@ export class ServerNotifications {
     return notifier;
   }
 
-  addOwnerTasks(overview: Overview, requeues: OwnerParts["requeues"], tasks: TaskRunner): void {
+  owners(overview: Overview, requeues: OwnerParts["requeues"]): OwnerNotifications {
     const { tokenToRead } = this.#parts.config;
     const hasReceiver = (): boolean => this.#settings().some(isOwnerReceiver);
-    new OwnerNotifications({ ...this.#parts, overview, requeues, tokenToRead, hasReceiver }).addTasks(tasks);
+    return new OwnerNotifications({ ...this.#parts, overview, requeues, tokenToRead, hasReceiver });
   }
 }
 

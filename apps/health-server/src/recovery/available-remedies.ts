@@ -21,7 +21,7 @@ export class AvailableRemedies {
   }
 
   /** Queries the schedulers once, and after that only while a node is faulty. */
-  async update(): Promise<void> {
+  async tick(): Promise<void> {
     const { overview, inventory, wallSeconds } = this.#parts;
     const { isKnown, schedulable = [], drains, remedies: before } = overview.recovery();
     const at = wallSeconds();

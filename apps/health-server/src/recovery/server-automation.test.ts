@@ -67,6 +67,7 @@ it.each(
     (count) =>
       [
         [count, "loses its lease"],
+        [count, "is suspended"],
         [count, "may be missing a pause"],
       ] as const,
   ),
@@ -75,6 +76,7 @@ it.each(
   await repairUntil(server, count);
   beforeLastQuery(server, count, () => {
     if (change === "loses its lease") server.hasLease = false;
+    else if (change === "is suspended") server.isWaking = true;
     else server.confirmDecisions(false);
   });
   await repairUntil(server, 5);

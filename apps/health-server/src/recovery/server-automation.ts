@@ -30,11 +30,6 @@ const pauseBody = z
 /** Counting the nodes in a scope reads the whole fleet. */
 const recountSeconds = 10;
 
-export function automationState(overview: Overview): "running" | "paused" | "unknown" {
-  if (overview.operatorDecisions().pause !== undefined) return "paused";
-  return overview.areDecisionsCurrent() ? "running" : "unknown";
-}
-
 /** Shows which automatic actions are enabled, and lets operators pause them. */
 export class ServerAutomation {
   readonly #parts: AutomationParts;

@@ -9,6 +9,7 @@ const deposed: [string, Change][] = [
   ["the lease has expired", (server) => Object.assign(server, { hasLease: false })],
   ["another server leads", (server) => server.elect("server-2")],
   ["no server leads", (server) => server.elect(null)],
+  ["it has just resumed from a suspension", (server) => Object.assign(server, { isWaking: true })],
 ];
 
 it.each([
@@ -144,20 +145,19 @@ it.each([
   expect(JSON.stringify(await server.request("GET", "drains")).includes("rebootWarnings")).toBe(warns);
 });
 
-it.each<[string, Change, boolean?]>([
-  ["nothing changes", () => undefined, true],
-  ...deposed,
-  ["it has just resumed from a pause", (server) => Object.assign(server, { isWaking: true })],
-])("publishes node conditions only as the current leader: %s", async (_, change, publishes = false) => {
-  const detection = vi.spyOn(SchedulerConnection.prototype, "detectSlurm");
-  onTestFinished(() => detection.mockRestore());
-  const server = await RecoveryServer.create("gpu-1", { RINGRIFT_KUBERNETES_CONDITIONS: "true" });
-  const { nodeApi } = detection.mock.contexts[0] as SchedulerConnection;
-  const list = vi.spyOn(nodeApi, "list").mockRejectedValue(new Error("No API server."));
-  change(server);
-  await server.tick(60, 2);
-  expect(list.mock.calls.length > 0).toBe(publishes);
-});
+it.each<[string, Change, boolean?]>([["nothing changes", () => undefined, true], ...deposed])(
+  "publishes node conditions only as the current leader: %s",
+  async (_, change, publishes = false) => {
+    const detection = vi.spyOn(SchedulerConnection.prototype, "detectSlurm");
+    onTestFinished(() => detection.mockRestore());
+    const server = await RecoveryServer.create("gpu-1", { RINGRIFT_KUBERNETES_CONDITIONS: "true" });
+    const { nodeApi } = detection.mock.contexts[0] as SchedulerConnection;
+    const list = vi.spyOn(nodeApi, "list").mockRejectedValue(new Error("No API server."));
+    change(server);
+    await server.tick(60, 2);
+    expect(list.mock.calls.length > 0).toBe(publishes);
+  },
+);
 
 it("a single server drains nothing until it can read its record of earlier actions", async () => {
   const server = await serverWithFault();

@@ -3,7 +3,7 @@ import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { AlertRules } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
-import { type OpenFault, RingRiftError } from "@ringrift/protocol";
+import { type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import type { MaintenanceAnswer, MaintenanceOrder } from "@ringrift/protocol/internal";
 import { LeaderRecovery, type RecoveryLimits, recoveryLimits, SchedulerError } from "@ringrift/recovery";
 import {
@@ -13,8 +13,9 @@ import {
   ProblemPublisher,
 } from "@ringrift/recovery/internal";
 import type { SchedulerConnection } from "@ringrift/scheduler/internal";
+import type { Leadership, LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import { sendAgentRequest } from "../nodes/daemon-routes.ts";
-import type { Task, TaskRunner } from "../tasks/task-runner.ts";
+import type { Task } from "../tasks/task-runner.ts";
 import { AvailableRemedies } from "./available-remedies.ts";
 import { addDrainRoutes } from "./drain-routes.ts";
 import type { ManualDrainParts } from "./manual-drains.ts";
@@ -23,19 +24,13 @@ import { PlannedWork } from "./planned-work.ts";
 import { rebootPostponement } from "./reboot-postponement.ts";
 import { recoveryOf } from "./recovery-policies.ts";
 import { addRepairRoutes } from "./repair-routes.ts";
-import { automationState, ServerAutomation } from "./server-automation.ts";
+import { ServerAutomation } from "./server-automation.ts";
 import { hostsServer } from "./server-hosts.ts";
 import { addValidationRoutes, stopTestsForUndrain, type ValidationParts } from "./validation-routes.ts";
 
-const intervalMs = 2000;
-const cleanupMs = 10_000;
-
 export interface RecoveryParts {
-  readonly nodeId: string;
-  readonly mesh: Pick<
-    ServerMesh,
-    "ask" | "assertUpgraded" | "servers" | "assertLeader" | "isWaking" | "onEvent" | "propose"
-  >;
+  readonly mesh: Pick<ServerMesh, "ask" | "assertUpgraded" | "servers" | "onEvent" | "propose">;
+  readonly leader: Pick<Leadership, "term">;
   readonly overview: Overview;
   readonly rules: () => AlertRules;
   readonly context: Pick<ProgramContext, "log" | "clock">;
@@ -53,37 +48,28 @@ export class ServerRecovery {
   readonly #manual: ManualDrainParts;
   readonly #plannedWork: PlannedWork;
   readonly #parts: RecoveryParts;
-  readonly #tasks = new Map<string, Task>();
-  readonly #recovery: LeaderRecovery;
   readonly #links: ValidationParts;
-  /** Null unless this server leads. */
-  #repairs: LeaderRepairs | null = null;
-  #validations: LeaderValidations | null = null;
-  /** Null unless this server leads and node conditions are enabled. */
-  #publisher: ProblemPublisher | null = null;
+  readonly #options: Omit<LeaderRepairsOptions, "assertLeader">;
+  /** Of the current term. */
+  #drains: LeaderRecovery | null = null;
 
   constructor(parts: RecoveryParts) {
     this.#parts = parts;
-    const { nodeId, mesh, overview, rules, context, limits = recoveryLimits } = parts;
-    const links = {
-      cluster: overview,
-      inventory: parts.schedulers.inventory,
-      send: this.#send.bind(this),
-    };
-    this.#links = links;
+    const { mesh, leader, overview, rules, context, limits = recoveryLimits } = parts;
+    const { inventory } = parts.schedulers;
+    this.#links = { cluster: overview, inventory, send: this.#send.bind(this) };
     this.#plannedWork = new PlannedWork(parts);
     this.automation = new ServerAutomation(parts);
     const policyOf = (kind: string, node: string = ""): string =>
       recoveryOf(rules(), kind, () => overview.orchestrator.getNodeHealth(node));
-    const options: LeaderRepairsOptions = {
-      ...links,
+    this.#options = {
+      ...this.#links,
       cluster: this.#plannedWork.cluster(),
       limits,
       nowSeconds: context.clock.nowSeconds,
       wallSeconds: context.clock.wallSeconds,
       mayDrain: (kind, node) => policyOf(kind, node) !== "advise",
       mayRepair: (kind, node) => policyOf(kind, node) === "repair",
-      automation: () => automationState(overview),
       hostsServer: (node) =>
         hostsServer(
           node,
@@ -91,54 +77,96 @@ export class ServerRecovery {
           mesh.servers().map(({ url }) => url),
         ),
       rebootPostponement: (node) => rebootPostponement(node, overview),
-      assertLeader: () => this.#assertMayAct(),
       log: (level, text) => context.log[level](text),
     };
-    const optionsFor = (task: string): LeaderRepairsOptions => ({
-      ...options,
-      onFailure: () => this.#tasks.get(task)?.reportFailure(),
-    });
-    this.#recovery = new LeaderRecovery({ ...optionsFor("drains"), pollSeconds: parts.pollSeconds });
-    overview.setUnknownDrains((node) => this.#recovery.mayHaveDrained(node));
+    // Without a listing, any node of a scheduler that is in use may be drained.
+    overview.setUnknownDrains(
+      (node) =>
+        this.#drains?.hasListedDrain(node) ??
+        (inventory.schedulers.length > 0 && overview.recovery().isKnown),
+    );
     this.#manual = {
-      ...options,
+      ...this.#options,
       mesh,
       overview,
-      isLeader: () => this.#repairs !== null,
-      onChange: () => this.#recovery.lookSoon(),
+      isLeader: () => leader.term !== null,
+      onChange: () => this.#drains?.lookSoon(),
     };
     let requests = "";
     mesh.onEvent((event) => {
-      if (event.type === "agreed") {
-        const before = requests;
-        requests = [...(overview.operatorDecisions().repairs?.values() ?? [])].map(({ id }) => id).join();
-        if (requests !== before) this.#recovery.lookSoon();
-      }
-      if (event.type === "report" && event.report.maintenance?.validation?.result === null)
-        this.#validations?.wake();
-      if (event.type !== "leader") return;
-      const isLeader = event.leaderId === nodeId;
-      this.#recovery.lead(isLeader);
-      this.#repairs = isLeader ? new LeaderRepairs(optionsFor("repairs")) : null;
-      this.#validations = isLeader
-        ? new LeaderValidations({
-            ...optionsFor("validations"),
-            nodes: () => overview.orchestrator.getNodes(),
-          })
-        : null;
-      this.#publisher =
-        isLeader && parts.kubernetesConditions ? this.#createPublisher(optionsFor("node_conditions")) : null;
+      if (event.type !== "agreed") return;
+      const before = requests;
+      requests = [...(overview.operatorDecisions().repairs?.values() ?? [])].map(({ id }) => id).join();
+      if (requests !== before) this.#drains?.lookSoon();
     });
   }
 
-  /** The safety limits count earlier actions. With several servers, the others also have that record. */
-  #assertMayAct(): void {
+  startDrains(term: LeaderTerm, task: Task): LeaderWork {
+    const drains = new LeaderRecovery({
+      ...this.#optionsOf(term, task),
+      pollSeconds: this.#parts.pollSeconds,
+    });
+    drains.lead(true);
+    this.#drains = drains;
+    term.onEnd(() => {
+      drains.lead(false);
+      this.#drains = null;
+    });
+    return drains;
+  }
+
+  startRepairs(term: LeaderTerm, task: Task): LeaderWork {
+    return new LeaderRepairs(this.#optionsOf(term, task));
+  }
+
+  startValidations(term: LeaderTerm, task: Task): LeaderWork {
+    const { mesh, overview } = this.#parts;
+    const nodes = (): readonly NodeHealth[] => overview.orchestrator.getNodes();
+    const validations = new LeaderValidations({ ...this.#optionsOf(term, task), nodes });
+    term.onEnd(
+      mesh.onEvent((event) => {
+        if (event.type === "report" && event.report.maintenance?.validation?.result === null)
+          validations.wake();
+      }),
+    );
+    return validations;
+  }
+
+  startNodeConditions(term: LeaderTerm, task: Task): LeaderWork {
+    const { overview, schedulers, kubernetesConditions } = this.#parts;
+    if (!kubernetesConditions) return { tick: () => undefined };
+    return new ProblemPublisher({
+      ...this.#optionsOf(term, task),
+      cluster: overview,
+      api: schedulers.nodeApi,
+      agentIds: schedulers.inventory.agentIds,
+      isLeader: term.mayAct,
+    });
+  }
+
+  startRemedies(): LeaderWork {
+    return new AvailableRemedies(this.#manual);
+  }
+
+  removeEndedRequests(): Promise<void> {
+    return removeEndedRequests(this.#manual);
+  }
+
+  endDrainSilences(): Promise<void> {
+    return this.#plannedWork.endForNodesInService(this.#links.inventory);
+  }
+
+  #optionsOf(term: LeaderTerm, task: Task): LeaderRepairsOptions {
     const { mesh, isStateUnreadable } = this.#parts;
-    mesh.assertLeader();
-    if (isStateUnreadable() && mesh.servers().length <= 1)
-      throw new SchedulerError("Automatic actions are suspended until the server can read cluster.json.", {
-        code: "STATE_UNREADABLE",
-      });
+    const assertLeader = (): void => {
+      term.assertMayAct();
+      // The safety limits count earlier actions. With several servers, the others also have that record.
+      if (isStateUnreadable() && mesh.servers().length <= 1)
+        throw new SchedulerError("Automatic actions are suspended until the server can read cluster.json.", {
+          code: "STATE_UNREADABLE",
+        });
+    };
+    return { ...this.#options, assertLeader, automation: term.automation, onFailure: task.reportFailure };
   }
 
   async #send(node: string, order: MaintenanceOrder): Promise<MaintenanceAnswer> {
@@ -149,26 +177,6 @@ export class ServerRecovery {
     const response = await sendAgentRequest(this.#parts, node, { type: "maintenance", order });
     if ("maintenance" in response) return response;
     throw new RingRiftError(`${node} sent an invalid response.`, { code: "ANSWER_FAILED" });
-  }
-
-  #createPublisher(options: LeaderRepairsOptions): ProblemPublisher {
-    const { mesh, overview, schedulers } = this.#parts;
-    const isLeader = (): boolean => {
-      try {
-        mesh.assertLeader();
-      } catch {
-        return false;
-      }
-      return this.#publisher === publisher && !mesh.isWaking();
-    };
-    const publisher = new ProblemPublisher({
-      ...options,
-      cluster: overview,
-      api: schedulers.nodeApi,
-      agentIds: schedulers.inventory.agentIds,
-      isLeader,
-    });
-    return publisher;
   }
 
   addRoutes(app: EndpointsApp): void {
@@ -183,35 +191,5 @@ export class ServerRecovery {
     addValidationRoutes(app, this.#links);
     addRepairRoutes(app, this.#manual);
     this.automation.addRoutes(app);
-  }
-
-  /** Failures to publish to Kubernetes. */
-  faults(): readonly OpenFault[] {
-    return this.#publisher?.faults() ?? [];
-  }
-
-  addTasks(tasks: TaskRunner): void {
-    const add = (name: string, run: () => unknown): void =>
-      void this.#tasks.set(name, tasks.every(name, intervalMs, run));
-    add("drains", () => this.#recovery.tick());
-    add("repairs", () => this.#repairs?.tick());
-    add("recovery_policies", () => this.#repairs && this.automation.sharePolicies());
-    // The drain listing reports scheduler outages, and the next run repeats a failed proposal.
-    tasks.every(
-      "repair_requests",
-      cleanupMs,
-      (task) => this.#repairs && removeEndedRequests(this.#manual).catch(task.reportFailure),
-    );
-    tasks.every(
-      "drain_silences",
-      cleanupMs,
-      (task) =>
-        this.#repairs &&
-        this.#plannedWork.endForNodesInService(this.#links.inventory).catch(task.reportFailure),
-    );
-    const remedies = new AvailableRemedies(this.#manual);
-    add("remedies", () => this.#repairs && remedies.update());
-    add("validations", () => this.#validations?.tick());
-    add("node_conditions", () => this.#publisher?.tick());
   }
 }

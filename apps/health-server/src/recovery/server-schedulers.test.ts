@@ -25,5 +25,5 @@ it.each([
   host.at(0);
   const ask = async () =>
     slurmJobs instanceof Error ? Promise.reject(slurmJobs) : { maintenance: {}, slurmJobs };
-  expect(await slurmJobsOn({ mesh: { ask }, overview: () => host.overview }, "gpu-1")).toEqual(expected);
+  expect(await slurmJobsOn({ mesh: { ask }, overview: host.overview }, "gpu-1")).toEqual(expected);
 });

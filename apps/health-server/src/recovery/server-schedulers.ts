@@ -8,7 +8,7 @@ interface SchedulerParts
   extends Pick<ConnectionOptions, "adapters">,
     Required<Pick<ConnectionOptions, "manualRepairOf">> {
   readonly mesh: Pick<Mesh, "ask">;
-  readonly overview: () => Pick<Overview, "orchestrator">;
+  readonly overview: Pick<Overview, "orchestrator">;
   readonly reservedIds: () => readonly string[];
   readonly nowSeconds: () => number;
 }
@@ -27,7 +27,7 @@ export async function connectSchedulers(
     jobLabels: config.jobLabels ?? [],
     workerLabels: config.slurmWorkerLabels ?? [],
     topologyLabels: config.kubernetesTopologyLabels ?? [],
-    agentIds: () => [...new Set([...agentIds(parts.overview().orchestrator), ...parts.reservedIds()])],
+    agentIds: () => [...new Set([...agentIds(parts.overview.orchestrator), ...parts.reservedIds()])],
     agentJobs: (id) => slurmJobsOn(parts, id),
   });
   await connection.detectSlurm();
@@ -43,7 +43,7 @@ export async function slurmJobsOn(
     .ask(id, { type: "maintenance", order: { type: "list_slurm_jobs" } })
     .catch(() => null);
   const found = response !== null && "maintenance" in response ? (response.slurmJobs ?? null) : null;
-  const jobs = overview().orchestrator.getNodeHealth(id)?.jobs ?? [];
+  const jobs = overview.orchestrator.getNodeHealth(id)?.jobs ?? [];
   const reported = jobs.flatMap((job) => (job.kind === "slurm" ? job.id : []));
   return reported.length === 0 ? found : [...new Set([...reported, ...(found ?? [])])];
 }

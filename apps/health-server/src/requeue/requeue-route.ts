@@ -23,7 +23,11 @@ function unknown(why: string): RequeueCoverage {
   return { state: "unknown", text: `Unknown. ${why}`, advice: [] };
 }
 
-export function addRequeueRoute(app: EndpointsApp, overview: Overview, links: RequeueLinks): void {
+export function addRequeueRoute(
+  app: EndpointsApp,
+  overview: Overview,
+  links: Pick<RequeueLinks, "readJob" | "nowSeconds" | "wallSeconds">,
+): void {
   const { records } = overview.restartDecisions;
   const reads = new Map<string, { readonly at: number; readonly facts: Promise<JobFacts | null> }>();
 
@@ -42,7 +46,7 @@ export function addRequeueRoute(app: EndpointsApp, overview: Overview, links: Re
     const facts = await reads.get(id)?.facts;
     if (facts?.queued.state !== "running") return unknown("Slurm does not list the job as running.");
     const isInstrumented = job.run.ranks.some(({ progress, isStarting }) => progress !== null || isStarting);
-    const obstacle = clusterObstacle(policy, links.automation() === "paused", [], 0);
+    const obstacle = clusterObstacle(policy, overview.operatorDecisions().pause !== undefined, [], 0);
     return describeCoverage({ ...attempt, isInstrumented }, facts, { mode: policy.mode, obstacle });
   }
 

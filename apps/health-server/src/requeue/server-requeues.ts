@@ -2,7 +2,7 @@ import type { EndpointsApp } from "@ringrift/endpoints";
 import { hangEvents, readHang } from "@ringrift/jobs/internal";
 import type { RequeueRecords, StoredJob } from "@ringrift/overview/internal";
 import { isRequeued } from "@ringrift/presentation/internal";
-import { errorText, type OpenFault, RingRiftError } from "@ringrift/protocol";
+import { errorText, RingRiftError } from "@ringrift/protocol";
 import {
   type AuditRecord,
   type RequeuePolicy,
@@ -17,18 +17,16 @@ import {
   type ObservedAttempt,
   OpenRequeues,
   type RequeueLinks,
-  stalledFaults,
 } from "@ringrift/recovery/internal";
 import type { JobControl, SchedulerReader } from "@ringrift/scheduler/internal";
 import { propose } from "../decisions/proposals.ts";
-import { automationState } from "../recovery/server-automation.ts";
+import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import type { RecoveryParts } from "../recovery/server-recovery.ts";
-import type { Task, TaskRunner } from "../tasks/task-runner.ts";
+import type { Task } from "../tasks/task-runner.ts";
 import { CandidateScan } from "./candidate-scan.ts";
 import { isFitForJobs } from "./candidates.ts";
 import { addRequeueRoute } from "./requeue-route.ts";
 
-const intervalMs = 2000;
 const graceSeconds = 300;
 const accessSeconds = { granted: 600, denied: 20 } as const;
 /** A failure's notification waits at most this long for the decision. */
@@ -37,10 +35,7 @@ const maxHangEvents = 20_000;
 const noSlurm = "This server has no access to Slurm.";
 
 interface RequeueParts
-  extends Pick<
-    RecoveryParts,
-    "nodeId" | "mesh" | "overview" | "rules" | "context" | "schedulers" | "limits"
-  > {
+  extends Pick<RecoveryParts, "mesh" | "overview" | "rules" | "context" | "schedulers" | "limits"> {
   readonly audit: (record: AuditRecord) => void;
   readonly canSaveHistory: () => boolean;
 }
@@ -55,15 +50,14 @@ interface Term {
 export class ServerRequeues {
   readonly #parts: RequeueParts;
   readonly #records: RequeueRecords;
-  readonly #links: RequeueLinks;
+  readonly #links: Omit<RequeueLinks, "automation" | "assertLeader" | "candidates" | "onError">;
   /** Null unless this server leads. */
   #term: Term | null = null;
   #access: { readonly problem: string | undefined; readonly until: number } | undefined;
-  #task: Task | undefined;
   #lastError = "";
 
   constructor(parts: RequeueParts) {
-    const { mesh, overview, context } = parts;
+    const { overview, context } = parts;
     this.#parts = parts;
     this.#records = overview.restartDecisions.records;
     this.#links = {
@@ -71,10 +65,6 @@ export class ServerRequeues {
       graceSeconds: parts.limits?.hangGraceSeconds ?? graceSeconds,
       slurm: () => this.#slurm().jobControl,
       policy: () => this.#policy(),
-      automation: () => automationState(overview),
-      assertLeader: () => mesh.assertLeader(),
-      candidates: () =>
-        this.#mode() === "off" || !overview.isSettled() ? [] : (this.#term?.scan.candidates() ?? []),
       readJob: (attempt) => this.#readJob(attempt),
       isDrained: (node) =>
         parts.schedulers.inventory.read(node, [this.#slurm().scheduler]).then(
@@ -100,25 +90,29 @@ export class ServerRequeues {
           summary: singleLine(summary),
           outcome,
         }),
-      onError: (job, error) => this.#onError(`Automatic restart of job ${job}`, error),
     };
-    mesh.onEvent((event) => {
-      if (event.type === "leader") this.#term = event.leaderId === parts.nodeId ? this.#createTerm() : null;
-    });
   }
 
   addRoutes(app: EndpointsApp): void {
     addRequeueRoute(app, this.#parts.overview, this.#links);
   }
 
-  addTasks(tasks: TaskRunner): void {
-    this.#task = tasks.every("requeues", intervalMs, () =>
-      this.#tick().catch((error: unknown) => this.#onError("Automatic restarts", error)),
-    );
-  }
-
-  faults(): readonly OpenFault[] {
-    return stalledFaults(this.#links.intents(), this.#links.wallSeconds());
+  start({ automation, assertMayAct, onEnd }: LeaderTerm, task: Task): LeaderWork {
+    const { overview, context } = this.#parts;
+    const scan = new CandidateScan(overview, context.clock);
+    const links: RequeueLinks = {
+      ...this.#links,
+      automation,
+      assertLeader: assertMayAct,
+      candidates: () => (this.#mode() === "off" || !overview.isSettled() ? [] : scan.candidates()),
+      onError: (job, error) => this.#onError(task, `Automatic restart of job ${job}`, error),
+    };
+    const term: Term = { scan, decisions: new LeaderRequeues(links), open: new OpenRequeues(links) };
+    this.#term = term;
+    onEnd(() => (this.#term = null));
+    return {
+      tick: () => this.#tick(term).catch((error) => this.#onError(task, "Automatic restarts", error)),
+    };
   }
 
   recordsSince(time: number): readonly RequeueRecord[] {
@@ -136,26 +130,8 @@ export class ServerRequeues {
     return isOpen && this.#links.wallSeconds() - job.endedAt < decisionSeconds ? "undecided" : null;
   }
 
-  #createTerm(): Term {
-    const { overview, context, mesh } = this.#parts;
-    const assertLeader = (): void => {
-      mesh.assertLeader();
-      if (this.#term !== term || mesh.isWaking())
-        throw new RingRiftError("The leader has changed.", { code: "NOT_LEADER" });
-    };
-    const links = { ...this.#links, assertLeader };
-    const term: Term = {
-      scan: new CandidateScan(overview, context.clock),
-      decisions: new LeaderRequeues(links),
-      open: new OpenRequeues(links),
-    };
-    return term;
-  }
-
-  async #tick(): Promise<void> {
-    const { overview, mesh } = this.#parts;
-    const term = this.#term;
-    if (term === null || mesh.isWaking()) return;
+  async #tick(term: Term): Promise<void> {
+    const { overview } = this.#parts;
     if (this.#mode() !== "off") await this.#checkAccess();
     const requeue = this.#policy();
     if (JSON.stringify(requeue) !== JSON.stringify(overview.recovery().requeue))
@@ -240,8 +216,8 @@ export class ServerRequeues {
     return last?.hasResumed === false;
   }
 
-  #onError(subject: string, error: unknown): void {
-    this.#task?.reportFailure();
+  #onError(task: Task, subject: string, error: unknown): void {
+    task.reportFailure();
     if (errorText(error) !== this.#lastError) this.#parts.context.log.warn(`${subject}: ${errorText(error)}`);
     this.#lastError = errorText(error);
   }

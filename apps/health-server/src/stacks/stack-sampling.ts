@@ -1,6 +1,7 @@
 import type { Mesh } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
-import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
+import type { LeaderWork } from "../leader/leadership.ts";
+import type { Task } from "../tasks/task-runner.ts";
 import { planStackRequests } from "./stack-requests.ts";
 
 export interface StackSamplingParts {
@@ -9,13 +10,14 @@ export interface StackSamplingParts {
 }
 
 /** Asks agents to sample the jobs that the leader considers hung. No agent sees enough of a job to decide that. */
-export function startStackSampling(tasks: TaskRunner, { mesh, overview }: StackSamplingParts): void {
+export function startStackSampling({ mesh, overview }: StackSamplingParts, task: Task): LeaderWork {
   let sentAt: ReadonlyMap<string, number> = new Map();
-  tasks.every("stack_sampling", tickMs, (task) => {
+  const tick = (): void => {
     const plan = planStackRequests(overview.hungJobs(), sentAt, performance.now() / 1000);
     sentAt = plan.sentAt;
     // Not awaited, so that a slow agent delays no other. A failed request is repeated, because its ranks remain unsampled.
     for (const { node, job } of plan.requests)
       mesh.ask(node, { type: "sample_stacks", job }).catch(task.reportFailure);
-  });
+  };
+  return { tick };
 }

@@ -1,6 +1,7 @@
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { ProgramContext, StateFile } from "@ringrift/program";
 import type { StorageReport } from "@ringrift/protocol/internal";
+import type { Leadership } from "../leader/leadership.ts";
 import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 import { type Handover, HandoverPolicy } from "./handover-policy.ts";
 import type { WriteProbe } from "./write-probe.ts";
@@ -10,6 +11,7 @@ const startupSeconds = 60;
 
 interface HandoverParts {
   readonly mesh: ServerMesh;
+  readonly leader: Pick<Leadership, "term">;
   readonly probe: WriteProbe;
   readonly file: StateFile<Handover>;
   readonly context: ProgramContext;
@@ -34,7 +36,7 @@ export class StorageHandover {
       if (event.type !== "report" || event.report.storage === undefined) return;
       if (!mesh.succession().peers.includes(event.nodeId)) return;
       const successor = this.#policy.receive(event.nodeId, event.report.storage, context.clock.nowSeconds());
-      if (successor !== null && !this.#isLeader()) mesh.yieldTo(successor);
+      if (successor !== null && parts.leader.term === null) mesh.yieldTo(successor);
     });
   }
 
@@ -56,10 +58,10 @@ export class StorageHandover {
   }
 
   #step(): void {
-    const { mesh, probe, file, isBusy, context } = this.#parts;
+    const { mesh, leader, probe, file, isBusy, context } = this.#parts;
     const facts = {
       ...mesh.succession(),
-      isLeader: this.#isLeader(),
+      isLeader: leader.term?.mayAct() ?? false,
       isFailing: probe.state() === "failing",
       canVote: this.#canVote(),
       isBusy: isBusy(),
@@ -79,14 +81,5 @@ export class StorageHandover {
 
   #canVote(): boolean {
     return this.#parts.probe.isWritable() && this.#parts.mesh.succession().isParticipating;
-  }
-
-  #isLeader(): boolean {
-    try {
-      this.#parts.mesh.assertLeader();
-      return true;
-    } catch {
-      return false;
-    }
   }
 }

@@ -6,7 +6,9 @@ import { UsageRecorder, UsageReplication, UsageStore } from "@ringrift/usage/int
 import { createMemoryFile, reportedNode } from "@ringrift/usage/test-kit";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
+import { leadWith } from "../leader/leadership.test.kit.ts";
 import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
+import type { TaskRunner } from "../tasks/task-runner.ts";
 import { ServerUsage } from "./server-usage.ts";
 
 const start = 1_800_000_000;
@@ -40,11 +42,7 @@ function startCluster() {
       onEvent: (listener: (event: object) => void) => listeners.set(id, listener),
       sendUsage: (message: UsageMessage) =>
         state.lost.includes(message.kind) || listeners.get(peer)?.({ type: "usage", nodeId: id, message }),
-      assertLeader: () => {
-        if (state.leader !== id) throw new Error("not the leader");
-      },
       assertUpgraded: () => {},
-      isWaking: () => state.isWaking,
     };
     const overview = {
       ...clock,
@@ -77,6 +75,19 @@ function startCluster() {
   }
   const servers = [startServer("a", "b"), startServer("b", "a")] as const;
   const runners = servers.map(createTestRunner);
+  const elections = servers.map((usage, index) =>
+    leadWith(
+      runners[index] as TaskRunner,
+      { sampling: usage.startSampling.bind(usage) },
+      () => state.isWaking,
+    ),
+  );
+  let elected = "";
+  function elect(): void {
+    if (elected !== state.leader)
+      for (const [index, set] of elections.entries()) set(state.leader === "ab"[index]);
+    elected = state.leader;
+  }
 
   async function settle(): Promise<void> {
     await setImmediate();
@@ -90,6 +101,7 @@ function startCluster() {
     readAllocations,
     async runUntil(second: number, change: Partial<typeof state> = {}): Promise<void> {
       Object.assign(state, change);
+      elect();
       while (state.now < second) {
         state.now += 1;
         for (const tasks of runners) tasks.tick();

@@ -18,10 +18,10 @@ interface LeaderUsageParts {
   readonly overview: Overview;
   readonly clock: Clock;
   readonly readAllocations: (nodeIds: readonly string[]) => Promise<ClusterAllocations>;
-  readonly isLeader: () => boolean;
+  readonly mayRecord: () => boolean;
 }
 
-/** Samples the cluster into the ledger while this server leads. */
+/** Samples the cluster into the ledger during one term. */
 export class LeaderUsage {
   readonly #parts: LeaderUsageParts;
   readonly #recorder: UsageRecorder;
@@ -37,15 +37,12 @@ export class LeaderUsage {
   }
 
   isDue(): boolean {
-    if (this.#parts.isLeader()) return this.#parts.clock.nowSeconds() >= this.#dueAt;
-    // These would be outdated by the time this server leads again.
-    this.#outcomes.take();
-    return false;
+    return this.#parts.mayRecord() && this.#parts.clock.nowSeconds() >= this.#dueAt;
   }
 
   /** @throws HistoryError */
   async record(): Promise<void> {
-    const { overview, clock, readAllocations, isLeader } = this.#parts;
+    const { overview, clock, readAllocations, mayRecord } = this.#parts;
     const startedAt = clock.nowSeconds();
     const ids = overview.orchestrator
       .getNodes()
@@ -61,7 +58,7 @@ export class LeaderUsage {
     this.#interval = Math.min(maxIntervalSeconds, Math.max(minIntervalSeconds, wanted));
     this.#querySeconds = now - startedAt;
     this.#dueAt = startedAt + this.#interval;
-    if (!isLeader()) return;
+    if (!mayRecord()) return;
     const wall = clock.wallSeconds();
     const { drains } = overview.recovery();
     // Nothing is known about the allocations of a node that joined during the query.

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { HistoryError } from "@ringrift/history";
 import { UsageStore } from "@ringrift/usage/internal";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { leadWith } from "../leader/leadership.test.kit.ts";
 import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
 import { ServerUsage } from "./server-usage.ts";
 
@@ -14,7 +15,7 @@ function failingLeader(error: Error) {
   const directory = mkdtempSync(join(tmpdir(), "ringrift-usage-"));
   const store = new UsageStore({ path: join(directory, "usage.db"), onReplaced: () => {} });
   const put = vi.spyOn(store, "put").mockRejectedValue(error);
-  const mesh = { onEvent: vi.fn(), sendUsage: vi.fn(), assertLeader: vi.fn(), isWaking: () => false };
+  const mesh = { onEvent: vi.fn(), sendUsage: vi.fn() };
   const log = { error: vi.fn() };
   let now = 0;
   const clock = { nowSeconds: () => now, wallSeconds: () => 1_800_000_000 + now };
@@ -30,6 +31,7 @@ function failingLeader(error: Error) {
     rmSync(directory, { recursive: true });
   });
   const tasks = createTestRunner(usage);
+  const elect = leadWith(tasks, { sampling: usage.startSampling.bind(usage) });
   const tickUntil = (check: () => void): Promise<void> =>
     vi.waitFor(() => {
       now += 1;
@@ -38,7 +40,7 @@ function failingLeader(error: Error) {
     });
   const failThreeTimes = (): Promise<void> =>
     tickUntil(() => expect(put.mock.calls.length).toBeGreaterThan(4));
-  return { usage, store, tasks, put, mesh, log, tickUntil, failThreeTimes };
+  return { usage, store, tasks, put, elect, log, tickUntil, failThreeTimes };
 }
 
 it("reports a recording error once, until a sample is stored", async () => {
@@ -52,11 +54,9 @@ it("reports a recording error once, until a sample is stored", async () => {
 });
 
 it("stores its buffered samples after it has stopped leading", async () => {
-  const { usage, store, put, mesh, tickUntil } = failingLeader(diskFull);
+  const { usage, store, put, elect, tickUntil } = failingLeader(diskFull);
   await tickUntil(() => expect(usage.problem()).not.toBeNull());
-  mesh.assertLeader.mockImplementation(() => {
-    throw new Error("not the leader");
-  });
+  elect(false);
   put.mockRestore();
   await tickUntil(() => expect(usage.problem()).toBeNull());
   expect(await store.headers()).toHaveLength(1);

@@ -16,6 +16,7 @@ import {
   UsageReplication,
   type UsageStore,
 } from "@ringrift/usage/internal";
+import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import { type Task, type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 import { LeaderUsage } from "./leader-usage.ts";
 import { usageFamilies } from "./usage-metrics.ts";
@@ -43,7 +44,6 @@ export class ServerUsage {
   readonly #parts: UsageParts;
   readonly #replication: UsageReplication;
   readonly #blocks: BufferedBlocks;
-  readonly #leader: LeaderUsage;
   #counters: ReadonlyMap<string, number> = new Map();
   /** The latest error of each operation. Only the same operation's success clears it. */
   readonly #errors = new Map<Operation, unknown>();
@@ -53,7 +53,7 @@ export class ServerUsage {
   #announceAt = 0;
 
   constructor(parts: UsageParts) {
-    const { mesh, overview, roomBytes = () => 0 } = parts;
+    const { mesh, roomBytes = () => 0 } = parts;
     const store = new BufferedBlocks(parts.store);
     const { clock } = parts.context;
     this.#parts = parts;
@@ -63,13 +63,6 @@ export class ServerUsage {
       store,
       roomBytes,
       send: (message, to) => mesh.sendUsage(message, to),
-    });
-    this.#leader = new LeaderUsage({
-      store,
-      overview,
-      clock,
-      readAllocations: (ids) => parts.schedulers.allocations(ids, this.#task?.reportFailure),
-      isLeader: () => this.#mayRecord(),
     });
     mesh.onEvent((event) => {
       if (event.type === "connected" && event.role === "server")
@@ -89,6 +82,32 @@ export class ServerUsage {
     this.#task = tasks.every("usage", tickMs, () =>
       this.#update().catch((error) => this.#fail("storage", error)),
     );
+  }
+
+  startSampling(term: LeaderTerm, task: Task): LeaderWork {
+    const { overview, schedulers, context } = this.#parts;
+    const { clock, startedAtSeconds } = context;
+    const usage = new LeaderUsage({
+      store: this.#blocks,
+      overview,
+      clock,
+      readAllocations: (ids) => schedulers.allocations(ids, task.reportFailure),
+      mayRecord: () =>
+        term.mayAct() &&
+        this.#replication.missing().length === 0 &&
+        clock.nowSeconds() - startedAtSeconds >= startupSeconds,
+    });
+    term.onEnd(() => this.#errors.delete("recording"));
+    const tick = async (): Promise<void> => {
+      if (!usage.isDue()) return;
+      await usage.record().then(
+        () => this.#errors.delete("recording"),
+        (error) => term.mayAct() && this.#fail("recording", error, task),
+      );
+      this.#announceAt = 0;
+      this.#task?.runNow();
+    };
+    return { tick };
   }
 
   families(): MetricFamily[] {
@@ -123,14 +142,7 @@ export class ServerUsage {
       store,
       context: { clock },
     } = this.#parts;
-    const isSampleDue = this.#leader.isDue();
-    if (isSampleDue)
-      await this.#leader.record().then(
-        () => this.#errors.delete("recording"),
-        (error) => this.#fail("recording", error),
-      );
-    else if (this.#errors.has("recording") && !this.#mayRecord()) this.#errors.delete("recording");
-    if (isSampleDue || clock.nowSeconds() >= this.#announceAt) {
+    if (clock.nowSeconds() >= this.#announceAt) {
       this.#announceAt = clock.nowSeconds() + announceSeconds;
       await this.#replication.announce();
       await this.#blocks.flush().then(
@@ -143,20 +155,6 @@ export class ServerUsage {
     await compact(store, clock.wallSeconds());
     this.#counters = await readCounters(store);
     this.#errors.delete("storage");
-  }
-
-  #mayRecord(): boolean {
-    const {
-      mesh,
-      context: { clock, startedAtSeconds },
-    } = this.#parts;
-    try {
-      mesh.assertLeader();
-    } catch {
-      return false;
-    }
-    const isBehind = this.#replication.missing().length > 0;
-    return !isBehind && !mesh.isWaking() && clock.nowSeconds() - startedAtSeconds >= startupSeconds;
   }
 
   /** In normal operation, only the latest hours and one revised hour are in transit. */
@@ -182,11 +180,11 @@ export class ServerUsage {
     return [...new Set([...this.#errors.values()].map(problemText))];
   }
 
-  #fail(operation: Operation, error: unknown): void {
+  #fail(operation: Operation, error: unknown, task: Task | null = this.#task): void {
     const problem = problemText(error);
     if (!this.#problems().includes(problem) && !this.#isStopped) this.#parts.context.log.error(problem);
     this.#errors.set(operation, error);
-    this.#task?.reportFailure();
+    task?.reportFailure();
   }
 }
 

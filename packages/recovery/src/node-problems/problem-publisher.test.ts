@@ -157,11 +157,10 @@ it("stops within a batch when it loses the leadership", async () => {
   expect(await sim.run(100)).toEqual(["list", "write n0"]);
 });
 
-it("has one request in flight, and ends a slow batch", async () => {
+it("ends a slow batch", async () => {
   const sim = new Simulation(3);
-  sim.respond = () => {
+  sim.respond = async () => {
     sim.now += 3;
-    return sim.publisher.tick();
   };
   expect(await sim.run()).toEqual(["list", "write n0"]);
 });

@@ -52,20 +52,16 @@ export class ProblemPublisher {
   /** When the request for each waiting object last failed; 0 if it never did. */
   readonly #failedAt = new Map<Task, Map<string, number>>();
   #loggedAt = Number.NEGATIVE_INFINITY;
-  #isBusy = false;
 
   constructor(options: PublisherOptions) {
     this.#options = options;
   }
 
-  /** Never rejects. Does nothing while the previous tick is waiting for the API server. */
+  /** Never rejects. Ticks must not overlap. */
   async tick(): Promise<void> {
-    if (this.#isBusy) return;
-    this.#isBusy = true;
     await this.#attempt("read nodes", () => this.#readNodes());
     await this.#attempt("update node conditions", () => this.#writeConditions());
     await this.#attempt("create Events", () => this.#createEvents());
-    this.#isBusy = false;
   }
 
   faults(): readonly OpenFault[] {

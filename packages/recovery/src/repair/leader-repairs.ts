@@ -36,17 +36,14 @@ export class LeaderRepairs {
     string,
     Attempt & Outcome & { readonly alert: string; readonly retryAt: number }
   >();
-  #isBusy = false;
 
   constructor(options: LeaderRepairsOptions) {
     this.#options = options;
     this.#leadsSince = options.nowSeconds();
   }
 
-  /** Never rejects. */
+  /** Never rejects. Ticks must not overlap. */
   async tick(): Promise<void> {
-    if (this.#isBusy) return;
-    this.#isBusy = true;
     try {
       const order = this.#nextOrder(this.#step());
       if (order === undefined) return;
@@ -55,8 +52,6 @@ export class LeaderRepairs {
     } catch (error) {
       this.#options.onFailure?.();
       this.#options.log("warn", errorText(error));
-    } finally {
-      this.#isBusy = false;
     }
   }
 

@@ -30,7 +30,6 @@ export class LeaderValidations {
   #runs: readonly Run[] = [];
   /** Listing a large fleet is expensive, and validations are rare. */
   #mayHaveRuns = true;
-  #isBusy = false;
 
   constructor(options: LeaderValidationsOptions) {
     this.#options = options;
@@ -41,17 +40,14 @@ export class LeaderValidations {
     this.#mayHaveRuns = true;
   }
 
-  /** Never rejects. */
+  /** Never rejects. Ticks must not overlap. */
   async tick(): Promise<void> {
-    if (this.#isBusy || !this.#mayHaveRuns) return;
-    this.#isBusy = true;
+    if (!this.#mayHaveRuns) return;
     try {
       await this.#supervise();
     } catch (error) {
       this.#options.onFailure?.();
       this.#options.log("warn", errorText(error));
-    } finally {
-      this.#isBusy = false;
     }
   }
 

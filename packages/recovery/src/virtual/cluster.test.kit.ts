@@ -156,11 +156,16 @@ export class VirtualCluster<Node extends UnguardedNode> {
     const validations = new LeaderValidations({ ...options, nodes });
     const parts = [recovery, new LeaderRepairs(options), validations];
     recovery.lead(true);
+    const busy = new Set<unknown>();
     return {
       options,
       validations,
       tick: () => {
-        for (const part of parts) void part.tick();
+        // Like the server's task runner, it never overlaps a task's runs.
+        for (const part of parts.filter((each) => !busy.has(each))) {
+          busy.add(part);
+          void part.tick().then(() => busy.delete(part));
+        }
       },
     };
   }

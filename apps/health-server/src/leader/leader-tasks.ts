@@ -1,0 +1,53 @@
+import { type DecisionCleanupParts, removeObsoleteDecisions } from "../decisions/operator-decisions.ts";
+import type { NodeDepartures } from "../departures/node-departures.ts";
+import type { BaselineRequests } from "../nodes/baseline-requests.ts";
+import { type DiscoveryParts, startTopologyDiscovery } from "../nodes/topology-discovery.ts";
+import type { OwnerNotifications } from "../notifications/owner-notifications.ts";
+import type { ServerRecovery } from "../recovery/server-recovery.ts";
+import type { ServerRequeues } from "../requeue/server-requeues.ts";
+import { type StackSamplingParts, startStackSampling } from "../stacks/stack-sampling.ts";
+import type { ServerUsage } from "../usage/server-usage.ts";
+import type { Leadership, StartWork } from "./leadership.ts";
+
+type LeaderParts = DecisionCleanupParts &
+  DiscoveryParts &
+  StackSamplingParts & {
+    readonly baselines: BaselineRequests;
+    readonly departures: NodeDepartures;
+    readonly owners: OwnerNotifications;
+    readonly recovery: ServerRecovery;
+    readonly requeues: ServerRequeues;
+    readonly usage: ServerUsage;
+  };
+
+/** For a task without state, whose failure is expected during a failover or an outage. The next run repeats it. */
+function retrying(run: () => Promise<void>): StartWork {
+  return (_, task) => ({ tick: () => run().catch(task.reportFailure) });
+}
+
+/** Every task that runs only on the leader. */
+export function addLeaderTasks(leader: Leadership, parts: LeaderParts): void {
+  const { baselines, departures, owners, recovery, requeues, usage } = parts;
+  const tasks: Readonly<Record<string, readonly [intervalSeconds: number, StartWork]>> = {
+    stack_sampling: [1, (_, task) => startStackSampling(parts, task)],
+    decision_cleanup: [30, retrying(() => removeObsoleteDecisions(parts))],
+    baseline_requests: [1, retrying(() => baselines.closeOne())],
+    owner_failures: [10, (term, task) => owners.startScan(term, task)],
+    owner_notifications: [5, () => ({ tick: () => owners.step() })],
+    slurm_departures: [1, (term, task) => departures.startQueries("slurm", term, task)],
+    kubernetes_departures: [1, (term, task) => departures.startQueries("kubernetes", term, task)],
+    node_expiry: [1, (_, task) => ({ tick: () => departures.forgetExpired(task) })],
+    topology: [1, (term, task) => startTopologyDiscovery(parts, term, task)],
+    usage_sampling: [1, (term, task) => usage.startSampling(term, task)],
+    drains: [2, (term, task) => recovery.startDrains(term, task)],
+    repairs: [2, (term, task) => recovery.startRepairs(term, task)],
+    recovery_policies: [2, () => ({ tick: () => recovery.automation.sharePolicies() })],
+    repair_requests: [10, retrying(() => recovery.removeEndedRequests())],
+    drain_silences: [10, retrying(() => recovery.endDrainSilences())],
+    remedies: [2, () => recovery.startRemedies()],
+    validations: [2, (term, task) => recovery.startValidations(term, task)],
+    node_conditions: [2, (term, task) => recovery.startNodeConditions(term, task)],
+    requeues: [2, (term, task) => requeues.start(term, task)],
+  };
+  for (const [name, [seconds, start]] of Object.entries(tasks)) leader.every(name, seconds * 1000, start);
+}
