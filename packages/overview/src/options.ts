@@ -8,7 +8,7 @@ import type { OwnHost } from "./api/first-run/next-steps.ts";
 import type { StoredJob } from "./job-history/job-records.ts";
 import type { SavedOverview } from "./state/saved-overview-schema.ts";
 
-/** The program that answers. */
+/** The server or agent that serves the API. */
 export interface Identity {
   readonly id: string;
   readonly role: "server" | "agent";
@@ -21,35 +21,35 @@ export interface Identity {
 export interface OverviewOptions {
   readonly identity: Identity;
   readonly mesh: () => MeshStatus;
-  /** True while this server has not heard the others since it stood still. It decides and records nothing then. */
+  /** True from a stall until this server reaches its peers again. It decides and records nothing meanwhile. */
   readonly isWaking?: () => boolean;
   /** Configured number of agents; 0 counts those known and not retired. */
   readonly expectedNodes: number;
   readonly thresholds: ThresholdValues;
-  /** Every event that this program knows. A server records in it what happens in the cluster. */
+  /** All events known to this process. A server also records cluster events here. */
   readonly eventLog: EventLog;
   /** The stored job history. Without it, the history is composed from the latest 10,000 events. */
   readonly jobIndex?: JobIndex<StoredJob>;
-  /** What is published of job errors; `masked` by default. */
+  /** How much of a job's error is published; `masked` by default. */
   readonly jobErrors?: JobErrorDetail;
-  /** By which ages are counted; it never jumps. */
+  /** The monotonic clock, used for ages. */
   readonly nowSeconds: () => number;
-  /** The host's present clock, for all times that leave this program; `nowSeconds` by default. */
+  /** The host's wall clock, for all timestamps that leave this process; `nowSeconds` by default. */
   readonly wallSeconds?: () => number;
-  /** Sends what this server decided as the leader to the others. */
+  /** Publishes this server's view to the other nodes while it is the leader. */
   readonly publishView?: (view: LeaderView) => void;
-  /** Tells the agents which nodes are retired. */
+  /** Publishes the retired nodes to the agents. */
   readonly publishRetired?: (retired: ReadonlyMap<string, Retirement>) => void;
-  /** What an earlier run of this server knew. */
+  /** The state saved by this server's previous run. */
   readonly saved?: SavedOverview | null;
-  /** Names of those who get messages about alerts. */
+  /** The names of the notification receivers. */
   readonly receivers?: () => readonly string[];
-  /** Whether an Alertmanager sends them. */
+  /** Whether notifications are sent through Alertmanager. */
   readonly hasAlertmanager?: () => boolean;
-  /** This host. By default no other program reaches it. */
+  /** This server's host. By default, it is assumed to be unreachable for others. */
   readonly ownHost?: () => OwnHost;
   /** @internal For the status and the dashboard. */
   readonly automation?: () => Automation;
-  /** Faults of the cluster that this program finds besides. */
+  /** Additional cluster faults that this process detects. */
   readonly moreFaults?: () => readonly OpenFault[];
 }

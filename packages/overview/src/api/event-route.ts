@@ -11,14 +11,14 @@ import type { EventLog, EventQuery } from "@ringrift/history";
 import { type EventList, eventListSchema, eventListSchemaName, toCloudEvent } from "@ringrift/protocol";
 import type { SSEStreamingApi } from "hono/streaming";
 import type { Overview } from "../overview.ts";
-import { placeAfter, resumeAfter, streamId } from "./event-place.ts";
+import { positionAfter, resumeAfter, streamId } from "./event-position.ts";
 
 const maxEventStreams = 64;
 const eventsPerPage = 1000;
 const eventsPerWrite = 100;
 const keepAliveMs = 15_000;
 
-/** Adds the route that gives a page of events, or a stream that goes on with each new one. */
+/** Adds the route that returns a page of events or streams new ones. */
 export function addEventRoute(app: EndpointsApp, { events, identity, withCauses }: Overview): void {
   const readers = new StreamReaders(maxEventStreams);
   events.subscribe(() => readers.wake());
@@ -47,14 +47,14 @@ export function addEventRoute(app: EndpointsApp, { events, identity, withCauses 
       { after, since, until, node, name, limit = eventsPerPage, "Last-Event-ID": lastId },
       context,
     ) => {
-      // Before that it is not known which event was the last one.
+      // The last sequence number is unknown until the log is open.
       await events.opened;
       const names = name?.split(",").filter((one) => one !== "");
-      // `JOB_ENDED` reports the same end, and an inventory is no incident.
-      const ofNames = names?.length ? { names } : { exceptName: ["JOB_OUTCOME", "GPU_INVENTORY"] };
-      const asked = { after, since, until, node, ...ofNames, limit };
+      // `JOB_OUTCOME` duplicates `JOB_ENDED`, and an inventory is not an incident.
+      const nameFilter = names?.length ? { names } : { exceptName: ["JOB_OUTCOME", "GPU_INVENTORY"] };
+      const query = { after, since, until, node, ...nameFilter, limit };
       if (context.req.header("accept")?.includes("text/event-stream") !== true) {
-        const list = await listEvents(events, { ...asked, signal: context.req.raw.signal });
+        const list = await listEvents(events, { ...query, signal: context.req.raw.signal });
         return { ...list, events: await withCauses(list.events) };
       }
       const resumed = lastId === undefined ? undefined : resumeAfter(lastId, identity.id, events.lastSeq);
@@ -64,9 +64,9 @@ export function addEventRoute(app: EndpointsApp, { events, identity, withCauses 
           `Last-Event-ID is "${lastId?.slice(0, 50)}"; expected an event ID from this stream.`,
         );
       const first = since === undefined ? events.lastSeq : 0;
-      const begin = after === undefined ? first : placeAfter(after, events.lastSeq);
+      const begin = after === undefined ? first : positionAfter(after, events.lastSeq);
       return readers.answer(context, (stream, waker) =>
-        sendEvents({ events, identity, withCauses }, { ...asked, after: resumed ?? begin }, stream, waker),
+        sendEvents({ events, identity, withCauses }, { ...query, after: resumed ?? begin }, stream, waker),
       );
     },
   });
@@ -76,7 +76,7 @@ async function listEvents(events: EventLog, query: EventQuery): Promise<EventLis
   const { after, since, limit } = query;
   const found = await events.query({ ...query, limit: limit + 1 });
   const page = after === undefined ? found.slice(-limit) : found.slice(0, limit);
-  // A full page of the newest events does not reach further back than its first one.
+  // A full page of the newest events only covers the time since its first event.
   const from = after === undefined && found.length > limit ? page[0]?.time : (after ?? 0) / 1000;
   const incomplete = events.coverage.incomplete(Math.max(since ?? 0, from ?? 0));
   return {
@@ -89,8 +89,8 @@ async function listEvents(events: EventLog, query: EventQuery): Promise<EventLis
 }
 
 /**
- * Sends the events after `query.after` and then each new one as CloudEvents. The log itself is the
- * queue: a slow reader holds nothing in memory.
+ * Sends the events after `query.after`, then each new one, as CloudEvents. The log itself is the queue, so
+ * nothing is buffered for a slow client.
  */
 async function sendEvents(
   { events: log, identity, withCauses }: Pick<Overview, "events" | "identity" | "withCauses">,
@@ -110,10 +110,10 @@ async function sendEvents(
       writtenAt = performance.now();
     }
     if (events.length === eventsPerWrite) continue;
-    // Events that do not fit the filter need not be looked at again.
+    // Skip the events that did not match the filter in later queries.
     after = Math.max(after, lastSeq);
     if (log.lastSeq <= after) await waker.sleep(keepAliveMs);
-    // Proxies cut what is silent, and writing is how a reader that is gone gets noticed.
+    // Proxies close idle connections, and only a write detects a disconnected client.
     if (performance.now() - writtenAt < keepAliveMs) continue;
     await stream.write(": waiting\n\n");
     writtenAt = performance.now();

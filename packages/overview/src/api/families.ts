@@ -15,7 +15,7 @@ import {
 import { meshFamilies } from "./mesh-view.ts";
 import { counter, gauge, one } from "./samples.ts";
 
-/** The figures of a status document as metric families; what is not known has no sample. */
+/** Converts a status document to metric families. Unknown values have no sample. */
 export function* statusFamilies(
   status: StatusDocument,
   mesh: MeshStatus,
@@ -124,7 +124,7 @@ export function* statusFamilies(
     "1 while the pipeline should pause.",
     one(status.pipeline.state === "paused" ? 1 : 0),
   );
-  // Work of unknown owners has no name of its own.
+  // A job with an unknown owner has no unique name.
   yield* jobFamilies([...jobs].filter(({ owner }) => owner.kind !== "unknown").slice(0, maxJobs), nowSeconds);
   yield gauge(
     "ringrift_node_report_age_seconds",
@@ -210,7 +210,7 @@ function knownDaemons({ daemons }: StatusDocument): readonly StatusDaemon[] {
   return daemons.filter(({ stale }) => stale !== true);
 }
 
-/** One sample for each daemon of which the value is known. */
+/** One sample per daemon whose value is known. */
 function eachDaemon(status: StatusDocument, value: (daemon: StatusDaemon) => number | null): MetricSample[] {
   return knownDaemons(status).flatMap((daemon) =>
     one(value(daemon)).map((sample) => ({ ...sample, labels: { node: daemon.node, daemon: daemon.name } })),

@@ -35,7 +35,7 @@ function view(total: number, fields: Partial<LeaderView> = {}): LeaderView {
     ...fields,
   };
 }
-const sick = (fault: Fault, id: string, ageSeconds: number): ViewNode => ({
+const faulty = (fault: Fault, id: string, ageSeconds: number): ViewNode => ({
   id,
   role: "agent",
   state: "unhealthy",
@@ -44,9 +44,9 @@ const sick = (fault: Fault, id: string, ageSeconds: number): ViewNode => ({
 });
 const line = ({ severity, title }: StatusHeadline): string => `${severity}: ${title}`;
 
-describe("the first line", () => {
-  it("names the nodes that need a person, worst and longest first, each with since when and what to do", () => {
-    const nodes = [sick(full, "gpu-1", 9000), sick(broken, "gpu-3", 30), sick(lost, "gpu-2", 2880)];
+describe("the headline", () => {
+  it("lists the nodes that need attention, worst and oldest first, with age and action", () => {
+    const nodes = [faulty(full, "gpu-1", 9000), faulty(broken, "gpu-3", 30), faulty(lost, "gpu-2", 2880)];
     const counts = { total: 5, takeWork: 3, unknown: 0, gpus: 0, usableGpus: 0 };
     const headline = composeHeadline({ view: view(5, { nodes, counts }) });
     expect(line(headline)).toBe("critical: 2 of 5 nodes need attention");
@@ -57,10 +57,10 @@ describe("the first line", () => {
     );
   });
 
-  it("describes three at most and gives the names of ten more", () => {
+  it("describes at most 3 nodes and names 10 more", () => {
     const textOf = (total: number): string => {
       const nodes = Array.from({ length: total }, (_, index) =>
-        sick(
+        faulty(
           { ...lost, subject: `drive:sd${index}`, summary: `Drive sd${index} is gone` },
           `gpu-${index}`,
           10,
@@ -76,7 +76,7 @@ describe("the first line", () => {
 
   it("names the same fault of several nodes once", () => {
     const ids = ["gpu-1", "gpu-2", "gpu-3", "gpu-4"];
-    const nodes = [...ids.map((id) => sick(lost, id, 60)), sick(broken, "gpu-5", 30)];
+    const nodes = [...ids.map((id) => faulty(lost, id, 60)), faulty(broken, "gpu-5", 30)];
     expect(composeHeadline({ view: view(9, { nodes }) }).text).toBe(
       "5 of 9 nodes need attention. " +
         "4 nodes (gpu-1, gpu-2, gpu-3, …): GPU 5 fell off the bus (Xid 79), for 60 s. Reboot it. " +
@@ -84,31 +84,31 @@ describe("the first line", () => {
     );
   });
 
-  it("says how many nodes take work where none needs a person now", () => {
+  it("counts the usable nodes if none needs attention", () => {
     expect(line(composeHeadline({ view: view(3) }))).toBe("ok: All 3 nodes are usable");
     expect(line(composeHeadline({ view: view(1) }))).toBe("ok: The node is usable");
     const idle = { ...view(1).counts, takeWork: 0 };
     expect(line(composeHeadline({ view: view(1, { counts: idle }) }))).toBe("ok: The node is not usable");
-    const warned = composeHeadline({ view: view(3, { nodes: [sick(full, "gpu-1", 10)] }) });
+    const warned = composeHeadline({ view: view(3, { nodes: [faulty(full, "gpu-1", 10)] }) });
     expect(line(warned)).toBe("warning: All 3 nodes are usable, 1 warning");
   });
 
-  it("says so while all agents are stopped for an upgrade", () => {
+  it("reports that all agents are stopped during an upgrade", () => {
     const counts = { ...view(0).counts, justLeft: 6 };
     expect(line(composeHeadline({ view: view(0, { counts }) }))).toBe("ok: 6 agents were recently stopped");
-    const down = { ...sick(server, "coord-2", 60), role: "server" as const, state: "offline" as const };
+    const down = { ...faulty(server, "coord-2", 60), role: "server" as const, state: "offline" as const };
     expect(composeHeadline({ view: view(0, { counts, nodes: [down] }) }).severity).toBe("warning");
     expect(line(composeHeadline({ view: view(0) }))).toBe("unknown: No nodes have reported yet");
   });
 
   it("has a warning for a server that is down, and does not count it as a node", () => {
-    const down = { ...sick(server, "coord-2", 60), role: "server" as const, state: "offline" as const };
+    const down = { ...faulty(server, "coord-2", 60), role: "server" as const, state: "offline" as const };
     const headline = composeHeadline({ view: view(3, { nodes: [down] }) });
     expect(line(headline)).toBe("warning: All 3 nodes are usable, 1 warning");
     expect(headline.text).toContain("coord-2: is not responding, for 60 s. Start it again.");
   });
 
-  it("never takes what is unknown for good or bad", () => {
+  it("never treats an unknown state as healthy or unhealthy", () => {
     const counts = (total: number, takeWork: number) => ({
       ...view(0).counts,
       total,
@@ -142,7 +142,7 @@ describe("the first line", () => {
     expect([withLevel("DEGRADED"), withLevel("CRITICAL")]).toEqual(["warning", "critical"]);
   });
 
-  it("begins with what is wrong with the program's own connection", () => {
+  it("begins with faults in the process's own connection", () => {
     const own = (kind: "no_leader" | "leader_silent", summary: string): OpenFault[] => [
       { ...createFault(kind, "cluster", summary), ageSeconds: 7 },
     ];
@@ -158,7 +158,7 @@ describe("the first line", () => {
     expect(line(silent)).toBe("ok: The leader is silent. All 3 nodes are usable");
   });
 
-  it("names what is wrong with the cluster as a whole", () => {
+  it("names cluster-wide faults", () => {
     const summary = "2 expected nodes have never reported";
     const faults = [{ ...createFault("nodes_never_reported", "cluster", summary), ageSeconds: 0 }];
     const { severity, text } = composeHeadline({ view: view(3, { faults }) });

@@ -16,42 +16,42 @@ import {
   type StatusHeadline,
   type ViewNode,
 } from "@ringrift/protocol";
-import { holdsTraining } from "../state/gate-queries.ts";
+import { blocksTraining } from "../state/gate-queries.ts";
 import { isUnhandledCritical } from "./alerted-faults.ts";
 
-const mostDescribed = 3;
-const mostNamed = 10;
-const mostInGroup = 3;
+const maxDescribed = 3;
+const maxNamed = 10;
+const maxInGroup = 3;
 
-/** What there is to say of the cluster at one moment. */
+/** A snapshot of the cluster, from which the headline is composed. */
 export interface HeadlineFacts {
   readonly view: LeaderView;
-  /** What is wrong with this program's own connection to the cluster. */
+  /** Faults in this process's own connection to the cluster. */
   readonly ownFaults?: readonly OpenFault[];
   readonly alerts?: readonly AlertRow[];
   /** Called only if there is a fault to describe. */
   readonly cluster?: () => ClusterState;
   /** Looks up a running job's array ID or pod name, which a fault's subject lacks. */
   readonly jobOwner?: (job: Pick<JobOwner, "kind" | "id">) => JobOwner | undefined;
-  /** The host's clock, in seconds since 1970. */
+  /** The host's clock, as a Unix timestamp. */
   readonly wallSeconds?: number;
 }
 
 /**
- * The first line of the status, the check and the page: how many nodes need a person, then the
- * worst ones, each with its age and what to do. Pure.
+ * The headline of the status, the check and the dashboard: how many nodes need attention, then the worst
+ * ones, each with its age and recommended action.
  */
 export function composeHeadline(facts: HeadlineFacts): StatusHeadline {
   const { view, ownFaults = [], alerts = [], wallSeconds = 0 } = facts;
   const faults = [...ownFaults, ...view.faults];
   const all = listConcerns({ nodes: view.nodes, faults }, alerts);
   const entries = all.filter(({ handled }) => handled === null);
-  const pause = holdsTraining(view.gate) ? ["training is paused"] : [];
+  const pause = blocksTraining(view.gate) ? ["training is paused"] : [];
   const { true: refused = [], false: others = [] } = Object.groupBy(
     entries,
-    (entry) => `${isRefusal(entry)}` as const,
+    (entry) => `${isRejection(entry)}` as const,
   );
-  // That nothing is known of them follows from it.
+  // The rejection already explains why there is no data from these nodes.
   const areAllRefused =
     refused.length > 0 && others.length === 0 && view.counts.unknown === view.counts.total;
   const cluster = [...(areAllRefused ? [] : [titleOf(facts, others)]), ...pause, ...handledTexts(all)].join(
@@ -64,8 +64,8 @@ export function composeHeadline(facts: HeadlineFacts): StatusHeadline {
   const named = joinIncidents(entries, wallSeconds).filter(({ fault }) => !ownFaults.includes(fault));
   const state = (named.length > 0 && facts.cluster?.()) || { drains: [] };
   const details = [
-    ...named.slice(0, mostDescribed).map((cause) => describe(cause, state)),
-    ...moreText(named.slice(mostDescribed)),
+    ...named.slice(0, maxDescribed).map((cause) => describe(cause, state)),
+    ...moreText(named.slice(maxDescribed)),
   ];
   // A new fault may hide an older one of its node, which still counts.
   const lasting = all.some(({ isNew }) => isNew)
@@ -81,9 +81,7 @@ export function composeHeadline(facts: HeadlineFacts): StatusHeadline {
   };
 }
 
-/**
- * For a server that does not reach the others for now: missing data says nothing of the cluster.
- */
+/** For a server that temporarily cannot reach its peers: missing data does not indicate cluster health. */
 export function waitingHeadline(title: string): StatusHeadline {
   return { severity: "unknown", title, text: `${title}. Retry in a few seconds.` };
 }
@@ -91,11 +89,11 @@ export function waitingHeadline(title: string): StatusHeadline {
 function titleOf({ view, jobOwner }: HeadlineFacts, concerns: readonly Concern[]): string {
   const { counts, faults, nodes } = view;
   const { total, takeWork, unknown, justLeft = 0 } = counts;
-  const entries = concerns.filter((concern) => !concern.isNew && !isBack(concern));
-  const back = concerns.filter(isBack).length;
+  const entries = concerns.filter((concern) => !concern.isNew && !isRecovering(concern));
+  const recovering = concerns.filter(isRecovering).length;
   const changing = [
-    ...counted(concerns.length - entries.length - back, "new fault", "new faults"),
-    ...counted(back, "is recovering", "are recovering"),
+    ...counted(concerns.length - entries.length - recovering, "new fault", "new faults"),
+    ...counted(recovering, "is recovering", "are recovering"),
   ];
   const jobs = jobsTitle(entries, jobOwner);
   const agents = entries.filter(({ id, role }) => id !== null && role === "agent");
@@ -126,7 +124,7 @@ function isShutDown({ faults }: ViewNode): boolean {
   return faults.some(({ kind }) => kind === "node_shut_down" || kind === "node_not_back");
 }
 
-function isRefusal({ fault }: Concern): boolean {
+function isRejection({ fault }: Concern): boolean {
   return fault.kind === "agent_refused" || fault.kind === "name_taken";
 }
 
@@ -163,37 +161,37 @@ function jobsTitle(entries: readonly Concern[], jobOwner: HeadlineFacts["jobOwne
   return [`${name} ${areStuck ? "is stuck" : "needs attention"}`];
 }
 
-/** Of a cluster without a node now. */
+/** The title for a cluster that currently has no nodes. */
 function emptyTitle([fault]: readonly OpenFault[], justLeft: number): string {
   if (fault !== undefined || justLeft === 0) return fault?.summary ?? "No nodes have reported yet";
   return `${justLeft} ${justLeft === 1 ? "agent was" : "agents were"} recently stopped`;
 }
 
-/** "2 acknowledged": they need no other person, but they are shown. */
+/** "2 acknowledged": these need no further attention, but are still shown. */
 function handledTexts(concerns: readonly Concern[]): string[] {
   return (["acknowledged", "silenced"] as const).flatMap((word) => {
-    const count = concerns.filter(({ handled }) => handled !== null && wordOf(handled) === word).length;
+    const count = concerns.filter(({ handled }) => handled !== null && handlingOf(handled) === word).length;
     return count === 0 ? [] : [`${count} ${word}`];
   });
 }
 
-function wordOf({ acknowledged }: AlertRow): "acknowledged" | "silenced" {
+function handlingOf({ acknowledged }: AlertRow): "acknowledged" | "silenced" {
   return acknowledged === null ? "silenced" : "acknowledged";
 }
 
-function isBack({ fault }: Concern): boolean {
+function isRecovering({ fault }: Concern): boolean {
   return fault.backSeconds !== undefined;
 }
 
-/** A screen is not green beside a new fault, and not red for one that was repaired. */
+/** The display is never green with a new fault, or red for a fault that has cleared. */
 function toneOf(
   severity: StatusHeadline["severity"],
   entries: readonly Concern[],
 ): StatusHeadline["severity"] {
   const critical = entries.filter(({ fault }) => fault.severity === "critical");
-  if (severity === "critical" && critical.length > 0 && critical.every(isBack)) return "warning";
+  if (severity === "critical" && critical.length > 0 && critical.every(isRecovering)) return "warning";
   const isQuiet = severity === "ok" || severity === "unknown";
-  return isQuiet && entries.some((entry) => entry.isNew || isRefusal(entry)) ? "warning" : severity;
+  return isQuiet && entries.some((entry) => entry.isNew || isRejection(entry)) ? "warning" : severity;
 }
 
 function severityOf(
@@ -201,21 +199,21 @@ function severityOf(
   concerns: readonly Concern[],
 ): StatusHeadline["severity"] {
   const entries = concerns.filter(({ handled }) => handled === null);
-  // Operators handle the faults, so that a low score needs no other person.
+  // A low score needs no further attention if operators have acknowledged or silenced the faults.
   const isHandled = concerns.length > entries.length;
   const has = (severity: Fault["severity"]): boolean =>
     entries.some(({ fault }) => fault.severity === severity);
-  const isPausedNow = holdsTraining(gate) && gate.quietSeconds === null;
+  const isPausedNow = blocksTraining(gate) && gate.quietSeconds === null;
   if (has("critical") || (isPausedNow && !isHandled)) return "critical";
   const { total, unknown, justLeft = 0 } = counts;
-  const ofFaults = has("warning") ? "warning" : "ok";
+  const byFaults = has("warning") ? "warning" : "ok";
   // There is no score while all agents restart.
-  if (justLeft > 0 && (total === 0 || score.level === "UNKNOWN")) return unknown > 0 ? "unknown" : ofFaults;
+  if (justLeft > 0 && (total === 0 || score.level === "UNKNOWN")) return unknown > 0 ? "unknown" : byFaults;
   if (unknown === total || (unknown > 0 && !isSettled)) return "unknown";
   // The agents may have been stopped along with the servers, and be about to connect.
   if (!isSettled && nodes.filter(isShutDown).length === total) return "unknown";
   if (score.level === "CRITICAL") return "critical";
-  if (has("warning") || holdsTraining(gate)) return "warning";
+  if (has("warning") || blocksTraining(gate)) return "warning";
   return score.level === "HEALTHY" || isHandled ? "ok" : "warning";
 }
 
@@ -224,13 +222,13 @@ function describe(cause: Cause, cluster: ClusterState): string {
   const { nodes, fault, incident, isNew } = cause;
   const { summary, ageSeconds } = fault;
   const action = briefAdvice(planAdvice(fault, nodes, cluster));
-  const more = nodes.length > mostInGroup ? ", …" : "";
-  const names = nodes.length < 2 ? "" : ` (${nodes.slice(0, mostInGroup).join(", ")}${more})`;
-  // An alert of nodes that stopped together says how many.
-  const isWhole = nodes.length === 0 || incident !== null;
-  const what = isWhole ? capitalized(summary) : `${nameOf(cause)}${names}: ${summary}`;
+  const more = nodes.length > maxInGroup ? ", …" : "";
+  const names = nodes.length < 2 ? "" : ` (${nodes.slice(0, maxInGroup).join(", ")}${more})`;
+  // The summary of a group alert already includes the node count.
+  const isSelfContained = nodes.length === 0 || incident !== null;
+  const what = isSelfContained ? capitalized(summary) : `${nameOf(cause)}${names}: ${summary}`;
   const age = ageSeconds < 1 ? "" : `, ${isNew ? "" : "for "}${durationText(ageSeconds)}`;
-  const problem = asSentence(isBack(cause) ? what : `${what}${isNew ? ", new" : ""}${age}`);
+  const problem = asSentence(isRecovering(cause) ? what : `${what}${isNew ? ", new" : ""}${age}`);
   return action === "" ? problem : `${problem} ${asSentence(action)}`;
 }
 
@@ -241,8 +239,8 @@ function nameOf({ id, nodes, fault }: Cause): string {
 /** "And 2 more: gpu-4, 12 nodes." */
 function moreText(causes: readonly Cause[]): string[] {
   if (causes.length === 0) return [];
-  const names = causes.slice(0, mostNamed).map(nameOf);
-  const rest = causes.length > mostNamed ? ", …" : "";
+  const names = causes.slice(0, maxNamed).map(nameOf);
+  const rest = causes.length > maxNamed ? ", …" : "";
   return [`And ${causes.length} more: ${names.join(", ")}${rest}.`];
 }
 

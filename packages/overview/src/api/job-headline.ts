@@ -12,12 +12,12 @@ import {
 } from "@ringrift/protocol";
 import { endedJobState, stepText, trainingTone } from "@ringrift/protocol/internal";
 import { jobParts } from "./without-steps/job-parts.ts";
-import { loadHeadline, lossHeadline } from "./without-steps/known-headline.ts";
+import { lossHeadline, utilizationHeadline } from "./without-steps/known-headline.ts";
 import { composeWithoutSteps } from "./without-steps/without-steps.ts";
 
 export interface HeadlineFacts {
   readonly row: JobRow;
-  /** Undefined where no rank of the job is known. */
+  /** Undefined if none of the job's ranks is known. */
   readonly job: RunningJob | undefined;
   readonly nodes: readonly NodeHealth[];
   readonly nowSeconds: number;
@@ -32,20 +32,20 @@ export function jobHeadline(facts: HeadlineFacts): Pick<JobDetail, "headline" | 
     return { headline: endHeadline(row) };
   const aheadSeconds = wallSeconds - nowSeconds;
   const progress = row.progress;
-  const ofMotion = job && isKnown(progress) ? motionHeadline(progress, job, aheadSeconds, wallSeconds) : null;
+  const byMotion = job && isKnown(progress) ? motionHeadline(progress, job, aheadSeconds, wallSeconds) : null;
   const hasSteps = ranks.some((rank) => rank.progress !== null);
-  // It has imported ringrift.py.
+  // The job has imported ringrift.py.
   const isStarting = ranks.some((rank) => rank.isStarting);
-  if (ofMotion !== null && (hasSteps || isStarting)) return { headline: ofMotion };
+  if (byMotion !== null && (hasSteps || isStarting)) return { headline: byMotion };
   const parts = jobParts(row, nodes, wallSeconds);
-  // A loss explains why its GPUs look as in a hang, and that says more than their load.
+  // A lost GPU or node explains an apparent hang, and a suspected hang matters more than utilization.
   const { tone, title } =
     lossHeadline(parts) ??
-    (progress?.motion === "may_be_stuck" ? ofMotion : null) ??
-    loadHeadline(row, parts, wallSeconds);
-  if (progress?.log && ofMotion)
+    (progress?.motion === "may_be_stuck" ? byMotion : null) ??
+    utilizationHeadline(row, parts, wallSeconds);
+  if (progress?.log && byMotion)
     return {
-      headline: loggedHeadline(progress, ofMotion, { tone, title }, wallSeconds),
+      headline: loggedHeadline(progress, byMotion, { tone, title }, wallSeconds),
       withoutSteps: composeWithoutSteps(row, job, parts, wallSeconds),
     };
   if (hasSteps || isStarting) {
@@ -53,7 +53,7 @@ export function jobHeadline(facts: HeadlineFacts): Pick<JobDetail, "headline" | 
     return { headline: { tone: tone === "ok" ? "unknown" : tone, title, more: [why] } };
   }
   return {
-    headline: { tone, title, more: [...(ofMotion?.more ?? []), "progress tracking is not enabled"] },
+    headline: { tone, title, more: [...(byMotion?.more ?? []), "progress tracking is not enabled"] },
     withoutSteps: composeWithoutSteps(row, job, parts, wallSeconds),
   };
 }
@@ -62,22 +62,22 @@ function isKnown(progress: JobProgress | null): progress is JobProgress {
   return progress !== null && (progress.motion !== "unknown" || progress.log !== undefined);
 }
 
-/** A fault of the GPUs or nodes leads, as does their load while the log is silent. */
+/** A GPU or node fault takes precedence, as does GPU utilization while the log shows no progress. */
 function loggedHeadline(
   progress: JobProgress,
-  ofLog: JobDetail["headline"],
-  ofGpus: Omit<JobDetail["headline"], "more">,
+  byLog: JobDetail["headline"],
+  byGpus: Omit<JobDetail["headline"], "more">,
   wallSeconds: number,
 ): JobDetail["headline"] {
-  const isWorse = ofGpus.tone === "critical" || (ofGpus.tone === "warning" && !progress.speed?.cause);
-  if (progress.motion === "moving" && !isWorse) return ofLog;
-  const tone = ofLog.tone === "warning" && !isWorse ? "warning" : ofGpus.tone;
+  const isWorse = byGpus.tone === "critical" || (byGpus.tone === "warning" && !progress.speed?.cause);
+  if (progress.motion === "moving" && !isWorse) return byLog;
+  const tone = byLog.tone === "warning" && !isWorse ? "warning" : byGpus.tone;
   const replaced =
     progress.motion === "moving" ? [slowdownText(progress, wallSeconds) || stepText(progress)] : [];
-  return { tone, title: ofGpus.title, more: [...replaced, ...ofLog.more] };
+  return { tone, title: byGpus.title, more: [...replaced, ...byLog.more] };
 }
 
-/** With the worst fault that began when it ended on a node. */
+/** Includes the worst fault that started when the job ended on a node. */
 function endHeadline(row: JobRow): JobDetail["headline"] {
   const { nodes, why, endedAt } = row;
   const { tone, text } = endedJobState(row);
@@ -113,17 +113,17 @@ function motionHeadline(
       ...lossText(progress, wallSeconds, wallSeconds - aheadSeconds - (job.judged.invalidLossSince ?? 0)),
       ...savedText(progress, wallSeconds),
       ...reportingText(job),
-      ...comingText(progress),
+      ...detectedRanksText(progress),
     ],
   };
 }
 
-/** A pod may wait for a node or for its image. */
-function comingText({ motion, ranks, world }: JobProgress): readonly string[] {
+/** A pod may be waiting to be scheduled or for its image. */
+function detectedRanksText({ motion, ranks, world }: JobProgress): readonly string[] {
   return motion === "starting" && ranks < (world ?? 0) ? [`${ranks} of ${world} ranks detected`] : [];
 }
 
-/** Only where some ranks report their steps and others do not. */
+/** Empty unless only some of the ranks report steps. */
 function reportingText({ run }: RunningJob): readonly string[] {
   const alive = run.ranks.filter(({ process }) => process !== "ended");
   const count = alive.filter(({ progress }) => progress !== null).length;
@@ -131,19 +131,19 @@ function reportingText({ run }: RunningJob): readonly string[] {
   return [`${count} of ${alive.length} ranks ${count === 1 ? "reports" : "report"} steps`];
 }
 
-/** How many ranks wait for the one that holds them up, or else what was seen. */
+/** The number of ranks waiting for the blocking rank, or otherwise the evidence. */
 function waitingText(
   { heldUpBy, ranks, work }: JobProgress,
   { judged: { evidence }, run }: RunningJob,
 ): readonly string[] {
   if (heldUpBy === null || work !== undefined) return evidence;
-  // The other pods of a sweep wait for nobody.
+  // The pods of a sweep are independent and do not wait for each other.
   if (heldUpBy.pod !== undefined && !run.isOneRun) return [];
-  const isHeld = run.ranks.some(
+  const isBlockerAlive = run.ranks.some(
     ({ node, pid, process, isHeard }) =>
       node === heldUpBy.node && pid === heldUpBy.pid && process !== "ended" && isHeard,
   );
-  const waiting = isHeld ? ranks - heldUpBy.more - 1 : ranks;
+  const waiting = isBlockerAlive ? ranks - heldUpBy.more - 1 : ranks;
   return waiting <= 0 ? [] : [`${waiting} ${waiting === 1 ? "rank waiting" : "ranks waiting"}`];
 }
 

@@ -33,7 +33,7 @@ const mesh = meshStatus({
 const credentials = new HealthCheckResult({ status: "degraded", message: "soon", timestamp: 1 });
 
 describe("the mesh in a status document", () => {
-  it("says who misses whom and why, and shows links with servers before a bounded number of others", () => {
+  it("shows who cannot reach whom and why, and lists server links before a bounded number of others", () => {
     const view = meshView(mesh, credentials);
     expect(statusMeshSchema.parse(view)).toEqual(view);
     expect(view.accusations.map(({ id, unreachableFrom, reason }) => [id, unreachableFrom, reason])).toEqual([
@@ -68,12 +68,12 @@ describe("the mesh in metrics", () => {
     expect(text.split("\n").map((each) => each.replace("2000000000", "2e+09"))).toContain(line);
   });
 
-  it("counts the keys of 200 agents as the one that they come from, so that agents make no labels", () => {
+  it("counts 200 agent keys under their parent key, so that agents add no label values", () => {
     expect(text).toContain('ringrift_mesh_key_links{kid="k1"} 201');
     expect(text).not.toContain("gpu-");
   });
 
-  it("has no sample for what there is not", () => {
+  it("has no sample for an absent value", () => {
     expect(text).not.toMatch(/^ringrift_mesh_certificate_expiry_timestamp_seconds /m);
   });
 });

@@ -8,9 +8,9 @@ import {
   type StatusMember,
   type StatusMesh,
 } from "@ringrift/protocol";
-import { counter, gauge, one, perWord } from "./samples.ts";
+import { counter, gauge, one, perLabelValue } from "./samples.ts";
 
-/** What an operator wants to know of the mesh. */
+/** The mesh section of the status document. */
 export function meshView(mesh: MeshStatus, credentials: HealthCheckResult | null): StatusMesh {
   return {
     leaseAgeSeconds: mesh.leaseAgeMs === null ? null : mesh.leaseAgeMs / 1000,
@@ -33,15 +33,12 @@ export function meshView(mesh: MeshStatus, credentials: HealthCheckResult | null
   };
 }
 
-/** A member with the fields that a reader of an older version looks for. */
+/** A member, with the fields that older clients expect. */
 export function statusMember({ address: _, ...member }: MemberView): StatusMember {
   return { ...member, accusers: member.unreachableFrom };
 }
 
-/**
- * The metrics of the mesh. Labels name only servers, keys and fixed words, so their number is
- * limited.
- */
+/** The mesh metrics. Label values are only servers, keys and constants, which bounds their cardinality. */
 export function meshFamilies(mesh: MeshStatus, credentials: HealthCheckResult | null): MetricFamily[] {
   const { availability, changes } = mesh.leadership;
   const { keyExpiresAt, certificateExpiresAt } = mesh.proof;
@@ -81,7 +78,7 @@ export function meshFamilies(mesh: MeshStatus, credentials: HealthCheckResult | 
     gauge(
       "ringrift_mesh_accusations",
       "Nodes that are suspect or down, by the server that cannot reach them.",
-      perWord(
+      perLabelValue(
         "accuser",
         tally(mesh.members.flatMap(({ link, unreachableFrom }) => (link === "alive" ? [] : unreachableFrom))),
       ),
@@ -89,12 +86,12 @@ export function meshFamilies(mesh: MeshStatus, credentials: HealthCheckResult | 
     gauge(
       "ringrift_mesh_links",
       "Open connections by peer role.",
-      perWord("role", tally(mesh.links.map(({ role }) => role))),
+      perLabelValue("role", tally(mesh.links.map(({ role }) => role))),
     ),
     gauge(
       "ringrift_mesh_key_links",
       "Open connections by signing key. Node keys are counted under the cluster key they derive from.",
-      perWord("kid", tally(mesh.links.flatMap(({ kid }) => kid?.split("/")[0] ?? []))),
+      perLabelValue("kid", tally(mesh.links.flatMap(({ kid }) => kid?.split("/")[0] ?? []))),
     ),
     gauge(
       "ringrift_mesh_link_age_seconds",
@@ -134,8 +131,8 @@ function serverLinks(mesh: MeshStatus): MeshStatus["links"] {
   return mesh.links.filter(({ role }) => role === "server");
 }
 
-function tally(words: readonly string[]): Readonly<Record<string, number>> {
+function tally(values: readonly string[]): Readonly<Record<string, number>> {
   const counts = new Map<string, number>();
-  for (const word of words) counts.set(word, (counts.get(word) ?? 0) + 1);
+  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
   return Object.fromEntries(counts);
 }

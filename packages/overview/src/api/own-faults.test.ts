@@ -14,15 +14,15 @@ const server: OwnFacts = {
 const kinds = (fields: Partial<OwnFacts>) =>
   ownFaults({ ...server, ...fields }).map((fault) => [fault.kind, fault.ageSeconds]);
 
-describe("what is wrong with a program's own connection", () => {
-  it("is nothing while the leader decides, or has handed over less than 5 s ago", () => {
+describe("faults in a process's own connection", () => {
+  it("are absent while the leader is active, or within 5 s of a leadership transfer", () => {
     expect(kinds({})).toEqual([]);
     expect(
       kinds({ mesh: meshStatus({ leaderId: null, statusAgeSeconds: 0 }), decisionAgeSeconds: 5 }),
     ).toEqual([]);
   });
 
-  it("is a missing or a silent leader, since its last decision", () => {
+  it("include a missing or unresponsive leader, aged from its last decision", () => {
     expect(
       kinds({ mesh: meshStatus({ leaderId: null, statusAgeSeconds: 0 }), decisionAgeSeconds: 6.6 }),
     ).toEqual([["no_leader", 7]]);
@@ -30,29 +30,29 @@ describe("what is wrong with a program's own connection", () => {
     expect(kinds({ decisionAgeSeconds: null })).toEqual([["leader_silent", 0]]);
   });
 
-  it("is of an agent that it reaches no server, whoever leads", () => {
+  it("include an agent that cannot reach any server, regardless of the leader", () => {
     const agent = { ...identity, role: "agent" } as const;
-    const heard = (statusAgeSeconds: number | null) =>
+    const atAge = (statusAgeSeconds: number | null) =>
       kinds({
         identity: agent,
         mesh: meshStatus({ leaderId: null, statusAgeSeconds }),
         decisionAgeSeconds: null,
       });
-    expect([heard(5), heard(5.6), heard(null)]).toEqual([
+    expect([atAge(5), atAge(5.6), atAge(null)]).toEqual([
       [],
       [["no_server_reached", 6]],
       [["no_server_reached", 0]],
     ]);
   });
 
-  it("is also that the operators' decisions cannot be read, and why", () => {
+  it("include unreadable operator decisions, with the reason", () => {
     expect(ownFaults({ ...server, agreedFault: "It is no JSON." })).toMatchObject([
       { kind: "decisions_unreadable", evidence: "It is no JSON." },
     ]);
   });
 });
 
-describe("servers that cannot write to their data folder", () => {
+describe("servers that cannot write to their data directory", () => {
   const vote = "This server cannot save its vote to disk in /data (ENOSPC: no space left on device).";
   const why = "s1 cannot save its vote to disk in /data (ENOSPC: no space left on device)";
   const failing = (id: string, evidence: string) => ({
@@ -60,20 +60,20 @@ describe("servers that cannot write to their data folder", () => {
     faults: [{ ...createFault("server_cannot_save", "node", "", { evidence }), ageSeconds: 0 }],
   });
 
-  it("are a reason for no leader only where they cannot save their vote", () => {
+  it("explain a missing leader only if they cannot save their vote", () => {
     expect(unsavedVotes([failing("s1", vote), failing("s2", "The history file cannot be used.")])).toEqual([
       why,
     ]);
   });
 
-  it("do not say that the others have no leader where they have one", () => {
+  it("do not report the cluster as leaderless if the others have a leader", () => {
     const links = [{ says: { leaderId: "s2" } }] as unknown as MeshStatus["links"];
     const mesh = meshStatus({ leaderId: null, statusAgeSeconds: 0, links });
     const [fault] = ownFaults({ ...server, mesh, decisionAgeSeconds: null, unsaved: [why] });
     expect(fault?.summary).toBe(`this server has no leader: ${why}`);
   });
 
-  it.each([true, false])("hide no server that is down (it is reached: %s)", (reachable) => {
+  it.each([true, false])("do not hide a server that is down (reachable: %s)", (reachable) => {
     const quorum = { configured: true, held: true, have: 2, need: 2, voters: [{ id: "s3", reachable }] };
     const mesh = meshStatus({ leaderId: null, statusAgeSeconds: 0, quorum });
     const [fault] = ownFaults({ ...server, mesh, decisionAgeSeconds: null, unsaved: [why] });

@@ -22,13 +22,13 @@ export interface OwnFacts {
   readonly mesh: MeshStatus;
   /** Age of the last decision; null before the first. */
   readonly decisionAgeSeconds: number | null;
-  /** Why the operators' decisions cannot be read here; null where they can. */
+  /** Why this process cannot read the operator decisions; null if it can. */
   readonly agreedFault: string | null;
   /** The result of {@link unsavedVotes}. */
   readonly unsaved?: readonly string[];
 }
 
-/** For each server that cannot vote because of its disk: "s1 cannot save its vote to disk in FOLDER (ERROR)". */
+/** For each server that cannot vote because of its disk: "s1 cannot save its vote to disk in DIR (ERROR)". */
 export function unsavedVotes(servers: readonly Pick<NodeHealth, "id" | "faults">[]): string[] {
   return servers.flatMap(({ id, faults }) => {
     const fault = faults.find(({ kind }) => kind === "server_cannot_save");
@@ -37,7 +37,7 @@ export function unsavedVotes(servers: readonly Pick<NodeHealth, "id" | "faults">
   });
 }
 
-/** What is wrong with a program's own connection to the cluster. Pure. */
+/** Faults in this process's own connection to the cluster. */
 export function ownFaults(facts: OwnFacts): OpenFault[] {
   const { identity, mesh, decisionAgeSeconds, agreedFault } = facts;
   const { leaderId, statusAgeSeconds } = mesh;
@@ -47,11 +47,11 @@ export function ownFaults(facts: OwnFacts): OpenFault[] {
     faults.push({ ...fault, ageSeconds: Math.round(ageSeconds ?? 0) });
   };
   const isStale = decisionAgeSeconds === null || decisionAgeSeconds > leaderStaleSeconds;
-  // That it hears no leader follows from its difference.
+  // The mismatch already explains why an excluded server receives nothing from a leader.
   const isSilent = isStale && !standsAside(mesh);
-  const difference = ownDifference(mesh);
-  // If no server leads, `no_leader` gives the reason for waiting.
-  if (difference !== null && !(isSilent && mesh.elector?.waiting)) faults.push(difference);
+  const mismatch = ownDifference(mesh);
+  // If there is no leader, `no_leader` gives the reason for waiting.
+  if (mismatch !== null && !(isSilent && mesh.elector?.waiting)) faults.push(mismatch);
   if (identity.role === "agent") {
     if (statusAgeSeconds === null || statusAgeSeconds > leaderStaleSeconds)
       add(
@@ -59,7 +59,7 @@ export function ownFaults(facts: OwnFacts): OpenFault[] {
         isRefused(mesh) ? "the servers rejected this agent" : "this agent cannot reach any server",
         statusAgeSeconds,
       );
-    // A leader that hands over is followed within a moment, in which its last decision stands.
+    // A leadership transfer is brief, and the last decision remains valid during it.
   } else if (leaderId === null && (isStale || standsAside(mesh))) faults.push(...leaderlessFaults(facts));
   else if (isSilent)
     add(
@@ -72,7 +72,7 @@ export function ownFaults(facts: OwnFacts): OpenFault[] {
   return faults;
 }
 
-/** The view without the faults that this program has said of itself. */
+/** The view without the faults that this process already reports about itself. */
 export function withoutOwn(view: LeaderView, own: readonly OpenFault[]): LeaderView {
   if (own.length === 0) return view;
   return { ...view, faults: view.faults.filter((fault) => !own.some((other) => isSameFault(fault, other))) };
@@ -92,12 +92,12 @@ function leaderlessFaults({ identity, mesh, decisionAgeSeconds, unsaved = [] }: 
       : [{ ...etcdFault(identity.id, advice), ageSeconds: etcdSeconds }];
   const fault =
     unsaved.length > 0 && election.problem?.cause === null
-      ? noLeaderForDisks(unsaved, mesh)
+      ? diskLeaderlessFault(unsaved, mesh)
       : { ...createFault("no_leader", "cluster", "", advice), summary };
   return [{ ...fault, ageSeconds: Math.round(decisionAgeSeconds ?? etcdSeconds ?? 0) }];
 }
 
-export function noLeaderForDisks(
+export function diskLeaderlessFault(
   [first, ...others]: readonly string[],
   { quorum, links }: OwnFacts["mesh"],
 ): Fault {
@@ -108,15 +108,15 @@ export function noLeaderForDisks(
   ];
   const more = others.length === 0 ? {} : { evidence: `${others.join(". ")}.` };
   // A server that cannot vote follows no leader, though the others may have one.
-  const isLed = links.some(({ says }) => says?.leaderId != null);
-  // Not cut: its end is what people need.
+  const peersHaveLeader = links.some(({ says }) => says?.leaderId != null);
+  // Bypasses the usual truncation, because operators need the end of the summary.
   return {
     ...createFault("no_leader", "cluster", "", { remedy, ...more }),
-    summary: `${isLed ? "this server has" : "the cluster has"} no leader: ${first}`.slice(0, 500),
+    summary: `${peersHaveLeader ? "this server has" : "the cluster has"} no leader: ${first}`.slice(0, 500),
   };
 }
 
-/** A refused agent tries again within half a minute. */
+/** A rejected agent retries within 30 s. */
 function isRefused({ refusedPeers = [] }: OwnFacts["mesh"]): boolean {
   return refusedPeers.some(
     ({ reason, ageSeconds }) => ["refused_by_peer", "key"].includes(reason) && ageSeconds < 40,

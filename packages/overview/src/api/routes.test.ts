@@ -53,22 +53,22 @@ const schemas = {
   events: eventListSchema,
 };
 
-describe.each(["server", "agent"] as const)("the reading routes of a %s", (role) => {
-  it.each(Object.entries(schemas))("answer /v1/%s as its schema says", async (path, schema) => {
-    const answer = await setUp(role).app.request(`/v1/${path}`);
-    expect(answer.status).toBe(200);
-    expect(schema.safeParse(await answer.json()).error).toBeUndefined();
+describe.each(["server", "agent"] as const)("the read-only routes of a %s", (role) => {
+  it.each(Object.entries(schemas))("respond to /v1/%s according to its schema", async (path, schema) => {
+    const response = await setUp(role).app.request(`/v1/${path}`);
+    expect(response.status).toBe(200);
+    expect(schema.safeParse(await response.json()).error).toBeUndefined();
   });
 
-  it("name an unknown node, and where to look for it", async () => {
-    const answer = await setUp(role).app.request("/v1/nodes/gpu-9");
-    expect(answer.status).toBe(404);
-    const { detail } = (await answer.json()) as { detail: string };
+  it("report an unknown node, and where to find it", async () => {
+    const response = await setUp(role).app.request("/v1/nodes/gpu-9");
+    expect(response.status).toBe(404);
+    const { detail } = (await response.json()) as { detail: string };
     expect(detail).toContain("gpu-9");
     expect(detail).toContain(role === "server" ? "ringrift nodes" : "health-server");
   });
 
-  it("answer the gate with 200 or, when paused, 409 and the reasons", async () => {
+  it("respond to a gate query with 200, or with 409 and the reasons when paused", async () => {
     const { app, overview, mesh, at } = setUp(role);
     const running = await app.request("/v1/pipeline/gate");
     expect(running.status).toBe(200);
@@ -77,25 +77,25 @@ describe.each(["server", "agent"] as const)("the reading routes of a %s", (role)
     const circuits = [{ name: "training", state: "open", critical: true }] as const;
     const report = { full: true, seq: 1, sentAt: 0, version: "1", startedAt: 0, checks: [] };
     overview.applyReport("gpu-1", { ...report, state: "degraded", circuits });
-    // An agent has the gate from the servers.
+    // An agent receives the gate decision from the servers.
     if (role === "agent") mesh.gate = { state: "paused", reasons, quietSeconds: null, ageMs: 0 };
     at(1);
     at(31);
-    const answer = await app.request("/v1/pipeline/gate");
-    expect(answer.status).toBe(409);
-    expect(await answer.json()).toEqual({ run: false, known: true, reasons, ageSeconds: 0 });
+    const response = await app.request("/v1/pipeline/gate");
+    expect(response.status).toBe(409);
+    expect(await response.json()).toEqual({ run: false, known: true, reasons, ageSeconds: 0 });
   });
 
-  it("refuse an event number that is none", async () => {
-    const answer = await setUp(role).app.request("/v1/events?after=-1");
-    expect(answer.status).toBe(400);
-    expect(await answer.json()).toMatchObject({ code: "QUERY_INVALID", field: "after" });
+  it("reject an invalid sequence number", async () => {
+    const response = await setUp(role).app.request("/v1/events?after=-1");
+    expect(response.status).toBe(400);
+    expect(await response.json()).toMatchObject({ code: "QUERY_INVALID", field: "after" });
   });
 });
 
-/** Reads a stream of server-sent events until `count` of them have come. */
-async function readEvents(answer: Response, count: number): Promise<Record<string, string>[]> {
-  const reader = (answer.body as ReadableStream<Uint8Array>).getReader();
+/** Reads a stream of server-sent events until `count` have arrived. */
+async function readEvents(response: Response, count: number): Promise<Record<string, string>[]> {
+  const reader = (response.body as ReadableStream<Uint8Array>).getReader();
   const decoder = new TextDecoder();
   let text = "";
   while (text.split("\n\n").length <= count) {
@@ -110,7 +110,7 @@ async function readEvents(answer: Response, count: number): Promise<Record<strin
     .map((block) => Object.fromEntries(block.split("\n").map((line) => line.split(/: (.*)/s, 2))));
 }
 
-describe("the stream of events", () => {
+describe("the event stream", () => {
   const stream = { accept: "text/event-stream" };
   const setUpStream = () => {
     const { app, overview } = setUp("server");
@@ -122,10 +122,10 @@ describe("the stream of events", () => {
   it("begins with the next event, as a CloudEvent under its name and id", async () => {
     const { app, events, happen } = setUpStream();
     happen("gpu-1");
-    const answer = await app.request("/v1/events", { headers: stream });
-    expect(answer.headers.get("content-type")).toBe("text/event-stream");
+    const response = await app.request("/v1/events", { headers: stream });
+    expect(response.headers.get("content-type")).toBe("text/event-stream");
     happen("gpu-2");
-    const [event] = await readEvents(answer, 1);
+    const [event] = await readEvents(response, 1);
     expect(event).toMatchObject({ event: "NODE_DOWN", id: `${events.lastSeq}@server-1` });
     expect(JSON.parse(event?.data ?? "")).toMatchObject({
       specversion: "1.0",
@@ -134,40 +134,40 @@ describe("the stream of events", () => {
     });
   });
 
-  it("holds only the events that fit the filter", async () => {
+  it("contains only events that match the filter", async () => {
     const { app, happen } = setUpStream();
     for (const id of ["gpu-1", "gpu-2", "gpu-1"]) happen(id);
-    const answer = await app.request("/v1/events?after=0&node=gpu-2", { headers: stream });
-    const [event] = await readEvents(answer, 1);
+    const response = await app.request("/v1/events?after=0&node=gpu-2", { headers: stream });
+    const [event] = await readEvents(response, 1);
     expect(JSON.parse(event?.data ?? "")).toMatchObject({ data: { nodeId: "gpu-2" } });
   });
 
-  it("goes on after the last event that a reader had, and a minute earlier when that was of another server", async () => {
+  it("resumes after a client's last event, or 1 minute earlier if that came from another server", async () => {
     const { app, events, happen } = setUpStream();
     happen("gpu-1");
     const first = events.lastSeq;
     happen("gpu-2");
     const dataAfter = async (id: string): Promise<string | undefined> => {
-      const answer = await app.request("/v1/events", { headers: { ...stream, "last-event-id": id } });
-      return (await readEvents(answer, 1))[0]?.data;
+      const response = await app.request("/v1/events", { headers: { ...stream, "last-event-id": id } });
+      return (await readEvents(response, 1))[0]?.data;
     };
     expect(await dataAfter(`${first}@server-1`)).toContain("gpu-2");
     expect(await dataAfter(`${first + 5000}@server-2`)).toContain("gpu-1");
     expect(await dataAfter(`${first + 3_600_000}@server-2`)).toContain("gpu-1");
   });
 
-  it("waits for the next event also where a reader names a place that is still to come", async () => {
+  it("waits for the next event even if a client requests a future position", async () => {
     const { app, events, happen } = setUpStream();
     happen("gpu-1");
-    const answer = await app.request(`/v1/events?after=${events.lastSeq + 3_600_000}`, { headers: stream });
-    const reading = readEvents(answer, events.newest.length + 1);
+    const response = await app.request(`/v1/events?after=${events.lastSeq + 3_600_000}`, { headers: stream });
+    const reading = readEvents(response, events.newest.length + 1);
     // A loop that does not wait would keep this timer from ever firing.
     await new Promise((resolve) => setTimeout(resolve, 10));
     happen("gpu-2");
     expect((await reading).at(-1)?.data).toContain("gpu-2");
   });
 
-  it("begins once the log of the earlier run is open", async () => {
+  it("begins once the previous run's log is open", async () => {
     const { promise, resolve } = Promise.withResolvers<StoredBefore>();
     const store = Object.assign(new MemoryStore(), { open: () => promise });
     const log = new EventLog({ emitter: "server-1", start: 1, store, wallSeconds: () => 10 });
@@ -179,7 +179,7 @@ describe("the stream of events", () => {
     expect(lastSeq).toBeGreaterThanOrEqual(5_000_000);
   });
 
-  it("refuses an id that is none, and readers past the bound until one of them leaves", async () => {
+  it("rejects an invalid ID, and clients over the limit until one disconnects", async () => {
     const { app, happen } = setUpStream();
     const bad = await app.request("/v1/events", { headers: { ...stream, "last-event-id": "x" } });
     expect(await bad.json()).toMatchObject({ status: 400, field: "Last-Event-ID" });
@@ -192,7 +192,7 @@ describe("the stream of events", () => {
     await new Promise((resolve) => setTimeout(resolve, 10));
     const again = await app.request("/v1/events", { headers: stream });
     expect(again.status).toBe(200);
-    for (const answer of [...open.slice(1), again]) await answer.body?.cancel();
+    for (const response of [...open.slice(1), again]) await response.body?.cancel();
   });
 });
 

@@ -62,7 +62,7 @@ export function unknownNode(id: string, identity: Overview["identity"]): RingRif
   });
 }
 
-/** The reading routes under `/v1`, the same on servers and agents, all answered from memory. */
+/** The read-only routes under `/v1`. They are identical on servers and agents, and served from memory. */
 export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
   const addRoute = routeAdder(app, "cluster", {
     NODE_UNKNOWN: { status: 404, title: "Node not found" },

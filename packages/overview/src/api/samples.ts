@@ -1,7 +1,7 @@
 // core: pure
 import type { MetricFamily, MetricSample } from "@ringrift/metrics";
 
-/** The sample of a value without labels; none while it is not known. */
+/** An unlabeled sample, or none if the value is unknown. */
 export function one(value: number | null): MetricSample[] {
   return value === null ? [] : [{ labels: {}, value }];
 }
@@ -10,16 +10,16 @@ export function gauge(name: string, help: string, samples: readonly MetricSample
   return { name, type: "gauge", help, samples };
 }
 
-/** A counter with one series for each word that was counted. */
+/** A counter with one series per label value. */
 export function counter(
   name: string,
   help: string,
   label: string,
   counts: Readonly<Record<string, number>>,
 ): MetricFamily {
-  return { name, type: "counter", help, samples: perWord(label, counts) };
+  return { name, type: "counter", help, samples: perLabelValue(label, counts) };
 }
 
-export function perWord(label: string, counts: Readonly<Record<string, number>>): MetricSample[] {
-  return Object.entries(counts).map(([word, value]) => ({ labels: { [label]: word }, value }));
+export function perLabelValue(label: string, counts: Readonly<Record<string, number>>): MetricSample[] {
+  return Object.entries(counts).map(([labelValue, value]) => ({ labels: { [label]: labelValue }, value }));
 }

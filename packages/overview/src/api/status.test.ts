@@ -13,7 +13,7 @@ const identity = {
   elector: "mesh",
 } as const;
 
-it("A node's ages are seconds to three digits, and null where it was never seen", () => {
+it("rounds a node's ages to 3 decimals, and reports null if it was never seen", () => {
   const nodes = [
     node({ lastSeenSeconds: 1.23456, reportAgeSeconds: 20.0004 }),
     node({ lastSeenSeconds: null, reportAgeSeconds: null }),
@@ -24,19 +24,19 @@ it("A node's ages are seconds to three digits, and null where it was never seen"
   ]);
 });
 
-it("A node's last eight GPU errors are shown", () => {
+it("shows a node's last 8 GPU errors", () => {
   const gpuErrors = Array.from({ length: 10 }, (_, index) => ({ id: `boot/${index}` }) as GpuError);
   const shown = statusNodes([node({ gpuErrors })])[0]?.gpuErrors.map(({ id }) => id);
   expect(shown).toEqual(gpuErrors.slice(2).map(({ id }) => id));
 });
 
-it("Members are counted by how their link is", () => {
+it("counts members by connection state", () => {
   const members = [member("a"), member("b"), member("c", { link: "down" }), member("d", { link: "left" })];
   const { counts } = statusCluster(identity, meshStatus({ members }), null);
   expect(counts).toEqual({ alive: 2, suspect: 0, down: 1, left: 1 });
 });
 
-it("A stage shows its newest signal, and is unknown where its node does not answer", () => {
+it("shows a stage's newest signal, and an unknown state if its node is unreachable", () => {
   const stage: StageReport = {
     stage: "training",
     state: "healthy",
@@ -60,7 +60,7 @@ it("A stage shows its newest signal, and is unknown where its node does not answ
   ]);
 });
 
-it("A retired node is left out everywhere but on its own pages", () => {
+it("omits a retired node everywhere except in its own responses", () => {
   const retired = { reason: "returned", at: 1 };
   const nodes = [node({ id: "gpu-1" }), node({ id: "gpu-2", retired })];
   expect(nodesInUse(nodes, "server-1").map(({ id }) => id)).toEqual(["gpu-1"]);

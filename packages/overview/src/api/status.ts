@@ -27,19 +27,19 @@ import { electionOf } from "../state/election.ts";
 import type { CurrentGate } from "../state/latest-view.ts";
 import { meshView } from "./mesh-view.ts";
 
-/** All that a status document is made of. */
+/** The inputs of a status document. */
 export interface StatusParts {
   readonly identity: Identity;
   readonly headline: StatusHeadline;
   readonly view: LeaderView;
-  /** What is wrong with this program's own connection to the cluster. */
+  /** Faults in this process's own connection to the cluster. */
   readonly ownFaults: readonly OpenFault[];
   readonly alerts: readonly AlertRow[];
   readonly firstRun: FirstRun | undefined;
   readonly refusedNote?: StatusDocument["refusedNote"];
   readonly automation?: StatusDocument["automation"];
   readonly cluster: StatusCluster;
-  /** Voters that run, and do not count because they differ. */
+  /** Voters that are running but are not counted because of a mismatch. */
   readonly differing?: readonly string[];
   readonly nodes: readonly NodeHealth[];
   readonly gate: CurrentGate;
@@ -48,7 +48,7 @@ export interface StatusParts {
   readonly wallSeconds: number;
 }
 
-/** Composes the answer of `/status`. Pure: everything in it was known before anybody asked. */
+/** Composes the `/status` response. Pure: all of its inputs are known before the request. */
 export function composeStatus(parts: StatusParts): StatusDocument {
   const { identity, view, ownFaults, cluster, nowSeconds } = parts;
   const inUse = nodesInUse(parts.nodes, identity.id);
@@ -62,7 +62,7 @@ export function composeStatus(parts: StatusParts): StatusDocument {
     },
     headline: parts.headline,
     ...view.score,
-    reasons: [...ofSpareServers(cluster, parts.differing ?? []), ...view.score.reasons],
+    reasons: [...missingServerReasons(cluster, parts.differing ?? []), ...view.score.reasons],
     faults: [...ownFaults, ...view.faults],
     counts: view.counts,
     cluster,
@@ -82,11 +82,11 @@ export function composeStatus(parts: StatusParts): StatusDocument {
   };
 }
 
-/** A quorum that is still held looks as good as a whole one. */
-function ofSpareServers(cluster: StatusCluster, differing: readonly string[]): string[] {
+/** Reports missing servers, because a reduced quorum would otherwise look like a full one. */
+function missingServerReasons(cluster: StatusCluster, differing: readonly string[]): string[] {
   const { held, voters } = cluster.quorum;
   const missing = voters.filter(({ reachable }) => !reachable).map(({ id }) => id);
-  // Without a quorum the score says so.
+  // The score's reasons already report a lost quorum.
   if (!held || missing.length === 0) return [];
   const more = (cluster.election ?? describeElection(cluster)).tolerance;
   const verb = missing.length === 1 ? "is" : "are";
@@ -96,7 +96,7 @@ function ofSpareServers(cluster: StatusCluster, differing: readonly string[]): s
   ];
 }
 
-/** Who leads, by what majority, and how every link is. Pure. */
+/** The leader, the quorum and the state of every connection. */
 export function statusCluster(
   identity: Identity,
   mesh: MeshStatus,
@@ -118,17 +118,16 @@ export function statusCluster(
   };
 }
 
-/** Every node, in the order given. Pure. */
+/** Preserves the order of the nodes. */
 export function statusNodes(nodes: readonly NodeHealth[]): StatusDocument["nodes"] {
   return nodes.map(statusNode);
 }
 
-/** Without the retired nodes. A retired node still shows its own daemons and stages. Pure. */
+/** Excludes retired nodes, except this one: a retired node still shows its own daemons and stages. */
 export function nodesInUse(nodes: readonly NodeHealth[], ownId: string): readonly NodeHealth[] {
   return nodes.filter(({ id, retired }) => retired === null || id === ownId);
 }
 
-/** Every daemon of these nodes. Pure. */
 export function statusDaemons(nodes: readonly NodeHealth[]): StatusDocument["daemons"] {
   return nodes.flatMap(({ id, link, daemons }) => {
     const age = link === "down" || link === "left" ? ({ stale: true } as const) : {};
@@ -136,7 +135,7 @@ export function statusDaemons(nodes: readonly NodeHealth[]): StatusDocument["dae
   });
 }
 
-/** Whether the pipeline may run, and every stage of these nodes. Pure. */
+/** The gate state, and the pipeline stages of these nodes. */
 export function statusPipeline(
   gate: CurrentGate,
   nodes: readonly NodeHealth[],
@@ -174,7 +173,7 @@ function statusStage({ id, link, circuits }: NodeHealth, report: StageReport): S
   };
 }
 
-/** More are in the node's own answer. */
+/** The node details endpoint returns more. */
 const maxGpuErrors = 8;
 
 function statusNode(node: NodeHealth): StatusNode {

@@ -43,8 +43,8 @@ const view = (from: ClusterFacts): LeaderView =>
   );
 const gpu = (state: "healthy" | "unhealthy") => ({ state }) as NonNullable<NodeHealth["gpus"]>[number];
 
-describe("what the score is made of", () => {
-  it("counts nodes that take work of those that are known, and not the ones that left or are retired", () => {
+describe("the score inputs", () => {
+  it("counts usable nodes among the known ones, excluding those that left or are retired", () => {
     const nodes = [
       node({ id: "a" }),
       node({ id: "b", state: "degraded" }),
@@ -55,7 +55,7 @@ describe("what the score is made of", () => {
       node({ id: "s", role: "server" }),
     ];
     expect(systemInputs(facts(nodes)).nodes).toMatchObject({ online: 2, expected: 3, unknown: 1 });
-    // Six agents should be there, and e is one that came and left.
+    // 6 agents are expected, and e is one that joined and left.
     expect(systemInputs(facts(nodes, { expectedNodes: 6 })).nodes).toMatchObject({
       online: 2,
       expected: 4,
@@ -63,7 +63,7 @@ describe("what the score is made of", () => {
     });
   });
 
-  it("counts critical alerts of the last five minutes, and the share of nodes that have one", () => {
+  it("counts critical alerts from the last 5 minutes, and the fraction of nodes that have one", () => {
     const alert = (id: string, fields: Partial<Alert>): Alert =>
       ({ ...lostGpu, id, state: "firing", explainedBy: null, goneSeconds: null, ...fields }) as Alert;
     const alerts = [
@@ -75,7 +75,7 @@ describe("what the score is made of", () => {
     expect(systemInputs(facts(nodes, { alerts }))).toMatchObject({ recentErrors: 1, recentErrorNodes: 0.25 });
   });
 
-  it("counts nodes that came back within a day, and those that have been away for half an hour", () => {
+  it("counts nodes that recovered within a day, and those unavailable for 30 minutes", () => {
     const nodes = ["a", "b", "c", "d"].map((id) => node({ id, state: "unhealthy" }));
     const stopped = new Map([
       ["a", 1799],
@@ -90,13 +90,13 @@ describe("what the score is made of", () => {
     });
   });
 
-  it("leaves the circuit breakers of a node out that is down: they can never close again", () => {
+  it("excludes the circuit breakers of a node that is down, which can never close again", () => {
     const circuits = [{ name: "training", state: "open", critical: true }] as const;
     const nodes = [node({ id: "a", circuits }), node({ id: "b", circuits, state: "offline", link: "down" })];
     expect(systemInputs(facts(nodes)).circuits).toHaveLength(1);
   });
 
-  it("needs a quorum and a leader where quorum counts", () => {
+  it("requires both a quorum and a leader if quorum is needed", () => {
     const heldWith = (fields: Parameters<typeof meshStatus>[0], isQuorumNeeded = true) =>
       systemInputs(facts([node({})], { mesh: meshStatus(fields), isQuorumNeeded })).quorumHeld;
     expect(heldWith({})).toBe(true);
@@ -106,7 +106,7 @@ describe("what the score is made of", () => {
 });
 
 describe("the leader's view", () => {
-  it("counts GPUs, and as usable the healthy ones of nodes that take work", () => {
+  it("counts all GPUs, and the healthy GPUs of usable nodes as usable", () => {
     const nodes = [
       node({ id: "a", gpus: [gpu("healthy"), gpu("unhealthy")] }),
       node({ id: "b", state: "unhealthy", gpus: [gpu("healthy")] }),
@@ -115,7 +115,7 @@ describe("the leader's view", () => {
     expect(view(facts(nodes)).counts).toEqual({ total: 3, takeWork: 1, unknown: 1, gpus: 3, usableGpus: 1 });
   });
 
-  it("calls it unknown whether a node works that has just stopped answering", () => {
+  it("counts a node that has just stopped responding as unknown", () => {
     const unreachable = { state: "degraded", link: "suspect", gpus: [gpu("healthy")] } as const;
     const nodes = [
       node({ id: "a" }),
@@ -125,7 +125,7 @@ describe("the leader's view", () => {
     expect(view(facts(nodes)).counts).toMatchObject({ total: 3, takeWork: 1, unknown: 1, usableGpus: 0 });
   });
 
-  it("counts the GPUs of a node that does not answer as not usable", () => {
+  it("counts the GPUs of an unresponsive node as unusable", () => {
     const nodes = [
       node({ id: "a", gpus: [gpu("healthy")] }),
       node({ id: "b", state: "offline", link: "down", expectedGpus: 8 }),
@@ -133,7 +133,7 @@ describe("the leader's view", () => {
     expect(view(facts(nodes)).counts).toMatchObject({ gpus: 9, usableGpus: 1 });
   });
 
-  it("lists every node that is not healthy or has a fault, those with the same faults together, the worst first", () => {
+  it("lists every node that is not healthy or has a fault, grouped by fault, worst first", () => {
     const warm = { ...lostGpu, severity: "warning", summary: "warm" } as const;
     const nodes = [
       node({ id: "well" }),
@@ -148,7 +148,7 @@ describe("the leader's view", () => {
     expect(listed[1]).toMatchObject({ role: "agent", state: "unhealthy", faults: [{ ageSeconds: 5 }] });
   });
 
-  it("has a fault for servers that never answered, but not for those that are listed as down", () => {
+  it("has a fault for servers that never responded, but not for those listed as down", () => {
     const voters = ["v1", "v2", "v3"].map((id, index) => ({ id, reachable: index === 0 }));
     const quorum = { configured: true, held: true, have: 1, need: 1, voters };
     const down = node({ id: "s2", role: "server", state: "offline", link: "down" });

@@ -17,9 +17,9 @@ import { type SystemHealth, type SystemInputs, UnifiedHealthManager } from "@rin
 import type { ClusterFacts } from "../state/cluster-store.ts";
 import { electionOf, etcdFaults } from "../state/election.ts";
 import { withGateQueries } from "../state/gate-queries.ts";
-import { differences, differingVoters, standsAside } from "../state/listed-servers.ts";
+import { differingVoters, mismatchFaults, standsAside } from "../state/listed-servers.ts";
 
-/** How many expected agents have never come; 0 while they had no time to. */
+/** The number of expected agents that have never reported; 0 during the startup period. */
 function neverReported({ nodes, expectedNodes, isSettled }: ClusterFacts): number {
   const inUse = nodes.filter(({ role, state }) => role === "agent" && state !== "retired");
   return isSettled ? Math.max(0, expectedNodes - inUse.length) : 0;
@@ -38,16 +38,14 @@ function shutDownNodes({ nodes, stopped }: ClusterFacts): ShutDown {
   return { online: restarting.filter(({ id }) => !stopped.has(id)).length, total: all.length };
 }
 
-/**
- * The inputs of the score. Unknown nodes are left out. Of a node that is down, only that counts.
- */
+/** The inputs of the score. Unknown nodes are excluded, and a node that is down counts only as offline. */
 export function systemInputs(facts: ClusterFacts, shutDown?: ShutDown): SystemInputs {
   const { mesh, thresholds } = facts;
   const agents = countedAgents(facts.nodes).filter(({ link }) => link !== "left");
   const known = agents.filter(({ state }) => state !== "unknown");
   const expected = known.length + neverReported(facts);
   const newAlerts = countNewAlerts(facts.alerts, thresholds.ERROR_WINDOW_SECONDS);
-  // A majority that reaches one another and yet has no leader is as little use as no majority.
+  // A connected majority without a leader is equivalent to a lost quorum.
   const quorumHeld = !facts.isQuorumNeeded ? null : mesh.quorum.held && mesh.leaderId !== null;
   const cause = quorumHeld === false ? electionOf(mesh).problem?.cause : null;
   const quorum = { quorumHeld, ...(cause != null && { quorumLossReason: `There is no leader (${cause})` }) };
@@ -70,22 +68,22 @@ export function systemInputs(facts: ClusterFacts, shutDown?: ShutDown): SystemIn
   };
 }
 
-const awaySeconds = 1800;
+const unavailableSeconds = 1800;
 const daySeconds = 86_400;
 
-/** A node that stopped counts once it works again, or has been away for half an hour. */
+/** A failed node counts once it has recovered, or has been unavailable for 30 minutes. */
 function recoveriesOf(
   { stopped, returned }: ClusterFacts,
   agents: readonly NodeHealth[],
 ): NonNullable<SystemInputs["recoveries"]> {
-  const away = agents.filter(({ id }) => {
+  const unavailable = agents.filter(({ id }) => {
     const seconds = stopped.get(id) ?? 0;
-    return seconds >= awaySeconds && seconds < daySeconds;
+    return seconds >= unavailableSeconds && seconds < daySeconds;
   });
-  return { succeeded: returned.size, finished: returned.size + away.length };
+  return { succeeded: returned.size, finished: returned.size + unavailable.length };
 }
 
-/** All that a leader decides; `gateOf` says whether the pipeline may run with that score. */
+/** Computes the leader's view. `gateOf` decides from the score whether the pipeline may run. */
 export function evaluateCluster(
   facts: ClusterFacts,
   gateOf: (score: SystemHealth) => GateDecision,
@@ -94,12 +92,12 @@ export function evaluateCluster(
   const scoreOf = (shutDown?: ShutDown): SystemHealth =>
     new UnifiedHealthManager({ read: () => systemInputs(facts, shutDown), thresholds }).getSystemHealth();
   // Clean shutdowns lower the score but never pause training: jobs can outlive a stopped agent.
-  const ofGate = scoreOf();
+  const gateScore = scoreOf();
   const shutDown = shutDownNodes(facts);
-  return composeView(facts, shutDown === undefined ? ofGate : scoreOf(shutDown), gateOf(ofGate));
+  return composeView(facts, shutDown === undefined ? gateScore : scoreOf(shutDown), gateOf(gateScore));
 }
 
-/** The view of what a program knows and the score that follows from it. */
+/** Composes the view from this process's facts and the resulting score. */
 export function composeView(facts: ClusterFacts, score: ClusterScore, gate: GateDecision): LeaderView {
   const { score: points, level, partial, reasons, components } = score;
   return {
@@ -131,7 +129,7 @@ function countNodes(nodes: readonly NodeHealth[], drained: ReadonlySet<string>):
     unknown: agents.filter(
       (node) => node.state === "unknown" || (node.link === "suspect" && isAvailable(node)),
     ).length,
-    // Those of a node that does not answer are still part of the cluster.
+    // The GPUs of an unresponsive node still count toward the total.
     gpus: sum(agents, (node) => gpuCounts(node)?.total ?? node.expectedGpus),
     usableGpus: sum(takeWork, (node) => gpuCounts(node)?.healthy),
   };
@@ -147,16 +145,16 @@ export function clusterFaults(facts: ClusterFacts): OpenFault[] {
     const summary = `${suspects} of ${agents} agents stopped responding simultaneously`;
     faults.push(open(createFault("many_nodes_silent", "cluster", summary), ageSeconds));
   }
-  // To a server that stands aside, all others look wrong.
-  const ofServers = standsAside(mesh)
+  // From an excluded server's perspective, every other server looks faulty.
+  const serverFaults = standsAside(mesh)
     ? []
-    : [...differences(mesh), ...unseenServers(facts), ...etcdFaults(mesh).map((fault) => open(fault, 0))];
-  const all = [...faults, ...ofServers, ...facts.moreFaults];
+    : [...mismatchFaults(mesh), ...unseenServers(facts), ...etcdFaults(mesh).map((fault) => open(fault, 0))];
+  const all = [...faults, ...serverFaults, ...facts.moreFaults];
   const { rules } = facts;
   return rules === undefined ? all : all.map((fault) => rules.changed(fault));
 }
 
-/** A server that was never seen has no node that could say that it is missing. */
+/** A server that was never seen has no node entry to carry its fault. */
 function unseenServers({ mesh, nodes }: ClusterFacts): readonly OpenFault[] {
   const { quorum, servers = [] } = mesh;
   const differing = differingVoters(mesh);
@@ -177,7 +175,7 @@ function open(fault: Omit<OpenFault, "ageSeconds">, ageSeconds: number): OpenFau
   return { ...fault, ageSeconds: Math.round(ageSeconds) };
 }
 
-/** Nodes that are not healthy, have a fault or have not taken work again, the worst first. */
+/** Nodes that are not healthy, have a fault or have not recovered yet, worst first. */
 function listNodes(nodes: readonly NodeHealth[], stopped: StoppedNodes): ViewNode[] {
   return nodes
     .filter(

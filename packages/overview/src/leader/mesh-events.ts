@@ -2,10 +2,7 @@
 import type { MeshEvent, MeshStatus } from "@ringrift/mesh";
 import type { EventOccurrence } from "@ringrift/protocol";
 
-/**
- * Turns what the mesh reports of leaders, quorum and mass failures into events, one at each
- * transition.
- */
+/** Converts the mesh's leader, quorum and mass failure updates into events, one per transition. */
 export class MeshEvents {
   #quorumHeld = false;
   #isMassFailure = false;
@@ -30,7 +27,7 @@ export class MeshEvents {
         return this.#massFailure(massFailure, event.previous?.ageSeconds ?? 0);
       case "quorum": {
         const { held, have, need } = event;
-        // The mesh also reports voters that come and go within a majority.
+        // The mesh also reports voter changes that do not affect the quorum.
         if (held === this.#quorumHeld) return null;
         this.#quorumHeld = held;
         return { name: held ? "QUORUM_RESTORED" : "QUORUM_LOST", data: { have, need } };

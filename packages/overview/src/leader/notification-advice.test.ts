@@ -11,7 +11,7 @@ const alertOf = (id: string, fields: Partial<Alert> = {}): Alert =>
   ({ ...drain, node: id, notification: "n", state: "firing", ...fields }) as Alert;
 const job = { kind: "slurm", id: "7", name: "", user: "", startedAt: null, gpus: 8, processes: [] } as const;
 
-it("What a message adds is true of all nodes that it is about, and its command drains each of them", () => {
+it("gives advice that applies to all nodes of a notification, with a command that drains each", () => {
   const nodes = [
     node({ id: "a", jobs: [{ ...job, memoryBytes: null } as never] }),
     node({ id: "b", state: "unhealthy", faults: [drain] }),
@@ -33,7 +33,7 @@ it("What a message adds is true of all nodes that it is about, and its command d
   });
 });
 
-it("A message says whether its nodes are drained, and offers no command to drain them again", () => {
+it("reports whether the nodes are drained, and offers no command to drain them again", () => {
   const drain = {
     node: "b",
     scheduler: "slurm",
@@ -59,7 +59,7 @@ it("A message says whether its nodes are drained, and offers no command to drain
       "Save a support bundle before any reset or reboot. Reboot the node. This also terminates the running jobs.",
     command: "ssh b sudo ringrift bundle -o - > b.tar.gz",
   });
-  // A reminder of the next day.
+  // A reminder on the next day.
   expect(advise([alertOf("b")], { drains, undrained: [] }, 86_400).effects[1]).toContain(
     "at 1970-01-01 02:04 UTC.",
   );

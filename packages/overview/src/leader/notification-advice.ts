@@ -22,7 +22,7 @@ import {
   stateText,
 } from "@ringrift/protocol";
 import { type GroupMember, isSharedFault } from "@ringrift/protocol/internal";
-import { holdsTraining } from "../state/gate-queries.ts";
+import { blocksTraining } from "../state/gate-queries.ts";
 
 type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable" | "repairs" | "remedies">;
 
@@ -51,12 +51,12 @@ export function adviseOn(
     ({ explainedBy, goneSeconds }) => incidents.has(explainedBy) && goneSeconds === null,
   );
   const ids = new Set([first, ...[...own, ...shared].map(({ node }) => node)]);
-  const hit = nodes.filter((node) => ids.has(node.id)).sort(byRoleAndId);
+  const affected = nodes.filter((node) => ids.has(node.id)).sort(byRoleAndId);
   const causes = gate.reasons.map((reason) => pauseReasonText(reason, null)).join(", ");
-  const pause = holdsTraining(gate) ? [`Training is paused: ${causes}.`] : [];
-  const jobs = [...new Set(hit.flatMap(hitJobs))].slice(0, mostHitJobs);
-  const names = hit.map((node) => node.id);
-  const byId = new Map(hit.map((node) => [node.id, node]));
+  const pause = blocksTraining(gate) ? [`Training is paused: ${causes}.`] : [];
+  const jobs = [...new Set(affected.flatMap(hitJobs))].slice(0, mostHitJobs);
+  const names = affected.map((node) => node.id);
+  const byId = new Map(affected.map((node) => [node.id, node]));
   // A drain reason that several nodes share must hold for all of them.
   const summary = ids.size > 1 && !isSharedFault(notification) ? kind : inertText(notification.summary);
   const cluster = {
@@ -69,9 +69,9 @@ export function adviseOn(
   const next = nextStepOf(steps);
   return {
     effects: [
-      ...healthText(hit, recovery),
-      ...drainTexts(hit, recovery, notification.since + notification.ageSeconds),
-      ...repairTexts(hit, recovery),
+      ...healthText(affected, recovery),
+      ...drainTexts(affected, recovery, notification.since + notification.ageSeconds),
+      ...repairTexts(affected, recovery),
       ...jobs.map((job) => `${job.charAt(0).toUpperCase()}${job.slice(1)}.`),
       ...pause,
     ],
@@ -99,7 +99,7 @@ function healthText(nodes: readonly NodeHealth[], { schedulable = [] }: Scheduli
 /** The scheduler state of the nodes, and why automatic draining skipped them. */
 function drainTexts(nodes: readonly NodeHealth[], recovery: Scheduling, now: number): readonly string[] {
   const ids = nodes.map(({ id }) => id);
-  // The message itself gives the advice.
+  // The notification already contains this advice.
   const skipped = recovery.undrained.find(
     ({ node, why }) =>
       why !== "advice" && ids.includes(node) && !recovery.drains.some((drain) => drain.node === node),
@@ -120,7 +120,7 @@ function repairTexts(nodes: readonly NodeHealth[], recovery: Scheduling): readon
   ];
 }
 
-/** A message is read in many places, so its times name their zone. */
+/** Recipients may be in different time zones, so times include the zone. */
 function timeText(seconds: number, now: number): string {
   const [day, time = ""] = new Date(seconds * 1000).toISOString().split("T");
   return `${now - seconds < 43_200 ? "" : `${day} `}${time.slice(0, 5)} UTC`;

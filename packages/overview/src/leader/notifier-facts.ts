@@ -2,7 +2,7 @@
 import type { MeshStatus } from "@ringrift/mesh";
 import type { AlertMessages } from "@ringrift/notify";
 import type { NodeHealth } from "@ringrift/protocol";
-import { noLeaderForDisks, unsavedVotes } from "../api/own-faults.ts";
+import { diskLeaderlessFault, unsavedVotes } from "../api/own-faults.ts";
 import { electionOf, leaderlessTexts, reportingServers } from "../state/election.ts";
 import { standsAside } from "../state/listed-servers.ts";
 
@@ -24,12 +24,12 @@ export function notifierFacts(
   const servers = mesh.members.flatMap(({ id, role }) => (role === "server" ? id : [])).sort();
   const unsaved = unsavedVotes(servers.flatMap((id) => healthOf(id) ?? []));
   if (unsaved.length === 0) return { ...facts, outage: advice };
-  const fault = noLeaderForDisks(unsaved, mesh);
+  const fault = diskLeaderlessFault(unsaved, mesh);
   const evidence = `${fault.evidence?.slice(0, 300) ?? ""} ${problem.impact}`.trim();
   return { ...facts, outage: { summary: fault.summary, action: fault.action, evidence, endsEpoch: true } };
 }
 
-/** A mismatched server may stay silent, and one that has never had a term may not know the receivers. */
+/** A mismatched server may not notify, and one that has never had a term may not know the receivers. */
 function outageSenders(mesh: MeshStatus): readonly string[] {
   const states = ["voting", "learning"];
   return reportingServers(mesh)

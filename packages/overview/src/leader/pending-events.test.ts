@@ -14,8 +14,8 @@ const recorded = (nodeId: string, time: number): RecordedEvent => ({
   data: { nodeId, reason: "seen otherwise" },
 });
 
-describe("what a server has seen that does not lead", () => {
-  it("is told by the next leader where the last one did not, with the time at which it happened", () => {
+describe("events observed by a follower", () => {
+  it("are recorded by the next leader, with their original time, if the previous one missed them", () => {
     const pending = new PendingEvents("server-1");
     pending.add(down("a"), start);
     pending.add(down("b"), start + 1);
@@ -24,14 +24,14 @@ describe("what a server has seen that does not lead", () => {
     expect(pending.take([])).toEqual([]);
   });
 
-  it("is no news when it is how a server that has just started found the cluster", () => {
+  it("are discarded if they describe the state that a server found at startup", () => {
     const pending = new PendingEvents("server-1");
     pending.add(down("a"), start);
     pending.onLeaderView(start + 1);
     expect(pending.take([])).toEqual([]);
   });
 
-  it("is forgotten once the leader was heard later", () => {
+  it("are discarded once a later view arrives from the leader", () => {
     const pending = new PendingEvents("server-1");
     pending.onLeaderView(start - 1);
     pending.add(down("a"), start);
@@ -40,7 +40,7 @@ describe("what a server has seen that does not lead", () => {
     expect(pending.take([]).map(({ occurrence }) => occurrence)).toEqual([down("b")]);
   });
 
-  it("is told again when it happened before as well", () => {
+  it("are recorded even if the same event also occurred earlier", () => {
     const pending = new PendingEvents("server-1");
     pending.add(down("a"), start);
     expect(pending.take([recorded("a", start - 60)])).toHaveLength(1);

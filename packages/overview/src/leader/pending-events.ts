@@ -3,60 +3,61 @@ import type { EventOccurrence, RecordedEvent } from "@ringrift/protocol";
 
 interface PendingEvent {
   readonly occurrence: EventOccurrence;
-  /** Seconds since 1970. */
+  /** Unix timestamp. */
   readonly time: number;
 }
 
-/** Two servers see the same thing within this time. */
-const sameSeconds = 10;
-const most = 1000;
-/** What says that two events are about the same thing. */
+/** Two servers observe the same event within this window. */
+const duplicateWindowSeconds = 10;
+const maxEvents = 1000;
+/** The fields that identify an event's subject. */
 const subjects = ["nodeId", "alertId", "silenceId", "leaderId", "circuit"] as const;
 
 /**
- * Events that a server saw while another one led. The leader records them. If it stopped at that
- * moment, the next leader does. So each event is recorded once, and none is lost.
+ * Events that this server observed as a follower. The leader records them; if it fails at that moment, the
+ * next leader does. Each event is therefore recorded exactly once.
  */
 export class PendingEvents {
   readonly #server: string;
   #events: readonly PendingEvent[] = [];
   #hasSeenLeader = false;
 
-  /** @param server the node id of this server */
+  /** @param server This server's node ID. */
   constructor(server: string) {
     this.#server = server;
   }
 
   add(occurrence: EventOccurrence, time: number): void {
-    this.#events = [...this.#events, { occurrence, time }].slice(-most);
+    this.#events = [...this.#events, { occurrence, time }].slice(-maxEvents);
   }
 
   /**
-   * A message of the leader came, so it has recorded the older events. What a server saw before
-   * its first message of a leader had happened before it started, and is no event.
+   * A view from the leader implies that it has recorded the older events. Anything observed before the first
+   * view happened before this server started, and is discarded.
    */
   onLeaderView(now: number): void {
     if (!this.#hasSeenLeader) this.#events = [];
     this.#hasSeenLeader = true;
-    if (this.#events.length > 0) this.#events = this.#events.filter(({ time }) => now - time < sameSeconds);
+    if (this.#events.length > 0)
+      this.#events = this.#events.filter(({ time }) => now - time < duplicateWindowSeconds);
   }
 
-  /** The next message of a leader counts as the first. */
+  /** Treats the next leader view as the first. */
   forgetLeader(): void {
     this.#hasSeenLeader = false;
   }
 
   /**
-   * The events that no other server recorded, for this one to record.
+   * Removes all pending events and returns those that no other server has recorded.
    *
-   * @param recorded the newest events that are known
+   * @param recorded The most recent known events.
    */
   take(recorded: readonly RecordedEvent[]): readonly PendingEvent[] {
     const pending = this.#events;
     if (pending.length === 0) return pending;
     this.#events = [];
-    const ofOthers = recorded.filter(({ emitter }) => emitter !== this.#server);
-    return pending.filter((event) => !ofOthers.some((other) => isSame(event, other)));
+    const recordedByOthers = recorded.filter(({ emitter }) => emitter !== this.#server);
+    return pending.filter((event) => !recordedByOthers.some((other) => isSame(event, other)));
   }
 }
 
@@ -64,7 +65,7 @@ function isSame({ occurrence, time }: PendingEvent, other: RecordedEvent): boole
   const data: Readonly<Record<string, unknown>> = { ...occurrence.data };
   return (
     occurrence.name === other.name &&
-    Math.abs(time - other.time) < sameSeconds &&
+    Math.abs(time - other.time) < duplicateWindowSeconds &&
     subjects.every((subject) => data[subject] === other.data[subject])
   );
 }

@@ -1,29 +1,25 @@
-/** Runs are at least this far apart, because thousands of reports may come at once. */
-const gapMs = 100;
-/**
- * A pause after a run is so many times as long as the run. Together the runs take a twentieth of a
- * core at most.
- */
-const idlePerRun = 40;
+/** The minimum interval between runs, because thousands of reports may arrive at once. */
+const minIntervalMs = 100;
+/** The idle time after a run, as a multiple of its duration. Limits the runs to 5% of a core in total. */
+const idleFactor = 40;
 
 /**
- * Makes a function that does the work soon. Calls during a run or a pause get one more run
- * together.
+ * Returns a function that schedules `work`. Calls during a run or the idle time coalesce into one more run.
  */
 export function throttle(work: () => void): () => void {
-  let isPlanned = false;
+  let isScheduled = false;
   return () => {
-    if (isPlanned) return;
-    isPlanned = true;
+    if (isScheduled) return;
+    isScheduled = true;
     setImmediate(() => {
       const from = performance.now();
       work();
       const tookMs = performance.now() - from;
       const again = (): void => {
-        isPlanned = false;
+        isScheduled = false;
         work();
       };
-      setTimeout(again, Math.max(gapMs, tookMs * idlePerRun)).unref();
+      setTimeout(again, Math.max(minIntervalMs, tookMs * idleFactor)).unref();
     });
   };
 }

@@ -2,9 +2,9 @@
 import type { MemberView, MeshStatus } from "@ringrift/mesh";
 
 /**
- * The mesh without its retired members: what is wrong with them is no fault.
+ * The mesh status without retired members, whose failures are not faults.
  *
- * @param isRefused True for an agent that runs: it is no part of a mass failure.
+ * @param isRefused True for a rejected agent. It is running, so it is not part of a mass failure.
  */
 export function meshWithout(
   mesh: MeshStatus,
@@ -12,22 +12,22 @@ export function meshWithout(
   isRefused: (id: string) => boolean = () => false,
 ): MeshStatus {
   const mayFail = mesh.massFailure !== null;
-  const apart = mesh.members.filter(({ id }) => isRetired(id) || (mayFail && isRefused(id)));
-  if (apart.length === 0) return mesh;
+  const excluded = mesh.members.filter(({ id }) => isRetired(id) || (mayFail && isRefused(id)));
+  if (excluded.length === 0) return mesh;
   return {
     ...mesh,
     members: mesh.members.filter(({ id }) => !isRetired(id)),
-    massFailure: massFailureWithout(mesh.massFailure, apart),
+    massFailure: massFailureWithout(mesh.massFailure, excluded),
   };
 }
 
-/** Null where the mass failure was that of these members alone. */
+/** Null if the mass failure involved only the excluded members. */
 function massFailureWithout(
   failure: MeshStatus["massFailure"],
-  apart: readonly MemberView[],
+  excluded: readonly MemberView[],
 ): MeshStatus["massFailure"] {
   if (failure === null) return null;
-  const agents = apart.filter(
+  const agents = excluded.filter(
     ({ role, link }) => role === "agent" && (link === "alive" || link === "suspect"),
   );
   const suspects = failure.suspects - agents.filter(({ link }) => link === "suspect").length;

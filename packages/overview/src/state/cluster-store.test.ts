@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { member } from "../mesh-status.test.kit.ts";
 import { createHost, type HostPlan, start } from "../overview.test.kit.ts";
 
-/** The state of node b on a follower that got a view without it, after so many seconds. */
+/** The state of node b on a follower that got a view without it, at this time in seconds. */
 function stateOfUnlisted(second: number, plan: HostPlan): string | undefined {
   const leader = createHost({ members: [member("a")] });
   leader.report("a");
@@ -16,7 +16,7 @@ function stateOfUnlisted(second: number, plan: HostPlan): string | undefined {
   return follower.overview.node("b")?.state;
 }
 
-it("a node without a report is healthy only while this server starts and the leader lists it nowhere", () => {
+it("a node without a report is healthy only while this server is starting and the leader does not list it", () => {
   const justStarted = { startedAtSeconds: start - 20 };
   expect(stateOfUnlisted(1, justStarted)).toBe("healthy");
   expect(stateOfUnlisted(10, justStarted)).toBe("unknown");

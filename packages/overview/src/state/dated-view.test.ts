@@ -5,7 +5,7 @@ import { lostGpu, start } from "../overview.test.kit.ts";
 import { fillFromView, offlineNodes, viewAt } from "./dated-view.ts";
 
 const fault = (kind: string, ageSeconds: number): OpenFault => ({ ...lostGpu, kind, ageSeconds });
-const sick = (id: string, fields: Partial<ViewNode> = {}): ViewNode => ({
+const faulty = (id: string, fields: Partial<ViewNode> = {}): ViewNode => ({
   id,
   role: "agent",
   state: "unhealthy",
@@ -17,8 +17,8 @@ const view = (nodes: readonly ViewNode[], fields: Partial<LeaderView> = {}): Lea
   ({ nodes, faults: [lostGpu], omitted: 0, ...fields }) as LeaderView;
 
 describe("the leader's view", () => {
-  it("grows older while no new one comes, and not younger when the clock is set back", () => {
-    const dated = { view: view([sick("a")]), at: start };
+  it("ages until a new one arrives, and ignores a backward clock step", () => {
+    const dated = { view: view([faulty("a")]), at: start };
     expect(viewAt(dated, start + 7)).toMatchObject({
       faults: [{ ageSeconds: 7 }],
       nodes: [{ id: "a", faults: [{ ageSeconds: 107 }] }],
@@ -27,14 +27,14 @@ describe("the leader's view", () => {
     expect(viewAt(dated, start - 7)).toBe(dated.view);
   });
 
-  it("says how a node is of which a server knows nothing, and leaves the others as they are", () => {
+  it("fills in the state of unknown nodes and leaves the others unchanged", () => {
     const unknown = { state: "unknown", status: "unknown" } as const;
     const nodes = [
       node({ id: "a", ...unknown }),
       node({ id: "b", state: "degraded" }),
       node({ id: "c", ...unknown }),
     ];
-    const filled = fillFromView(nodes, view([sick("a"), sick("b")]), false);
+    const filled = fillFromView(nodes, view([faulty("a"), faulty("b")]), false);
     expect(filled.map(({ id, state, status }) => [id, state, status])).toEqual([
       ["a", "unhealthy", "unhealthy"],
       ["b", "degraded", "healthy"],
@@ -43,17 +43,17 @@ describe("the leader's view", () => {
     expect(filled[0]?.faults).toEqual([fault("gpu_lost", 100)]);
   });
 
-  it("does not call a node offline that is connected again", () => {
+  it("does not report a reconnected node as offline", () => {
     const stateWith = (link: "alive" | "down") =>
       fillFromView(
         [node({ id: "a", state: "unknown", link })],
-        view([sick("a", { state: "offline" })]),
+        view([faulty("a", { state: "offline" })]),
         true,
       )[0]?.state;
     expect([stateWith("alive"), stateWith("down")]).toEqual(["unknown", "offline"]);
   });
 
-  it("means that all other nodes are healthy only where it is complete", () => {
+  it("implies that unlisted nodes are healthy only if it is complete", () => {
     const nodes = [node({ id: "c", state: "unknown" })];
     const stateWith = (omitted: number, isComplete: boolean) =>
       fillFromView(nodes, view([], { omitted }), isComplete)[0]?.state;
@@ -64,14 +64,14 @@ describe("the leader's view", () => {
     ]);
   });
 
-  it("names the nodes that are down since when, and neither servers nor nodes that stopped for a moment", () => {
-    const offline = (id: string, ...faults: readonly OpenFault[]) => sick(id, { state: "offline", faults });
+  it("lists offline nodes with their last-seen time, excluding servers and briefly stopped nodes", () => {
+    const offline = (id: string, ...faults: readonly OpenFault[]) => faulty(id, { state: "offline", faults });
     const nodes = [
       offline("a", fault("node_down", 100)),
       offline("b", fault("node_not_back", 900)),
       offline("c"),
       { ...offline("coord-1", fault("node_down", 100)), role: "server" as const },
-      sick("d"),
+      faulty("d"),
     ];
     expect(offlineNodes({ view: view(nodes), at: start })).toEqual([
       { id: "a", knownSince: start - 700, lastSeenAt: start - 100, left: false },

@@ -3,13 +3,13 @@ import { briefStaySeconds, type KnownNode } from "@ringrift/cluster-monitor";
 import { statusOfState } from "@ringrift/orchestrator";
 import type { LeaderView, NodeHealth, NodeState, OpenFault } from "@ringrift/protocol";
 
-/** What a leader decided, and when it arrived here, in seconds since 1970. */
+/** A leader's view and the Unix timestamp at which it was received. */
 export interface DatedView {
   readonly view: LeaderView;
   readonly at: number;
 }
 
-/** The view with the ages that its faults have now. */
+/** The view with its fault ages advanced to `now`. */
 export function viewAt({ view, at }: DatedView, now: number): LeaderView {
   const olderBy = Math.max(0, Math.round(now - at));
   if (olderBy === 0) return view;
@@ -22,16 +22,15 @@ export function viewAt({ view, at }: DatedView, now: number): LeaderView {
   };
 }
 
-/** The state of each node that was not healthy when this was decided. */
+/** The state of each node that the view lists as not healthy. */
 export function statesOf(view: LeaderView | undefined): ReadonlyMap<string, NodeState> {
   return new Map(view?.nodes.map(({ id, state }) => [id, state]));
 }
 
 /**
- * Adds nodes as the leader knows them where this program knows nothing, as after its start.
+ * Fills in nodes whose state is unknown to this process, as after startup, from the leader's view.
  *
- * @param isComplete Whether the leader lists every node that is not healthy, so that the others
- *   are.
+ * @param isComplete Whether the view lists every node that is not healthy, so that unlisted ones are healthy.
  */
 export function fillFromView(
   nodes: readonly NodeHealth[],
@@ -42,10 +41,10 @@ export function fillFromView(
   const listed = new Map(view.nodes.map((node) => [node.id, node]));
   return nodes.map((node) => {
     if (node.state !== "unknown") return node;
-    // Of a server that differs and an agent that it refuses, this program knows more than any earlier view.
+    // For a mismatched server or a rejected agent, local knowledge is better than any earlier view.
     if (node.role === "server" || node.faults.some(({ kind }) => kind === "agent_refused")) return node;
     const found = listed.get(node.id);
-    // It has come back since the leader decided that, and will say itself how it is.
+    // The node has reconnected since the view was composed, and will report its own state.
     if (found?.state === "offline" && node.link === "alive") return node;
     if (found !== undefined) {
       const { state, faults } = found;
@@ -55,7 +54,7 @@ export function fillFromView(
   });
 }
 
-/** The agents that are offline for the leader, for a server that has never seen them. */
+/** The agents that the leader lists as offline, for a server that has never seen them. */
 export function offlineNodes({ view, at }: DatedView): KnownNode[] {
   return view.nodes.flatMap(({ id, role, state, faults: [fault] }) => {
     if (role !== "agent" || state !== "offline" || fault === undefined) return [];

@@ -163,7 +163,7 @@ describe("a waiting server", () => {
     expect(notifierFacts(mesh)).toMatchObject({ standsAside: false, outage: texts });
   });
 
-  it("stays silent if running servers do not tell it whether they have a leader", () => {
+  it("does not notify if running servers do not report whether they have a leader", () => {
     expect(notifierFacts(view({ etcd: up, waiting }, [])).standsAside).toBe(true);
   });
 });

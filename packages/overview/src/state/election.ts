@@ -7,17 +7,17 @@ import type { ElectionStatus } from "@ringrift/protocol/internal";
 type Link = MeshStatus["links"][number];
 type Links = Partial<Pick<MeshStatus, "links" | "servers">>;
 
-/** The last heartbeat of a frozen server says nothing about the present. */
+/** Ignores older heartbeats, such as the last one from a frozen server. */
 const freshSeconds = 5;
 /** Servers need a moment to join etcd after a restart or an outage. */
 const joiningSeconds = 10;
-const unansweredCodes: readonly string[] = ["ETCD_UNREACHABLE", "ETCD_FAILED", "ETCD_ANSWER_TOO_LONG"];
+const noResponseCodes: readonly string[] = ["ETCD_UNREACHABLE", "ETCD_FAILED", "ETCD_ANSWER_TOO_LONG"];
 
 /** Leader election as this server or agent sees it. */
 export function electionOf(mesh: MeshStatus): ElectionStatus {
   const { leaderId, quorum, elector } = mesh;
   const etcd = elector?.etcd;
-  const isRejected = etcd?.problem != null && !unansweredCodes.includes(etcd.problem.code);
+  const isRejected = etcd?.problem != null && !noResponseCodes.includes(etcd.problem.code);
   return describeElection({
     leaderId,
     quorum,

@@ -1,33 +1,33 @@
 // core: pure
 import type { GateDecision, NodeHealth } from "@ringrift/protocol";
 
-/** For this long after a question a trainer counts as one that goes by the gate. */
-const askedSeconds = 600;
+/** A trainer is assumed to obey the gate for this long after a query. */
+const queryWindowSeconds = 600;
 
-/** Whether trainers ask the gate of this program. Times are seconds. */
+/** Tracks whether trainers query this process's gate. Times are in seconds. */
 export class GateQueries {
-  #askedAt = Number.NEGATIVE_INFINITY;
+  #queriedAt = Number.NEGATIVE_INFINITY;
 
   note(now: number): void {
-    this.#askedAt = now;
+    this.#queriedAt = now;
   }
 
   wasAsked(now: number): boolean {
-    return now - this.#askedAt <= askedSeconds;
+    return now - this.#queriedAt <= queryWindowSeconds;
   }
 }
 
-/** The decision, marked where it is a pause that holds up nobody. An older program may have been asked. */
+/** Marks a pause that blocks no trainer. Older versions do not report queries, and are assumed to get them. */
 export function withGateQueries(
   { unasked: _, ...gate }: GateDecision,
   nodes: readonly NodeHealth[],
 ): GateDecision {
-  const mayBeAsked = ({ gateAsked = true, reportAgeSeconds }: NodeHealth): boolean =>
-    gateAsked && reportAgeSeconds !== null && reportAgeSeconds <= askedSeconds;
-  return gate.state === "running" || nodes.some(mayBeAsked) ? gate : { ...gate, unasked: true };
+  const mayBeQueried = ({ gateAsked = true, reportAgeSeconds }: NodeHealth): boolean =>
+    gateAsked && reportAgeSeconds !== null && reportAgeSeconds <= queryWindowSeconds;
+  return gate.state === "running" || nodes.some(mayBeQueried) ? gate : { ...gate, unasked: true };
 }
 
-/** True where trainers wait. */
-export function holdsTraining({ state, unasked }: Pick<GateDecision, "state" | "unasked">): boolean {
+/** Whether the gate is blocking trainers. */
+export function blocksTraining({ state, unasked }: Pick<GateDecision, "state" | "unasked">): boolean {
   return state === "paused" && unasked !== true;
 }

@@ -4,35 +4,29 @@ import type { GateDecision, LeaderView, ThresholdValues } from "@ringrift/protoc
 import type { SystemHealth } from "@ringrift/scorer";
 import { type DatedView, viewAt } from "./dated-view.ts";
 
-/**
- * Whether the pipeline may run, with the age of that decision. `known` is false when the last one
- * is older than a minute.
- */
+/** The gate decision and its age. `known` is false if the last decision is more than 1 minute old. */
 export interface CurrentGate extends GateDecision {
   readonly known: boolean;
   readonly ageSeconds: number | null;
 }
 
-/** Age from which the leader's last message counts as unknown. */
+/** The age after which the leader's last view is stale. */
 export const leaderStaleSeconds = 5;
-/** For this long a decision stands without a leader, or when no server answers. */
-const gateStandsSeconds = 60;
+/** How long a decision remains valid without a leader or a reachable server. */
+const gateValiditySeconds = 60;
 
 /**
- * What a decision of this age means now; null where there was none. A broken monitor does not stop
- * training.
+ * The current gate for a decision of this age (null if there was none). Fails open, so that a monitoring
+ * outage does not stop training.
  */
 export function gateNow(decision: GateDecision | null, ageSeconds: number): CurrentGate {
-  if (decision === null || ageSeconds > gateStandsSeconds)
+  if (decision === null || ageSeconds > gateValiditySeconds)
     return { state: "running", reasons: [], quietSeconds: null, known: false, ageSeconds: null };
   const { state, reasons, quietSeconds, unasked } = decision;
   return { state, reasons, quietSeconds, ...(unasked ? { unasked } : {}), known: true, ageSeconds };
 }
 
-/**
- * The last decision of a leader: this server, another one, or an earlier run. Times are seconds
- * since 1970.
- */
+/** The latest leader view, from this server, another server or a previous run. Times are Unix timestamps. */
 export class LatestView {
   readonly #gate: Gate;
   #last: DatedView | null = null;
@@ -45,28 +39,28 @@ export class LatestView {
     return this.#last;
   }
 
-  /** Goes by what a leader decided. */
+  /** Adopts a leader's view and restores the gate from it. */
   adopt(view: DatedView): void {
     this.#last = view;
     this.#gate.restore(view.view.gate, view.at);
   }
 
-  /** Judges as the leader whether the pipeline may run, going on from the decision before. */
+  /** Evaluates the gate as the leader, continuing from the previous decision. */
   judgeGate({ rawScore, pauseTriggers }: SystemHealth, now: number): GateDecision {
     return this.#gate.evaluate({ rawScore, triggers: pauseTriggers }, now);
   }
 
-  /** Takes over what this server decided as the leader. */
+  /** Stores the view that this server composed as the leader. */
   adoptOwn(view: LeaderView, now: number): void {
     this.#last = { view, at: now };
   }
 
-  /** The last view with the ages of now; null where the leader has been silent for 5 s. */
+  /** The last view with current ages; null if the leader has sent none for 5 s. */
   fresh(now: number): LeaderView | null {
     return this.#last !== null && now - this.#last.at <= leaderStaleSeconds ? viewAt(this.#last, now) : null;
   }
 
-  /** The gate as it was decided last, however long ago. */
+  /** The last gate decision, regardless of its age. */
   get gateDecision(): GateDecision {
     return this.#gate.decision();
   }

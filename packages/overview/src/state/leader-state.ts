@@ -34,9 +34,9 @@ interface LeaderFacts extends Omit<AlertFacts, "handled">, Omit<NotificationFact
 }
 
 /**
- * What depends on earlier states of the cluster: alerts, messages to people, and how long nodes
- * have taken no work. The leader keeps it and sends it with its view. So every server has it, and
- * goes on with it as the next leader or without one.
+ * State that depends on the cluster's history: alerts, notifications and how long nodes have been
+ * unavailable. The leader maintains it and replicates it in its view, so that any server can continue from
+ * it, as the next leader or without one.
  */
 export class LeaderState {
   #alerts: readonly Alert[] = [];
@@ -120,7 +120,7 @@ export class LeaderState {
     );
   }
 
-  /** Indexed, because each evaluation asks for every node. */
+  /** Indexed, because each evaluation looks up every node. */
   repairOf(node: string): Repair | undefined {
     const { repairs } = this.recovery;
     if (repairs !== this.#indexedRepairs)
@@ -137,27 +137,27 @@ export class LeaderState {
     return this.#notifications;
   }
 
-  /** How many were left out because there were too many. */
+  /** The number of notifications dropped because of the limit. */
   get droppedNotifications(): number {
     return this.#droppedNotifications;
   }
 
-  /** Notes what one of them has been used for. */
+  /** Updates a notification, for example to record a delivery. */
   changeNotification(id: string, next: (notification: Notification) => Notification): void {
     this.#notifications = this.#notifications.map((item) => (item.id === id ? next(item) : item));
   }
 
-  /** For how many seconds each stopped node has taken no work. */
+  /** How long each failed node has been unavailable, in seconds. */
   get stopped(): StoppedNodes {
     return this.#stopped;
   }
 
-  /** Nodes that stopped in the last 24 hours and work again, with the seconds since they stopped. */
+  /** Nodes that failed in the last 24 hours and have recovered, with the seconds since the failure. */
   get returned(): StoppedNodes {
     return this.#returned;
   }
 
-  /** Takes over what the leader sent. An older version does not send all. */
+  /** Adopts the state in the leader's view. Older versions omit some fields. */
   adopt({ view, at }: DatedView): void {
     this.#alerts = view.alerts;
     this.#notifications = view.notifications;
@@ -184,11 +184,11 @@ export class LeaderState {
     this.recovery = mergedRecovery(saved.recovery ?? noRecovery, this.recovery);
   }
 
-  /** Steps to this moment. @returns the events to record */
+  /** Advances the state to `now`. @returns the events to record */
   step(facts: LeaderFacts, now: number): readonly EventOccurrence[] {
     const elapsed = this.#at === 0 ? 0 : Math.max(0, now - this.#at);
     const { alerts, events } = stepAlerts(this.#alerts, facts, elapsed);
-    // Those of people may be quite well.
+    // Manually drained nodes may be healthy.
     const drained = new Set(this.recovery.drains.flatMap(({ node, alert }) => (alert === null ? [] : node)));
     const stops = stepStoppedNodes(this.#stopped, facts.nodes, facts.isSettled, elapsed, drained);
     const stepped = stepNotifications(this.#notifications, { ...facts, alerts }, elapsed);

@@ -9,9 +9,9 @@ type Servers = Pick<MeshStatus, "servers">;
 type ServerRow = NonNullable<MeshStatus["servers"]>[number];
 
 /**
- * True for a server that is not in the list, or that differs from enough servers to elect a leader.
- * They may have a leader and agents of which it knows nothing. Also true for a server that is waiting
- * or cannot use etcd while another one reports a leader.
+ * True for a server that is excluded: it is not in the server list, or mismatches enough servers to elect a
+ * leader. Those may have a leader and agents that it does not know about. Also true for a server that is
+ * waiting or cannot use etcd while another one reports a leader.
  */
 export function standsAside(
   mesh: Pick<MeshStatus, "servers" | "isLeader"> & Partial<Pick<MeshStatus, "elector" | "links">>,
@@ -30,17 +30,17 @@ export function standsAside(
   return own.problem !== null && running.length > listed.length / 2;
 }
 
-/** How this server differs from the others; null where it does not. */
+/** The fault for this server's mismatch with the others; null if there is none. */
 export function ownDifference({ servers = [] }: Servers): OpenFault | null {
   return servers.filter(({ isSelf }) => isSelf).flatMap(faultOf)[0] ?? null;
 }
 
-/** One fault for each server of the list that differs. A waiting server reports that in its own faults. */
-export function differences({ servers = [], elector }: MeshStatus): readonly OpenFault[] {
+/** One fault per mismatched server in the list. A waiting server reports its mismatch in its own faults. */
+export function mismatchFaults({ servers = [], elector }: MeshStatus): readonly OpenFault[] {
   return servers.filter(({ isListed, isSelf }) => isListed && !(isSelf && elector?.waiting)).flatMap(faultOf);
 }
 
-/** The voters that run, and do not count because they differ. */
+/** The voters that are running but are not counted because of a mismatch. */
 export function differingVoters({ servers = [] }: Servers): readonly string[] {
   return servers.flatMap(({ voter, state }) => (state === "differs" ? voter : []));
 }
@@ -48,51 +48,51 @@ export function differingVoters({ servers = [] }: Servers): readonly string[] {
 function faultOf({ voter, problem }: ServerRow): OpenFault[] {
   if (problem === null) return [];
   const { summary, action } = problem;
-  // Every summary begins with the name, which must keep its spelling when a screen capitalizes the sentence.
+  // Every summary begins with the name, which must keep its case when a client capitalizes the sentence.
   const text = `server ${summary}`;
   const fault = createFault("server_differs", `server:${voter}`, "", { remedy: [advise.task(action)] });
-  // Not cut: its end says what the others have.
+  // Bypasses the usual truncation, because the summary ends with the other servers' value.
   return [{ ...fault, summary: text.slice(0, 500), ageSeconds: 0 }];
 }
 
-/** The names of all servers of the list; null while one is not known. */
+/** The names of all listed servers; null while any of them is unknown. */
 export function listedNames({ servers = [] }: Servers): ReadonlySet<string> | null {
   const listed = servers.filter(({ isListed }) => isListed);
   const names = listed.flatMap(({ name }) => name ?? []);
   return names.length === 0 || names.length < listed.length ? null : new Set(names);
 }
 
-/** What the list of servers means for the table of nodes. */
-interface ServerStanding {
-  /** Without the removed servers, and always with this one and those that it reaches. */
+/** The effect of the server list on the node table. */
+interface ServerMembership {
+  /** Excludes removed servers, and always includes this server and those that it can reach. */
   readonly members: readonly MemberView[];
   readonly isRemoved: (server: string) => boolean;
-  /** Why a server that may run has no connection with this one; null where nothing explains that. */
+  /** Why a server that may be running is not connected to this one; null if there is no known reason. */
   readonly whyApart: (server: string) => string | null;
 }
 
-export function serverStanding(mesh: MeshStatus, ownId: string): ServerStanding {
+export function serverStanding(mesh: MeshStatus, ownId: string): ServerMembership {
   const { servers, members } = mesh;
   if (servers === undefined) return { members, isRemoved: () => false, whyApart: () => null };
   const rowOf = (id: string): ServerRow | undefined => servers.find((row) => row.isListed && row.name === id);
   const isMember = (id: string): boolean => members.some((member) => member.id === id);
   const areAllNamed = listedNames(mesh) !== null;
-  // A server that was heard has its name in its row. So one that is no member either is not the one without a name.
+  // A server's row is named on first contact, so an unlisted non-member cannot be the unnamed server.
   const isRemoved = (id: string): boolean =>
     id !== ownId && rowOf(id) === undefined && (areAllNamed || !isMember(id));
-  const ownWhy = servers.find(({ isSelf }) => isSelf)?.problem?.summary ?? null;
-  const isAside = standsAside(mesh);
+  const ownReason = servers.find(({ isSelf }) => isSelf)?.problem?.summary ?? null;
+  const isExcluded = standsAside(mesh);
   // A server that has just been added reports before it is a member, and would count as an agent.
   const others = servers.flatMap((row) => {
     const id = row.isSelf ? ownId : row.name;
-    const isThere = row.isSelf || (row.isListed && row.state !== "unreachable" && row.state !== "differs");
-    return id !== null && isThere && !isMember(id) ? memberOf(row, id) : [];
+    const isPresent = row.isSelf || (row.isListed && row.state !== "unreachable" && row.state !== "differs");
+    return id !== null && isPresent && !isMember(id) ? memberOf(row, id) : [];
   });
   return {
     members: [...members.filter(({ id, role }) => role === "agent" || !isRemoved(id)), ...others],
     isRemoved,
     whyApart: (id) =>
-      rowOf(id)?.problem?.summary ?? (isAside || rowOf(id)?.state === "differs" ? ownWhy : null),
+      rowOf(id)?.problem?.summary ?? (isExcluded || rowOf(id)?.state === "differs" ? ownReason : null),
   };
 }
 

@@ -2,8 +2,8 @@
 import type { MeshStatus } from "@ringrift/mesh";
 
 /**
- * Whether this server leads, and in which epoch. It is kept, since the mesh lists all its members
- * for each status, and a thousand events may come at once.
+ * This server's leadership and epoch. Cached, because each mesh status lists every member and 1,000 events
+ * may arrive at once.
  */
 export class MeshRole {
   #epoch = "";
@@ -21,7 +21,7 @@ export class MeshRole {
     return this.#isLeader;
   }
 
-  /** Takes over what the mesh says now. */
+  /** Updates the cache from the current mesh status. */
   follow({ epoch, isLeader }: Pick<MeshStatus, "epoch" | "isLeader">): void {
     this.#epoch = epoch;
     this.#isLeader = isLeader;

@@ -8,11 +8,11 @@ const retiring = (...nodes: readonly string[]): string =>
     (value, node) => applyProposal(value, proposalText({ type: "retire", node, reason: "", at: 1 })),
     "",
   );
-/** The retired nodes after a change; null where there was none. */
+/** The retired nodes after a change; null if nothing changed. */
 const taken = (agreed: ReplicatedDecisions, next: AgreedView): readonly string[] | null =>
   agreed.take(next) ? [...agreed.decisions.retired.keys()] : null;
 
-it("goes by what lay on the disk until a majority has spoken, and by a majority alone from then on", () => {
+it("uses the value on disk until a majority confirms one, and only confirmed values after that", () => {
   const agreed = new ReplicatedDecisions();
   expect(taken(agreed, { value: retiring("a"), stamp: "3.1", confirmed: false })).toEqual(["a"]);
   expect(agreed.confirmed).toBe(false);
@@ -21,7 +21,7 @@ it("goes by what lay on the disk until a majority has spoken, and by a majority 
   expect(agreed.confirmed).toBe(true);
 });
 
-it("does not go back to an older value, whichever way it hears of it", () => {
+it("never reverts to an older value, regardless of its source", () => {
   const agreed = new ReplicatedDecisions();
   agreed.take({ value: retiring("a"), stamp: "10.2", confirmed: true });
   expect(agreed.take({ value: "", stamp: "9.30", confirmed: true })).toBe(false);
@@ -29,7 +29,7 @@ it("does not go back to an older value, whichever way it hears of it", () => {
   expect(taken(agreed, { value: "", stamp: "10.10", confirmed: true })).toEqual([]);
 });
 
-it("goes on by the last value when a newer one cannot be read, and says why", () => {
+it("keeps the last value if a newer one is unreadable, and reports why", () => {
   const agreed = new ReplicatedDecisions();
   agreed.take({ value: retiring("a"), stamp: "1.1", confirmed: true });
   expect(agreed.take({ value: "{", stamp: "1.2", confirmed: true })).toBe(false);

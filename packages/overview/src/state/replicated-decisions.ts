@@ -4,8 +4,8 @@ import { type OperatorDecisions, readDecisions } from "@ringrift/orchestrator";
 import { RingRiftError } from "@ringrift/protocol";
 
 /**
- * The operator decisions that this process uses: the newest that most servers hold. Until it gets
- * those, it uses the ones on its disk.
+ * The operator decisions that this process uses: the newest that a majority of servers hold. Until it
+ * receives those, it uses the copy on its disk.
  */
 export class ReplicatedDecisions {
   #stamp: readonly [number, number] = [0, 0];
@@ -16,7 +16,7 @@ export class ReplicatedDecisions {
   #decisions = readDecisions("");
   #unconfirmed: OperatorDecisions | null = null;
 
-  /** The newest ones that can be read. */
+  /** The newest readable decisions. */
   get decisions(): OperatorDecisions {
     return this.#decisions;
   }
@@ -26,12 +26,12 @@ export class ReplicatedDecisions {
     return this.#unconfirmed;
   }
 
-  /** The same as the servers agree on them. */
+  /** The decisions in their serialized, replicated form. */
   get text(): string {
     return this.#text;
   }
 
-  /** Whether most servers have confirmed them since the start of this process. */
+  /** Whether a majority of servers has confirmed the decisions since this process started. */
   get confirmed(): boolean {
     return this.#confirmed;
   }
@@ -41,21 +41,18 @@ export class ReplicatedDecisions {
     return this.#isLatestConfirmed && this.#fault === null;
   }
 
-  /**
-   * Why the newest decisions could not be read, so that the earlier ones count; null while they
-   * could.
-   */
+  /** Why the newest decisions are unreadable, in which case the previous ones apply; otherwise null. */
   get fault(): string | null {
     return this.#fault;
   }
 
-  /** @returns false where nothing changed */
+  /** @returns false if nothing changed */
   take(agreed: AgreedView): boolean {
     this.#isLatestConfirmed = agreed.confirmed;
     const stamp = numbers(agreed.stamp);
     const lead = stamp[0] - this.#stamp[0] || stamp[1] - this.#stamp[1];
     if (lead < 0) return false;
-    // A write that has just begun can still be lost.
+    // An unconfirmed write can still be lost.
     const isPending = !agreed.confirmed && this.#confirmed;
     this.#unconfirmed = isPending && lead > 0 ? readable(agreed.value) : null;
     if (isPending) return false;

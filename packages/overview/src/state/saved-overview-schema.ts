@@ -8,7 +8,7 @@ import {
 import { nodeListRevisionSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
-/** The fields of a saved overview that hold a time. */
+/** The timestamp fields of a saved overview. */
 export const overviewTimes: readonly string[] = ["knownSince", "lastSeenAt", "at"];
 
 export const savedOverviewSchema = z.object({
@@ -38,10 +38,10 @@ export const savedOverviewSchema = z.object({
     )
     .optional()
     .catch(undefined),
-  // What another version decided is no reason to forget the nodes.
+  // An unreadable view from another version must not discard the nodes.
   decided: z
     .object({
-      /** As much as older versions read. They neither read nor write `whole`. */
+      /** The subset that older versions read. They neither read nor write `whole`. */
       view: packedViewSchema,
       whole: leaderViewSchema.optional().catch(undefined),
       at: z.number(),
@@ -49,5 +49,5 @@ export const savedOverviewSchema = z.object({
     .nullable()
     .catch(null),
 });
-/** What a server keeps over a restart: every agent that it knows, and what the leader decided last. */
+/** The state that a server persists across restarts: all known agents and the leader's last view. */
 export interface SavedOverview extends Shape<typeof savedOverviewSchema> {}

@@ -18,8 +18,8 @@ function saved(gate: string, ...nodes: readonly ViewNode[]): DatedView {
   };
 }
 
-describe("what a server must save at once", () => {
-  it("changes with a pause and with each node that goes or comes back", () => {
+describe("the state that a server must save immediately", () => {
+  it("changes with a pause and whenever a node goes offline or returns", () => {
     const parts = [
       null,
       saved("running"),
@@ -40,7 +40,7 @@ describe("what a server must save at once", () => {
     expect(part(2, [])).toBe(part(1, []));
   });
 
-  it("does not change with the age of a fault, nor with a node that is sick and answers", () => {
+  it("does not change with a fault's age, or with an unhealthy node that still responds", () => {
     const before = urgentPart(saved("running", node("offline", "gpu-1", 10)));
     expect(urgentPart(saved("running", node("offline", "gpu-1", 11)))).toBe(before);
     expect(urgentPart(saved("running", node("offline", "gpu-1"), node("unhealthy", "gpu-2")))).toBe(before);

@@ -10,26 +10,26 @@ export function savedOverview(nodes: readonly KnownNode[], decided: DatedView | 
     decided:
       decided === null
         ? null
-        : { view: packView(decided.view), whole: lasting(decided.view), at: decided.at },
+        : { view: packView(decided.view), whole: persistable(decided.view), at: decided.at },
   };
 }
 
 /** After a restart, only a new query can say where the scheduler starts jobs. */
-function lasting(view: LeaderView): LeaderView {
+function persistable(view: LeaderView): LeaderView {
   if (view.recovery === undefined) return view;
   const { schedulable: _, policies: __, remedies: ___, requeue: ____, ...recovery } = view.recovery;
   return { ...view, recovery };
 }
 
-/** What an earlier run decided; null for none. */
+/** The view saved by the previous run; null if there is none. */
 export function decidedBefore({ decided }: SavedOverview): DatedView | null {
   return decided === null ? null : { view: decided.whole ?? unpackView(decided.view), at: decided.at };
 }
 
 /**
- * What must outlive a crash at any moment, as one text to compare: a pause, the nodes that do not
- * answer, the alerts, their deliveries and repairs. Otherwise a server that starts again would call a node
- * offline that is back, give an alert another id, or repeat a notification.
+ * A fingerprint of the state that must survive a crash at any moment: a pause, offline nodes, alerts, their
+ * deliveries and repairs. Without it, a restarted server would report a recovered node as offline, change an
+ * alert's ID or repeat a notification.
  */
 export function urgentPart(decided: DatedView | null): string {
   if (decided === null) return "";

@@ -1,28 +1,28 @@
 // core: pure
 
-/** Agents that lost every server are back within this time. */
+/** Agents that lost all servers reconnect within this time. */
 const settleSeconds = 60;
 
 /**
- * Whether this server knows the list of agents. After its start they connect one after the other,
- * and a busy server refuses some for a moment. A node that is missing then is unknown, not offline.
+ * Tracks whether this server's agent list is complete. After startup, agents connect gradually and a busy
+ * server briefly rejects some. A node that is missing during this period is unknown, not offline.
  */
 export class StartupPeriod {
   #since: number;
-  #turnedAway = 0;
+  #rejected = 0;
 
-  /** @param startedAt seconds since 1970, as every time here */
+  /** @param startedAt A Unix timestamp, like all times in this class. */
   constructor(startedAt: number) {
     this.#since = startedAt;
   }
 
-  /** @param turnedAway how many connections were refused for lack of room since the start */
-  note(turnedAway: number, now: number): void {
-    if (turnedAway > this.#turnedAway) this.#since = now;
-    this.#turnedAway = turnedAway;
+  /** @param rejected The number of connections rejected for lack of capacity since startup. */
+  note(rejected: number, now: number): void {
+    if (rejected > this.#rejected) this.#since = now;
+    this.#rejected = rejected;
   }
 
-  /** Waits for the agents as after a start. */
+  /** Starts a new period of waiting for the agents. */
   restart(now: number): void {
     this.#since = now;
   }

@@ -58,7 +58,7 @@ const facts = (fields: Partial<FirstRunFacts> = {}): FirstRunFacts => ({
   ...fields,
 });
 
-it("says how a host without GPUs is, what it has, and which checks passed", () => {
+it("reports the health, resources and passed checks of a host without GPUs", () => {
   const run = composeFirstRun(facts());
   expect(firstRunSchema.parse(run)).toEqual(run);
   expect(run).toMatchObject({
@@ -77,7 +77,7 @@ it("says how a host without GPUs is, what it has, and which checks passed", () =
   ]);
 });
 
-it("says what to do next, with an address of this host where it has one", () => {
+it("lists next steps, with this host's address if it has one", () => {
   const commands = (fields: Partial<FirstRunFacts>) =>
     composeFirstRun(facts(fields))?.steps.map((step) => step.commands[0]?.command);
   expect(commands({})).toEqual([
@@ -91,7 +91,7 @@ it("says what to do next, with an address of this host where it has one", () => 
   ]);
 });
 
-it("calls no host healthy before all of its checks have run, and invents no value", () => {
+it("does not report a host as healthy before all checks have run, and invents no values", () => {
   const nodes = [laptop({ checks: [], resources: null, pendingChecks: ["disk-io"] })];
   const run = composeFirstRun(facts({ nodes }));
   expect(run?.title).toBe("The node is usable");
@@ -103,7 +103,7 @@ it("calls no host healthy before all of its checks have run, and invents no valu
   ]);
 });
 
-it("calls a host healthy that has a remark, but not one whose state is worse", () => {
+it("reports a host with an informational fault as healthy, but not one in a worse state", () => {
   const remark = { ...lostGpu, severity: "info" } as const;
   expect(composeFirstRun(facts({ nodes: [laptop({ faults: [remark] })] }))?.title).toBe(
     "This host is healthy",
@@ -113,7 +113,7 @@ it("calls a host healthy that has a remark, but not one whose state is worse", (
   );
 });
 
-it("shows how much of each amount is used, of the two largest disks, each with its own free space", () => {
+it("shows resource usage, with separate free space for the 2 largest disks", () => {
   const disk = (mount: string, size: number, free: number) => [
     reading("filesystem_size_bytes", size * gib, { mount }),
     reading("filesystem_available_bytes", free * gib, { mount }),
@@ -128,7 +128,7 @@ it("shows how much of each amount is used, of the two largest disks, each with i
   ]);
 });
 
-it("names at most 30 checks, by their own name where it has no better one", () => {
+it("lists at most 30 checks, by ID if they have no display name", () => {
   const names = ["constructor", "my-check", ...Array.from({ length: 40 }, (_, index) => `z${index}`)];
   const checks = composeFirstRun(facts({ nodes: [laptop({ checks: names.map((name) => check(name)) })] }))
     ?.host?.checks;
@@ -138,14 +138,14 @@ it("names at most 30 checks, by their own name where it has no better one", () =
 
 it.each([
   ["with a fault", "warning", []],
-  ["with a fault that somebody takes care of", "ok", [lostGpu]],
+  ["with a fault that is acknowledged", "ok", [lostGpu]],
 ] as const)("keeps the headline of a host %s", (_, severity, faults) => {
   const headline = { severity, title: "The node is usable, and so on" };
   const nodes = [laptop({ faults })];
   expect(composeFirstRun(facts({ headline, nodes }))?.title).toBe(headline.title);
 });
 
-it("names the host where others reach the server, and says how another node joins", () => {
+it("names the host if the server is reachable remotely, and shows the join command", () => {
   const ownHost = { address: "10.0.0.5", joinOptions: "--servers ws://10.0.0.5:8790/mesh" };
   const run = composeFirstRun(facts({ ownHost }));
   expect(run?.title).toBe("laptop is healthy");
@@ -155,7 +155,7 @@ it("names the host where others reach the server, and says how another node join
 it.each([
   ["of several nodes", [laptop(), laptop({ id: "desktop" })]],
   ["of a node that is not responding", [laptop({ link: "down" })]],
-])("shows no host %s, but what to do next", (_, nodes) => {
+])("shows next steps but no host %s", (_, nodes) => {
   const run = composeFirstRun(facts({ nodes }));
   expect(run).toMatchObject({ title: "The node is usable", host: null });
   expect(run?.steps).toHaveLength(3);
@@ -163,17 +163,17 @@ it.each([
 
 it.each([
   ["no node has reported", []],
-  ["a node has not said whether it has GPUs", [laptop({ gpus: null })]],
+  ["a node has not reported whether it has GPUs", [laptop({ gpus: null })]],
   ["a node should have GPUs", [laptop({ expectedGpus: 8 })]],
   [
     "the agent of a node with GPUs is stopped",
     [laptop(), laptop({ id: "gpu-1", link: "left", expectedGpus: 8 })],
   ],
-])("is over or has not begun while %s", (_, nodes) => {
+])("is absent while %s", (_, nodes) => {
   expect(composeFirstRun(facts({ nodes }))).toBeUndefined();
 });
 
-it("is the same on the page and in the status, until a node with a GPU is there", () => {
+it("is the same on the dashboard and in the status until a GPU node joins", () => {
   const host = createHost({
     members: [member("laptop"), member("gpu-1")],
     ownHost: () => ({ address: "10.0.0.5", joinOptions: null }),

@@ -1,11 +1,11 @@
 // core: pure
 import type { FirstRun, NodeHealth, StatusHeadline } from "@ringrift/protocol";
-import { hostAmounts } from "./host-amounts.ts";
+import { hostResources } from "./host-resources.ts";
 import { namedChecks } from "./named-checks.ts";
 import { nextSteps, type OwnHost } from "./next-steps.ts";
 
-/** A node can have hundreds of checks; its own page lists them all. */
-const mostChecks = 30;
+/** A node can have hundreds of checks; the node page lists them all. */
+const maxChecks = 30;
 
 export interface FirstRunFacts {
   readonly headline: Pick<StatusHeadline, "severity" | "title">;
@@ -15,8 +15,8 @@ export interface FirstRunFacts {
 }
 
 /**
- * What to show of a cluster without GPUs. Undefined once a node has or expects a GPU, and while
- * that is unknown.
+ * The first-run view of a cluster without GPUs. Undefined once a node has or expects a GPU, or while that is
+ * unknown.
  */
 export function composeFirstRun(facts: FirstRunFacts): FirstRun | undefined {
   const { headline, ownHost, hasReceivers } = facts;
@@ -24,7 +24,7 @@ export function composeFirstRun(facts: FirstRunFacts): FirstRun | undefined {
   const [node] = nodes;
   if (node === undefined || !nodes.every(hasNoGpu)) return undefined;
   const steps = nextSteps(ownHost, hasReceivers);
-  // What a node said last is not how it is now.
+  // The last report of a disconnected node is stale.
   if (nodes.length > 1 || node.link !== "alive")
     return { title: headline.title, text: "No GPUs detected yet.", host: null, steps };
   const checks = namedChecks(node);
@@ -35,12 +35,12 @@ export function composeFirstRun(facts: FirstRunFacts): FirstRun | undefined {
         ? `${ownHost.joinOptions === null ? "This host" : node.id} is healthy`
         : headline.title,
     text: `${passed} of ${checks.length} checks passed. No GPUs detected on ${node.id}.`,
-    host: { id: node.id, amounts: hostAmounts(node), checks: checks.slice(0, mostChecks) },
+    host: { id: node.id, amounts: hostResources(node), checks: checks.slice(0, maxChecks) },
     steps,
   };
 }
 
-/** A fault that an operator handles counts, too. */
+/** Acknowledged and silenced faults count too. */
 function isHealthy({ state, faults, pendingChecks }: NodeHealth): boolean {
   return (
     state === "healthy" && pendingChecks.length === 0 && faults.every(({ severity }) => severity === "info")

@@ -3,7 +3,7 @@
 import { unmonitoredSources } from "@ringrift/presentation/internal";
 import type { NamedCheck, NodeHealth, SignalState } from "@ringrift/protocol";
 
-/** Where the name of the check, read as words, would say too little. */
+/** Display names for checks whose ID is not descriptive enough. */
 const names: Readonly<Record<string, string>> = {
   conntrack: "Connection tracking",
   cpu: "CPU",
@@ -18,9 +18,7 @@ const names: Readonly<Record<string, string>> = {
 
 const order: readonly SignalState[] = ["unhealthy", "degraded", "unknown", "healthy"];
 
-/**
- * The checks whose parts the host has, the worst first. A check without a finished run is unknown.
- */
+/** The checks that apply to the host, worst first. A check that has not completed a run is unknown. */
 export function namedChecks({
   checks,
   pendingChecks,

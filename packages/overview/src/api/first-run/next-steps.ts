@@ -4,17 +4,17 @@ import { shellWord } from "@ringrift/protocol/internal";
 
 /** The host of this server. */
 export interface OwnHost {
-  /** For other hosts, while they do not reach the server; null where it has none. */
+  /** The address to suggest while other hosts cannot reach the server; null if the host has none. */
   readonly address: string | null;
-  /** With which an agent of another host joins; null where only this host reaches the server. */
+  /** The options with which a remote agent joins; null if the server is only reachable locally. */
   readonly joinOptions: string | null;
-  /** The command that prints a line for other hosts, where `ringrift up` looks after this server. */
+  /** The command that prints the join command, if `ringrift up` manages this server. */
   readonly inviteCommand?: string | undefined;
   /** The server runs in Kubernetes, which starts the agents. */
   readonly isInPod?: boolean;
 }
 
-const message: NextStep = {
+const notifyStep: NextStep = {
   title: "Set up notifications",
   text: "Then run `ringrift notify test` to verify delivery.",
   commands: [
@@ -37,48 +37,48 @@ const demo: NextStep = {
   commands: [{ label: "", command: "ringrift demo" }],
 };
 
-/** Nobody reaches its page in the pod of a server. */
+/** The demo's dashboard would be unreachable inside a server pod. */
 function demoOn({ isInPod }: OwnHost): readonly NextStep[] {
   return isInPod === true ? [] : [demo];
 }
 
 /**
- * What to do after the first start without GPUs, with the commands as people type them.
+ * Next steps after a first start without GPUs, with ready-to-run commands.
  *
- * @param hasReceivers Somebody gets messages already.
+ * @param hasReceivers Whether a notification receiver is configured.
  */
 export function nextSteps(ownHost: OwnHost, hasReceivers: boolean): readonly NextStep[] {
-  return [addNode(ownHost), ...(hasReceivers ? [] : [message]), ...demoOn(ownHost)];
+  return [addNode(ownHost), ...(hasReceivers ? [] : [notifyStep]), ...demoOn(ownHost)];
 }
 
 export interface StepFacts {
   readonly nodes: readonly NodeHealth[];
-  /** A job has told its steps. */
+  /** Whether any job has reported training steps. */
   readonly hasSteps: boolean;
   readonly ownHost: OwnHost;
   readonly hasReceivers: boolean;
 }
 
-/** The steps from the first start to a cluster that tells people of faults and stuck jobs, and which are done. */
+/** The setup checklist, from the first start to notifications for faults and stuck jobs. */
 export function homeSteps({ nodes, hasSteps, ownHost, hasReceivers }: StepFacts): LiveHome["steps"] {
-  const watch = {
+  const monitoring = {
     ...(ownHost.joinOptions === null ? ownAgent : addNode(ownHost)),
     title: "Monitor a node",
     name: "watch",
     isDone: nodes.length > 0,
   };
-  const tell = { ...message, title: "Set up notifications", name: "message", isDone: hasReceivers };
-  if (nodes.length === 0) return [watch, tell];
+  const notify = { ...notifyStep, title: "Set up notifications", name: "message", isDone: hasReceivers };
+  if (nodes.length === 0) return [monitoring, notify];
   if (nodes.every(({ gpus }) => gpus?.length === 0))
     return [
-      watch,
+      monitoring,
       { ...addNode(ownHost), name: "gpus", isDone: false },
-      tell,
+      notify,
       ...demoOn(ownHost).map((step) => ({ ...step, name: "demo", isDone: false })),
     ];
   return [
-    watch,
-    tell,
+    monitoring,
+    notify,
     { ...addNode(ownHost), title: "Add a node", name: "node", isDone: nodes.length > 1 },
     { ...jobSteps(nodes[0]?.endpoint?.port), name: "job", isDone: hasSteps },
   ];
@@ -87,10 +87,10 @@ export function homeSteps({ nodes, hasSteps, ownHost, hasReceivers }: StepFacts)
 /** What a training script needs to report its steps. */
 export const watchLines = ["import ringrift", "for batch in ringrift.watch(loader):"] as const;
 
-/** Fetches the Python module from an agent; from that of the same node unless given. */
+/** The command that downloads the Python module from an agent, by default the local one. */
 export function fetchModule(host = "127.0.0.1", port = 8791): string {
   const url = `http://${host.includes(":") ? `[${host}]` : host}:${port}/ringrift.py`;
-  // Some shells take brackets for a pattern.
+  // Some shells treat brackets as a glob pattern.
   return `curl -O ${shellWord(url)}`;
 }
 

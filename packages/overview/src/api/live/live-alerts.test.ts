@@ -36,7 +36,7 @@ function acknowledge({ overview }: Host, alerts: readonly string[]): void {
   overview.onMeshEvent({ type: "agreed", agreed: { value, stamp: "1.1", confirmed: true } });
 }
 
-it("has each alert of the command on one card, and one card for the same fault on several nodes", () => {
+it("shows each alert that the CLI lists on one card, and groups the same fault across nodes", () => {
   const host = leading({ a: [lostGpu, warning("clock")], b: [warning("clock")], c: [warning("swap", 40)] });
   const { headline, cards } = pageOf(host);
   expect(headline).toMatchObject({ tone: "critical", title: "3 alerts need attention" });
@@ -49,7 +49,7 @@ it("has each alert of the command on one card, and one card for the same fault o
   expect(host.overview.home().home.alerts).toBe(3);
 });
 
-it("keeps a fault that is no alert yet apart, until the time that it names", () => {
+it("lists a pending alert separately until its firing time", () => {
   const host = leading({ a: [warning("late", 45), warning("soon", 30)] });
   expect(pageOf(host)).toMatchObject({
     headline: { tone: "unknown", title: "No open alerts" },
@@ -65,7 +65,7 @@ it("keeps a fault that is no alert yet apart, until the time that it names", () 
   expect(pageOf(host)).toMatchObject({ cards: [{ fault: { kind: "soon" } }], pending: [{ kind: "late" }] });
 });
 
-it("counts an acknowledged alert apart, and has it on a card apart from the same fault elsewhere", () => {
+it("counts an acknowledged alert separately, and does not group it with the same fault elsewhere", () => {
   const host = leading({ a: [lostGpu, warning("clock")], b: [warning("clock")] });
   acknowledge(host, host.overview.alerts()?.flatMap(({ id, node }) => (node === "a" ? id : [])) ?? []);
   const { headline, cards } = pageOf(host);
@@ -81,7 +81,7 @@ it("counts an acknowledged alert apart, and has it on a card apart from the same
   ]);
 });
 
-it("leaves out handled cards first where there are too many, and a search finds them", () => {
+it("omits handled cards first when over the limit, and finds them by search", () => {
   const names = Array.from({ length: 52 }, (_, index) => `n${index}`);
   const host = leading({
     ...Object.fromEntries(names.map((id) => [id, [warning(`kind_${id}`)]])),
@@ -94,7 +94,7 @@ it("leaves out handled cards first where there are too many, and a search finds 
   expect(pageOf(host, "FELL lost")).toMatchObject({ headline, cards: [{ node: "lost" }], moreCards: 0 });
 });
 
-it("is not green without a leader, which alone can raise an alert", () => {
+it("is not green without a leader, because only the leader raises alerts", () => {
   const host = leading({ a: [] });
   expect(pageOf(host).headline).toEqual({ tone: "ok", title: "No open alerts", text: "" });
   host.mesh.leaderId = null;
@@ -104,7 +104,7 @@ it("is not green without a leader, which alone can raise an alert", () => {
   });
 });
 
-it("has one card for nodes that stopped together, which names them and is found by each", () => {
+it("shows one card for nodes that failed together, which lists them and matches a search for each", () => {
   const row = (id: string, node: string | null, kind: string, explainedBy: string | null): AlertRow => ({
     ...{ ...lostGpu, id, node, kind, subject: kind, explainedBy, state: "firing", since: start },
     ...{ resolvedAt: null, returns: 0, acknowledged: null, silenced: null },
@@ -123,7 +123,7 @@ it("has one card for nodes that stopped together, which names them and is found 
   );
 });
 
-it("has no card for an alert that is over", () => {
+it("has no card for a resolved alert", () => {
   const host = leading({ a: [warning("clock")] });
   host.report("a", { faults: [] });
   host.at(12);

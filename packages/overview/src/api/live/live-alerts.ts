@@ -11,12 +11,12 @@ import {
   needsPerson,
   withoutExplained,
 } from "@ringrift/protocol";
-import { type NeedParts, needOf } from "./live-need.ts";
+import { alertCardOf, type NeedParts } from "./live-need.ts";
 
-/** More are no help to one person; a search finds the others. */
-const [mostCards, mostPending] = [50, 20];
+/** Longer lists are not useful to an operator; search finds the rest. */
+const [maxCards, maxPending] = [50, 20];
 
-/** Of a server that has just started: an empty page would say that all is well. */
+/** The response of a server that has just started: an empty list would imply a healthy cluster. */
 export const alertsUnknown: LiveAlerts = {
   headline: { tone: "unknown", title: "Alerts are not available yet", text: "This server has just started." },
   cards: [],
@@ -26,9 +26,9 @@ export const alertsUnknown: LiveAlerts = {
 };
 
 /**
- * The page of alerts. Its cards hold the alerts that `ringrift alerts` lists, and no others.
+ * The dashboard's alerts page. Its cards contain exactly the alerts that `ringrift alerts` lists.
  *
- * @param search Words that an alert must have to be shown. The headline counts all.
+ * @param search Terms that an alert must contain to be shown. The headline counts all alerts.
  */
 export function composeLiveAlerts(
   parts: NeedParts & { readonly hasLeader: boolean },
@@ -36,31 +36,31 @@ export function composeLiveAlerts(
 ): LiveAlerts {
   const { wallSeconds } = parts;
   const open = parts.alerts.filter(({ state }) => state !== "resolved");
-  const followers = Map.groupBy(open, ({ explainedBy }) => explainedBy);
+  const inhibitedByAlert = Map.groupBy(open, ({ explainedBy }) => explainedBy);
   const words = search.toLowerCase().split(/\s+/);
-  const fits = (alert: AlertRow): boolean => {
-    const nodes = followers.get(alert.id)?.map(({ node }) => node) ?? [];
+  const matches = (alert: AlertRow): boolean => {
+    const nodes = inhibitedByAlert.get(alert.id)?.map(({ node }) => node) ?? [];
     const { id, node, kind, severity, summary } = alert;
     const line = [id, node, kind, severity, summary, ...nodes].join(" ").toLowerCase();
     return words.every((word) => line.includes(word));
   };
   const causes = joinIncidents(
     withoutExplained(open)
-      .filter(fits)
+      .filter(matches)
       .map((alert) => concernOf(alert, wallSeconds)),
     wallSeconds,
   );
-  const isNeeded = ({ alerts }: Cause): number => Number(alerts.some(needsPerson));
-  const shown = new Set(causes.toSorted((a, b) => isNeeded(b) - isNeeded(a)).slice(0, mostCards));
+  const attentionRank = ({ alerts }: Cause): number => Number(alerts.some(needsPerson));
+  const shown = new Set(causes.toSorted((a, b) => attentionRank(b) - attentionRank(a)).slice(0, maxCards));
   const pending = open
-    .filter((alert) => alert.state === "pending" && fits(alert))
+    .filter((alert) => alert.state === "pending" && matches(alert))
     .sort((a, b) => (a.firesAt ?? Number.MAX_VALUE) - (b.firesAt ?? Number.MAX_VALUE));
   return {
     headline: headlineOf(open, causes, parts.hasLeader),
-    cards: causes.filter((cause) => shown.has(cause)).map((cause) => cardOf(cause, followers, parts)),
+    cards: causes.filter((cause) => shown.has(cause)).map((cause) => cardOf(cause, inhibitedByAlert, parts)),
     moreCards: causes.length - shown.size,
-    pending: pending.slice(0, mostPending),
-    morePending: Math.max(0, pending.length - mostPending),
+    pending: pending.slice(0, maxPending),
+    morePending: Math.max(0, pending.length - maxPending),
   };
 }
 
@@ -77,8 +77,8 @@ function headlineOf(
     pending === "" ? "" : `${pending}.`,
     causes.some(({ alerts }) => alerts.length > 1) ? "Nodes with the same fault are grouped." : "",
   ];
-  const calm = open.length === 0 && hasLeader ? "ok" : "unknown";
-  return { tone: worst === "info" ? calm : worst, title, text: sentences.filter(Boolean).join(" ") };
+  const idleTone = open.length === 0 && hasLeader ? "ok" : "unknown";
+  return { tone: worst === "info" ? idleTone : worst, title, text: sentences.filter(Boolean).join(" ") };
 }
 
 function concernOf(alert: AlertRow, wallSeconds: number): Concern {
@@ -97,15 +97,15 @@ function concernOf(alert: AlertRow, wallSeconds: number): Concern {
 
 function cardOf(
   cause: Cause,
-  followers: ReadonlyMap<string | null, readonly AlertRow[]>,
+  inhibitedByAlert: ReadonlyMap<string | null, readonly AlertRow[]>,
   parts: NeedParts,
 ): LiveNeed {
-  const following = cause.alerts.flatMap(({ id }) => followers.get(id) ?? []);
-  // The alert of nodes that stopped together is of no node, and theirs follow from it.
+  const inhibited = cause.alerts.flatMap(({ id }) => inhibitedByAlert.get(id) ?? []);
+  // A group alert has no node, so use the nodes of the alerts that it inhibits.
   const nodes =
     cause.nodes.length > 0
       ? cause.nodes
-      : [...new Set(following.flatMap(({ node }) => node ?? []))].sort(naturalOrder);
-  // The other faults of its nodes have cards of their own.
-  return { ...needOf({ ...cause, nodes }, { ...parts, alerts: [] }, parts), others: [], also: [] };
+      : [...new Set(inhibited.flatMap(({ node }) => node ?? []))].sort(naturalOrder);
+  // Other faults on these nodes have their own cards.
+  return { ...alertCardOf({ ...cause, nodes }, { ...parts, alerts: [] }, parts), others: [], also: [] };
 }

@@ -24,36 +24,36 @@ const busy = (id: string, utilizationRatio: number): NodeHealth =>
     ],
   });
 
-/** What a reader that has `id` gets: event names with their data. */
-function news(feed: LiveFeed, id?: string): Record<string, LiveNodes & LiveSummary> {
+/** The events sent to a client whose last event is `id`, by name. */
+function updates(feed: LiveFeed, id?: string): Record<string, LiveNodes & LiveSummary> {
   const events = feed.since(id).matchAll(/^event: (\w+)\ndata: (.*)\n\n/gm);
   return Object.fromEntries([...events].map(([, name, data = ""]) => [name, JSON.parse(data)]));
 }
 
-it("gives a new reader all, and then only what changed", () => {
+it("sends a new client everything, then only changes", () => {
   const feed = new LiveFeed("1");
-  feed.takeSummary(summary("one"));
+  feed.updateSummary(summary("one"));
   const calm = busy("b", 0.1);
-  feed.takeNodes([busy("a", 0.5), calm]);
-  expect(news(feed)).toMatchObject({
+  feed.updateNodes([busy("a", 0.5), calm]);
+  expect(updates(feed)).toMatchObject({
     summary: summary("one"),
     nodes: { all: true, nodes: [{ id: "a", gpus: [[50, 50, 50, null, "ok"]] }, { id: "b" }] },
   });
   const { id } = feed;
   expect(feed.since(id)).toBe("");
-  feed.takeNodes([busy("a", 0.7), calm]);
-  expect(news(feed, id)).toEqual({ nodes: { all: false, nodes: [expect.objectContaining({ id: "a" })] } });
+  feed.updateNodes([busy("a", 0.7), calm]);
+  expect(updates(feed, id)).toEqual({ nodes: { all: false, nodes: [expect.objectContaining({ id: "a" })] } });
 });
 
-it("does not tell of a report that changes nothing on the map", () => {
+it("sends no update for a report that changes nothing on the map", () => {
   const feed = new LiveFeed("1");
-  feed.takeNodes([busy("a", 0.501)]);
+  feed.updateNodes([busy("a", 0.501)]);
   const { id } = feed;
-  feed.takeNodes([busy("a", 0.502)]);
+  feed.updateNodes([busy("a", 0.502)]);
   expect([feed.id, feed.since(id)]).toEqual([id, ""]);
 });
 
-it("tells of each thing that the map shows, when it changes, and of a summary only then", () => {
+it("sends an update when any field on the map changes, and the summary only when it changes", () => {
   const feed = new LiveFeed("1");
   const node = busy("a", 0.5);
   const fault = {
@@ -64,7 +64,7 @@ it("tells of each thing that the map shows, when it changes, and of a summary on
     action: "",
     ageSeconds: 0,
   } as const;
-  feed.takeNodes([node]);
+  feed.updateNodes([node]);
   const changes: Partial<NodeHealth>[] = [
     { faults: [fault] },
     { faults: [{ ...fault, severity: "critical" }] },
@@ -79,25 +79,25 @@ it("tells of each thing that the map shows, when it changes, and of a summary on
   for (const change of changes) {
     const { id } = feed;
     last = { ...last, ...change };
-    feed.takeNodes([last]);
+    feed.updateNodes([last]);
     const isShown = !("jobs" in change);
     expect([change, feed.since(id) !== ""]).toEqual([change, isShown]);
   }
-  feed.takeSummary(summary("one"));
+  feed.updateSummary(summary("one"));
   const { id } = feed;
-  feed.takeSummary(summary("one"));
+  feed.updateSummary(summary("one"));
   expect(feed.since(id)).toBe("");
 });
 
-it("gives a slow reader everything since its last event, once", () => {
+it("sends a slow client everything since its last event, once", () => {
   const feed = new LiveFeed("1");
-  feed.takeNodes([busy("a", 0), busy("b", 0)]);
+  feed.updateNodes([busy("a", 0), busy("b", 0)]);
   const { id } = feed;
-  feed.takeNodes([busy("a", 0.1), busy("b", 0)]);
-  feed.takeSummary(summary("one"));
-  feed.takeSummary(summary("two"));
-  feed.takeNodes([busy("a", 0.2), busy("b", 0.3)]);
-  const got = news(feed, id);
+  feed.updateNodes([busy("a", 0.1), busy("b", 0)]);
+  feed.updateSummary(summary("one"));
+  feed.updateSummary(summary("two"));
+  feed.updateNodes([busy("a", 0.2), busy("b", 0.3)]);
+  const got = updates(feed, id);
   expect(got.summary?.headline.title).toBe("two");
   expect(got.nodes?.nodes.map((node) => [node.id, node.gpus?.[0]?.[0]])).toEqual([
     ["a", 20],
@@ -105,11 +105,11 @@ it("gives a slow reader everything since its last event, once", () => {
   ]);
 });
 
-it("gives every node again where one is gone, and to readers of an earlier start", () => {
+it("resends all nodes after a removal, and to clients of a previous server run", () => {
   const feed = new LiveFeed("2");
-  feed.takeNodes([busy("a", 0), busy("b", 0)]);
+  feed.updateNodes([busy("a", 0), busy("b", 0)]);
   const { id } = feed;
-  feed.takeNodes([busy("b", 0)]);
-  expect(news(feed, id).nodes).toMatchObject({ all: true, nodes: [{ id: "b" }] });
-  for (const other of ["1.2", "2.99", "nonsense", ""]) expect(news(feed, other).nodes?.all).toBe(true);
+  feed.updateNodes([busy("b", 0)]);
+  expect(updates(feed, id).nodes).toMatchObject({ all: true, nodes: [{ id: "b" }] });
+  for (const other of ["1.2", "2.99", "nonsense", ""]) expect(updates(feed, other).nodes?.all).toBe(true);
 });

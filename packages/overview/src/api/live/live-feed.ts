@@ -5,94 +5,93 @@ import { liveNode } from "./live-node.ts";
 const nodesInEvent = 200;
 
 interface Entry {
-  /** As it was looked at last. */
+  /** The node's health when it was last serialized. */
   readonly node: NodeHealth;
   readonly text: string;
   readonly changedAt: number;
 }
 
 /**
- * What readers of the page follow: the summary, the rest of the first screen and every node, each with the number of its last
- * change. A reader gets what changed since its own number, however slowly it reads, so nothing
- * waits for it in memory.
+ * The dashboard's update feed: the summary, the home page and every node, each with the sequence number of
+ * its last change. Clients get the changes since their own number, so nothing is buffered for a slow one.
  */
 export class LiveFeed {
-  readonly #start: string;
-  #number = 0;
-  /** What is sent as a whole, by the name of its event. */
-  readonly #wholes = new Map<string, { readonly text: string; readonly changedAt: number }>();
+  readonly #runId: string;
+  #seq = 0;
+  /** Payloads that are always sent in full, by event name. */
+  readonly #snapshots = new Map<string, { readonly text: string; readonly changedAt: number }>();
   #nodes: ReadonlyMap<string, Entry> = new Map();
-  /** A reader that has less needs every node: one is gone since. */
-  #wholeSince = 0;
-  /** Most readers have the same number. */
-  #last = { from: -1, to: -1, text: "" };
+  /** The sequence number of the last node removal. A client that is behind it needs every node again. */
+  #lastRemovalSeq = 0;
+  /** Cached, because most clients are at the same sequence number. */
+  #cached = { from: -1, to: -1, text: "" };
 
-  /** @param start Names this start of the server: numbers of another one mean nothing here. */
-  constructor(start: string) {
-    this.#start = start;
+  /** @param runId Identifies this server run. Sequence numbers from another run are invalid. */
+  constructor(runId: string) {
+    this.#runId = runId;
   }
 
   get id(): string {
-    return `${this.#start}.${this.#number}`;
+    return `${this.#runId}.${this.#seq}`;
   }
 
-  takeSummary(summary: LiveSummary): void {
-    this.#take("summary", summary);
+  updateSummary(summary: LiveSummary): void {
+    this.#update("summary", summary);
   }
 
-  takeHome(home: LiveHome): void {
-    this.#take("home", home);
+  updateHome(home: LiveHome): void {
+    this.#update("home", home);
   }
 
-  #take(event: string, value: object): void {
+  #update(event: string, value: object): void {
     const text = JSON.stringify(value);
-    if (text === this.#wholes.get(event)?.text) return;
-    this.#number += 1;
-    this.#wholes.set(event, { text, changedAt: this.#number });
+    if (text === this.#snapshots.get(event)?.text) return;
+    this.#seq += 1;
+    this.#snapshots.set(event, { text, changedAt: this.#seq });
   }
 
-  /** Takes over all nodes of the map. */
-  takeNodes(nodes: readonly NodeHealth[]): void {
+  /** Replaces all nodes of the cluster map. */
+  updateNodes(nodes: readonly NodeHealth[]): void {
     const next = new Map<string, Entry>();
-    const number = this.#number + 1;
+    const number = this.#seq + 1;
     for (const node of nodes) {
       const known = this.#nodes.get(node.id);
-      if (known !== undefined && looksSame(known.node, node)) {
+      if (known !== undefined && isUnchangedOnMap(known.node, node)) {
         next.set(node.id, known);
         continue;
       }
       const text = JSON.stringify(liveNode(node));
       next.set(node.id, { node, text, changedAt: known?.text === text ? known.changedAt : number });
-      if (known?.text !== text) this.#number = number;
+      if (known?.text !== text) this.#seq = number;
     }
-    const isGone = [...this.#nodes.keys()].some((id) => !next.has(id));
-    if (isGone) this.#number = this.#wholeSince = number;
+    const hasRemoval = [...this.#nodes.keys()].some((id) => !next.has(id));
+    if (hasRemoval) this.#seq = this.#lastRemovalSeq = number;
     this.#nodes = next;
   }
 
   /** The changes since the event with this id, as server-sent events; empty without changes. */
   since(id: string | undefined): string {
-    const from = this.#numberOf(id);
-    if (this.#last.from !== from || this.#last.to !== this.#number)
-      this.#last = { from, to: this.#number, text: this.#compose(from) };
-    return this.#last.text;
+    const from = this.#seqOf(id);
+    if (this.#cached.from !== from || this.#cached.to !== this.#seq)
+      this.#cached = { from, to: this.#seq, text: this.#compose(from) };
+    return this.#cached.text;
   }
 
-  /** 0 for a reader that has nothing, or something of another start. */
-  #numberOf(id: string | undefined): number {
-    const [start, digits] = id?.split(".") ?? [];
+  /** 0 for a new client, or for an ID from another server run. */
+  #seqOf(id: string | undefined): number {
+    const [runId, digits] = id?.split(".") ?? [];
     const number = Number(digits);
-    return start === this.#start && number <= this.#number ? number : 0;
+    return runId === this.#runId && number <= this.#seq ? number : 0;
   }
 
   #compose(from: number): string {
-    if (from === this.#number) return "";
-    const all = from === 0 || from < this.#wholeSince;
+    if (from === this.#seq) return "";
+    const all = from === 0 || from < this.#lastRemovalSeq;
     const changed = [...this.#nodes.values()].filter(({ changedAt }) => all || changedAt > from);
-    const events = [...this.#wholes].flatMap(([event, { text, changedAt }]) =>
+    const events = [...this.#snapshots].flatMap(([event, { text, changedAt }]) =>
       changedAt > from ? `event: ${event}\ndata: ${text}\n\n` : [],
     );
-    // The page takes over one event after the other, and can draw in between.
+    // The dashboard processes one event at a time, and can render between batches.
     for (let first = 0; first < changed.length || (all && first === 0); first += nodesInEvent) {
       const texts = changed.slice(first, first + nodesInEvent).map(({ text }) => text);
       events.push(`event: nodes\ndata: {"all":${all && first === 0},"nodes":[${texts.join(",")}]}\n\n`);
@@ -101,8 +100,8 @@ export class LiveFeed {
   }
 }
 
-/** Most reports change nothing that the map shows, and what did not change is the same object. */
-function looksSame(a: NodeHealth, b: NodeHealth): boolean {
+/** Most reports change nothing on the map, and unchanged fields keep their object identity. */
+function isUnchangedOnMap(a: NodeHealth, b: NodeHealth): boolean {
   const [first] = a.faults;
   const [second] = b.faults;
   return (

@@ -11,8 +11,8 @@ import {
 import { describe, expect, it } from "vitest";
 import { member } from "../../mesh-status.test.kit.ts";
 import { createHost, type Host, type HostPlan, lostGpu, start } from "../../overview.test.kit.ts";
+import { deliveriesOf, impactOf } from "./alert-impact.ts";
 import { liveHost } from "./live-host.ts";
-import { costOf, messagesOf } from "./need-effects.ts";
 
 const gpu = (index: number, more: Partial<GpuStatus> = {}): GpuStatus => ({
   ...{ index, uuid: `GPU-${index}`, busId: `0${index}`, name: "NVIDIA H100", state: "healthy", reason: "" },
@@ -52,8 +52,8 @@ function fail(host: Host, faults: readonly OpenFault[] = [lostGpu]): LiveNeed | 
   return host.overview.live(null, host.overview.home().jobs).needs[0];
 }
 
-describe("the first screen", () => {
-  it("has each GPU of a few nodes with its job, and only totals and jobs of a fleet", () => {
+describe("the home page", () => {
+  it("shows each GPU and its job in a small cluster, and only totals and jobs in a large one", () => {
     const { home } = cluster(6).overview.home();
     expect(liveHomeSchema.parse(home)).toEqual(home);
     expect(home.hosts?.map(({ id }) => id)).toEqual([1, 2, 3, 4, 5, 6].map((number) => `gpu-${number}`));
@@ -69,7 +69,7 @@ describe("the first screen", () => {
     });
   });
 
-  it("keeps number and place of a lost GPU, and gives it no values", () => {
+  it("keeps the number and slot of a lost GPU, and shows no values for it", () => {
     const host = cluster(1);
     const gpus = [gpu(1, { index: null, state: "unhealthy", ...busy }), gpu(0), gpu(2, { index: 1 })];
     host.report("gpu-1", { gpus, state: "unhealthy", faults: [{ ...lostGpu, subject: "gpu:01" }] });
@@ -81,7 +81,7 @@ describe("the first screen", () => {
     ]);
   });
 
-  it("has no values of a node that is not heard, and says since when", () => {
+  it("shows no values for an unreachable node, but when it was last seen", () => {
     const host = cluster(2);
     host.mesh.members = [member("gpu-2"), { ...member("gpu-1"), link: "down" }];
     host.at(10);
@@ -91,7 +91,7 @@ describe("the first screen", () => {
     expect(gpus).toMatchObject({ busy: 2, watts: 1270 });
   });
 
-  it("knows nothing of the work on a node whose agent has ended, although the node is usable", () => {
+  it("shows unknown usage for a node whose agent has exited, although the node is usable", () => {
     const node = cluster(1).overview.fleet()[0] as NodeHealth;
     const { silentSince, gpus } = liveHost(
       { ...node, state: "degraded", link: "down", lastSeenSeconds: 30 },
@@ -118,7 +118,7 @@ describe("the first screen", () => {
 
   it.each<[string, number, HostPlan, string[]]>([
     ["no node", 0, {}, ["watch", "message"]],
-    ["Check specific nodes", 1, {}, ["message", "node", "job"]],
+    ["one node", 1, {}, ["message", "node", "job"]],
     ["two nodes and a receiver", 2, { receivers: () => ["slack"] }, ["job"]],
     ["an Alertmanager", 2, { hasAlertmanager: () => true }, ["job"]],
   ])("lists the steps that are left with %s", (_, nodes, plan, open) => {
@@ -128,7 +128,7 @@ describe("the first screen", () => {
 });
 
 describe("a fault", () => {
-  it("costs the GPUs of its node, and puts the job there at risk", () => {
+  it("makes its node's GPUs unusable and puts the job on them at risk", () => {
     expect(fail(cluster(2))?.cost).toMatchObject({
       gpus: 3,
       jobs: [{ name: "llama", gpus: 4, stoppedAt: null }],
@@ -138,14 +138,14 @@ describe("a fault", () => {
   it.each([
     ["gpu_lost", start - 60],
     ["gpu_overheating", null],
-  ])("of kind %s has held up the stuck job on its node since %s", (kind, stoppedAt) => {
+  ])("of kind %s has blocked the stuck job on its node since %s", (kind, stoppedAt) => {
     const { overview } = cluster(1);
     const progress = { motion: "stuck", since: start - 60, checkpoint: null } as JobProgress;
     const jobs = overview.home().jobs.map((row) => ({ ...row, progress }));
-    expect(costOf({ ...lostGpu, kind }, overview.fleet(), jobs).jobs).toMatchObject([{ stoppedAt }]);
+    expect(impactOf({ ...lostGpu, kind }, overview.fleet(), jobs).jobs).toMatchObject([{ stoppedAt }]);
   });
 
-  it("is counted as an alert once it has lasted", () => {
+  it("is counted as an alert once it has persisted", () => {
     const host = cluster(1);
     host.report("gpu-1", { ...facts, state: "unhealthy", faults: [lostGpu] });
     host.at(1);
@@ -154,7 +154,7 @@ describe("a fault", () => {
     expect([before, host.overview.home().home.alerts]).toEqual([0, 1]);
   });
 
-  it("costs nothing while it is a warning", () => {
+  it("has no impact while it is a warning", () => {
     const host = cluster(2);
     host.report("gpu-1", {
       ...facts,
@@ -170,7 +170,7 @@ describe("a fault", () => {
     });
   });
 
-  it("is untold without a receiver, but not beside an Alertmanager, which does not say whom it told", () => {
+  it("is marked as not notified without a receiver, except with Alertmanager, which reports no deliveries", () => {
     expect(fail(cluster(1))?.untold).toBe("no_receiver");
     const host = cluster(1, { hasAlertmanager: () => true });
     fail(host, [{ ...lostGpu, severity: "warning" }]);
@@ -185,32 +185,32 @@ describe("a fault", () => {
 
   it.each([
     [
-      "one receiver took it",
+      "one receiver accepted it",
       [
         ["sending", 100],
         ["told", 100],
       ],
       { told: [{ state: "told" }] },
     ],
-    ["it is on its way", [["sending", 5]], {}],
-    ["no receiver takes it", [["sending", 100]], { untold: "not_taken" }],
-    ["no receiver wants it", [], { untold: "not_sent" }],
-  ] as const)("says of its message that %s", (_, messages, expected) => {
+    ["it is being sent", [["sending", 5]], {}],
+    ["no receiver accepts it", [["sending", 100]], { untold: "not_taken" }],
+    ["no receiver matches it", [], { untold: "not_sent" }],
+  ] as const)("reports its notification status when %s", (_, deliveries, expected) => {
     const host = cluster(1);
     fail(host);
-    const told = messages.map(([state, age], index) => ({
+    const told = deliveries.map(([state, age], index) => ({
       receiver: `r${index}`,
       state,
       at: start + 300 - age,
     }));
     const alerts =
       host.overview.alerts()?.map((alert) => ({ ...alert, severity: "warning" as const, told })) ?? [];
-    const found = messagesOf(alerts, "own", start + 300);
+    const found = deliveriesOf(alerts, "own", start + 300);
     expect([Object.keys(found), found]).toMatchObject([Object.keys(expected), expected]);
   });
 });
 
-it("has a row for each fault of a node on its page, also for a new one, and no page for an unknown node", () => {
+it("has a card on the node page for each fault, including a new one, and no page for an unknown node", () => {
   const host = cluster(2);
   const full: OpenFault = {
     ...lostGpu,

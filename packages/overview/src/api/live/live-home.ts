@@ -20,16 +20,16 @@ import { homeSteps, type OwnHost } from "../first-run/next-steps.ts";
 import { liveHost } from "./live-host.ts";
 import { isSilent } from "./live-node.ts";
 
-/** More nodes are shown on the map. */
-const mostHosts = 6;
-/** On each GPU of these nodes a job of its own, and some more. */
-const mostOfHosts = 128;
-const mostOfFleet = 6;
-const mostNodes = 8;
+/** Larger clusters are shown as a map. */
+const maxHosts = 6;
+/** Enough for a separate job on every GPU of `maxHosts` nodes, with headroom. */
+const maxHostJobs = 128;
+const maxFleetJobs = 6;
+const maxNodes = 8;
 
 export interface JobFacts {
   readonly curves: Pick<JobCurves, "points" | "checkpoints" | "hasSeenSteps">;
-  /** By which the host's clock is ahead of that of the curves. */
+  /** The offset of the host's clock from the clock of the chart data. */
   readonly aheadSeconds: number;
 }
 
@@ -43,22 +43,22 @@ export interface HomeFacts extends JobFacts {
   readonly wallSeconds: number;
 }
 
-/** What the first screen shows beside the faults: the nodes of a small cluster, jobs and next steps. */
+/** The home page's content other than faults: the nodes of a small cluster, jobs and next steps. */
 export function composeLiveHome(facts: HomeFacts): LiveHome {
   const { nodes, wallSeconds } = facts;
-  const isSmall = nodes.length <= mostHosts;
+  const isSmall = nodes.length <= maxHosts;
   const running = facts.jobs
     .filter(({ endedAt }) => endedAt === null)
     .sort(
       (a, b) =>
-        Number(standsStill(b)) - Number(standsStill(a)) ||
+        Number(isStalled(b)) - Number(isStalled(a)) ||
         Number(trainingTone(b.progress) === "warning") - Number(trainingTone(a.progress) === "warning"),
     );
   return {
     hosts: isSmall
       ? nodes.toSorted((a, b) => naturalOrder(a.id, b.id)).map((node) => liveHost(node, wallSeconds))
       : null,
-    jobs: running.slice(0, isSmall ? mostOfHosts : mostOfFleet).map((job) => liveJob(job, facts)),
+    jobs: running.slice(0, isSmall ? maxHostJobs : maxFleetJobs).map((job) => liveJob(job, facts)),
     runningJobs: running.length,
     gpus: gpuTotals(nodes),
     steps: homeSteps({ ...facts, hasSteps: facts.curves.hasSeenSteps }),
@@ -71,7 +71,7 @@ export function composeLiveHome(facts: HomeFacts): LiveHome {
   };
 }
 
-export function standsStill({ progress, endedAt }: JobRow): boolean {
+export function isStalled({ progress, endedAt }: JobRow): boolean {
   return endedAt === null && (progress?.motion === "stuck" || progress?.motion === "may_be_stuck");
 }
 
@@ -85,14 +85,14 @@ export function liveJob(job: JobRow, { curves, aheadSeconds }: JobFacts): LiveJo
     key,
     tone,
     state: text,
-    nodes: (standsStill(job) ? nodes : nodes.slice(0, mostNodes)).map(({ node }) => node).sort(naturalOrder),
-    points: curves.points(key).map(([at, step, rate, loss]) => [shown(at), step, brief(rate), brief(loss)]),
+    nodes: (isStalled(job) ? nodes : nodes.slice(0, maxNodes)).map(({ node }) => node).sort(naturalOrder),
+    points: curves.points(key).map(([at, step, rate, loss]) => [shown(at), step, round(rate), round(loss)]),
     checkpoints: curves.checkpoints(key).map(({ step, at }) => ({ step, at: shown(at) })),
   };
 }
 
-/** A curve shows no more digits. */
-function brief(value: number | null): number | null {
+/** Charts need only 4 significant digits. */
+function round(value: number | null): number | null {
   return value === null ? null : Number(value.toPrecision(4));
 }
 

@@ -16,13 +16,13 @@ import { isSilent } from "./live-node.ts";
 
 export type HostGpu = NonNullable<LiveHost["gpus"]>[number];
 
-/** Smaller file systems, such as /boot, hold no data of a job. */
+/** Smaller file systems, such as /boot, hold no job data. */
 const largeBytes = 10 * 2 ** 30;
 
-/** One node with the values of now. What a silent node said last is left out. */
+/** A node's current values. Stale values from a node that is not reporting are omitted. */
 export function liveHost(node: NodeHealth, wallSeconds: number): LiveHost {
   const { id, state, gpus, resources, lastSeenSeconds } = node;
-  const isNow = !isSilent(node);
+  const isUp = !isSilent(node);
   const checks = namedChecks(node);
   const [total] = readingsOf(node, "memory_total_bytes");
   const silentSince = lastSeenSeconds === null ? null : Math.round(wallSeconds - lastSeenSeconds);
@@ -31,14 +31,14 @@ export function liveHost(node: NodeHealth, wallSeconds: number): LiveHost {
     state,
     takesWork: isAvailable(node),
     fault: worstFaultText(joinGpuFaults(node.faults, gpus?.length ?? null)),
-    silentSince: isNow || node.link === "alive" ? null : silentSince,
+    silentSince: isUp || node.link === "alive" ? null : silentSince,
     model: modelText(gpus ?? []),
     gpus: gpus && hostGpus(node, gpus, wallSeconds),
-    cpu: { cores: resources?.cpuCores ?? null, use: isNow ? (resources?.cpuUtilizationRatio ?? null) : null },
-    memory: { totalBytes: total?.value ?? null, use: isNow ? (resources?.memoryUsedRatio ?? null) : null },
-    disk: isNow ? fullestDisk(node) : null,
+    cpu: { cores: resources?.cpuCores ?? null, use: isUp ? (resources?.cpuUtilizationRatio ?? null) : null },
+    memory: { totalBytes: total?.value ?? null, use: isUp ? (resources?.memoryUsedRatio ?? null) : null },
+    disk: isUp ? fullestDisk(node) : null,
     checks: {
-      passed: isNow ? checks.filter((check) => check.state === "healthy").length : 0,
+      passed: isUp ? checks.filter((check) => check.state === "healthy").length : 0,
       all: checks.length,
     },
   };
@@ -80,7 +80,7 @@ export function hostGpus(node: NodeHealth, gpus: readonly GpuStatus[], wallSecon
   const numbers = gpuNumbers(gpus);
   return gpus
     .toSorted((a, b) => (a.busId < b.busId ? -1 : 1))
-    .map((gpu, place) => hostGpu(node, gpu, numbers.get(gpu.busId) ?? place, wallSeconds));
+    .map((gpu, slot) => hostGpu(node, gpu, numbers.get(gpu.busId) ?? slot, wallSeconds));
 }
 
 const noValues = { use: null, celsius: null, watts: null, memoryBytes: null, isBusy: null } as const;

@@ -2,7 +2,7 @@ import { joinIncidents, listConcerns, type OpenFault } from "@ringrift/protocol"
 import type { Repair } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { lostGpu } from "../../overview.test.kit.ts";
-import { needOf } from "./live-need.ts";
+import { alertCardOf } from "./live-need.ts";
 
 const lost: OpenFault = { ...lostGpu, action: "Drain the node, then reboot it." };
 const step = { step: "reboot", state: "running", at: 0, detail: "" } as const;
@@ -20,7 +20,8 @@ function advice(ids: readonly string[], repair: Repair, fault: OpenFault = lost)
   } as const;
   return joinIncidents(listConcerns({ nodes, faults: [] }, []), 0)
     .flatMap(
-      (cause) => needOf(cause, { ...parts, repairs: [repair], node: () => null, wallSeconds: 0 }).steps ?? [],
+      (cause) =>
+        alertCardOf(cause, { ...parts, repairs: [repair], node: () => null, wallSeconds: 0 }).steps ?? [],
     )
     .map(({ text, command }) => text + (command === null ? "" : " $"))
     .join(" ");

@@ -22,10 +22,10 @@ import {
   shownFault,
 } from "@ringrift/protocol";
 import { isGroupAlert } from "@ringrift/protocol/internal";
-import { costOf, messagesOf, type Receivers } from "./need-effects.ts";
+import { deliveriesOf, impactOf, type Receivers } from "./alert-impact.ts";
 
-const mostOthers = 4;
-const mostJobs = 8;
+const maxOthers = 4;
+const maxJobs = 8;
 
 export interface NeedParts extends ClusterState {
   readonly alerts: readonly AlertRow[];
@@ -40,17 +40,17 @@ export interface NeedParts extends ClusterState {
  *
  * @param cluster The whole state, if `parts` is narrowed to this cause.
  */
-export function needOf(cause: Cause, parts: NeedParts, cluster: ClusterState = parts): LiveNeed {
+export function alertCardOf(cause: Cause, parts: NeedParts, cluster: ClusterState = parts): LiveNeed {
   const { id, nodes, fault, handled, isNew } = cause;
   const { drains } = parts;
   const ids = new Set(nodes);
   const schedulable = parts.schedulable?.filter(({ node }) => ids.has(node));
-  const hit = nodes.flatMap((name) => parts.node(name) ?? []);
-  const faults = hit
+  const affectedNodes = nodes.flatMap((name) => parts.node(name) ?? []);
+  const faults = affectedNodes
     .flatMap((node) => joinGpuFaults(node.faults, node.gpus?.length ?? null))
     .filter((one) => one.severity !== "info" && !isDrill(one));
   const others = id === null ? [] : faults.filter((other) => !isSameFault(other, fault));
-  const ofOthers = parts.alerts.filter(
+  const otherAlerts = parts.alerts.filter(
     (alert) =>
       alert.node === id && alert.state !== "resolved" && others.some((other) => isSameFault(other, alert)),
   );
@@ -73,15 +73,15 @@ export function needOf(cause: Cause, parts: NeedParts, cluster: ClusterState = p
     others: othersText(others, otherCount),
     otherCount,
     parts: Math.max(affected, nodes.length, fault.parts ?? 1),
-    jobs: [...new Set(hit.flatMap(hitJobs))].slice(0, mostJobs),
+    jobs: [...new Set(affectedNodes.flatMap(hitJobs))].slice(0, maxJobs),
     command: nextStepOf(steps)?.command ?? null,
     steps,
     canDrain: steps.some(({ type }) => type === "drain"),
     drains: drains.filter(({ node }) => ids.has(node)),
     schedulable,
-    alerts: [...cause.alerts, ...ofOthers].map((alert) => alert.id),
+    alerts: [...cause.alerts, ...otherAlerts].map((alert) => alert.id),
     handled: handled === null ? null : handlingOf(handled),
-    also: others.slice(0, mostOthers).map((other) => {
+    also: others.slice(0, maxOthers).map((other) => {
       const { severity, summary } = shownFault(other);
       return {
         severity,
@@ -89,27 +89,27 @@ export function needOf(cause: Cause, parts: NeedParts, cluster: ClusterState = p
         action: briefAdvice(withoutRepeats(planAdvice(other, nodes, cluster), steps)),
       };
     }),
-    ...effectsOf(cause, hit, parts),
+    ...effectsOf(cause, affectedNodes, parts),
   };
 }
 
 function effectsOf(
   { fault, handled, alerts }: Cause,
-  hit: readonly NodeHealth[],
+  affectedNodes: readonly NodeHealth[],
   { jobs, receivers, wallSeconds }: NeedParts,
 ): Pick<LiveNeed, "cost" | "told" | "untold"> {
-  const isThere = fault.backSeconds === undefined;
-  const { told, untold } = messagesOf(alerts, receivers, wallSeconds);
+  const isActive = fault.backSeconds === undefined;
+  const { told, untold } = deliveriesOf(alerts, receivers, wallSeconds);
   return {
-    cost: costOf(fault, hit, isThere ? jobs : []),
+    cost: impactOf(fault, affectedNodes, isActive ? jobs : []),
     ...(told === undefined ? {} : { told }),
-    ...(untold !== undefined && isThere && handled === null && fault.severity !== "info" ? { untold } : {}),
+    ...(untold !== undefined && isActive && handled === null && fault.severity !== "info" ? { untold } : {}),
   };
 }
 
-/** The first of them by name, and how many more there are; of several nodes only how many. */
+/** Names the first faults and counts the rest. For a group of nodes, gives only the count. */
 function othersText(others: readonly OpenFault[], count: number): readonly string[] {
-  const named = others.slice(0, mostOthers).map(({ summary }) => summary);
+  const named = others.slice(0, maxOthers).map(({ summary }) => summary);
   const more = count - named.length;
   return more <= 0 ? named : [...named, `${more} more ${more === 1 ? "fault" : "faults"}`];
 }

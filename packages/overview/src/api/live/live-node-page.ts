@@ -15,9 +15,9 @@ import { isSharedFault } from "@ringrift/protocol/internal";
 import { namedChecks } from "../first-run/named-checks.ts";
 import { type JobFacts, liveJob } from "./live-home.ts";
 import { liveHost, readingsOf } from "./live-host.ts";
-import { type NeedParts, needOf } from "./live-need.ts";
+import { alertCardOf, type NeedParts } from "./live-need.ts";
 
-/** What the page of one node shows of now. */
+/** The current state of a node, for its dashboard page. */
 export function composeLiveNodePage(node: NodeHealth, parts: NeedParts & JobFacts): LiveNodePage {
   const { id, role, daemons, version } = node;
   const { alerts, drains, wallSeconds } = parts;
@@ -32,7 +32,7 @@ export function composeLiveNodePage(node: NodeHealth, parts: NeedParts & JobFact
     );
     const causes = joinIncidents(concerns, wallSeconds);
     return causes.map((cause) => ({
-      ...needOf(cause, { ...parts, node: () => ({ ...node, faults: [fault] }) }, parts),
+      ...alertCardOf(cause, { ...parts, node: () => ({ ...node, faults: [fault] }) }, parts),
       // A silence that is created on this page must not match other nodes.
       ...(isSharedFault(cause.fault) && { node: id }),
     }));
@@ -64,7 +64,7 @@ export function composeLiveNodePage(node: NodeHealth, parts: NeedParts & JobFact
   };
 }
 
-/** Newer GPUs tell only how many degrees are left. */
+/** Newer GPUs report only the margin to the throttling temperature. */
 function slowdownCelsius(node: NodeHealth): number | null {
   const [limit, margin, now] = ["slowdown_celsius", "slowdown_margin_celsius", "celsius"].map(
     (name) => readingsOf(node, `gpu_temperature_${name}`)[0]?.value ?? null,

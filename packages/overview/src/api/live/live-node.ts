@@ -13,7 +13,7 @@ import {
 } from "@ringrift/protocol";
 import { pendingFaultText } from "@ringrift/protocol/internal";
 
-const mostJobs = 3;
+const maxJobs = 3;
 const states: Readonly<Record<SignalState, LiveGpu[4]>> = {
   healthy: "ok",
   degraded: "warning",
@@ -24,14 +24,14 @@ const states: Readonly<Record<SignalState, LiveGpu[4]>> = {
 
 const silentStates: ReadonlySet<NodeState> = new Set(["unknown", "offline", "provider_down", "retired"]);
 
-/** What such a node said last is not how it is now. */
+/** Whether the node has stopped reporting, so that its last report is stale. */
 export function isSilent({ state, link }: Pick<NodeHealth, "state" | "link">): boolean {
   return silentStates.has(state) || link === "down" || link === "left";
 }
 
 /**
- * What the map shows of a node. Values are whole numbers, so that most reports of a busy node
- * change nothing.
+ * A node's entry on the cluster map. Values are rounded to integers, so that most reports from a busy node
+ * cause no update.
  */
 export function liveNode(node: NodeHealth): LiveNode {
   const { id, state, labels, provider, jobs, gpus } = node;
@@ -49,7 +49,7 @@ export function liveNode(node: NodeHealth): LiveNode {
       ...(provider === null ? {} : { provider }),
       ...(model === undefined ? {} : { model }),
     },
-    jobs: (jobs ?? []).slice(0, mostJobs).map(jobText),
+    jobs: (jobs ?? []).slice(0, maxJobs).map(jobText),
     gpus: liveGpus(node),
   };
 }
@@ -65,13 +65,13 @@ function liveGpus({ gpus, expectedGpus, state, link }: NodeHealth): LiveNode["gp
   const count = Math.max(gpus?.length ?? 0, expectedGpus ?? 0);
   if (gpus === null || isSilent({ state, link }))
     return count === 0 ? gpus && [] : Array.from({ length: count }, () => unknownGpu);
-  // A lost GPU comes first in a report; here each has its place.
-  const inPlace = [...gpus].sort((a, b) => (a.busId < b.busId ? -1 : 1)).map(liveGpu);
-  return [...inPlace, ...Array.from({ length: count - gpus.length }, () => missingGpu)];
+  // Reports list a lost GPU first; sorting by bus ID keeps each GPU in its slot.
+  const bySlot = [...gpus].sort((a, b) => (a.busId < b.busId ? -1 : 1)).map(liveGpu);
+  return [...bySlot, ...Array.from({ length: count - gpus.length }, () => missingGpu)];
 }
 
 const unknownGpu: LiveGpu = [null, null, null, null, "unknown"];
-/** The driver does not list it any more. */
+/** A GPU that the driver no longer lists. */
 const missingGpu: LiveGpu = [null, null, null, null, "critical"];
 
 function liveGpu(gpu: GpuStatus): LiveGpu {

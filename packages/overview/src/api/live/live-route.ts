@@ -16,56 +16,56 @@ import { alertsUnknown } from "./live-alerts.ts";
 import { LiveFeed } from "./live-feed.ts";
 import { withSharedLabels } from "./shared-label.ts";
 
-const mostReaders = 64;
-/** A reader that gets nothing for some of these knows that the server does not answer. */
-const sendMs = 1000;
-/** Changes may come many at a time. */
-const gapMs = 50;
-/** After looking at all nodes comes so many times its duration without one. */
-const idlePerLook = 20;
+const maxReaders = 64;
+/** A client that misses several of these updates knows that the server is not responding. */
+const sendIntervalMs = 1000;
+/** Coalesces bursts of changes. */
+const coalesceMs = 50;
+/** The idle time after a refresh, as a multiple of its duration. */
+const idleFactor = 20;
 
-/** Does the work when it is asked to, but no more often than its cost allows, unless that is forced. */
+/** Runs `work` on demand, rate-limited according to its cost unless the call is forced. */
 function throttle(work: () => void): (isForced?: boolean) => void {
-  let againAt = 0;
+  let nextRunAt = 0;
   return (isForced = false) => {
     const from = performance.now();
-    if (from < againAt && !isForced) return;
+    if (from < nextRunAt && !isForced) return;
     work();
     const now = performance.now();
-    againAt = now + Math.max(sendMs * 0.9, (now - from) * idlePerLook);
+    nextRunAt = now + Math.max(sendIntervalMs * 0.9, (now - from) * idleFactor);
   };
 }
 
-/** Adds the routes of what the page shows: a stream that goes on where a reader was, and one node. */
+/** Adds the dashboard routes: a resumable update stream, node details and alerts. */
 export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
   const feed = new LiveFeed(String(Math.round(overview.identity.startedAtSeconds * 1000)));
-  const readers = new StreamReaders(mostReaders);
+  const readers = new StreamReaders(maxReaders);
   let scheduler: Scheduler | null = null;
   let nodes: readonly NodeHealth[] = [];
   let jobs: readonly JobRow[] = [];
-  const lookAtNodes = throttle(() => {
+  const refreshNodes = throttle(() => {
     nodes = overview.shownFleet();
-    feed.takeNodes(nodes);
+    feed.updateNodes(nodes);
     scheduler = schedulerOf(nodes);
   });
-  const lookAtJobs = throttle(() => {
+  const refreshJobs = throttle(() => {
     const found = overview.home();
-    feed.takeHome(found.home);
+    feed.updateHome(found.home);
     jobs = found.jobs;
   });
-  const takeSummary = (): void => {
+  const updateSummary = (): void => {
     const summary = overview.live(scheduler, jobs);
-    feed.takeSummary({ ...summary, needs: withSharedLabels(summary.needs, nodes) });
+    feed.updateSummary({ ...summary, needs: withSharedLabels(summary.needs, nodes) });
   };
-  let summaryIsNew = false;
+  let isSummaryScheduled = false;
   overview.onDecision(() => {
-    if (readers.count === 0 || summaryIsNew) return;
-    summaryIsNew = true;
+    if (readers.count === 0 || isSummaryScheduled) return;
+    isSummaryScheduled = true;
     setTimeout(() => {
-      summaryIsNew = false;
-      takeSummary();
+      isSummaryScheduled = false;
+      updateSummary();
       readers.wake();
-    }, gapMs).unref();
+    }, coalesceMs).unref();
   });
 
   const addRoute = routeAdder(app, "cluster", { NODE_UNKNOWN: { status: 404, title: "Node not found" } });
@@ -75,8 +75,8 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
     parameters: { id: "Node ID." },
     answers: { 200: liveNodePageSchema, 404: "Node not found." },
     handle: ({ id }) => {
-      lookAtNodes();
-      lookAtJobs();
+      refreshNodes();
+      refreshJobs();
       const page = overview.nodePage(id, scheduler, jobs);
       if (page === null) throw unknownNode(id, overview.identity);
       return page;
@@ -89,8 +89,8 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
     answers: { 200: liveAlertsSchema },
     handle: ({ q = "" }) => {
       if (overview.alerts() === null) return alertsUnknown;
-      lookAtNodes();
-      lookAtJobs();
+      refreshNodes();
+      refreshJobs();
       const page = overview.alertsPage(q, scheduler, jobs);
       return { ...page, cards: withSharedLabels(page.cards, nodes) };
     },
@@ -110,21 +110,21 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
     },
     handle: ({ after }, context) => {
       if (readers.count === 0) {
-        lookAtNodes(true);
-        lookAtJobs(true);
-        takeSummary();
+        refreshNodes(true);
+        refreshJobs(true);
+        updateSummary();
       }
       let id = after ?? context.req.header("last-event-id");
       return readers.answer(context, async (stream, waker) => {
         while (!stream.aborted) {
-          lookAtNodes();
-          lookAtJobs();
+          refreshNodes();
+          refreshJobs();
           const next = feed.id;
           const changes = feed.since(id);
-          // The id comes last, so that who was cut off before it gets all of this again.
+          // The ID comes last, so that a client that disconnects before it receives the whole update again.
           await stream.write(`${changes}id: ${next}\nevent: time\ndata: ${overview.wallSeconds()}\n\n`);
           id = next;
-          await waker.sleep(sendMs);
+          await waker.sleep(sendIntervalMs);
         }
       });
     },

@@ -25,7 +25,7 @@ const endedJob: EndedJob = {
 };
 
 /** A server that leads four nodes: `b` with these faults, `a` with a warning. */
-function sickCluster(faultsOfB: readonly OpenFault[]): ReturnType<typeof createHost> {
+function faultyCluster(faultsOfB: readonly OpenFault[]): ReturnType<typeof createHost> {
   const host = createHost({ members: ["a", "b", "c", "d"].map((id) => member(id)) });
   host.report("b", { state: "unhealthy", faults: faultsOfB, endedJobs: [endedJob] });
   host.report("a", { faults: [full] });
@@ -35,8 +35,8 @@ function sickCluster(faultsOfB: readonly OpenFault[]): ReturnType<typeof createH
   return host;
 }
 
-it("has a row for each node with a fault, the worst first, with what to do and which job it hit", () => {
-  const { overview } = sickCluster([full, lostGpu]);
+it("has a card for each faulty node, worst first, with the action and the affected job", () => {
+  const { overview } = faultyCluster([full, lostGpu]);
   const { headline, needs, moreNeeds } = overview.live("slurm");
   expect(headline).toEqual({ severity: "critical", title: "1 of 4 nodes needs attention" });
   expect(moreNeeds).toBe(0);
@@ -55,8 +55,8 @@ it("has a row for each node with a fault, the worst first, with what to do and w
   });
 });
 
-it("says who takes care of a fault, and puts it behind those that nobody takes care of", () => {
-  const { overview } = sickCluster([lostGpu]);
+it("shows who acknowledged a fault, and sorts it after unacknowledged faults", () => {
+  const { overview } = faultyCluster([lostGpu]);
   const id = overview.alerts()?.[0]?.id ?? "";
   const proposal = proposalText({
     type: "acknowledge",
@@ -72,7 +72,7 @@ it("says who takes care of a fault, and puts it behind those that nobody takes c
   expect(needs[1]?.handled).toEqual({ how: "acknowledged", by: "Kim", reason: "new GPU", until: null });
 });
 
-it("has one row for the same fault on several nodes, with one command for all", () => {
+it("has one card for the same fault on several nodes, with one command for all", () => {
   const host = createHost({ members: ["a", "b", "c"].map((id) => member(id)) });
   const lost = { ...lostGpu, action: "Drain the node, then reboot it." };
   for (const id of ["a", "b"]) host.report(id, { faults: [full, lost] });
@@ -85,7 +85,7 @@ it("has one row for the same fault on several nodes, with one command for all", 
   expect(needs[0]?.alerts).toHaveLength(2);
 });
 
-it("tells the drained nodes, and no command to drain them again", () => {
+it("lists drained nodes, and offers no command to drain them again", () => {
   const host = createHost({ members: ["a", "b"].map((id) => member(id)) });
   const lost = { ...lostGpu, action: "Drain the node, then reboot it." };
   for (const id of ["a", "b"]) host.report(id, { faults: [lost] });

@@ -13,10 +13,10 @@ import {
   type ViewNode,
 } from "@ringrift/protocol";
 import type { Identity } from "../../options.ts";
-import { type NeedParts, needOf } from "./live-need.ts";
+import { alertCardOf, type NeedParts } from "./live-need.ts";
 
-/** More rows are no help to one person; the page of alerts has them all. */
-const mostNeeds = 100;
+/** A longer list is not useful to an operator; the alerts page has the rest. */
+const maxCards = 100;
 
 export interface LiveParts extends Omit<NeedParts, "drains" | "isAlone"> {
   readonly identity: Identity;
@@ -31,7 +31,7 @@ export interface LiveParts extends Omit<NeedParts, "drains" | "isAlone"> {
   readonly pipeline: Pick<StatusPipeline, "state" | "known" | "text" | "unasked">;
 }
 
-/** What the first screen of the page shows, from what the leader decided. */
+/** The summary on the dashboard's home page, composed from the leader's view. */
 export function composeLiveSummary(parts: LiveParts): LiveSummary {
   const { identity, headline, view, ownFaults, alerts, wallSeconds } = parts;
   const faults = [...ownFaults, ...view.faults].filter(({ severity }) => severity !== "info");
@@ -41,7 +41,7 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
   const { state, known, text, unasked } = parts.pipeline;
   const { drains = [], schedulable, remedies, repairs } = view.recovery ?? {};
   const down = drains.flatMap(({ node, state }) => (state === undefined ? [] : node));
-  const ofNeeds = { ...parts, drains, schedulable, remedies, repairs, isAlone: view.counts.total === 1 };
+  const cardParts = { ...parts, drains, schedulable, remedies, repairs, isAlone: view.counts.total === 1 };
   return {
     ...view.score,
     clusterId: identity.clusterId,
@@ -52,7 +52,7 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
     leaderId: parts.leaderId,
     quorum: { held, have, need, of: voters.length },
     election: parts.election,
-    needs: rows.slice(0, mostNeeds).map((row) => needOf(row, ofNeeds)),
+    needs: rows.slice(0, maxCards).map((row) => alertCardOf(row, cardParts)),
     drained: drains.map(({ node }) => node),
     ...(down.length === 0 ? {} : { down }),
     schedulable,
@@ -60,12 +60,12 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
       state === "running" && !isPaused ? node : [],
     ),
     automation: parts.automation,
-    moreNeeds: Math.max(0, rows.length - mostNeeds),
+    moreNeeds: Math.max(0, rows.length - maxCards),
     ...(parts.firstRun === undefined ? {} : { firstRun: parts.firstRun }),
   };
 }
 
-/** The leader's view does not say which nodes it has stopped hearing. */
+/** The leader's view does not say which nodes have missed heartbeats. */
 function withLink(
   node: ViewNode,
   parts: LiveParts,

@@ -3,15 +3,15 @@ import type { LiveNeed, NodeHealth } from "@ringrift/protocol";
 
 type Labelled = Pick<NodeHealth, "id" | "labels">;
 
-/** Says in each row of several nodes what these have in common. */
-export function withSharedLabels(needs: readonly LiveNeed[], fleet: readonly Labelled[]): LiveNeed[] {
-  return needs.map((need) => {
-    const shared = sharedLabel(need.nodes ?? [], fleet);
-    return shared === null ? need : { ...need, shared };
+/** Adds to each multi-node card the label that its nodes share. */
+export function withSharedLabels(cards: readonly LiveNeed[], fleet: readonly Labelled[]): LiveNeed[] {
+  return cards.map((card) => {
+    const shared = sharedLabel(card.nodes ?? [], fleet);
+    return shared === null ? card : { ...card, shared };
   });
 }
 
-/** The label that all of these nodes have and some others have not, as `rack=r7`; null for none. */
+/** A label, such as `rack=r7`, that all these nodes share and that differs on another node; otherwise null. */
 function sharedLabel(ids: readonly string[], fleet: readonly Labelled[]): string | null {
   if (ids.length < 2) return null;
   const wanted = new Set(ids);

@@ -6,19 +6,19 @@ import { isSilent } from "../live/live-node.ts";
 
 export interface JobGpu extends HostGpu {
   readonly node: string;
-  /** It shows full load with little power, as while it waits for other GPUs. */
-  readonly waits: boolean;
+  /** Full utilization at low power draw, which is typical of waiting for other GPUs. */
+  readonly isBusyWaiting: boolean;
 }
 
 /** A job on one of its nodes. */
 export interface JobPart extends Pick<JobNode, "endedAt" | "fault"> {
   readonly node: NodeHealth;
   readonly isSilent: boolean;
-  /** Those of this job alone. */
+  /** Only the GPUs that this job uses. */
   readonly gpus: readonly JobGpu[];
 }
 
-/** In the order of the job's nodes, the worst first. */
+/** In the order of the job's nodes: worst first. */
 export function jobParts(row: JobRow, nodes: readonly NodeHealth[], wallSeconds: number): readonly JobPart[] {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   return row.nodes.flatMap(({ node: id, endedAt, fault }) => {
@@ -41,16 +41,16 @@ function gpusOn(node: NodeHealth, row: JobRow, wallSeconds: number): readonly Jo
     return {
       ...gpu,
       node: node.id,
-      waits: gpu.use !== null && own.some(({ load }) => load?.kind === "weak"),
+      isBusyWaiting: gpu.use !== null && own.some(({ load }) => load?.kind === "weak"),
     };
   });
 }
 
-/** Up to this load in percent a GPU does nothing. */
-const idleUse = 1;
+/** A GPU is idle at or below this utilization, in percent. */
+const idleUtilization = 1;
 
 export function isIdle({ use }: JobGpu): boolean {
-  return use !== null && use <= idleUse;
+  return use !== null && use <= idleUtilization;
 }
 
 export function counted(count: number, one: string): string {
@@ -71,7 +71,7 @@ export function nodesText(parts: readonly JobPart[]): string {
   return first !== undefined && parts.length === 1 ? first.node.id : `${parts.length} nodes`;
 }
 
-/** The word for one of them, or that for several. */
-export function agreeing({ length }: readonly unknown[], one: string, several: string): string {
+/** Selects the singular or plural form for a list. */
+export function plural({ length }: readonly unknown[], one: string, several: string): string {
   return length === 1 ? one : several;
 }

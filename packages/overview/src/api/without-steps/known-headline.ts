@@ -1,44 +1,44 @@
 // core: pure
 import { durationText, type JobDetail, type JobRow, type StateTone, stateTone } from "@ringrift/protocol";
-import { agreeing, counted, gpusText, isIdle, type JobPart, nodesText } from "./job-parts.ts";
+import { counted, gpusText, isIdle, type JobPart, nodesText, plural } from "./job-parts.ts";
 
-type Said = Omit<JobDetail["headline"], "more">;
+type Headline = Omit<JobDetail["headline"], "more">;
 
-/** What a job has lost: a GPU, its part on a node, or a node. Null for nothing. Each title goes on from the job's name. */
-export function lossHeadline(parts: readonly JobPart[]): Said | null {
+/** The headline for a lost GPU, an exit on one node or a lost node, if any. Titles follow the job's name. */
+export function lossHeadline(parts: readonly JobPart[]): Headline | null {
   const lost = parts.flatMap(({ gpus }) => gpus.filter(({ lostAt }) => lostAt !== null));
   if (lost.length > 0) return { tone: "critical", title: `Lost ${gpusText(lost)}` };
   const ended = parts.filter(({ endedAt }) => endedAt !== null);
   if (ended.length > 0) {
-    const why = agreeing(ended, `: ${ended[0]?.fault?.summary}`, " with a fault");
+    const why = plural(ended, `: ${ended[0]?.fault?.summary}`, " with a fault");
     return { tone: "critical", title: `Ended on ${nodesText(ended)}${why}` };
   }
   const silent = parts.filter(({ isSilent }) => isSilent);
   if (silent.length === 0) return null;
   const isOffline = silent.every(({ node }) => node.state !== "unknown");
   const how = isOffline
-    ? agreeing(silent, "is offline", "are offline")
-    : agreeing(silent, "is not reporting", "are not reporting");
+    ? plural(silent, "is offline", "are offline")
+    : plural(silent, "is not reporting", "are not reporting");
   return {
     tone: isOffline ? "critical" : "unknown",
     title: `Was running on ${nodesText(silent)}, which ${how}`,
   };
 }
 
-/** What its GPUs do, and whether a node of it has a fault. */
-export function loadHeadline(row: JobRow, parts: readonly JobPart[], wallSeconds: number): Said {
-  const { tone, title, but } = loadOf(row, parts, wallSeconds);
+/** The headline for the job's GPU utilization and any fault on its nodes. */
+export function utilizationHeadline(row: JobRow, parts: readonly JobPart[], wallSeconds: number): Headline {
+  const { tone, title, but } = utilizationOf(row, parts, wallSeconds);
   const faulty = parts.filter(({ fault }) => fault !== null);
   if (faulty.length > 0)
     return {
       tone: faulty[0]?.fault?.severity === "critical" ? "critical" : "warning",
-      title: `${title}; ${nodesText(faulty)} ${agreeing(faulty, "has", "have")} a fault`,
+      title: `${title}; ${nodesText(faulty)} ${plural(faulty, "has", "have")} a fault`,
     };
   if (but !== undefined) return { tone: "unknown", title: `${title}, but ${but}` };
   return { tone: parts.every(({ node }) => stateTone(node.state) === "ok") ? tone : "unknown", title };
 }
 
-function loadOf(
+function utilizationOf(
   row: JobRow,
   parts: readonly JobPart[],
   wallSeconds: number,
@@ -52,9 +52,9 @@ function loadOf(
     return { tone: "unknown", title: `Running on ${on}${isSure ? " without GPUs" : ""}` };
   }
   const runs = `Running on ${counted(count, "GPU")}`;
-  const uses = gpus.flatMap(({ use }) => use ?? []);
-  if (uses.length < count) {
-    const which = uses.length === 0 ? "" : ` on ${count - uses.length} of them`;
+  const utilizations = gpus.flatMap(({ use }) => use ?? []);
+  if (utilizations.length < count) {
+    const which = utilizations.length === 0 ? "" : ` on ${count - utilizations.length} of them`;
     return { tone: "unknown", title: `${runs} with unknown utilization${which}` };
   }
   const idle = gpus.filter(isIdle);
@@ -64,10 +64,10 @@ function loadOf(
     return { tone: "unknown", title: `Holding ${counted(count, "GPU")}, idle${lasting}` };
   }
   if (idle.length > 0)
-    return { tone: "unknown", title: runs, but: `${gpusText(idle)} ${agreeing(idle, "is", "are")} idle` };
-  const title = `${runs} at ${Math.round(uses.reduce((sum, use) => sum + use, 0) / count)}%`;
-  const waiting = gpus.filter(({ waits }) => waits);
+    return { tone: "unknown", title: runs, but: `${gpusText(idle)} ${plural(idle, "is", "are")} idle` };
+  const title = `${runs} at ${Math.round(utilizations.reduce((sum, use) => sum + use, 0) / count)}%`;
+  const waiting = gpus.filter(({ isBusyWaiting }) => isBusyWaiting);
   if (waiting.length === 0) return { tone: "ok", title };
-  const but = waiting.length === count ? "with" : `${gpusText(waiting)} ${agreeing(waiting, "has", "have")}`;
+  const but = waiting.length === count ? "with" : `${gpusText(waiting)} ${plural(waiting, "has", "have")}`;
   return { tone: "unknown", title, but: `${but} low power draw` };
 }

@@ -5,7 +5,7 @@ import { createHost, lostGpu, start } from "../../overview.test.kit.ts";
 
 const owner = { kind: "slurm", id: "4711", name: "llama", user: "ben", startedAt: 0 } as const;
 
-/** A node on whose GPUs the job has these loads in percent. It has one more GPU, which is free. */
+/** A node whose GPUs run the job at these utilizations, in percent, plus one free GPU. */
 function nodeWith(
   uses: readonly (number | null)[],
   rank: Partial<NodeRank> = {},
@@ -41,7 +41,7 @@ function nodeWith(
   };
 }
 
-/** @param down The node that does not answer after its report. */
+/** @param down The node that stops responding after its report. */
 function jobOn(reports: readonly Partial<NodeReport>[], down = ""): JobDetail {
   const ids = reports.map((_, index) => `gpu-${index + 1}`);
   const host = createHost({ members: ids.map((id) => member(id)) });
@@ -56,7 +56,7 @@ function jobOn(reports: readonly Partial<NodeReport>[], down = ""): JobDetail {
   return detail;
 }
 
-const said = ({ headline: { tone, title } }: JobDetail): string => `${tone}: ${title}`;
+const headlineText = ({ headline: { tone, title } }: JobDetail): string => `${tone}: ${title}`;
 const known = ({ withoutSteps }: JobDetail): string =>
   withoutSteps?.known.map(({ tone, text }) => `${tone}: ${text}`).join("\n") ?? "";
 const lost = { state: "unhealthy", faults: [{ ...lostGpu, subject: "gpu:01" }] } as const;
@@ -83,12 +83,12 @@ describe("the headline of a job that reports no steps", () => {
     ["warning: May be stuck for 5 min: rank 2 has an idle GPU", [nodeWith([100, 100, 0], {}, start - 300)]],
     ["critical: Lost GPU 1 on gpu-2", [nodeWith([100, 100]), { ...nodeWith([100, 100]), ...lost }]],
   ])("says %s", (text, reports) => {
-    expect(said(jobOn(reports))).toBe(text);
+    expect(headlineText(jobOn(reports))).toBe(text);
   });
 
-  it("shows no old values of a node that is offline", () => {
+  it("shows no stale values for an offline node", () => {
     const detail = jobOn([nodeWith([96, 96])], "gpu-1");
-    expect(said(detail)).toBe("critical: Was running on gpu-1, which is offline");
+    expect(headlineText(detail)).toBe("critical: Was running on gpu-1, which is offline");
     expect(detail.withoutSteps?.hosts).toEqual([]);
     expect(known(detail)).not.toMatch(/^ok/m);
     expect(known(jobOn([nodeWith([96, 96]), nodeWith([90, 90])], "gpu-1"))).toContain("The other 2 GPUs");
@@ -96,7 +96,7 @@ describe("the headline of a job that reports no steps", () => {
 });
 
 describe("what is known without steps", () => {
-  it("promises an alert only where GPUs wait for one another", () => {
+  it("promises an alert only if the GPUs wait for each other", () => {
     expect(known(jobOn([nodeWith([94, 98])]))).toMatch(
       /^ok: gpu-1 has no active faults.\nok: All 2 GPUs are at 94 to 98%.\nunknown: An alert fires if one GPU/,
     );
@@ -104,7 +104,7 @@ describe("what is known without steps", () => {
       expect(known(jobOn([nodeWith(uses)]))).toContain("Hang detection for this job requires");
   });
 
-  it("has the GPUs of the job alone, and of 200 nodes first the one that differs", () => {
+  it("shows only the job's GPUs, and the outlier among 200 nodes first", () => {
     const detail = jobOn(Array.from({ length: 200 }, (_, index) => nodeWith([96, index === 150 ? 30 : 96])));
     const { hosts = [], moreHosts } = detail.withoutSteps ?? {};
     expect([hosts.length, moreHosts]).toEqual([4, 196]);
@@ -114,14 +114,14 @@ describe("what is known without steps", () => {
     );
   });
 
-  it("fetches the module from where the agent listens", () => {
+  it("downloads the module from the agent's listen address", () => {
     const commandWith = (host: string): unknown =>
       jobOn([{ ...nodeWith([96]), endpoint: { host, port: 9000 } }]).withoutSteps?.setup[0]?.command;
     expect(commandWith("10.0.0.7")).toBe("curl -O http://10.0.0.7:9000/ringrift.py");
     expect(commandWith("fd00::7")).toBe("curl -O 'http://[fd00::7]:9000/ringrift.py'");
   });
 
-  it("is left out once the script has imported the module", () => {
+  it("is omitted once the script has imported the module", () => {
     expect(jobOn([nodeWith([96], { isStarting: true })]).withoutSteps).toBeUndefined();
   });
 });

@@ -11,17 +11,17 @@ import {
 } from "@ringrift/protocol";
 import { fetchModule, watchLines } from "../first-run/next-steps.ts";
 import { liveHost, modelText } from "../live/live-host.ts";
-import { agreeing, counted, gpusText, isIdle, type JobGpu, type JobPart } from "./job-parts.ts";
+import { counted, gpusText, isIdle, type JobGpu, type JobPart, plural } from "./job-parts.ts";
 
 type WithoutSteps = NonNullable<JobDetail["withoutSteps"]>;
 type Known = WithoutSteps["known"];
 
-const mostHosts = 4;
-const mostNamed = 3;
-/** Loads in percent that differ by no more are even. */
-const evenSpread = 20;
+const maxHosts = 4;
+const maxNamed = 3;
+/** Utilization is considered balanced within this many percentage points. */
+const balancedSpread = 20;
 
-/** What is known of a job that reports no steps, and how it can report them. */
+/** What is known about a job that reports no steps, and how to instrument it. */
 export function composeWithoutSteps(
   row: JobRow,
   job: RunningJob | undefined,
@@ -29,49 +29,49 @@ export function composeWithoutSteps(
   wallSeconds: number,
 ): WithoutSteps {
   const gpus = parts.flatMap((part) => part.gpus);
-  const ordered = oddFirst(parts);
+  const ordered = outliersFirst(parts);
   return {
     known: [
-      ...ofNodes(parts),
-      ...ofLoad(
+      ...nodeFindings(parts),
+      ...utilizationFindings(
         gpus,
         parts.every(({ isSilent, endedAt }) => !isSilent && endedAt === null),
       ),
-      ...ofSharing(gpus),
-      ofAlert(job),
+      ...sharingFindings(gpus),
+      hangDetectionFinding(job),
     ],
-    hosts: ordered.slice(0, mostHosts).map((part) => hostOf(part, wallSeconds)),
-    moreHosts: Math.max(0, ordered.length - mostHosts),
+    hosts: ordered.slice(0, maxHosts).map((part) => hostOf(part, wallSeconds)),
+    moreHosts: Math.max(0, ordered.length - maxHosts),
     setup: setupOf(row, parts),
   };
 }
 
-/** @param areAll False where the GPUs of a node are missing. */
-function ofLoad(gpus: readonly JobGpu[], areAll: boolean): Known {
+/** @param isComplete False if the GPUs of a node are missing. */
+function utilizationFindings(gpus: readonly JobGpu[], isComplete: boolean): Known {
   const measured = gpus.filter(({ use }) => use !== null).sort((a, b) => (a.use ?? 0) - (b.use ?? 0));
-  const blind = gpus.filter(({ use, lostAt }) => use === null && lostAt === null);
+  const noData = gpus.filter(({ use, lostAt }) => use === null && lostAt === null);
   const unknown: Known =
-    blind.length === 0 ? [] : [{ tone: "unknown", text: `Utilization of ${gpusText(blind)} is unknown.` }];
+    noData.length === 0 ? [] : [{ tone: "unknown", text: `Utilization of ${gpusText(noData)} is unknown.` }];
   const [least] = measured;
   if (least === undefined) return unknown;
   const [low, high] = [least.use ?? 0, measured.at(-1)?.use ?? 0];
   const range = low === high ? `${low}%` : `${low} to ${high}%`;
-  const several = `${areAll && measured.length === gpus.length ? "All" : "The other"} ${measured.length} GPUs are`;
-  const load = `${agreeing(measured, `${gpusText(measured)} is`, high - low > evenSpread ? `${measured.length} GPUs are` : several)} at ${range}.`;
-  const waiting = measured.filter(({ waits }) => waits);
+  const several = `${isComplete && measured.length === gpus.length ? "All" : "The other"} ${measured.length} GPUs are`;
+  const utilization = `${plural(measured, `${gpusText(measured)} is`, high - low > balancedSpread ? `${measured.length} GPUs are` : several)} at ${range}.`;
+  const waiting = measured.filter(({ isBusyWaiting }) => isBusyWaiting);
   const remarks = [
-    ...(high - low > evenSpread ? [`${gpusText([least])} has the lowest utilization.`] : []),
+    ...(high - low > balancedSpread ? [`${gpusText([least])} has the lowest utilization.`] : []),
     ...(waiting.length > 0
       ? [
-          `${gpusText(waiting)} ${agreeing(waiting, "has", "have")} low power draw, which suggests busy-waiting.`,
+          `${gpusText(waiting)} ${plural(waiting, "has", "have")} low power draw, which suggests busy-waiting.`,
         ]
       : []),
   ];
   const tone = remarks.length === 0 && !isIdle(least) ? "ok" : "unknown";
-  return [...unknown, { tone, text: [load, ...remarks].join(" ") }];
+  return [...unknown, { tone, text: [utilization, ...remarks].join(" ") }];
 }
 
-function ofSharing(gpus: readonly JobGpu[]): Known {
+function sharingFindings(gpus: readonly JobGpu[]): Known {
   const shared = gpus.filter(({ jobs }) => (jobs?.length ?? 0) > 1);
   if (shared.length === 0) return [];
   return [
@@ -79,13 +79,13 @@ function ofSharing(gpus: readonly JobGpu[]): Known {
   ];
 }
 
-function ofNodes(parts: readonly JobPart[]): Known {
-  const odd = parts.filter(isUnwell);
-  if (odd.length === 0) {
-    const who = agreeing(parts, `${parts[0]?.node.id} has no`, `None of the job's ${parts.length} nodes has`);
+function nodeFindings(parts: readonly JobPart[]): Known {
+  const affected = parts.filter(hasProblem);
+  if (affected.length === 0) {
+    const who = plural(parts, `${parts[0]?.node.id} has no`, `None of the job's ${parts.length} nodes has`);
     return [{ tone: "ok", text: `${who} active faults.` }];
   }
-  const named: Known = odd.slice(0, mostNamed).map((part) => {
+  const named: Known = affected.slice(0, maxNamed).map((part) => {
     const { node, fault, isSilent } = part;
     if (fault !== null)
       return {
@@ -95,7 +95,7 @@ function ofNodes(parts: readonly JobPart[]): Known {
     const state = isSilent ? "is not reporting" : `is ${stateText(node.state)}`;
     return { tone: "unknown", text: `${node.id} ${state}.` };
   });
-  const more = odd.length - named.length;
+  const more = affected.length - named.length;
   if (more === 0) return named;
   return [
     ...named,
@@ -103,11 +103,11 @@ function ofNodes(parts: readonly JobPart[]): Known {
   ];
 }
 
-function isUnwell({ node, fault, isSilent }: JobPart): boolean {
+function hasProblem({ node, fault, isSilent }: JobPart): boolean {
   return fault !== null || isSilent || stateTone(node.state) !== "ok";
 }
 
-function ofAlert(job: RunningJob | undefined): Known[number] {
+function hangDetectionFinding(job: RunningJob | undefined): Known[number] {
   const alive = job?.run.ranks.filter(({ process, isHeard }) => process !== "ended" && isHeard) ?? [];
   const text =
     job !== undefined && gpusShowHang(job.run, alive)
@@ -116,20 +116,20 @@ function ofAlert(job: RunningJob | undefined): Known[number] {
   return { tone: "unknown", text };
 }
 
-/** Those with GPUs: first with a lost or an idle one, then with a fault, then with an unusual load. Small changes of load keep the order. */
-function oddFirst(parts: readonly JobPart[]): readonly JobPart[] {
+/** Sorts the nodes with GPUs: lost GPU, idle GPU, fault, unusual utilization. Stable under small changes. */
+function outliersFirst(parts: readonly JobPart[]): readonly JobPart[] {
   const uses = parts.flatMap(({ gpus }) => gpus.flatMap(({ use }) => use ?? [])).sort((a, b) => a - b);
-  const usual = uses[Math.floor(uses.length / 2)] ?? 0;
-  const isOdd = ({ use }: JobGpu): boolean => use === null || Math.abs(use - usual) > evenSpread;
-  const placeOf = (part: JobPart): number => {
+  const median = uses[Math.floor(uses.length / 2)] ?? 0;
+  const isOutlier = ({ use }: JobGpu): boolean => use === null || Math.abs(use - median) > balancedSpread;
+  const priorityOf = (part: JobPart): number => {
     if (part.gpus.some(({ lostAt }) => lostAt !== null)) return 0;
-    if (part.gpus.some((gpu) => isIdle(gpu) && isOdd(gpu))) return 1;
-    return isUnwell(part) ? 2 : part.gpus.some(isOdd) ? 3 : 4;
+    if (part.gpus.some((gpu) => isIdle(gpu) && isOutlier(gpu))) return 1;
+    return hasProblem(part) ? 2 : part.gpus.some(isOutlier) ? 3 : 4;
   };
   return parts
     .filter(({ gpus }) => gpus.length > 0)
-    .map((part) => ({ part, place: placeOf(part) }))
-    .sort((a, b) => a.place - b.place)
+    .map((part) => ({ part, priority: priorityOf(part) }))
+    .sort((a, b) => a.priority - b.priority)
     .map(({ part }) => part);
 }
 
@@ -138,25 +138,25 @@ function hostOf({ node, gpus }: JobPart, wallSeconds: number): LiveHost {
   return {
     ...liveHost(node, wallSeconds),
     model: modelText(own),
-    gpus: gpus.map(({ node: _, waits: __, ...gpu }) => gpu),
+    gpus: gpus.map(({ node: _, isBusyWaiting: __, ...gpu }) => gpu),
   };
 }
 
 function setupOf({ kind }: JobRow, parts: readonly JobPart[]): WithoutSteps["setup"] {
-  const node = (parts.find((part) => !isUnwell(part)) ?? parts[0])?.node;
-  const folder = "/run/ringrift/runs";
+  const node = (parts.find((part) => !hasProblem(part)) ?? parts[0])?.node;
+  const directory = "/run/ringrift/runs";
   const mounts: Partial<Record<JobRow["kind"], WithoutSteps["setup"]>> = {
     container: [
-      { text: "Mount this host directory in the container.", command: `--volume ${folder}:${folder}` },
+      { text: "Mount this host directory in the container.", command: `--volume ${directory}:${directory}` },
     ],
     kubernetes: [
       {
         text: "Add this host directory to each pod's `volumes`.",
-        command: `- { name: ringrift, hostPath: { path: ${folder} } }`,
+        command: `- { name: ringrift, hostPath: { path: ${directory} } }`,
       },
       {
         text: "Add it to the container's `volumeMounts`.",
-        command: `- { name: ringrift, mountPath: ${folder} }`,
+        command: `- { name: ringrift, mountPath: ${directory} }`,
       },
     ],
   };

@@ -12,31 +12,31 @@ import {
   stopsWork,
 } from "@ringrift/protocol";
 import { isGroupAlert, jobOwnerOf } from "@ringrift/protocol/internal";
-import { standsStill } from "./live-home.ts";
+import { isStalled } from "./live-home.ts";
 
-const mostJobs = 3;
-/** A message is on its way for so long, and none is sent for so long while others may join it. */
-const [sendingSeconds, joiningSeconds] = [30, 180];
+const maxJobs = 3;
+/** The time allowed for delivering a notification, and for grouping alerts before it is sent. */
+const [deliverySeconds, groupingSeconds] = [30, 180];
 
-/** Who can get messages. An Alertmanager does not say whom it told. */
+/** The configured notification receivers. Alertmanager does not report whom it notified. */
 export type Receivers = "none" | "own" | "alertmanager";
 
-/** What a fault costs: the GPUs that take no work, and the jobs that it holds up or puts at risk. */
-export function costOf(
+/** A fault's impact: the unusable GPUs, and the jobs that it blocks or puts at risk. */
+export function impactOf(
   fault: Fault,
   nodes: readonly NodeHealth[],
   jobs: readonly JobRow[],
 ): NonNullable<LiveNeed["cost"]> {
   const ids = new Set(nodes.map(({ id }) => id));
-  const isHolding = stopsWork(fault) || fault.kind === "node_down" || isGroupAlert(fault);
+  const isBlocking = stopsWork(fault) || fault.kind === "node_down" || isGroupAlert(fault);
   const affected = jobs.filter((job) =>
     nodes.length === 0
       ? fault.subject === `job:${job.kind}:${job.id}`
       : fault.severity === "critical" &&
-        job.nodes.some((on) => ids.has(on.node) && (on.endedAt === null || standsStill(job))),
+        job.nodes.some((on) => ids.has(on.node) && (on.endedAt === null || isStalled(job))),
   );
   const stoppedAt = (job: JobRow): number | null =>
-    standsStill(job) && (isHolding || nodes.length === 0) ? (job.progress?.since ?? null) : null;
+    isStalled(job) && (isBlocking || nodes.length === 0) ? (job.progress?.since ?? null) : null;
   // The card lists these separately.
   const interrupted = new Set(nodes.flatMap(interruptedJobs).map(({ job }) => `${job.kind}:${job.id}`));
   const hit = affected.filter((job) => stoppedAt(job) !== null || !interrupted.has(`${job.kind}:${job.id}`));
@@ -48,7 +48,7 @@ export function costOf(
     ),
     jobs: hit
       .sort((a, b) => Number(stoppedAt(b) !== null) - Number(stoppedAt(a) !== null))
-      .slice(0, mostJobs)
+      .slice(0, maxJobs)
       .map((job) => ({
         ...jobOwnerOf(job),
         command: job.command,
@@ -56,12 +56,12 @@ export function costOf(
         stoppedAt: stoppedAt(job),
         savedAt: job.progress?.checkpoint?.at ?? null,
       })),
-    moreJobs: Math.max(0, hit.length - mostJobs),
+    moreJobs: Math.max(0, hit.length - maxJobs),
   };
 }
 
-/** Who got a message about these alerts of one cause, or why nobody did. */
-export function messagesOf(
+/** The receivers that were notified of one cause's alerts, or why none was. */
+export function deliveriesOf(
   alerts: readonly AlertRow[],
   receivers: Receivers,
   wallSeconds: number,
@@ -71,11 +71,11 @@ export function messagesOf(
   if (arrived.size > 0) return { told: [...arrived.values()] };
   if (receivers !== "own") return receivers === "none" ? { untold: "no_receiver" } : {};
   if (all.length > 0)
-    return all.some(({ at }) => wallSeconds - at > sendingSeconds) ? { untold: "not_taken" } : {};
+    return all.some(({ at }) => wallSeconds - at > deliverySeconds) ? { untold: "not_taken" } : {};
   const isOverdue = (alert: AlertRow): boolean =>
     alert.told !== undefined &&
     alert.severity === "warning" &&
     alert.returns === 0 &&
-    wallSeconds - alert.since > (alertDelaySeconds(alert) ?? 0) + joiningSeconds;
+    wallSeconds - alert.since > (alertDelaySeconds(alert) ?? 0) + groupingSeconds;
   return alerts.some(isOverdue) ? { untold: "not_sent" } : {};
 }

@@ -3,10 +3,10 @@ import { bytesText } from "@ringrift/orchestrator";
 import type { HostAmount, NodeHealth } from "@ringrift/protocol";
 
 /** A host can have hundreds of mounts. */
-const mostDisks = 2;
+const maxDisks = 2;
 
 /** CPU, memory and the largest disks of a host. */
-export function hostAmounts({ resources, checks }: Pick<NodeHealth, "resources" | "checks">): HostAmount[] {
+export function hostResources({ resources, checks }: Pick<NodeHealth, "resources" | "checks">): HostAmount[] {
   const readings = checks.flatMap((check) => check.readings);
   const latest = (name: string, mount?: string): number | null =>
     readings.find((each) => each.name === name && each.labels.mount === mount)?.value ?? null;
@@ -17,7 +17,7 @@ export function hostAmounts({ resources, checks }: Pick<NodeHealth, "resources" 
       name === "filesystem_size_bytes" && value ? [{ mount, size: value }] : [],
     )
     .sort((a, b) => b.size - a.size)
-    .slice(0, mostDisks)
+    .slice(0, maxDisks)
     .map(({ mount, size }) => freeSpace(`Disk ${mount}`, latest("filesystem_available_bytes", mount), size));
   return [
     {
