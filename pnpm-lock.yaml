@@ -215,6 +215,9 @@ importers:
       '@ringrift/history':
         specifier: workspace:*
         version: link:../../packages/history
+      '@ringrift/job-tracker':
+        specifier: workspace:*
+        version: link:../../packages/job-tracker
       '@ringrift/jobs':
         specifier: workspace:*
         version: link:../../packages/jobs
@@ -677,6 +680,27 @@ importers:
         specifier: workspace:*
         version: link:../protocol
 
+  packages/job-tracker:
+    dependencies:
+      '@ringrift/diagnosis':
+        specifier: workspace:*
+        version: link:../diagnosis
+      '@ringrift/history':
+        specifier: workspace:*
+        version: link:../history
+      '@ringrift/jobs':
+        specifier: workspace:*
+        version: link:../jobs
+      '@ringrift/orchestrator':
+        specifier: workspace:*
+        version: link:../orchestrator
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+
   packages/job-watch:
     dependencies:
       '@ringrift/diagnosis':
@@ -860,15 +884,15 @@ importers:
       '@ringrift/cluster-monitor':
         specifier: workspace:*
         version: link:../cluster-monitor
-      '@ringrift/diagnosis':
-        specifier: workspace:*
-        version: link:../diagnosis
       '@ringrift/endpoints':
         specifier: workspace:*
         version: link:../endpoints
       '@ringrift/history':
         specifier: workspace:*
         version: link:../history
+      '@ringrift/job-tracker':
+        specifier: workspace:*
+        version: link:../job-tracker
       '@ringrift/jobs':
         specifier: workspace:*
         version: link:../jobs

@@ -86,6 +86,7 @@ const exampleOutput: Readonly<Record<string, RegExp>> = {
   files: /^Start \d+$/m,
   history: /name: 'NODE_DOWN'/,
   "http-client": /"status":/,
+  "job-tracker": /^4711 failed .*KeyError/m,
   "job-watch": /runs on 0000:3b:00.0/,
   jobs: /^stuck 1 gpu-1$/m,
   "kernel-log": /^xid unhealthy .*fell off the bus/m,

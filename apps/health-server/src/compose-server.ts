@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type HealthServerConfig, serverEntries } from "@ringrift/config";
 import type { EndpointsApp } from "@ringrift/endpoints";
-import type { MeshStatus } from "@ringrift/mesh";
+import type { Mesh, MeshStatus } from "@ringrift/mesh";
 import { asServerMesh } from "@ringrift/mesh/internal";
 import { createOverview, type Overview, type SavedOverview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
@@ -97,14 +97,7 @@ export async function composeServer(
   const { ownUrl, serverTls } = connection;
   const mesh = asServerMesh(connection.mesh);
   const withExpiry = (status: MeshStatus): MeshStatus => serverTls?.withExpiry(status) ?? status;
-  const notifications = new ServerNotifications({
-    config,
-    clock,
-    meshUrl: ownUrl,
-    mesh,
-    file: outage,
-    warn,
-  });
+  const notifications = new ServerNotifications({ config, clock, meshUrl: ownUrl, mesh, file: outage, warn });
   const reachability = new HostReachability();
   const leader = new Leadership({
     nodeId,
@@ -150,6 +143,7 @@ export async function composeServer(
     hasAlertmanager: notifications.hasAlertmanager,
     ownHost: () => hostSetup({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
     automation: () => recovery.automation.current(),
+    isDrainUnknown: (node) => recovery.mayHaveDrained(node),
     moreFaults: () => [
       ...notifications.faults(),
       ...leader.faults(),
@@ -164,13 +158,8 @@ export async function composeServer(
     );
     if (event.type === "agreed") baselines.setPending(overview.operatorDecisions().accepts);
   });
-  const rules = new ServerRules({
-    file: config.rulesFile,
-    orchestrator: overview.orchestrator,
-    events,
-    clock,
-    warn,
-  });
+  const { orchestrator } = overview;
+  const rules = new ServerRules({ file: config.rulesFile, orchestrator, events, clock, warn });
   const schedulers = await connectSchedulers(config, {
     ...clock,
     mesh,
@@ -192,12 +181,8 @@ export async function composeServer(
     audit: (record) => access.policy.audit?.(record),
     canSaveHistory: () => store.problem() === null,
   });
-  const usage = new ServerUsage({
-    ...shared,
-    config,
-    store: storage.usage,
-    roomBytes: () => budget.roomBytes,
-  });
+  const roomBytes = (): number => budget.roomBytes;
+  const usage = new ServerUsage({ ...shared, config, store: storage.usage, roomBytes });
   const notifier = notifications.start(overview, shared.rules);
   const isBusy = (): boolean => notifier.isSending || tasks.isRunning("repairs");
   const historyProblem = (): string | null => store.problem() ?? access.problem() ?? usage.problem();
@@ -217,21 +202,16 @@ export async function composeServer(
   });
   addEvaluationTask(tasks, overview);
   const lastHour = startHistory({ storage, mesh, overview, budget, tasks });
-  const http = createServerApp(config, context, {
-    access,
-    connection,
-    storage,
-    overview,
-    rules,
-    notifier,
+  const features = {
     baselines,
+    departures,
     recovery,
     requeues,
-    lastHour,
-    tasks,
     usage,
-    budget,
-  });
+    owners: notifications.owners(overview),
+  };
+  const services = { access, connection, storage, overview, rules, notifier, lastHour, tasks, budget };
+  const http = createServerApp(config, context, { ...services, ...features });
   let addressProblem = (): string | null => null;
   const selfCheck = (): void =>
     report.update(withExpiry(mesh.statusOfServers()), {
@@ -250,18 +230,13 @@ export async function composeServer(
   usage.addTasks(tasks);
   // Before the repairs, which count as running for the rest of their tick.
   handover.addTasks(tasks);
-  addLeaderTasks(leader, {
-    ...{ ...clock, mesh, overview, inventory: schedulers.inventory, warn },
-    ...{ baselines, departures, recovery, requeues, usage, owners: notifications.owners(overview, requeues) },
-  });
+  addLeaderTasks(leader, { ...clock, ...features, mesh, overview, inventory: schedulers.inventory, warn });
   // The databases report their own problems.
   tasks.every("disk_budget", diskBudgetMs, async (task) => {
     await budget.enforce().catch(task.reportFailure);
     report.diskBudget = budget.status && budgetCheck(budget.status);
   });
-  tasks.every("host_reachability", reachabilityMs, () =>
-    reachability.probe(agentsDown(connection, overview)),
-  );
+  tasks.every("host_reachability", reachabilityMs, () => reachability.probe(agentsDown(mesh, orchestrator)));
 
   return {
     app: http.app,
@@ -316,7 +291,7 @@ function addEvaluationTask(tasks: TaskRunner, overview: Overview): void {
 }
 
 /** Composing only these nodes costs little in a large cluster. */
-function agentsDown({ mesh }: ServerConnection, { orchestrator }: Overview): readonly NodeHealth[] {
+function agentsDown(mesh: Mesh, orchestrator: Overview["orchestrator"]): readonly NodeHealth[] {
   return mesh
     .status()
     .members.filter(({ role, link }) => role === "agent" && link === "down")

@@ -77,25 +77,12 @@ export interface ServerApp {
 export function createServerApp(
   config: HealthServerConfig,
   { log, version, clock }: ProgramContext,
-  {
-    access,
-    connection,
-    storage,
-    overview,
-    rules,
-    notifier,
-    baselines,
-    recovery,
-    requeues,
-    lastHour,
-    usage,
-    budget,
-    tasks,
-  }: AppParts,
+  parts: AppParts,
 ): ServerApp {
+  const { access, connection, storage, overview, rules, notifier, recovery, usage, budget, tasks } = parts;
   const { host, port, publicUrl } = config;
   const mesh = asServerMesh(connection.mesh);
-  const { given } = connection;
+  const { given, credentials } = connection;
   const { store, events } = storage;
   const { wallSeconds } = clock;
   const beat = createLoopWatchdog(() => performance.now(), beatStaleMs);
@@ -130,7 +117,7 @@ export function createServerApp(
     access: access.policy,
     onError: (error, path) => log.error({ err: error, path }, "request failed"),
   });
-  const decisionParts = { mesh, overview, events, wallSeconds, notifier, rules };
+  const decisionParts = { mesh, overview, wallSeconds, notifier, rules };
   addDashboardRoute(app, mesh);
   access.addRoutes(app);
   addReadingRoutes(app, overview);
@@ -139,36 +126,25 @@ export function createServerApp(
   addRunbookRoutes(app);
   addManualRoutes(app);
   addHttpSdRoute(app, overview);
-  const revocations = new NodeRevocations({
-    mesh,
-    overview,
-    credentials: connection.credentials,
-    wallSeconds,
-  });
+  const revocations = new NodeRevocations({ ...decisionParts, credentials });
   mesh.enforceRevocations(() => revocations.all());
   addRevocationRoutes(app, revocations);
   addJoinRoutes(app, {
     ...config,
     revocations,
     servers: () => serverEntries(mesh.servers()),
-    credentials: connection.credentials,
+    credentials,
     links: () => mesh.status().links,
     isRetired: (id) => overview.orchestrator.getNodeHealth(id)?.retired != null,
     wallSeconds,
   });
-  addHistoryRoute(app, { store, lastHour, wallSeconds, budget });
+  addHistoryRoute(app, { ...parts, store, wallSeconds });
   addFaultHistoryRoute(app, overview, storage.usage);
   addDaemonRoutes(app, decisionParts);
   addStacksRoute(app, decisionParts);
   addOperatorDecisions(app, tasks, decisionParts);
-  addRuleTest(app, {
-    store,
-    events,
-    rules: () => rules.current,
-    alerts: overview.alerts,
-    nodes: overview.fleet,
-    wallSeconds,
-  });
+  const { alerts, fleet } = overview;
+  addRuleTest(app, { store, events, rules: () => rules.current, alerts, nodes: fleet, wallSeconds });
   addRetireRoutes(app, decisionParts);
   addForgetRoute(app, {
     ...decisionParts,
@@ -183,9 +159,9 @@ export function createServerApp(
     election: () => overview.cluster().election,
     onChange: (change) => log.info({ change }, "server list changed by an operator"),
   });
-  baselines.addRoute(app);
+  parts.baselines.addRoute(app);
   recovery.addRoutes(app);
-  requeues.addRoutes(app);
+  parts.requeues.addRoutes(app);
   usage.addRoutes(app);
 
   return { app, watchdog: beat, stop: () => processMetrics.stop() };

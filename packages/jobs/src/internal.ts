@@ -27,6 +27,7 @@ export {
   concernsJob,
   hitJobs,
   interruptedJobs,
+  type LivePart,
   liveParts,
   mostHitJobs,
   progressOf,
@@ -36,7 +37,7 @@ export { lostParts } from "./lost-parts.ts";
 export { composePastJob, hasFailed } from "./past-jobs.ts";
 export { requeuedRuns } from "./requeued-runs.ts";
 export {
-  type Attempt,
+  type Attempt as RecordedAttempt,
   crashLoopFault,
   crashLoopRestarts,
   hasProgressed,

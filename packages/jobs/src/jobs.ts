@@ -105,7 +105,7 @@ function isRecent({ link, reportAgeSeconds }: NodeHealth): boolean {
 }
 
 /** A job that is running on a node, or was when the node stopped responding. */
-interface LivePart {
+export interface LivePart {
   readonly owner: JobOwner;
   readonly node: string;
   readonly startedAt: number | null;

@@ -1,8 +1,9 @@
 // For RingRift packages only. These names can change in any version.
 
-export { faultRole } from "@ringrift/diagnosis/internal";
 export { unknownNode } from "./api/routes.ts";
 export { shownRepairs } from "./api/shown-repairs.ts";
-export { jobProjection, type StoredJob } from "./job-history/job-records.ts";
-export type { RequeueRecords } from "./job-history/requeue-records.ts";
+export type { NotificationSource } from "./leader/notification-source.ts";
 export { notifierFacts } from "./leader/notifier-facts.ts";
+export type { Overview } from "./overview.ts";
+export type { ClusterReader } from "./state/cluster-reader.ts";
+export { memoize } from "./state/memoize.ts";

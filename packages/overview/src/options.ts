@@ -1,11 +1,11 @@
 import type { EventLog } from "@ringrift/history";
 import type { JobIndex } from "@ringrift/history/internal";
+import type { StoredJob } from "@ringrift/job-tracker/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import type { Retirement } from "@ringrift/orchestrator";
 import type { LeaderView, OpenFault, ThresholdValues } from "@ringrift/protocol";
 import type { Automation, JobErrorDetail } from "@ringrift/protocol/internal";
 import type { OwnHost } from "./api/first-run/next-steps.ts";
-import type { StoredJob } from "./job-history/job-records.ts";
 import type { SavedOverview } from "./state/saved-overview-schema.ts";
 
 /** The server or agent that serves the API. */
@@ -50,6 +50,8 @@ export interface OverviewOptions {
   readonly ownHost?: () => OwnHost;
   /** @internal For the status and the dashboard. */
   readonly automation?: () => Automation;
+  /** @internal Whether the scheduler may have an automatic drain that the recovery state lacks, as after a failover. */
+  readonly isDrainUnknown?: (node: string) => boolean;
   /** Additional cluster faults that this process detects. */
   readonly moreFaults?: () => readonly OpenFault[];
 }

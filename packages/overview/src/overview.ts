@@ -1,106 +1,67 @@
-import type { EventLog } from "@ringrift/history";
+import type { JobTracker } from "@ringrift/job-tracker/internal";
 import type { RunningJob } from "@ringrift/jobs";
-import type { HealthCheckOrchestrator, OperatorDecisions } from "@ringrift/orchestrator";
-import type { LeaderView } from "@ringrift/protocol";
 import type { NodeTable } from "@ringrift/protocol/internal";
 import { createResponses, type Responses } from "./api/responses.ts";
-import type { RestartDecisions } from "./job-history/restart-decisions.ts";
-import { ClusterEvents } from "./leader/cluster-events.ts";
 import { createEvaluation, type Evaluation } from "./leader/evaluation.ts";
-import { LostJobs } from "./leader/lost-jobs.ts";
 import { createNotificationSource, type NotificationSource } from "./leader/notification-source.ts";
 import type { Identity, OverviewOptions } from "./options.ts";
+import { type ClusterReader, createClusterReader } from "./state/cluster-reader.ts";
 import { ClusterStore } from "./state/cluster-store.ts";
-import { GateQueries } from "./state/gate-queries.ts";
+import { queryWindowSeconds } from "./state/gate-queries.ts";
 import type { CurrentGate } from "./state/latest-view.ts";
-import { MeshRole } from "./state/mesh-role.ts";
 import { savedOverview, urgentPart } from "./state/saved-overview.ts";
 import type { SavedOverview } from "./state/saved-overview-schema.ts";
 
-/**
- * All that one program knows, ready to answer: nodes, events, score, pipeline state. A server's
- * overview is of the cluster, an agent's of its own host. The leader decides, and the other servers
- * answer from its decision.
- */
-export interface Overview extends Evaluation, NotificationSource, Responses {
+/** A server's view of the cluster, or an agent's view of its host. Followers serve the leader's evaluation. */
+export interface Overview extends ClusterReader, Evaluation, NotificationSource, Responses {
   readonly identity: Identity;
-  readonly orchestrator: HealthCheckOrchestrator;
-  readonly events: EventLog;
   /** @internal */
-  readonly restartDecisions: RestartDecisions;
+  readonly jobTracker: JobTracker;
   /** For the mesh's `syncNodes`. */
   readonly nodeTable: NodeTable;
-  /** The host's clock as it is now, in seconds since 1970. */
-  wallSeconds(): number;
-  /** Whether all agents have had the time to connect since this server started. */
-  isSettled(): boolean;
-  /** The jobs that the last decision found hung. Empty unless this server is the leader. */
+  /** The jobs that the last evaluation found hung. Empty unless this server is the leader. */
   hungJobs(): readonly RunningJob[];
   gate(): CurrentGate;
-  /** The same for a trainer that asks. */
+  /** The same for a trainer's query. */
   askGate(): CurrentGate;
-  /** Whether a trainer asked this program in the last 10 minutes, for its report. */
+  /** Whether a trainer has queried the gate in the last 10 minutes. */
   wasGateAsked(): boolean;
-  /** What operators decided, as far as this program can read it. */
-  operatorDecisions(): OperatorDecisions;
-  /** @internal False while a newer decision may exist that this server has not confirmed or cannot read. */
-  areDecisionsCurrent(): boolean;
-  /** @internal Newer decisions that this server has stored, but that it does not know to be on a majority. */
-  unconfirmedDecisions(): OperatorDecisions | null;
-  /** The same as the text that the servers agree on. */
-  agreedValue(): string;
-  /** The leader's last decision; null where none has come for 5 s. */
-  decided(): LeaderView | null;
-  /** What the next run of this server should know. */
+  /** The state for the next run of this server. */
   toSave(): SavedOverview;
   /** Changes when {@link toSave} has something that must not be lost. */
   urgentPart(): string;
 }
 
 /**
- * Makes the overview of one program. Give it each event of the mesh, and call `tick` once a second.
+ * Creates the overview of one process. Pass it every mesh event, and call `tick` once per second.
  *
  * A quorum counts only where one is needed and known. Retired nodes are listed, but not counted, scored or
- * measured. A server that was removed from the list is forgotten, and its alerts end.
+ * measured. A server that was removed from the list is forgotten, and its alerts resolve.
  *
- * A server that differs from the others, or is not in their list, calls no server down and records no
- * events of the cluster while they may have a leader. Once it takes part, it waits 60 s for the agents.
+ * A server that is mismatched or unlisted declares no server down and records no cluster events while the
+ * others may have a leader. Once it has joined, it waits 60 s for the agents.
  */
 export function createOverview(options: OverviewOptions): Overview {
-  const { identity, eventLog, nowSeconds } = options;
-  const { wallSeconds = nowSeconds, isWaking = () => false } = options;
-  const role = new MeshRole(options.mesh());
-  const events = new ClusterEvents({ log: eventLog, identity, wallSeconds, role, isWaking });
-  const store: ClusterStore = new ClusterStore(options, role, (event) => {
-    events.add(event);
-    lostJobs.onEvent(event);
-  });
-  const lostJobs = new LostJobs(store, eventLog, (event) => events.add(event));
-  const { orchestrator, latestView, operators, agents } = store;
-  const gateQueries = new GateQueries();
+  const { identity, nowSeconds } = options;
+  const store = new ClusterStore(options);
+  const { orchestrator, latestView, agents, jobs } = store;
+  let gateQueriedAt = Number.NEGATIVE_INFINITY;
+
   return {
     identity,
-    orchestrator,
-    events: eventLog,
-    restartDecisions: store.restartDecisions,
+    jobTracker: jobs,
     nodeTable: agents,
-    wallSeconds,
-    ...createEvaluation(options, store, events, lostJobs),
+    ...createClusterReader(options, store),
+    ...createEvaluation(options, store),
     ...createNotificationSource(store),
     ...createResponses(options, store),
-    isSettled: () => store.isSettled(),
-    hungJobs: () => (role.isLeader ? store.hungJobs : []),
+    hungJobs: () => (store.events.role.isLeader ? jobs.hung : []),
     gate: () => store.gate(),
     askGate: () => {
-      gateQueries.note(nowSeconds());
+      gateQueriedAt = nowSeconds();
       return store.gate();
     },
-    wasGateAsked: () => gateQueries.wasAsked(nowSeconds()),
-    operatorDecisions: () => operators.decisions,
-    areDecisionsCurrent: () => operators.areCurrent,
-    unconfirmedDecisions: () => operators.unconfirmed,
-    agreedValue: () => operators.text,
-    decided: () => latestView.fresh(nowSeconds()),
+    wasGateAsked: () => nowSeconds() - gateQueriedAt <= queryWindowSeconds,
     toSave: () => ({
       ...savedOverview(orchestrator.knownNodes(), latestView.last),
       nodeListRevision: agents.revision(),

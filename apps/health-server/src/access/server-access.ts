@@ -4,7 +4,7 @@ import type { HealthServerConfig } from "@ringrift/config";
 import { addSignIn, type EndpointsApp } from "@ringrift/endpoints";
 import { type AccessPolicy, TokenFiles, type TrustedProxy } from "@ringrift/endpoints/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
-import type { Overview } from "@ringrift/overview";
+import type { Overview } from "@ringrift/overview/internal";
 import { createStateFile, type ProgramContext, WatchedFiles } from "@ringrift/program";
 import { AuditLog, auditFilesSchema } from "../audit/audit-log.ts";
 import { addAuditRoute } from "../audit/audit-route.ts";
@@ -15,7 +15,7 @@ import { addTokenRoutes } from "./token-routes.ts";
 
 interface AccessParts {
   readonly mesh: ServerMesh;
-  readonly overview: Overview;
+  readonly overview: Pick<Overview, "operatorDecisions" | "onMeshEvent">;
   readonly tasks: TaskRunner;
   readonly dataDir: string;
 }

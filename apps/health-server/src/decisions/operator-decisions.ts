@@ -1,38 +1,31 @@
 import type { EndpointsApp } from "@ringrift/endpoints";
-import type { EventLog } from "@ringrift/history";
 import type { Mesh } from "@ringrift/mesh";
 import { asServerMesh } from "@ringrift/mesh/internal";
 import type { AlertMessages } from "@ringrift/notify";
 import { type AlertRules, FormerAlerts, type Proposal, tidyProposal } from "@ringrift/orchestrator";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { addAlertRoutes } from "../alerts/alert-routes.ts";
 import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";
 import { addSilenceRoutes } from "../alerts/silence-routes.ts";
 import { addReceiverRoutes } from "../notifications/receiver-routes.ts";
 import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
-import { type ProposalParts, propose } from "./proposals.ts";
+import { propose } from "./proposals.ts";
 
 /** For this long after startup, a server transfers acknowledgements to alerts whose IDs have changed. */
 const transferWindowSeconds = 600;
 
 export interface DecisionParts {
   readonly mesh: Mesh;
-  readonly overview: Overview;
-  readonly events: EventLog;
-  readonly wallSeconds: () => number;
+  readonly overview: ClusterReader & Pick<Overview, "onMeshEvent">;
   readonly notifier: AlertMessages;
   readonly rules: { readonly current: Pick<AlertRules, "receivers"> };
 }
 
 /** Adds the alert, silence and receiver routes, and the task that transfers acknowledgements. */
 export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts: DecisionParts): void {
-  const { mesh, overview, events, wallSeconds, notifier, rules } = parts;
-  const { alerts, operatorDecisions: decisions, orchestrator } = overview;
-  const shared = {
-    alerts,
-    propose: (proposal: Proposal) => propose(parts, proposal),
-    wallSeconds,
-  };
+  const { mesh, overview, notifier, rules } = parts;
+  const { alerts, operatorDecisions: decisions, orchestrator, events, wallSeconds } = overview;
+  const shared = { alerts, propose: (proposal: Proposal) => propose(parts, proposal), wallSeconds };
   addAlertRoutes(app, {
     ...shared,
     resolvedAlerts: (since, node) => readResolvedAlerts(events, since, { node }),
@@ -50,7 +43,7 @@ export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts
   });
 }
 
-export type DecisionCleanupParts = ProposalParts & { readonly overview: Overview };
+export type DecisionCleanupParts = Pick<DecisionParts, "mesh" | "overview">;
 
 /** Removes the decisions about resolved alerts. @throws RingRiftError */
 export async function removeObsoleteDecisions(parts: DecisionCleanupParts): Promise<void> {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { unknownNode } from "@ringrift/overview/internal";
 import type { AlertRow } from "@ringrift/protocol";
 import {
@@ -19,7 +19,11 @@ const maxEvents = 2000;
 const usageTimeoutMs = 2000;
 const noUsage = "Job failures are not included: the usage database is busy or unavailable.";
 
-export function addFaultHistoryRoute(app: EndpointsApp, overview: Overview, usage: UsageStore): void {
+export function addFaultHistoryRoute(
+  app: EndpointsApp,
+  overview: ClusterReader & Pick<Overview, "identity" | "node">,
+  usage: UsageStore,
+): void {
   const { events } = overview;
   const addRoute = routeAdder(app, "cluster", {
     NODE_UNKNOWN: { status: 404, title: "Node not found" },

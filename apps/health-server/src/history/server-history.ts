@@ -1,7 +1,7 @@
 import { EventExchange, LastHour } from "@ringrift/history";
 import { HistoryRepair } from "@ringrift/history/internal";
 import type { Mesh, MeshEvent } from "@ringrift/mesh";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterReader } from "@ringrift/overview/internal";
 import { droppedNote } from "../storage/budget-status.ts";
 import type { DiskBudget } from "../storage/disk-budget.ts";
 import type { ServerStorage } from "../storage/server-storage.ts";
@@ -16,7 +16,7 @@ const sampleIntervalMs = 15_000;
 export interface HistoryParts {
   readonly storage: Pick<ServerStorage, "events" | "store" | "jobs">;
   readonly mesh: Pick<Mesh, "onEvent" | "sendHistory" | "servers" | "status">;
-  readonly overview: Overview;
+  readonly overview: ClusterReader;
   readonly budget: Pick<DiskBudget, "status">;
   readonly tasks: TaskRunner;
 }

@@ -35,7 +35,8 @@ export class Leadership {
   readonly #starts = new Map<Task, StartWork>();
   readonly #work = new Map<Task, LeaderWork>();
   readonly #onEnd: (() => void)[] = [];
-  #term: LeaderTerm | null = null;
+  /** Null on a follower. */
+  term: LeaderTerm | null = null;
 
   constructor(parts: LeadershipParts) {
     this.#parts = parts;
@@ -44,14 +45,9 @@ export class Leadership {
     });
   }
 
-  /** Null on a follower. */
-  get term(): LeaderTerm | null {
-    return this.#term;
-  }
-
   /** Registers a task that runs only while its term may act. Call it before the mesh starts. */
   every(name: string, intervalMs: number, start: StartWork): void {
-    const run = (task: Task): unknown => this.#term?.mayAct() && this.#work.get(task)?.tick();
+    const run = (task: Task): unknown => this.term?.mayAct() && this.#work.get(task)?.tick();
     this.#starts.set(this.#parts.tasks.every(name, intervalMs, run), start);
   }
 
@@ -61,7 +57,7 @@ export class Leadership {
 
   #changeTerm(isLeader: boolean): void {
     const term = isLeader ? this.#createTerm() : null;
-    this.#term = term;
+    this.term = term;
     this.#work.clear();
     for (const listener of this.#onEnd.splice(0)) listener();
     if (term !== null) for (const [task, start] of this.#starts) this.#work.set(task, start(term, task));
@@ -76,7 +72,7 @@ export class Leadership {
         } catch {
           return false;
         }
-        return this.#term === term && !mesh.isWaking();
+        return this.term === term && !mesh.isWaking();
       },
       assertMayAct: () => {
         if (!term.mayAct())

@@ -1,5 +1,5 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { isLoopbackAddress, type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import { z } from "zod";
 import { scrapeAddress } from "./scrape-address.ts";
@@ -18,7 +18,7 @@ const targetGroups = z
  * Adds Prometheus HTTP service discovery for agents. An incomplete list is an error, so that Prometheus keeps its
  * previous targets.
  */
-export function addHttpSdRoute(app: EndpointsApp, overview: Overview): void {
+export function addHttpSdRoute(app: EndpointsApp, overview: ClusterReader & Pick<Overview, "cluster">): void {
   const refusals = {
     MEMBERS_UNKNOWN: { status: 503, title: "Membership not ready", retryAfterSeconds: 10 },
   } as const;
@@ -42,7 +42,7 @@ export function addHttpSdRoute(app: EndpointsApp, overview: Overview): void {
   });
 }
 
-function incompleteReason({ cluster, isSettled }: Overview): string | null {
+function incompleteReason({ cluster, isSettled }: ClusterReader & Pick<Overview, "cluster">): string | null {
   const { leaderId, quorum } = cluster();
   if (leaderId === null || !quorum.held) return "the cluster has no leader";
   // The list would contain only the first agents to connect.

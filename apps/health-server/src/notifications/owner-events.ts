@@ -1,9 +1,10 @@
 // core: pure
+
+import { type EndedAttempt, endedJobAdviceState } from "@ringrift/job-tracker/internal";
 import type { RunningJob } from "@ringrift/jobs";
 import { crashLoopRestarts, runningJobPlan } from "@ringrift/jobs/internal";
 import type { OwnerFailure, OwnerProblem } from "@ringrift/notify/internal";
-import type { StoredJob } from "@ringrift/overview/internal";
-import { type JobAdviceState, planJobAdvice } from "@ringrift/presentation/internal";
+import { planJobAdvice } from "@ringrift/presentation/internal";
 import { type JobAdvice, type JobOwner, jobText, type OpenFault, type PastJob } from "@ringrift/protocol";
 import {
   arrayIdOf,
@@ -58,15 +59,11 @@ export function ownerProblem(
   return { user: recipient.user, subject: fault.subject, event };
 }
 
-export function ownerFailure(
-  { job, meeting, awaitsScheduler }: StoredJob,
-  { hasLaterAttempt, decision }: Pick<JobAdviceState, "hasLaterAttempt" | "decision">,
-  recipient: Recipient,
-  wallSeconds: number,
-): OwnerFailure {
-  const { diagnosis, why, endedAt, isRequeued, restartsWithoutProgress: restarts = 0 } = job;
-  const isRestarted = hasLaterAttempt === true || isRequeued === true;
-  const state = { isRunning: false, hasLaterAttempt: isRestarted, decision };
+export function ownerFailure(attempt: EndedAttempt, recipient: Recipient, wallSeconds: number): OwnerFailure {
+  const { job, meeting, awaitsScheduler } = attempt.record;
+  const { diagnosis, why, endedAt, restartsWithoutProgress: restarts = 0 } = job;
+  const state = endedJobAdviceState(attempt);
+  const isRestarted = state.hasLaterAttempt;
   // The failure that ends a known crash loop is news.
   const isLoop = restarts === crashLoopRestarts || (restarts > crashLoopRestarts && isRestarted);
   const failed =
@@ -74,7 +71,9 @@ export function ownerFailure(
       ? `failed in a crash loop (${restarts} restarts without progress)`
       : outcomeText(job);
   const outcome =
-    isRequeued && !isLoop ? "was requeued" : `${failed}${isRestarted ? " and was restarted" : ""}`;
+    attempt.restart === "requeued" && !isLoop
+      ? "was requeued"
+      : `${failed}${isRestarted ? " and was restarted" : ""}`;
   const event: OwnerEvent = {
     ...identify(job),
     type: isLoop ? "crash_loop" : isRestarted ? "restarted" : "failed",
@@ -93,8 +92,11 @@ export function ownerFailure(
     startedAt: job.startedAt ?? endedAt,
     isDistributed: job.nodes.length > 1,
     isSettled:
+      attempt.restart !== "undecided" &&
       wallSeconds - endedAt >=
-      settleSeconds[awaitsScheduler && !isRestarted ? "withoutScheduler" : "complete"],
+        settleSeconds[awaitsScheduler && !isRestarted ? "withoutScheduler" : "complete"],
+    // The notification of the automatic restart replaces this one.
+    isMuted: attempt.isOwnRequeue,
     event,
   };
 }

@@ -1,4 +1,5 @@
-import type { StoredJob } from "@ringrift/overview/internal";
+import type { StoredJob } from "@ringrift/job-tracker/internal";
+import { track } from "@ringrift/job-tracker/test-kit";
 import type { PastJob } from "@ringrift/protocol";
 import { type OwnerState, operatorStep, ownerStep } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
@@ -30,54 +31,51 @@ async function queued(
   {
     protocol = 7,
     tokenToRead = false,
-    outcome = "",
+    mode = "off" as "off" | "act",
     records = [] as object[],
     isSettled = true,
     ofNodes = {} as Record<string, number | undefined>,
   } = {},
 ) {
   let state: OwnerState = { since: 0, queues: [] };
-  const tasks: ((task: object) => unknown)[] = [];
+  const requeue = { mode, records: records as never, intents: [] };
+  const failures = () => track({ records: attempts.toReversed(), requeue, now: 130 }).ended.toReversed();
   const overview = {
     orchestrator: { getNodes: () => [] },
-    jobsAtRisk: () => [],
-    restartDecisions: { ofEnded: () => undefined },
+    jobTracker: {
+      snapshot: () => ({ atRisk: () => [], failures, sources: {} }),
+      requeues: { since: () => records },
+    },
     isSettled: () => isSettled,
-    endedAttempts: async () => attempts,
+    wallSeconds: () => 130,
     ownerState: () => state,
     setOwnerState: (next: OwnerState) => {
       state = next;
     },
   };
   const mesh = {
-    statusOfServers: () => ({ isLeader: true }),
-    isWaking: () => false,
     protocolOf: (node: string) => (node in ofNodes ? ofNodes[node] : protocol),
   };
-  const clock = { nowSeconds: () => 130, wallSeconds: () => 130 };
-  const requeues = { outcomeOf: () => outcome, recordsSince: () => records };
   const parts = {
-    requeues,
     overview,
     mesh,
-    clock,
     tokenToRead,
     hasReceiver: () => true,
     warn: () => undefined,
   };
   const owners = new OwnerNotifications(parts as never);
-  tasks.push(owners.startScan({ mayAct: () => true } as never, {} as never).tick, () => owners.step());
-  for (const task of tasks) await task({});
+  owners.tick();
   if (!isSettled) {
-    // The agents have connected by the next scan.
+    // The agents have connected by the next run.
     ofNodes = {};
-    for (const task of tasks) await task({});
+    owners.tick();
   }
   return state.queues.flatMap(({ user, pending }) =>
     pending.map(({ latest, count }) => ({ ...latest, user, count })),
   );
 }
 
+const interrupted = { interruption: {} as never };
 const pod = { kind: "kubernetes", id: "vision/train", name: "vision/train" } as const;
 
 it.each([
@@ -130,15 +128,16 @@ it("distinguishes restarts, a crash loop and its final failure", async () => {
 });
 
 it.each([
-  ["undecided", "held", []],
-  ["restarted", "released", ["requeued"]],
-  ["", "refused", ["failed", "not_requeued"]],
-])("never advises resubmitting a job that may be requeued: %s, %s", async (outcome, state, types) => {
+  ["act", "scheduled", ["requeue_scheduled"]],
+  ["act", "held", []],
+  ["act", "released", ["requeued"]],
+  ["off", "refused", ["failed", "not_requeued"]],
+])("never advises resubmitting a job that may be requeued: %s, %s", async (mode, state, types) => {
   const times = { startedAt: 10, since: 100, at: 125 };
   const records = [
     { job: attempt().job, state, reason: "", cause: "Xid 48", text: "", advice: [], ...times },
   ];
-  expect(await queued([attempt()], { outcome, records })).toMatchObject(
+  expect(await queued([attempt({}, interrupted)], { mode: mode as never, records })).toMatchObject(
     types.map((type) => ({ type, count: 1 })),
   );
 });
@@ -171,14 +170,14 @@ it.each<[string, Partial<PastJob>, number]>([
   },
 );
 
-it.each<[PastJob["kind"], string, string[]]>([
-  ["slurm", "", ["failed", "restarted"]],
-  ["slurm", "undecided", ["restarted"]],
-  ["user", "", ["failed"]],
-])(
-  "takes a later %s run for a restart only within a scheduler (requeue: %j)",
-  async (kind, outcome, types) => {
-    const attempts = [attempt({ kind, startedAt: 60 }), attempt({ kind, endedAt: 50 })];
-    expect((await queued(attempts, { outcome })).map(({ type }) => type)).toEqual(types);
-  },
-);
+it.each<[string, PastJob["kind"], string, "off" | "act", string[]]>([
+  ["the same script", "slurm", "train.py", "off", ["failed", "restarted"]],
+  ["a script that may be requeued", "slurm", "train.py", "act", ["restarted"]],
+  ["the next script", "slurm", "eval.py", "off", ["failed"]],
+  ["the same script", "user", "train.py", "off", ["failed", "restarted"]],
+  ["another script", "user", "eval.py", "off", ["failed"]],
+])("takes only a rerun for a restart: %s of a %s job", async (_, kind, command, mode, types) => {
+  const first = attempt({ kind, endedAt: 50 }, { command: "train.py" });
+  const attempts = [attempt({ kind, startedAt: 60 }, { ...interrupted, command }), first];
+  expect((await queued(attempts, { mode })).map(({ type }) => type)).toEqual(types);
+});

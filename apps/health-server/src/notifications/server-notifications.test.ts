@@ -2,7 +2,7 @@ import { applyProposal } from "@ringrift/orchestrator";
 import { member } from "@ringrift/overview/test-kit";
 import { createFault, type JobOwner, type NodeRun, type OpenFault } from "@ringrift/protocol";
 import { firstVersionWithOwners, type JobOutcome } from "@ringrift/protocol/internal";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { interceptHttp, now, ScriptedLeader } from "../../sim/index.ts";
 
 const alice: JobOwner = { kind: "slurm", id: "7", name: "train", user: "alice" };
@@ -316,22 +316,4 @@ it("the owner of a stuck job is notified only after the rule's delay", async () 
   expect(scene.requests).toEqual([]);
   await scene.pass(1200, 50);
   expect(scene.sentTo("owners")).toHaveLength(1);
-});
-
-it("a stuck job's restart is reported only after a scan for its failure", async () => {
-  const scene = await Scene.create();
-  scene.hang();
-  await scene.pass(100);
-  const scan = Promise.withResolvers<never[]>();
-  vi.spyOn(scene.overview, "endedAttempts").mockReturnValue(scan.promise);
-  vi.spyOn(scene.overview, "jobResolution").mockReturnValue({
-    resolution: "restarted",
-    resolutionReason: "",
-  });
-  scene.runs = () => [];
-  await scene.pass(200);
-  expect(scene.sentTo("owners")).toHaveLength(1);
-  scan.resolve([]);
-  await scene.pass(30);
-  expect(scene.sentTo("owners")[1]).toContain("was restarted");
 });

@@ -2,12 +2,15 @@ import type { HealthServerConfig } from "@ringrift/config";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import { AlertMessages, type SavedOutage } from "@ringrift/notify";
 import type { AlertRules } from "@ringrift/orchestrator";
-import type { Overview } from "@ringrift/overview";
-import { notifierFacts } from "@ringrift/overview/internal";
+import { memoize, type NotificationSource, notifierFacts, type Overview } from "@ringrift/overview/internal";
 import type { Clock, StateFile } from "@ringrift/program";
 import { isLoopbackAddress, type OpenFault, type ReceiverSettings } from "@ringrift/protocol";
 import { isOwnerReceiver } from "@ringrift/protocol/internal";
 import { OwnerNotifications, type OwnerParts } from "./owner-notifications.ts";
+
+type Source = OwnerParts["overview"] &
+  NotificationSource &
+  Pick<Overview, "onDecision" | "changeNotification">;
 
 export interface NotificationParts {
   readonly config: Pick<HealthServerConfig, "clusterId" | "nodeId" | "publicUrl" | "tokenToRead">;
@@ -36,7 +39,7 @@ export class ServerNotifications {
   readonly faults = (): readonly OpenFault[] => this.#notifier?.faults() ?? [];
 
   /** Starts sending notifications after every evaluation. */
-  start(overview: Overview, rules: () => AlertRules): AlertMessages {
+  start(overview: Source, rules: () => AlertRules): AlertMessages {
     const { config, clock, meshUrl, mesh, file, warn } = this.#parts;
     const added = (): readonly ReceiverSettings[] => {
       const unconfirmed = overview.unconfirmedDecisions();
@@ -44,7 +47,8 @@ export class ServerNotifications {
       const isUsed = unconfirmed !== null && mesh.statusOfServers().leaderId === null;
       return (isUsed ? unconfirmed : overview.operatorDecisions()).receivers;
     };
-    this.#settings = memoized(() => [rules().receivers, added()], allReceivers);
+    const settingsOf = memoize(allReceivers);
+    this.#settings = () => settingsOf(rules().receivers, added());
     const notifier = new AlertMessages({
       cluster: config.clusterId,
       nodeId: config.nodeId,
@@ -65,10 +69,10 @@ export class ServerNotifications {
     return notifier;
   }
 
-  owners(overview: Overview, requeues: OwnerParts["requeues"]): OwnerNotifications {
+  owners(overview: OwnerParts["overview"]): OwnerNotifications {
     const { tokenToRead } = this.#parts.config;
     const hasReceiver = (): boolean => this.#settings().some(isOwnerReceiver);
-    return new OwnerNotifications({ ...this.#parts, overview, requeues, tokenToRead, hasReceiver });
+    return new OwnerNotifications({ ...this.#parts, overview, tokenToRead, hasReceiver });
   }
 }
 
@@ -80,16 +84,6 @@ function allReceivers(
   const names = new Set(fromFile.map(({ name }) => name));
   const all = [...fromFile, ...added.filter(({ name }) => !names.has(name))];
   return all.filter((each) => !isOwnerReceiver(each) || each === all.find(isOwnerReceiver));
-}
-
-/** Recomputes a value only when its inputs change. */
-function memoized<A, B, Value>(read: () => readonly [A, B], compute: (a: A, b: B) => Value): () => Value {
-  let cached: { readonly a: A; readonly b: B; readonly value: Value } | null = null;
-  return () => {
-    const [a, b] = read();
-    if (cached === null || cached.a !== a || cached.b !== b) cached = { a, b, value: compute(a, b) };
-    return cached.value;
-  };
 }
 
 /** The dashboard URL for links in notifications. Null if only this host can reach it. */

@@ -1,5 +1,6 @@
 import type { RecoveryMemory } from "@ringrift/protocol";
 import type { SchedulerReader } from "@ringrift/scheduler/internal";
+import { missingUpgrade } from "../servers/missing-upgrade.ts";
 import type { ManualRepairParts } from "./manual-repairs.ts";
 import { repairableNodes } from "./repairable-nodes.ts";
 
@@ -43,12 +44,13 @@ export class AvailableRemedies {
   }
 
   #current(): RecoveryMemory["remedies"] {
-    const { overview, limits, hostsServer } = this.#parts;
+    const { mesh, overview, limits, hostsServer } = this.#parts;
     const schedulers = this.#access?.schedulers;
     if (schedulers === undefined || schedulers.size === 0) return undefined;
     const recovery = overview.recovery();
     const { schedulable = [], drains, policies = [] } = recovery;
-    if (schedulable.length + drains.length === 0 || !this.#isUpgraded()) return { repairable: [] };
+    if (schedulable.length + drains.length === 0 || missingUpgrade(mesh, "manualRepair"))
+      return { repairable: [] };
     // Servers cannot see a node's rebootCommand, but a site that enables repairs has a reboot method.
     const usesRepairs = policies.some((policy) => policy.recovery === "repair");
     return {
@@ -61,15 +63,6 @@ export class AvailableRemedies {
         maxDrains: limits.lastReturn,
       }),
     };
-  }
-
-  #isUpgraded(): boolean {
-    try {
-      this.#parts.mesh.assertUpgraded("manualRepair");
-      return true;
-    } catch {
-      return false;
-    }
   }
 }
 

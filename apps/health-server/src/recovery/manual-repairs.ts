@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import { applyProposal, type Proposal, proposalText } from "@ringrift/orchestrator";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { type Drain, type NodeHealth, RingRiftError, schedulerNames } from "@ringrift/protocol";
 import {
   type ManualRepair,
@@ -21,7 +21,7 @@ export interface ManualRepairParts {
   /** Makes the leader list the drained nodes soon. */
   readonly onChange: () => void;
   readonly mesh: Pick<ServerMesh, "assertUpgraded" | "propose">;
-  readonly overview: Overview;
+  readonly overview: ClusterReader & Pick<Overview, "onMeshEvent" | "setRecovery">;
   readonly limits: RecoveryLimits;
   readonly hostsServer: (node: NodeHealth) => boolean;
 }
@@ -59,7 +59,10 @@ export async function nodeToChange({ overview, inventory }: ManualRepairParts, i
 }
 
 /** A server whose replicated state may be outdated also trusts the last leader, so that it cancels no repair. */
-export function manualRepairOf(overview: Overview, node: string): ManualRepair | undefined {
+export function manualRepairOf(
+  overview: ClusterReader & Pick<Overview, "onMeshEvent" | "setRecovery">,
+  node: string,
+): ManualRepair | undefined {
   const agreed = overview.operatorDecisions().repairs?.get(node);
   if (agreed !== undefined || overview.areDecisionsCurrent()) return agreed;
   return overview.recovery().drains.find((drain) => drain.node === node)?.manualRepair;

@@ -1,5 +1,5 @@
 import { labelsOf, silenceOf } from "@ringrift/orchestrator";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { type DrainAnswer, RingRiftError, type Silence, silencedNodes } from "@ringrift/protocol";
 import { isDrainSilence } from "@ringrift/protocol/internal";
 import type { RecoveryCluster } from "@ringrift/recovery";
@@ -7,7 +7,7 @@ import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { releaseProposals } from "../alerts/drain-silences.ts";
 import { type ProposalParts, propose } from "../decisions/proposals.ts";
 
-type Parts = ProposalParts & { readonly overview: Overview };
+type Parts = ProposalParts & { readonly overview: ClusterReader & Pick<Overview, "setRecovery"> };
 export type SilenceOutcome = Pick<DrainAnswer, "unsilenced" | "silence">;
 
 /** Undraining a rack can exceed the limit of 10 changes per second. */

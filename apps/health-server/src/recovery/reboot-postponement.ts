@@ -1,8 +1,8 @@
 import { labelsOf, silenceOf } from "@ringrift/orchestrator";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterReader } from "@ringrift/overview/internal";
 
 /** Why a node's automatic reboot must wait: a silence covers the whole node, or the silences are unknown. */
-export function rebootPostponement(node: string, overview: Overview): string | null {
+export function rebootPostponement(node: string, overview: ClusterReader): string | null {
   if (!overview.areDecisionsCurrent()) return "Waiting for the servers to confirm the current silences.";
   const health = overview.orchestrator.getNodeHealth(node);
   const { silences } = overview.operatorDecisions();

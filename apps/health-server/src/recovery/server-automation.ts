@@ -3,7 +3,7 @@ import { operatorName } from "@ringrift/endpoints/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
 import { type AlertRules, operatorSchema, reasonSchema } from "@ringrift/orchestrator";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { shownRepairs } from "@ringrift/overview/internal";
 import { pauseAlternative } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
@@ -15,11 +15,12 @@ import {
 } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { decisionRefusals, emptyBody, propose, refusedOrUndecided } from "../decisions/proposals.ts";
+import { missingUpgrade } from "../servers/missing-upgrade.ts";
 import { listPolicies } from "./recovery-policies.ts";
 
 interface AutomationParts {
   readonly mesh: Pick<ServerMesh, "assertUpgraded" | "propose">;
-  readonly overview: Overview;
+  readonly overview: ClusterReader & Pick<Overview, "onMeshEvent" | "setRecovery">;
   readonly rules: () => AlertRules;
 }
 
@@ -42,7 +43,7 @@ export class ServerAutomation {
   }
 
   current(): Automation {
-    const { overview } = this.#parts;
+    const { mesh, overview } = this.#parts;
     const { pause = null } = overview.operatorDecisions();
     const {
       isKnown,
@@ -50,7 +51,7 @@ export class ServerAutomation {
       requeue = { mode: this.#parts.rules().requeue ?? "off" },
     } = overview.recovery();
     const policies = shared ?? this.#ownPolicies();
-    const upgrade = pause && this.#missingUpgrade();
+    const upgrade = pause && missingUpgrade(mesh, "pause");
     const isEnabled = policies.length > 0;
     const warnings = [
       upgrade && `An older server ignores the pause while it leads. ${upgrade.nextStep} ${pauseAlternative}`,
@@ -79,7 +80,7 @@ export class ServerAutomation {
   }
 
   addRoutes(app: EndpointsApp): void {
-    const { overview } = this.#parts;
+    const { mesh, overview } = this.#parts;
     const addRoute = routeAdder(app, "alerts and decisions", {
       ...decisionRefusals,
       SERVER_TOO_OLD: { status: 409, title: "Upgrade required" },
@@ -107,7 +108,7 @@ export class ServerAutomation {
       audit: () => "Pause automation",
       body: pauseBody,
       handle: async ({ body: { reason, by } }, context) => {
-        const upgrade = this.#missingUpgrade();
+        const upgrade = missingUpgrade(mesh, "pause");
         if (upgrade !== null)
           throw new RingRiftError(upgrade.message, {
             code: upgrade.code,
@@ -126,7 +127,7 @@ export class ServerAutomation {
       handle: async () => {
         await propose(this.#parts, { type: "resume" }).catch((error: unknown) => {
           const isUnknown = error instanceof RingRiftError && error.code === "PROPOSAL_INVALID";
-          throw (isUnknown && this.#missingUpgrade()) || error;
+          throw (isUnknown && missingUpgrade(mesh, "pause")) || error;
         });
         return response();
       },
@@ -139,15 +140,5 @@ export class ServerAutomation {
     if (this.#listed?.rules !== rules || Math.abs(at - this.#listed.at) >= recountSeconds)
       this.#listed = { rules, at, policies: listPolicies(rules, overview.fleet) };
     return this.#listed.policies;
-  }
-
-  #missingUpgrade(): RingRiftError | null {
-    try {
-      this.#parts.mesh.assertUpgraded("pause");
-      return null;
-    } catch (error) {
-      if (error instanceof RingRiftError) return error;
-      throw error;
-    }
   }
 }

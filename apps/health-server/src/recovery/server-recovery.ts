@@ -1,9 +1,9 @@
 import type { EndpointsApp } from "@ringrift/endpoints";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { AlertRules } from "@ringrift/orchestrator";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import type { ProgramContext } from "@ringrift/program";
-import { type NodeHealth, RingRiftError } from "@ringrift/protocol";
+import { errorText, type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import type { MaintenanceAnswer, MaintenanceOrder } from "@ringrift/protocol/internal";
 import { LeaderRecovery, type RecoveryLimits, recoveryLimits, SchedulerError } from "@ringrift/recovery";
 import {
@@ -31,7 +31,7 @@ import { addValidationRoutes, stopTestsForUndrain, type ValidationParts } from "
 export interface RecoveryParts {
   readonly mesh: Pick<ServerMesh, "ask" | "assertUpgraded" | "servers" | "onEvent" | "propose">;
   readonly leader: Pick<Leadership, "term">;
-  readonly overview: Overview;
+  readonly overview: ClusterReader & Pick<Overview, "onMeshEvent" | "setRecovery">;
   readonly rules: () => AlertRules;
   readonly context: Pick<ProgramContext, "log" | "clock">;
   readonly schedulers: Pick<SchedulerConnection, "inventory" | "nodeApi">;
@@ -79,12 +79,6 @@ export class ServerRecovery {
       rebootPostponement: (node) => rebootPostponement(node, overview),
       log: (level, text) => context.log[level](text),
     };
-    // Without a listing, any node of a scheduler that is in use may be drained.
-    overview.setUnknownDrains(
-      (node) =>
-        this.#drains?.hasListedDrain(node) ??
-        (inventory.schedulers.length > 0 && overview.recovery().isKnown),
-    );
     this.#manual = {
       ...this.#options,
       mesh,
@@ -99,6 +93,13 @@ export class ServerRecovery {
       requests = [...(overview.operatorDecisions().repairs?.values() ?? [])].map(({ id }) => id).join();
       if (requests !== before) this.#drains?.lookSoon();
     });
+  }
+
+  /** Without a listing, any node of a scheduler that is in use may be drained. */
+  mayHaveDrained(node: string): boolean {
+    const { overview, schedulers } = this.#parts;
+    const isInUse = schedulers.inventory.schedulers.length > 0 && overview.recovery().isKnown;
+    return this.#drains?.hasListedDrain(node) ?? isInUse;
   }
 
   startDrains(term: LeaderTerm, task: Task): LeaderWork {
@@ -116,20 +117,20 @@ export class ServerRecovery {
   }
 
   startRepairs(term: LeaderTerm, task: Task): LeaderWork {
-    return new LeaderRepairs(this.#optionsOf(term, task));
+    return this.#warning(new LeaderRepairs(this.#optionsOf(term, task)), task);
   }
 
   startValidations(term: LeaderTerm, task: Task): LeaderWork {
     const { mesh, overview } = this.#parts;
     const nodes = (): readonly NodeHealth[] => overview.orchestrator.getNodes();
-    const validations = new LeaderValidations({ ...this.#optionsOf(term, task), nodes });
+    const validations = new LeaderValidations({ ...this.#options, nodes });
     term.onEnd(
       mesh.onEvent((event) => {
         if (event.type === "report" && event.report.maintenance?.validation?.result === null)
           validations.wake();
       }),
     );
-    return validations;
+    return this.#warning(validations, task);
   }
 
   startNodeConditions(term: LeaderTerm, task: Task): LeaderWork {
@@ -154,6 +155,15 @@ export class ServerRecovery {
 
   endDrainSilences(): Promise<void> {
     return this.#plannedWork.endForNodesInService(this.#links.inventory);
+  }
+
+  /** Failures are expected during a failover or a scheduler outage. */
+  #warning(work: { tick(): Promise<void> }, task: Task): LeaderWork {
+    const warn = (error: unknown): void => {
+      task.reportFailure();
+      this.#options.log("warn", errorText(error));
+    };
+    return { tick: () => work.tick().catch(warn) };
   }
 
   #optionsOf(term: LeaderTerm, task: Task): LeaderRepairsOptions {

@@ -1,9 +1,8 @@
 // core: pure
 
+import { faultRole, type StoredJob } from "@ringrift/job-tracker/internal";
 import type { RunningJob } from "@ringrift/jobs";
 import { causingFault, describeHang, hangDoubt, isLost } from "@ringrift/jobs/internal";
-import type { StoredJob } from "@ringrift/overview/internal";
-import { faultRole } from "@ringrift/overview/internal";
 import type { AlertRow, NodeHealth, OpenFault } from "@ringrift/protocol";
 import { hangText, isGroupAlert, jobOwnerOf, memberKindOf } from "@ringrift/protocol/internal";
 import type { Candidate, ObservedAttempt } from "@ringrift/recovery/internal";

@@ -33,7 +33,7 @@ function decide(scene: RequeueScene, decision: Decision): RequeueRecord | null {
     startedAt: scene.queued.startedAt ?? 0,
     since: scene.stuckAt,
   };
-  return decision && scene.server.overview.restartDecisions.records.add({ ...record, ...decision });
+  return decision && scene.server.overview.jobTracker.requeues.add({ ...record, ...decision });
 }
 
 function nextOf(steps: readonly AdviceStep[]): AdviceStep {
@@ -88,7 +88,7 @@ describe.each<[string, Change]>([
     await scene.pass(20);
     const { advice } = (await scene.server.request("GET", "jobs/7")) as unknown as JobDetail;
     const [alert] = overview.alerts()?.filter(({ kind }) => kind === "job_stuck") ?? [];
-    const [job] = overview.jobsAtRisk();
+    const [job] = overview.jobTracker.snapshot().atRisk();
     if (alert === undefined || job === undefined) throw new Error("The job is not stuck.");
     const email = ownerProblem(job, { ...alert, ageSeconds: 0 } as never, undefined, recipient, now()).event
       .advice;
@@ -135,11 +135,13 @@ describe.each<[string, Partial<JobOutcome>]>([
       const decision = decide(scene, given);
       if (hasLaterAttempt) scene.relaunch();
       await scene.pass(20);
-      const [stored] = await scene.server.overview.endedAttempts({ since: 0 }, 1);
-      if (stored?.job.diagnosis === undefined) throw new Error("The job has not failed.");
+      const [attempt] = scene.server.overview.jobTracker.snapshot().failures(0);
+      const stored = attempt?.record;
+      if (attempt === undefined || stored?.job.diagnosis === undefined)
+        throw new Error("The job has not failed.");
       const state = { isRunning: false, decision, hasLaterAttempt };
       const advice = await lastAdvice(scene);
-      const email = ownerFailure(stored, state, recipient, now()).event.advice;
+      const email = ownerFailure(attempt, recipient, now()).event.advice;
 
       expect(stored.job.diagnosis.verdict).toBe(verdict);
       expectOwnerPlan(email, advice);

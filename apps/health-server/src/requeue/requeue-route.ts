@@ -1,6 +1,7 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import { currentDecisions } from "@ringrift/job-tracker/internal";
 import type { RunningJob } from "@ringrift/jobs";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { errorText } from "@ringrift/protocol";
 import {
   type JobRequeueAnswer,
@@ -13,7 +14,6 @@ import {
   type JobFacts,
   type RequeueLinks,
 } from "@ringrift/recovery/internal";
-import { findSlurmJobs } from "./candidate-scan.ts";
 import { runningAttempt } from "./candidates.ts";
 
 /** Open job pages cost Slurm at most this many queries per period. */
@@ -25,10 +25,10 @@ function unknown(why: string): RequeueCoverage {
 
 export function addRequeueRoute(
   app: EndpointsApp,
-  overview: Overview,
+  overview: ClusterReader & Pick<Overview, "jobTracker">,
   links: Pick<RequeueLinks, "readJob" | "nowSeconds" | "wallSeconds">,
 ): void {
-  const { records } = overview.restartDecisions;
+  const { requeues: records } = overview.jobTracker;
   const reads = new Map<string, { readonly at: number; readonly facts: Promise<JobFacts | null> }>();
 
   async function coverageOf(job: RunningJob): Promise<RequeueCoverage> {
@@ -57,11 +57,12 @@ export function addRequeueRoute(
     answers: { 200: jobRequeueAnswerSchema },
     handle: async ({ id }): Promise<JobRequeueAnswer> => {
       const incomplete = await records.update().then(() => records.incomplete(), errorText);
-      const [job] = findSlurmJobs(overview, (run) => run.id === id, links.nowSeconds());
+      const facts = overview.jobTracker.snapshot().factsOf({ kind: "slurm", id, name: "", user: null }, []);
+      const job = facts.running;
       return {
         schema: "ringrift.job-requeue/1",
         coverage: job ? await coverageOf(job).catch((error: unknown) => unknown(errorText(error))) : null,
-        records: overview.restartDecisions.ofJob(id, job),
+        records: currentDecisions(facts),
         incomplete,
         timestamp: links.wallSeconds(),
       };

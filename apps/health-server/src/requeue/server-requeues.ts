@@ -1,12 +1,11 @@
 import type { EndpointsApp } from "@ringrift/endpoints";
 import { hangEvents, readHang } from "@ringrift/jobs/internal";
-import type { RequeueRecords, StoredJob } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
 import { isRequeued } from "@ringrift/presentation/internal";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol";
 import {
   type AuditRecord,
   type RequeuePolicy,
-  type RequeueRecord,
   SchedulerError,
   singleLine,
 } from "@ringrift/protocol/internal";
@@ -22,44 +21,36 @@ import type { JobControl, SchedulerReader } from "@ringrift/scheduler/internal";
 import { propose } from "../decisions/proposals.ts";
 import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import type { RecoveryParts } from "../recovery/server-recovery.ts";
+import { missingUpgrade } from "../servers/missing-upgrade.ts";
 import type { Task } from "../tasks/task-runner.ts";
-import { CandidateScan } from "./candidate-scan.ts";
 import { isFitForJobs } from "./candidates.ts";
+import { findFailures, findInterruptions, findStarts } from "./find-candidates.ts";
 import { addRequeueRoute } from "./requeue-route.ts";
 
+const startScanSeconds = 30;
 const graceSeconds = 300;
 const accessSeconds = { granted: 600, denied: 20 } as const;
-/** A failure's notification waits at most this long for the decision. */
-const decisionSeconds = 180;
 const maxHangEvents = 20_000;
 const noSlurm = "This server has no access to Slurm.";
 
-interface RequeueParts
-  extends Pick<RecoveryParts, "mesh" | "overview" | "rules" | "context" | "schedulers" | "limits"> {
+interface RequeueParts extends Pick<RecoveryParts, "mesh" | "rules" | "context" | "schedulers" | "limits"> {
+  readonly overview: RecoveryParts["overview"] & Pick<Overview, "jobTracker" | "hungJobs" | "recordEvent">;
   readonly audit: (record: AuditRecord) => void;
   readonly canSaveHistory: () => boolean;
-}
-
-interface Term {
-  readonly scan: CandidateScan;
-  readonly decisions: LeaderRequeues;
-  readonly open: OpenRequeues;
 }
 
 /** Connects the automatic restart of Slurm jobs to a server. */
 export class ServerRequeues {
   readonly #parts: RequeueParts;
-  readonly #records: RequeueRecords;
+  readonly #records: Overview["jobTracker"]["requeues"];
   readonly #links: Omit<RequeueLinks, "automation" | "assertLeader" | "candidates" | "onError">;
-  /** Null unless this server leads. */
-  #term: Term | null = null;
   #access: { readonly problem: string | undefined; readonly until: number } | undefined;
   #lastError = "";
 
   constructor(parts: RequeueParts) {
     const { overview, context } = parts;
     this.#parts = parts;
-    this.#records = overview.restartDecisions.records;
+    this.#records = overview.jobTracker.requeues;
     this.#links = {
       ...context.clock,
       graceSeconds: parts.limits?.hangGraceSeconds ?? graceSeconds,
@@ -79,8 +70,7 @@ export class ServerRequeues {
       intents: () => overview.operatorDecisions().requeues ?? [],
       propose: (type, intent) => propose(parts, { type, intent }),
       records: (job) => this.#records.of(job),
-      record: (record) =>
-        overview.setRecovery(overview.recovery(), [{ name: "JOB_REQUEUE", data: this.#records.add(record) }]),
+      record: (record) => overview.recordEvent({ name: "JOB_REQUEUE", data: this.#records.add(record) }),
       audit: (summary, outcome) =>
         parts.audit({
           category: "change",
@@ -97,51 +87,41 @@ export class ServerRequeues {
     addRequeueRoute(app, this.#parts.overview, this.#links);
   }
 
-  start({ automation, assertMayAct, onEnd }: LeaderTerm, task: Task): LeaderWork {
+  start({ automation, assertMayAct }: LeaderTerm, task: Task): LeaderWork {
     const { overview, context } = this.#parts;
-    const scan = new CandidateScan(overview, context.clock);
+    const { jobTracker } = overview;
+    const isActive = (): boolean => this.#mode() !== "off" && overview.isSettled();
+    let starts = { found: [] as readonly Candidate[], at: Number.NEGATIVE_INFINITY };
+    const candidates = (): readonly Candidate[] => {
+      const [jobs, at] = [jobTracker.snapshot(), context.clock.nowSeconds()];
+      if (at - starts.at >= startScanSeconds) starts = { found: findStarts(jobs), at };
+      const all = [...starts.found, ...findInterruptions(jobs, overview)];
+      return [...new Map(all.map((candidate) => [candidate.job.id, candidate])).values()];
+    };
     const links: RequeueLinks = {
       ...this.#links,
       automation,
       assertLeader: assertMayAct,
-      candidates: () => (this.#mode() === "off" || !overview.isSettled() ? [] : scan.candidates()),
+      candidates: () => (isActive() ? candidates() : []),
       onError: (job, error) => this.#onError(task, `Automatic restart of job ${job}`, error),
     };
-    const term: Term = { scan, decisions: new LeaderRequeues(links), open: new OpenRequeues(links) };
-    this.#term = term;
-    onEnd(() => (this.#term = null));
-    return {
-      tick: () => this.#tick(term).catch((error) => this.#onError(task, "Automatic restarts", error)),
+    const [decisions, open] = [new LeaderRequeues(links), new OpenRequeues(links)];
+    const tick = async (): Promise<void> => {
+      if (this.#mode() !== "off") await this.#checkAccess();
+      const requeue = this.#policy();
+      if (JSON.stringify(requeue) !== JSON.stringify(overview.recovery().requeue))
+        overview.setRecovery({ ...overview.recovery(), requeue }, []);
+      // First, so that an unreadable history leaves no job waiting.
+      if (overview.areDecisionsCurrent()) await open.advance();
+      if (requeue.mode !== "off" || links.intents().length > 0) await this.#records.update();
+      if (requeue.mode !== "off") await jobTracker.update();
+      const failures = isActive() ? findFailures(jobTracker.snapshot()) : [];
+      await decisions.tick();
+      for (const attempt of failures)
+        if (decisions.hasDeclined(attempt.record.job.id)) jobTracker.decline(attempt);
+      if (overview.areDecisionsCurrent()) await open.report();
     };
-  }
-
-  recordsSince(time: number): readonly RequeueRecord[] {
-    return this.#records.since(time);
-  }
-
-  /** Null if the attempt is not restarted. */
-  outcomeOf({ job, interruption }: StoredJob): "restarted" | "undecided" | null {
-    if (job.kind !== "slurm") return null;
-    const isOwn = ({ startedAt, since }: Pick<RequeueRecord, "startedAt" | "since">): boolean =>
-      since >= (job.startedAt ?? job.endedAt) && startedAt <= job.endedAt;
-    if (this.#records.of(job.id).some((record) => isOwn(record) && isRequeued(record))) return "restarted";
-    const isOpen =
-      interruption !== undefined && this.#mode() !== "off" && !this.#term?.decisions.hasDeclined(job.id);
-    return isOpen && this.#links.wallSeconds() - job.endedAt < decisionSeconds ? "undecided" : null;
-  }
-
-  async #tick(term: Term): Promise<void> {
-    const { overview } = this.#parts;
-    if (this.#mode() !== "off") await this.#checkAccess();
-    const requeue = this.#policy();
-    if (JSON.stringify(requeue) !== JSON.stringify(overview.recovery().requeue))
-      overview.setRecovery({ ...overview.recovery(), requeue }, []);
-    // First, so that an unreadable history leaves no job waiting.
-    if (overview.areDecisionsCurrent()) await term.open.advance();
-    if (requeue.mode !== "off" || this.#links.intents().length > 0) await this.#records.update();
-    if (requeue.mode !== "off") await term.scan.update();
-    await term.decisions.tick();
-    if (overview.areDecisionsCurrent()) await term.open.report();
+    return { tick: () => tick().catch((error) => this.#onError(task, "Automatic restarts", error)) };
   }
 
   #mode(): RequeuePolicy["mode"] {
@@ -150,13 +130,9 @@ export class ServerRequeues {
 
   #policy(): RequeuePolicy {
     const mode = this.#mode();
-    let problem = mode === "off" ? undefined : this.#access?.problem;
-    try {
-      if (mode === "act") this.#parts.mesh.assertUpgraded("requeue");
-    } catch (error) {
-      if (!(error instanceof RingRiftError)) throw error;
-      problem = `${error.message} ${error.nextStep}`;
-    }
+    const upgrade = mode === "act" ? missingUpgrade(this.#parts.mesh, "requeue") : null;
+    const access = mode === "off" ? undefined : this.#access?.problem;
+    const problem = upgrade === null ? access : `${upgrade.message} ${upgrade.nextStep}`;
     return problem === undefined ? { mode } : { mode, problem };
   }
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import type { Clock } from "@ringrift/program";
 import type { ClusterAllocations } from "@ringrift/protocol/internal";
 import { type BlockStore, sampleNodes, UsageRecorder } from "@ringrift/usage/internal";
@@ -15,7 +15,7 @@ const noAllocations: ClusterAllocations = { nodes: new Map(), problem: null };
 
 interface LeaderUsageParts {
   readonly store: BlockStore;
-  readonly overview: Overview;
+  readonly overview: ClusterReader & Pick<Overview, "scanPastJobs">;
   readonly clock: Clock;
   readonly readAllocations: (nodeIds: readonly string[]) => Promise<ClusterAllocations>;
   readonly mayRecord: () => boolean;

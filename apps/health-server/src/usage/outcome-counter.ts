@@ -1,4 +1,4 @@
-import type { Overview } from "@ringrift/overview";
+import type { Overview } from "@ringrift/overview/internal";
 import type { Clock } from "@ringrift/program";
 import { HourOutcomes, hourOf, hourSeconds } from "@ringrift/usage/internal";
 import { readSharedFailures } from "./shared-failures.ts";
@@ -10,14 +10,14 @@ const jobsPerSecond = 100;
 
 /** Recounts the ended jobs of the current hour, the previous one, and the rest of the week in rotation. */
 export class OutcomeCounter {
-  readonly #overview: Overview;
+  readonly #overview: Pick<Overview, "events" | "alerts" | "scanPastJobs">;
   readonly #clock: Clock;
   readonly #dueAt = [0, 0, 0];
   readonly #counted = new Map<number, HourOutcomes>();
   #running: Promise<void> | null = null;
   #rotation = 0;
 
-  constructor(overview: Overview, clock: Clock) {
+  constructor(overview: Pick<Overview, "events" | "alerts" | "scanPastJobs">, clock: Clock) {
     this.#overview = overview;
     this.#clock = clock;
   }

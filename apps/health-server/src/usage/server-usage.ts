@@ -3,9 +3,9 @@ import type { EndpointsApp } from "@ringrift/endpoints";
 import { HistoryError } from "@ringrift/history";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import type { ProgramContext } from "@ringrift/program";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol";
 import type { UsageNote } from "@ringrift/protocol/internal";
 import type { SchedulerConnection } from "@ringrift/scheduler/internal";
 import {
@@ -17,6 +17,7 @@ import {
   type UsageStore,
 } from "@ringrift/usage/internal";
 import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
+import { missingUpgrade } from "../servers/missing-upgrade.ts";
 import { type Task, type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 import { LeaderUsage } from "./leader-usage.ts";
 import { usageFamilies } from "./usage-metrics.ts";
@@ -31,7 +32,7 @@ type Operation = "recording" | "buffer" | "storage";
 interface UsageParts {
   readonly store: UsageStore;
   readonly mesh: ServerMesh;
-  readonly overview: Overview;
+  readonly overview: ClusterReader & Pick<Overview, "scanPastJobs" | "pastJobs">;
   readonly context: ProgramContext;
   readonly config: Pick<HealthServerConfig, "gpuHourPrice">;
   readonly schedulers: Pick<SchedulerConnection, "allocations">;
@@ -138,10 +139,8 @@ export class ServerUsage {
   }
 
   async #update(): Promise<void> {
-    const {
-      store,
-      context: { clock },
-    } = this.#parts;
+    const { store, context } = this.#parts;
+    const { clock } = context;
     if (clock.nowSeconds() >= this.#announceAt) {
       this.#announceAt = clock.nowSeconds() + announceSeconds;
       await this.#replication.announce();
@@ -167,12 +166,8 @@ export class ServerUsage {
     const texts = this.#problems();
     if (this.#isBackfilling())
       texts.push("This server is still copying records from the others, so the totals are incomplete.");
-    try {
-      this.#parts.mesh.assertUpgraded("usage");
-    } catch (error) {
-      if (!(error instanceof RingRiftError)) throw error;
-      texts.push(`${error.message} ${error.nextStep}`);
-    }
+    const upgrade = missingUpgrade(this.#parts.mesh, "usage");
+    if (upgrade !== null) texts.push(`${upgrade.message} ${upgrade.nextStep}`);
     return texts.map((text) => ({ code: "stale", text }));
   }
 

@@ -7,15 +7,12 @@ import { shownRepairs } from "./shown-repairs.ts";
 /** The input of the advice planner, which is the same for every response and notification. */
 export function adviceState(store: ClusterStore, alerts: NonNullable<ClusterState["alerts"]>): ClusterState {
   const { recovery } = store.leaderState;
-  const nodes = store.ownNodes();
   return {
     ...recovery,
     repairs: shownRepairs(recovery, store.operators.decisions, store.wallSeconds()),
-    scheduler: schedulerOf(nodes),
+    scheduler: schedulerOf(store.ownNodes()),
     // An agent does not know the size of its cluster.
-    isAlone:
-      store.isServer &&
-      nodes.filter(({ role, retired }) => role === "agent" && retired === null).length === 1,
+    isAlone: store.isServer && store.fleet().length === 1,
     alerts,
     node: (id) => store.orchestrator.getNodeHealth(id),
   };

@@ -13,13 +13,15 @@ import type { SSEStreamingApi } from "hono/streaming";
 import type { Overview } from "../overview.ts";
 import { positionAfter, resumeAfter, streamId } from "./event-position.ts";
 
+type EventSource = Pick<Overview, "events" | "identity" | "withCauses">;
+
 const maxEventStreams = 64;
 const eventsPerPage = 1000;
 const eventsPerWrite = 100;
 const keepAliveMs = 15_000;
 
 /** Adds the route that returns a page of events or streams new ones. */
-export function addEventRoute(app: EndpointsApp, { events, identity, withCauses }: Overview): void {
+export function addEventRoute(app: EndpointsApp, { events, identity, withCauses }: EventSource): void {
   const readers = new StreamReaders(maxEventStreams);
   events.subscribe(() => readers.wake());
   const addRoute = routeAdder(app, "cluster");
@@ -93,7 +95,7 @@ async function listEvents(events: EventLog, query: EventQuery): Promise<EventLis
  * nothing is buffered for a slow client.
  */
 async function sendEvents(
-  { events: log, identity, withCauses }: Pick<Overview, "events" | "identity" | "withCauses">,
+  { events: log, identity, withCauses }: EventSource,
   query: EventQuery & { readonly after: number },
   stream: SSEStreamingApi,
   waker: Waker,

@@ -15,7 +15,7 @@ import { advise, blocksVoting } from "@ringrift/protocol/internal";
 import type { Identity } from "../options.ts";
 import { electionOf, etcdFault, leaderlessTexts } from "../state/election.ts";
 import { leaderStaleSeconds } from "../state/latest-view.ts";
-import { ownDifference, standsAside } from "../state/listed-servers.ts";
+import { ownMismatch, standsAside } from "../state/listed-servers.ts";
 
 export interface OwnFacts {
   readonly identity: Identity;
@@ -49,7 +49,7 @@ export function ownFaults(facts: OwnFacts): OpenFault[] {
   const isStale = decisionAgeSeconds === null || decisionAgeSeconds > leaderStaleSeconds;
   // The mismatch already explains why an excluded server receives nothing from a leader.
   const isSilent = isStale && !standsAside(mesh);
-  const mismatch = ownDifference(mesh);
+  const mismatch = ownMismatch(mesh);
   // If there is no leader, `no_leader` gives the reason for waiting.
   if (mismatch !== null && !(isSilent && mesh.elector?.waiting)) faults.push(mismatch);
   if (identity.role === "agent") {

@@ -1,4 +1,11 @@
 import { byRoleAndId, composeGpus, composeResources, summarize } from "@ringrift/cluster-monitor";
+import {
+  findJobArray,
+  findPastJobs,
+  type PastJobQuery,
+  scanPastJobs,
+  withCauses,
+} from "@ringrift/job-tracker/internal";
 import { jobKey } from "@ringrift/jobs";
 import { findJob } from "@ringrift/jobs/internal";
 import { judgeCredentials, type MeshStatus } from "@ringrift/mesh";
@@ -13,6 +20,7 @@ import {
   type HealthCheckResult,
   type JobDetail,
   type JobList,
+  type JobOwner,
   type JobRow,
   joinGpuFaults,
   type ListedEvent,
@@ -21,7 +29,6 @@ import {
   type NodeHealth,
   type PastJobList,
   pastJobListSchemaName,
-  type RecoveryMemory,
   type ResourceList,
   type Scheduler,
   type ScoreComponent,
@@ -31,14 +38,11 @@ import {
 } from "@ringrift/protocol";
 import type { RevokedNode } from "@ringrift/protocol/internal";
 import { arrayIdOf } from "@ringrift/protocol/internal";
-import { withCauses } from "../job-history/event-causes.ts";
-import { findJobArray, findPastJobs, type PastJobQuery, scanPastJobs } from "../job-history/job-history.ts";
-import { openAttempts } from "../job-history/open-attempt.ts";
 import { evaluateCluster } from "../leader/compose-view.ts";
 import type { OverviewOptions } from "../options.ts";
 import type { ClusterStore } from "../state/cluster-store.ts";
 import { electionOf } from "../state/election.ts";
-import { differingVoters, ownDifference } from "../state/listed-servers.ts";
+import { mismatchedVoters, ownMismatch } from "../state/listed-servers.ts";
 import { adviceState } from "./advice-state.ts";
 import { AlertedFaults } from "./alerted-faults.ts";
 import { statusFamilies } from "./families.ts";
@@ -61,34 +65,26 @@ import {
   statusPipeline,
 } from "./status.ts";
 
-/** What screens, programs and Prometheus read. Each answer is composed when it is asked for. */
+/** What the API, the dashboard and Prometheus read. Each response is composed on request. */
 export interface Responses extends LiveResponses {
-  /**
-   * The alerts with the decisions of operators; null while a server that has just started has not
-   * received the current ones.
-   */
-  alerts(): readonly AlertRow[] | null;
-  /** The part of the status that needs no node: it costs little however many there are. */
+  /** The part of the status that needs no nodes, so its cost does not depend on their number. */
   cluster(): StatusCluster;
   nodes(): StatusDocument["nodes"];
   node(id: string): NodeHealth | null;
   /** @internal The recommended actions for each fault of a node. */
   advice(node: NodeHealth): NodeDetail["advice"];
-  /** What is known of drained nodes. */
-  recovery(): RecoveryMemory;
   summary(): ClusterHealthSummary;
   daemons(): StatusDocument["daemons"];
   pipeline(): StatusDocument["pipeline"];
   status(): StatusDocument;
-  /** The first screen of the page; `scheduler` is who gives work to the nodes, and `jobs` are those that faults may hit. */
+  /** The dashboard's summary. `jobs` are those that faults may affect. */
   live(scheduler: Scheduler | null, jobs?: readonly JobRow[]): LiveSummary;
-  /** Every GPU of the nodes that this process answers for. */
+  /** Every GPU of the nodes that this process covers. */
   gpus(): GpuList;
-  /** What the nodes have to offer, and how much of it is used. */
+  /** The nodes' capacity and utilization. */
   resources(): ResourceList;
-  /** Whose work is on them. */
   jobs(): JobList;
-  /** One of them by its id, its name or as people call it; null where there is none. */
+  /** Finds a job by its ID, name or alias. */
   job(name: string): JobDetail | null;
   /** The attempts that ended in the last 30 days. */
   pastJobs(query?: PastJobQuery): Promise<PastJobList>;
@@ -99,20 +95,15 @@ export interface Responses extends LiveResponses {
   ): Promise<boolean>;
   /** For RingRift's routes only. Adds the `cause` of each failed job. */
   withCauses(events: readonly ListedEvent[]): Promise<readonly ListedEvent[]>;
-  /** Every member that the mesh knows, not cut to what fits in a status; servers first, by name. */
+  /** Every mesh member, without the size limit of the status. Servers come first, then by name. */
   members(): readonly StatusMember[];
   /** Oldest first. Undefined on agents. */
   revoked(): readonly RevokedNode[] | undefined;
-  /** Composed one after the other, as they are asked for. */
+  /** Composed lazily. */
   families(): Iterable<MetricFamily>;
 }
 
-const unknown: ScoreComponent = {
-  score: null,
-  weight: 0,
-  known: false,
-  detail: "no quorum",
-};
+const unknown: ScoreComponent = { score: null, weight: 0, known: false, detail: "no quorum" };
 const unknownScore: ClusterScore = {
   score: null,
   level: "UNKNOWN",
@@ -123,7 +114,7 @@ const unknownScore: ClusterScore = {
 
 /** A server that is mismatched, or is the only one without etcd, keeps receiving the leader's view. */
 function isWithoutQuorum(mesh: MeshStatus): boolean {
-  return !mesh.quorum.held && ownDifference(mesh) === null && electionOf(mesh).problem?.peerLeaderId === null;
+  return !mesh.quorum.held && ownMismatch(mesh) === null && electionOf(mesh).problem?.peerLeaderId === null;
 }
 
 function quorumLossText({ elector }: MeshStatus): string {
@@ -134,6 +125,7 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
   const { identity, thresholds, nowSeconds } = options;
   const { isServer, orchestrator, latestView, leaderState, operators, wallSeconds } = store;
   const sortedNodes = (): readonly NodeHealth[] => [...store.ownNodes()].sort(byRoleAndId);
+  const times = () => ({ nowSeconds: nowSeconds(), wallSeconds: wallSeconds() });
   const alertRows = (): readonly AlertRow[] => (isServer ? store.alertRows() : []);
   const credentials = ({ proof }: MeshStatus): HealthCheckResult | null =>
     judgeCredentials(proof, thresholds, wallSeconds());
@@ -154,21 +146,14 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
     return unsavedVotes(servers.flatMap(({ id }) => orchestrator.getNodeHealth(id) ?? []));
   }
 
-  /** Why this server has not found the others yet, which says nothing of them; null where it should have. */
+  /** Why this server may not have found the others yet. Null if it should have. */
   function whyAlone(mesh: MeshStatus): string | null {
     if (options.isWaking?.() === true) return "was paused and is resynchronizing";
-    const isStarting = store.isStarting() && ownDifference(mesh) === null;
+    const isStarting = store.isStarting() && ownMismatch(mesh) === null;
     return isStarting ? "is starting and has not synchronized yet" : null;
   }
 
-  /** Alerts that an earlier run saved may be outdated, unless this server leads and continues from them. */
-  function awaitsAlerts(): boolean {
-    if (!store.isStarting()) return false;
-    const { last } = latestView;
-    return last === null || (last.at === options.saved?.decided?.at && !store.role.isLeader);
-  }
-
-  /** What there is to say of the cluster at this moment. */
+  /** The cluster's current condition. */
   function situation(): Pick<
     StatusParts,
     "headline" | "view" | "ownFaults" | "alerts" | "firstRun" | "differing" | "refusedNote"
@@ -211,7 +196,7 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
             wallSeconds: wallSeconds(),
           })
         : waitingHeadline(`${identity.id} ${waiting}`);
-    // Most clusters have GPUs, and their thousands of nodes are not looked at.
+    // This avoids reading the nodes of a large cluster.
     const firstRun =
       isServer && view.counts.gpus === 0
         ? composeFirstRun({
@@ -227,7 +212,7 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
       ownFaults: own,
       alerts,
       firstRun,
-      differing: differingVoters(mesh),
+      differing: mismatchedVoters(mesh),
       refusedNote: refusedNote(mesh, store),
     };
   }
@@ -242,14 +227,12 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
       nodes: shownNodes(current.alerts),
       gate: store.gate(),
       thresholds,
-      nowSeconds: nowSeconds(),
-      wallSeconds: wallSeconds(),
+      ...times(),
     });
   }
 
-  const { jobHistory } = store;
+  const { jobs: tracker } = store;
   return {
-    alerts: () => (awaitsAlerts() ? null : alertRows()),
     cluster,
     nodes: () => statusNodes(shownNodes()),
     node: (id) => {
@@ -267,7 +250,6 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
         steps: planAdvice(fault, [node.id], state),
       }));
     },
-    recovery: () => leaderState.recovery,
     summary: () => summarize(store.ownNodes()),
     daemons: () => statusDaemons(nodesInUse(sortedNodes(), identity.id)),
     pipeline: () => statusPipeline(store.gate(), nodesInUse(sortedNodes(), identity.id), thresholds),
@@ -292,56 +274,50 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
         wallSeconds: wallSeconds(),
       });
     },
-    gpus: () => composeGpus(store.ownNodes(), { nowSeconds: nowSeconds(), wallSeconds: wallSeconds() }),
+    gpus: () => composeGpus(store.ownNodes(), times()),
     resources: () =>
       composeResources({
         nodes: sortedNodes(),
         drained: new Set(leaderState.recovery.drains.map(({ node }) => node)),
-        running: store.runningJobs(),
-        nowSeconds: nowSeconds(),
-        wallSeconds: wallSeconds(),
+        running: tracker.snapshot().running(),
+        ...times(),
       }),
-    jobs: () => store.jobList(sortedNodes()),
+    jobs: () => tracker.snapshot(sortedNodes()).list(),
     job: (name) => {
       const nodes = sortedNodes();
-      const running = store.runningJobs(nodes);
-      const { jobs } = store.jobList(nodes, running);
-      const row = findJob(jobs, running, name);
+      const snapshot = tracker.snapshot(nodes);
+      const running = snapshot.running();
+      const row = findJob(snapshot.list(running).jobs, running, name);
       if (row === undefined) return null;
       const key = jobKey(row, row.nodes[0]?.node ?? "");
       const job = running.get(key);
       return composeJobDetail({
         row,
-        job: job && store.restartDecisions.addTo(job),
+        job,
         nodes,
         alerts: alertRows(),
-        loaderShares: store.jobSpeeds.loaderShares(key, job?.run.ranks ?? []),
-        points: store.jobCurves.points(key),
-        checkpoints: store.jobCurves.checkpoints(key),
-        nowSeconds: nowSeconds(),
-        wallSeconds: wallSeconds(),
+        loaderShares: tracker.speeds.loaderShares(key, job?.run.ranks ?? []),
+        points: tracker.curves.points(key),
+        checkpoints: tracker.curves.checkpoints(key),
+        ...times(),
       });
     },
     pastJobs: async (query = {}) => {
       const timestamp = wallSeconds();
-      const isOpen = openAttempts(store.ownNodes(), timestamp - nowSeconds());
-      const found = await findPastJobs(jobHistory, query, isOpen, timestamp);
+      const snapshot = tracker.snapshot();
+      const { records, ...found } = await findPastJobs(tracker.history, query, snapshot.isOpen, timestamp);
       const running = (): JobList["jobs"] => {
         // Composing all jobs is expensive in a large cluster.
-        const nodes = store
-          .ownNodes()
-          .filter(({ jobs, runs }) =>
-            [...(jobs ?? []), ...runs].some((job) => arrayIdOf(job) === query.name),
-          );
-        return store.jobList(nodes).jobs;
+        const isTask = (job: JobOwner): boolean => arrayIdOf(job) === query.name;
+        const nodes = store.ownNodes().filter(({ jobs, runs }) => [...(jobs ?? []), ...runs].some(isTask));
+        return snapshot.list(snapshot.running(isTask), nodes).jobs;
       };
-      const array = await findJobArray(jobHistory, query, running, timestamp);
-      const jobs = await withPlannedAdvice(store, found.jobs, query);
-      return { schema: pastJobListSchemaName, ...found, jobs, ...(array && { array }), timestamp };
+      const array = await findJobArray(tracker.history, query, running, timestamp);
+      const jobs = await withPlannedAdvice(store, records, query);
+      return { schema: pastJobListSchemaName, jobs, ...found, ...(array && { array }), timestamp };
     },
-    scanPastJobs: (period, visit) =>
-      scanPastJobs(jobHistory, period, openAttempts(store.ownNodes(), wallSeconds() - nowSeconds()), visit),
-    withCauses: (events) => withCauses(jobHistory, events),
+    scanPastJobs: (period, visit) => scanPastJobs(tracker.history, period, tracker.snapshot().isOpen, visit),
+    withCauses: (events) => withCauses(tracker.history, events),
     members: () =>
       options
         .mesh()
@@ -370,7 +346,7 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
           notification_past_bound: leaderState.droppedNotifications,
           rule_fault_past_bound: orchestrator.rules.dropped,
         },
-        isServer ? store.runningJobs().values() : [],
+        isServer ? tracker.snapshot().running().values() : [],
         nowSeconds(),
       );
     },

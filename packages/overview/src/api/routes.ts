@@ -1,4 +1,5 @@
 import { type EndpointsApp, routeAdder, wholeNumber } from "@ringrift/endpoints";
+import { maxPastJobs } from "@ringrift/job-tracker/internal";
 import {
   daemonListSchema,
   daemonListSchemaName,
@@ -22,7 +23,6 @@ import {
 } from "@ringrift/protocol";
 import { expandNodeList, jobUser } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { maxPastJobs } from "../job-history/job-history.ts";
 import type { Overview } from "../overview.ts";
 import { addEventRoute } from "./event-route.ts";
 import { selectByLabel } from "./label-selection.ts";

@@ -17,7 +17,7 @@ import { type SystemHealth, type SystemInputs, UnifiedHealthManager } from "@rin
 import type { ClusterFacts } from "../state/cluster-store.ts";
 import { electionOf, etcdFaults } from "../state/election.ts";
 import { withGateQueries } from "../state/gate-queries.ts";
-import { differingVoters, mismatchFaults, standsAside } from "../state/listed-servers.ts";
+import { mismatchedVoters, mismatchFaults, standsAside } from "../state/listed-servers.ts";
 
 /** The number of expected agents that have never reported; 0 during the startup period. */
 function neverReported({ nodes, expectedNodes, isSettled }: ClusterFacts): number {
@@ -157,7 +157,7 @@ export function clusterFaults(facts: ClusterFacts): OpenFault[] {
 /** A server that was never seen has no node entry to carry its fault. */
 function unseenServers({ mesh, nodes }: ClusterFacts): readonly OpenFault[] {
   const { quorum, servers = [] } = mesh;
-  const differing = differingVoters(mesh);
+  const differing = mismatchedVoters(mesh);
   const unreachable = quorum.voters.filter(({ id, reachable }) => !reachable && !differing.includes(id));
   const known = nodes.filter(
     ({ id, role, link }) =>

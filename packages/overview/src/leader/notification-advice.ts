@@ -27,7 +27,7 @@ import { blocksTraining } from "../state/gate-queries.ts";
 type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable" | "repairs" | "remedies">;
 
 /** What a notification adds to the fault: its impact, the recommended actions and the next command. */
-export interface MessageAdvice {
+export interface NotificationAdvice {
   readonly effects: readonly string[];
   readonly action: string;
   readonly command: string | null;
@@ -39,7 +39,7 @@ export function adviseOn(
   nodes: readonly NodeHealth[],
   gate: Pick<GateDecision, "state" | "reasons" | "unasked">,
   recovery: Scheduling & Pick<ClusterState, "isAlone"> = noRecovery,
-): MessageAdvice {
+): NotificationAdvice {
   const { id, kind, node: first } = notification;
   const members: readonly (Alert | GroupMember)[] =
     notification.members ?? alerts.filter((alert) => alert.notification === id);

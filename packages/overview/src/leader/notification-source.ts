@@ -1,15 +1,11 @@
 // core: pure
 
-import type { JobFilter } from "@ringrift/history/internal";
-import type { RunningJob } from "@ringrift/jobs";
 import { briefAdvice, type ClusterState, planAdvice } from "@ringrift/presentation/internal";
 import type { Alert, AlertRow, Fault, Notification } from "@ringrift/protocol";
-import type { OwnerState, Resolution } from "@ringrift/protocol/internal";
 import { adviceState } from "../api/advice-state.ts";
-import type { StoredJob } from "../job-history/job-records.ts";
-import type { JobProblem } from "../job-history/job-resolution.ts";
 import type { ClusterStore } from "../state/cluster-store.ts";
-import { adviseOn, type MessageAdvice } from "./notification-advice.ts";
+import { memoize } from "../state/memoize.ts";
+import { adviseOn, type NotificationAdvice } from "./notification-advice.ts";
 
 /** What the notification sender reads from the cluster state. */
 export interface NotificationSource {
@@ -19,35 +15,23 @@ export interface NotificationSource {
   toldAlerts(): readonly Alert[];
   /** Whether every firing alert of a notification is acknowledged or silenced. */
   isTakenCareOf(notification: Notification): boolean;
-  adviseOn(notification: Notification): MessageAdvice;
+  adviseOn(notification: Notification): NotificationAdvice;
   /** @internal Returns a function that gives the recommended actions for an alert, as of this call. */
   currentActions(): (alert: Fault & Pick<Alert, "id" | "node">) => string;
-  /** @internal */
-  ownerState(): OwnerState | undefined;
-  /** @internal */
-  jobsAtRisk(): readonly RunningJob[];
-  /** @internal Newest first. */
-  endedAttempts(filter: JobFilter, limit: number): Promise<readonly StoredJob[]>;
-  /** @internal What became of a job whose problem is no longer detected. Null while that is being determined. */
-  jobResolution(problem: JobProblem): Resolution | null;
 }
 
 export function createNotificationSource(store: ClusterStore): NotificationSource {
   const { leaderState, operators, orchestrator } = store;
   // Cached per evaluation, because it is read for every notification and receiver.
-  let of: readonly [unknown, unknown] = [null, null];
-  let handled: ReadonlySet<string> = new Set();
+  const handledOf = memoize((alerts: readonly Alert[], _decisions: unknown) =>
+    handledAlerts(store.alertRows(alerts)),
+  );
   return {
     notifications: () => leaderState.notifications,
-    ownerState: () => leaderState.owners,
-    jobsAtRisk: () => store.jobsAtRisk(orchestrator.getNodes()),
-    endedAttempts: (filter, limit) => store.endedAttempts(filter, limit),
-    jobResolution: (problem) => (store.isSettled() ? store.jobResolutions.of(problem) : null),
     toldAlerts: () => leaderState.alerts.filter((alert) => alert.notification !== null),
     isTakenCareOf: ({ id }) => {
       const { alerts } = leaderState;
-      if (of[0] !== alerts || of[1] !== operators.decisions) handled = handledAlerts(store.alertRows());
-      of = [alerts, operators.decisions];
+      const handled = handledOf(alerts, operators.decisions);
       return alerts.every(
         (alert) => alert.notification !== id || alert.state !== "firing" || handled.has(alert.id),
       );

@@ -1,167 +1,124 @@
-import type { JobFilter } from "@ringrift/history/internal";
-import { composeJobs, jobFaults, jobKey, type RunningJob, runningJobs } from "@ringrift/jobs";
-import { isHung, JobCurves, JobSpeeds, jobsAtRisk } from "@ringrift/jobs/internal";
+import { JobTracker, jobProjection } from "@ringrift/job-tracker/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { alertRows, HealthCheckOrchestrator, type StoppedNodes } from "@ringrift/orchestrator";
 import type {
   Alert,
   AlertRow,
   EventOccurrence,
-  JobList,
-  JobOwner,
   NodeHealth,
   Notification,
   OpenFault,
   RecoveryMemory,
   ThresholdValues,
 } from "@ringrift/protocol";
-import { type JobHistorySources, maxPastJobs, recentAttempts } from "../job-history/job-history.ts";
-import { jobProjection, type StoredJob } from "../job-history/job-records.ts";
-import { JobResolutions } from "../job-history/job-resolutions.ts";
-import { LatestAttempts } from "../job-history/latest-attempts.ts";
-import { openAttempts } from "../job-history/open-attempt.ts";
-import { RequeueRecords } from "../job-history/requeue-records.ts";
-import { RestartDecisions } from "../job-history/restart-decisions.ts";
 import type { OverviewOptions } from "../options.ts";
 import { meshWithout } from "./active-mesh.ts";
 import { AgentTable } from "./agent-table.ts";
+import { ClusterEvents } from "./cluster-events.ts";
 import { fillFromView, viewAt } from "./dated-view.ts";
 import { type CurrentGate, gateNow, LatestView } from "./latest-view.ts";
 import { LeaderState } from "./leader-state.ts";
 import { standsAside } from "./listed-servers.ts";
-import type { MeshRole } from "./mesh-role.ts";
 import { ReplicatedDecisions } from "./replicated-decisions.ts";
 import { StartupPeriod } from "./startup-period.ts";
 
-/** What a program knows at one moment, as far as decisions depend on it. */
+/** The input of one evaluation. */
 export interface ClusterFacts {
   readonly nodes: readonly NodeHealth[];
   /** Without the retired members. */
   readonly mesh: MeshStatus;
-  /** How many agents there should be; 0 where no number is set. */
+  /** The configured number of agents, or 0. */
   readonly expectedNodes: number;
   readonly alerts: readonly Alert[];
   readonly notifications: readonly Notification[];
-  /** Faults that only the program around knows, such as a receiver that takes no messages. */
+  /** The faults of jobs and of the server's own features, such as a receiver that rejects notifications. */
   readonly moreFaults: readonly OpenFault[];
-  /** For how many seconds each stopped node has taken no work. */
+  /** For how many seconds each stopped node has been unavailable. */
   readonly stopped: StoppedNodes;
-  /** Nodes that stopped in the last 24 hours and work again, with the seconds since they stopped. */
+  /** Nodes that stopped in the last 24 hours and have recovered, with the seconds since they stopped. */
   readonly returned: StoppedNodes;
   readonly recovery: RecoveryMemory;
-  /** Agents that were stopped cleanly a moment ago, and how many of them took work. */
+  /** Agents that have just shut down cleanly, and how many of them were available. */
   readonly justLeft: { readonly online: number; readonly total: number };
   /** False while agents may still be connecting for the first time. */
   readonly isSettled: boolean;
-  /** False for an agent, a single server, and a server that stands aside or may not have found the others yet. */
+  /** False for an agent, a single server, and a server that is excluded or still starting. */
   readonly isQuorumNeeded: boolean;
   readonly thresholds: ThresholdValues;
-  /** What the rules of a user change. */
+  /** The overrides from the user's rules. */
   readonly rules?: Pick<HealthCheckOrchestrator["rules"], "changed">;
 }
 
 /** A server that has just started needs a moment to find the others. */
 const startingSeconds = 15;
 
-/** What one program knows of the cluster. The leader's step changes it, and the answers read it. */
+/** This process's state of the cluster. Mesh events and evaluations change it, and the API reads it. */
 export class ClusterStore {
   readonly isServer: boolean;
   readonly orchestrator: HealthCheckOrchestrator;
   readonly agents: AgentTable;
-  /** As of the last call of `facts`, which has to judge them anyway. */
-  hungJobs: readonly RunningJob[] = [];
-  slowJobs: readonly RunningJob[] = [];
+  readonly jobs: JobTracker;
   readonly latestView: LatestView;
   readonly leaderState: LeaderState = new LeaderState();
   readonly operators: ReplicatedDecisions = new ReplicatedDecisions();
   readonly startup: StartupPeriod;
-  readonly jobCurves: JobCurves = new JobCurves();
-  readonly jobSpeeds: JobSpeeds;
-  readonly jobHistory: JobHistorySources;
-  readonly jobResolutions: JobResolutions;
-  readonly latestAttempts: LatestAttempts;
-  readonly restartDecisions: RestartDecisions;
+  readonly events: ClusterEvents;
   readonly nowSeconds: () => number;
   readonly wallSeconds: () => number;
-  readonly role: MeshRole;
   readonly #options: OverviewOptions;
-  /** As of the last call of `facts`. Listing them for each job would be expensive in a large cluster. */
-  #nodes: readonly NodeHealth[] = [];
 
-  constructor(options: OverviewOptions, role: MeshRole, emit: (event: EventOccurrence) => void) {
-    const { identity, thresholds, nowSeconds, wallSeconds = nowSeconds } = options;
+  constructor(options: OverviewOptions) {
+    const { identity, thresholds, eventLog, nowSeconds, wallSeconds = nowSeconds } = options;
+    const { leaderState, operators } = this;
     this.#options = options;
     this.nowSeconds = nowSeconds;
     this.wallSeconds = wallSeconds;
+    this.events = new ClusterEvents(options);
     this.isServer = identity.role === "server";
-    const isInPod = options.ownHost?.().isInPod ?? false;
-    this.orchestrator = new HealthCheckOrchestrator({
+    const emit = (event: EventOccurrence): void => {
+      this.events.add(event);
+      this.jobs.lostJobs.onEvent(event);
+    };
+    const orchestrator = new HealthCheckOrchestrator({
       thresholds,
       emit,
-      isInPod,
-      repairOf: (node) => this.leaderState.repairOf(node),
-      isInMaintenance: (node) => this.leaderState.isInMaintenance(node),
-      heldFaultsOf: (node) => this.leaderState.heldAlertsOf(node),
-      wasRebootOrdered: (node, boot) => this.leaderState.wasRebootOrdered(node, boot),
+      isInPod: options.ownHost?.().isInPod ?? false,
+      repairOf: (node) => leaderState.repairOf(node),
+      isInMaintenance: (node) => leaderState.isInMaintenance(node),
+      heldFaultsOf: (node) => leaderState.heldAlertsOf(node),
+      wasRebootOrdered: (node, boot) => leaderState.wasRebootOrdered(node, boot),
     });
-    const revision = options.saved?.nodeListRevision;
-    this.agents = new AgentTable({ orchestrator: this.orchestrator, emit, nowSeconds, revision });
+    this.orchestrator = orchestrator;
+    this.agents = new AgentTable({
+      orchestrator,
+      emit,
+      nowSeconds,
+      revision: options.saved?.nodeListRevision,
+    });
     this.latestView = new LatestView(thresholds);
     this.startup = new StartupPeriod(identity.startedAtSeconds);
-    this.role = role;
-    this.jobSpeeds = new JobSpeeds(thresholds.JOB_SPEED_WINDOW_SECONDS);
-    this.jobHistory = {
-      eventLog: options.eventLog,
+    this.jobs = new JobTracker({
+      ...{ isServer: this.isServer, orchestrator, eventLog, nowSeconds, wallSeconds, emit },
       projection: jobProjection(identity.version, options.jobErrors),
       index: options.jobIndex,
-    };
-    this.latestAttempts = new LatestAttempts(this.jobHistory);
-    this.restartDecisions = new RestartDecisions({
-      records: new RequeueRecords(options.eventLog, wallSeconds),
-      mode: () => this.leaderState.recovery.requeue?.mode,
-      nowSeconds,
-      wallSeconds,
-    });
-    this.jobResolutions = new JobResolutions({
-      running: (job) => this.runningJobs(this.#nodesOf(job)).get(jobKey(job, "")),
-      attempts: (job, since) =>
-        this.endedAttempts({ name: `${job.kind}:${job.id}`, since }, maxPastJobs, job),
-      requeues: () => this.operators.decisions.requeues ?? [],
-      nowSeconds,
-      wallSeconds,
+      speedWindowSeconds: thresholds.JOB_SPEED_WINDOW_SECONDS,
+      nodes: () => this.ownNodes(),
+      requeueMode: () => leaderState.recovery.requeue?.mode,
+      requeueIntents: () => operators.decisions.requeues ?? [],
     });
   }
 
-  /** Newest first. */
-  async endedAttempts(filter: JobFilter, limit: number, job?: JobOwner): Promise<readonly StoredJob[]> {
-    const found = await recentAttempts(this.jobHistory, filter, limit);
-    if (found.length === 0) return found;
-    const isOpen = openAttempts(
-      job ? this.#nodesOf(job) : this.#nodes,
-      this.wallSeconds() - this.nowSeconds(),
-    );
-    return found.filter((attempt) => !isOpen(attempt));
-  }
-
-  #nodesOf({ id }: JobOwner): readonly NodeHealth[] {
-    const isOwn = (run: JobOwner): boolean => run.id === id;
-    return this.#nodes.filter(({ runs, endedRuns }) => runs.some(isOwn) || endedRuns?.some(isOwn));
-  }
-
-  /** A server answers for every node, an agent for its own host. */
+  /** A server covers every node, and an agent only its own host. */
   isOwn({ id }: { readonly id: string }): boolean {
     return this.isServer || id === this.#options.identity.id;
   }
 
-  /**
-   * False while agents may still be connecting for the first time. An agent has no agents to wait
-   * for.
-   */
+  /** False while agents may still be connecting to this server for the first time. */
   isSettled(): boolean {
     return !this.isServer || this.startup.isSettled(this.nowSeconds());
   }
 
-  /** A server that has not had the time to find the others. */
+  /** Whether this server may not have found the others yet. */
   isStarting(): boolean {
     return this.isServer && this.nowSeconds() - this.#options.identity.startedAtSeconds < startingSeconds;
   }
@@ -176,57 +133,23 @@ export class ClusterStore {
     );
   }
 
-  /** The nodes that this program answers for, in any order. */
+  /** The nodes that this process covers, in any order. */
   ownNodes(): readonly NodeHealth[] {
     const nodes = this.orchestrator.getNodes().filter((node) => this.isOwn(node));
     const { last } = this.latestView;
     const isSettled = this.isSettled();
-    const { isLeader } = this.role;
-    // What a settled leader does not know is unknown: its last view only repeats what it had.
+    const { isLeader } = this.events.role;
+    // A settled leader's last view only repeats its own data.
     if (last === null || (isLeader && isSettled)) return nodes;
     const now = this.nowSeconds();
-    // The leader knows itself which nodes have not connected yet.
+    // The leader itself knows which nodes have not connected yet.
     const isComplete = !isSettled && !isLeader && this.latestView.fresh(now) !== null;
     return fillFromView(nodes, viewAt(last, now), isComplete);
   }
 
-  /** The jobs whose ranks are known. */
-  runningJobs(nodes: readonly NodeHealth[] = this.ownNodes()): ReadonlyMap<string, RunningJob> {
-    const now = this.nowSeconds();
-    return this.jobSpeeds.addTo(runningJobs(nodes, now), now);
-  }
-
-  /** The running jobs that can have a fault. */
-  jobsAtRisk(nodes: readonly NodeHealth[]): readonly RunningJob[] {
-    const now = this.nowSeconds();
-    return [
-      ...this.jobSpeeds
-        .addTo(
-          jobsAtRisk(nodes, now, (job) => this.jobSpeeds.hasCause(job)),
-          now,
-        )
-        .values(),
-    ].map((job) => this.restartDecisions.addTo(job));
-  }
-
-  /** Extends the charts and speed histories when they are due. */
-  recordJobs(): void {
-    const now = this.nowSeconds();
-    if (!this.jobCurves.isDue(now)) return;
-    const jobs = runningJobs(this.ownNodes(), now);
-    this.jobCurves.record(jobs, now);
-    // An agent cannot compare its ranks with those of other nodes.
-    if (this.isServer)
-      this.jobSpeeds.record(jobs, (node) => this.orchestrator.getNodeHealth(node)?.faults ?? [], now);
-  }
-
-  /** The jobs on these nodes, with what their earlier attempts add. */
-  jobList(
-    nodes: readonly NodeHealth[],
-    running: ReadonlyMap<string, RunningJob> = this.runningJobs(nodes),
-  ): JobList {
-    const list = composeJobs(nodes, this.nowSeconds(), this.wallSeconds(), running);
-    return { ...list, jobs: list.jobs.flatMap((row) => this.latestAttempts.addTo(row) ?? []) };
+  /** Every agent that is not retired, in any order. */
+  fleet(): readonly NodeHealth[] {
+    return this.ownNodes().filter(({ role, retired }) => role === "agent" && retired === null);
   }
 
   gate(mesh?: MeshStatus): CurrentGate {
@@ -235,7 +158,7 @@ export class ClusterStore {
     return gateNow(gate, (gate?.ageMs ?? 0) / 1000);
   }
 
-  /** Alerts with the decisions of operators, and the messages about them. */
+  /** The alerts with their acknowledgements, silences and notifications. */
   alertRows(alerts: readonly Alert[] = this.leaderState.alerts): readonly AlertRow[] {
     const { decisions } = this.operators;
     // Only silences need the nodes, which are expensive to list in a large cluster.
@@ -247,40 +170,23 @@ export class ClusterStore {
     const { identity, expectedNodes, moreFaults, thresholds } = this.#options;
     const { alerts, notifications, stopped, returned, recovery } = this.leaderState;
     const nodes = this.ownNodes();
-    this.#nodes = nodes;
-    // A lone server may have got others since its start.
-    const isLone = (mesh.elector?.kind ?? identity.elector) === "standalone";
+    // Other servers can join a standalone one after its start.
+    const isStandalone = (mesh.elector?.kind ?? identity.elector) === "standalone";
     return {
       nodes,
       mesh: this.activeMesh(mesh),
       expectedNodes,
       alerts,
       notifications,
-      moreFaults: [
-        ...(moreFaults?.() ?? []),
-        ...this.#jobFaults(nodes),
-        ...this.latestAttempts.faults(this.wallSeconds()),
-      ],
+      moreFaults: [...(moreFaults?.() ?? []), ...this.jobs.evaluate(nodes)],
       stopped,
       returned,
       recovery,
       justLeft: this.orchestrator.justLeft(),
       isSettled: this.isSettled(),
-      isQuorumNeeded: this.isServer && !isLone && !this.isStarting() && !standsAside(mesh),
+      isQuorumNeeded: this.isServer && !isStandalone && !this.isStarting() && !standsAside(mesh),
       thresholds,
       rules: this.orchestrator.rules,
     };
-  }
-
-  /** An agent knows only its own part of a job. */
-  #jobFaults(nodes: readonly NodeHealth[]): readonly OpenFault[] {
-    if (!this.isServer) return [];
-    const now = this.nowSeconds();
-    const jobs = this.jobsAtRisk(nodes);
-    this.hungJobs = jobs.filter(({ judged }) => isHung(judged));
-    this.slowJobs = jobs.filter(({ slowdown }) => slowdown?.cause);
-    if (jobs.length === 0) return [];
-    const faults = new Map(nodes.map((node) => [node.id, node.faults]));
-    return jobFaults(jobs, (node) => faults.get(node) ?? [], now);
   }
 }

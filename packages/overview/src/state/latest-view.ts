@@ -29,35 +29,31 @@ export function gateNow(decision: GateDecision | null, ageSeconds: number): Curr
 /** The latest leader view, from this server, another server or a previous run. Times are Unix timestamps. */
 export class LatestView {
   readonly #gate: Gate;
-  #last: DatedView | null = null;
+  last: DatedView | null = null;
 
   constructor(thresholds: ThresholdValues) {
     this.#gate = createGate(thresholds);
   }
 
-  get last(): DatedView | null {
-    return this.#last;
-  }
-
   /** Adopts a leader's view and restores the gate from it. */
   adopt(view: DatedView): void {
-    this.#last = view;
+    this.last = view;
     this.#gate.restore(view.view.gate, view.at);
   }
 
   /** Evaluates the gate as the leader, continuing from the previous decision. */
-  judgeGate({ rawScore, pauseTriggers }: SystemHealth, now: number): GateDecision {
+  evaluateGate({ rawScore, pauseTriggers }: SystemHealth, now: number): GateDecision {
     return this.#gate.evaluate({ rawScore, triggers: pauseTriggers }, now);
   }
 
   /** Stores the view that this server composed as the leader. */
   adoptOwn(view: LeaderView, now: number): void {
-    this.#last = { view, at: now };
+    this.last = { view, at: now };
   }
 
   /** The last view with current ages; null if the leader has sent none for 5 s. */
   fresh(now: number): LeaderView | null {
-    return this.#last !== null && now - this.#last.at <= leaderStaleSeconds ? viewAt(this.#last, now) : null;
+    return this.last !== null && now - this.last.at <= leaderStaleSeconds ? viewAt(this.last, now) : null;
   }
 
   /** The last gate decision, regardless of its age. */
@@ -66,8 +62,8 @@ export class LatestView {
   }
 
   gate(now: number): CurrentGate {
-    return this.#last === null
+    return this.last === null
       ? gateNow(null, 0)
-      : gateNow(this.#last.view.gate, Math.max(0, now - this.#last.at));
+      : gateNow(this.last.view.gate, Math.max(0, now - this.last.at));
   }
 }

@@ -27,6 +27,7 @@ import {
   type Repair,
 } from "@ringrift/protocol/internal";
 import type { DatedView } from "./dated-view.ts";
+import { memoize } from "./memoize.ts";
 import { mergedRecovery } from "./merged-recovery.ts";
 
 interface LeaderFacts extends Omit<AlertFacts, "handled">, Omit<NotificationFacts, "alerts"> {
@@ -39,46 +40,37 @@ interface LeaderFacts extends Omit<AlertFacts, "handled">, Omit<NotificationFact
  * it, as the next leader or without one.
  */
 export class LeaderState {
-  #alerts: readonly Alert[] = [];
-  #notifications: readonly Notification[] = [];
-  #droppedNotifications = 0;
-  #stopped: StoppedNodes = new Map();
-  #returned: StoppedNodes = new Map();
+  alerts: readonly Alert[] = [];
+  notifications: readonly Notification[] = [];
+  /** The number of notifications dropped because of the limit. */
+  droppedNotifications: number = 0;
+  /** How long each failed node has been unavailable, in seconds. */
+  stopped: StoppedNodes = new Map();
+  /** Nodes that failed in the last 24 hours and have recovered, with the seconds since the failure. */
+  returned: StoppedNodes = new Map();
   #at = 0;
   /** The drained nodes. */
   recovery: RecoveryMemory = noRecovery;
   owners: OwnerState | undefined;
-  #indexedRepairs: RecoveryMemory["repairs"];
-  #repairByNode: ReadonlyMap<string, Repair> = new Map();
-  #indexedDrains: RecoveryMemory["drains"] = [];
-  #inMaintenance: ReadonlySet<string> = new Set();
+  // Indexes, because each evaluation looks up every node.
+  readonly #repairs = memoize((all?: readonly Repair[]) => new Map(all?.map((each) => [each.node, each])));
+  readonly #inMaintenance = memoize((drains: readonly Drain[]) => {
+    const own = drains.filter(({ state }) => state === undefined || state === "rebooting");
+    return new Set(own.map(({ node }) => node));
+  });
+  readonly #hidden = memoize((alerts: readonly Alert[]) => {
+    const hidden = alerts.filter((each) => each.isHidden && each.goneSeconds === null && blocksUndrain(each));
+    return Map.groupBy(hidden, ({ node }) => node);
+  });
 
   /** Whether a node is drained or has been ordered to reboot. Schedulers set the other states by themselves. */
   isInMaintenance(node: string): boolean {
-    const { drains } = this.recovery;
-    if (drains !== this.#indexedDrains)
-      this.#inMaintenance = new Set(
-        drains.filter(({ state }) => state === undefined || state === "rebooting").map((each) => each.node),
-      );
-    this.#indexedDrains = drains;
-    return this.#inMaintenance.has(node);
+    return this.#inMaintenance(this.recovery.drains).has(node);
   }
-
-  #indexedAlerts: readonly Alert[] = [];
-  #hiddenByNode: ReadonlyMap<string | null, readonly Alert[]> = new Map();
-  /** Whether the scheduler may have an automatic drain that `recovery` lacks, as after a leader change. */
-  isDrainUnknown: (node: string) => boolean = () => false;
 
   /** The alerts whose faults a reboot has hidden, and that keep the node drained. */
   heldAlertsOf(node: string): readonly Alert[] {
-    if (this.#alerts !== this.#indexedAlerts) {
-      const hidden = this.#alerts.filter(
-        (alert) => alert.isHidden && alert.goneSeconds === null && blocksUndrain(alert),
-      );
-      this.#hiddenByNode = Map.groupBy(hidden, (alert) => alert.node);
-      this.#indexedAlerts = this.#alerts;
-    }
-    const hidden = this.#hiddenByNode.get(node);
+    const hidden = this.#hidden(this.alerts).get(node);
     return hidden !== undefined && this.isDrainedAutomatically(node) ? hidden : [];
   }
 
@@ -100,7 +92,7 @@ export class LeaderState {
       (boot !== undefined && alert.boot === boot && needsInspection(alert));
     return (
       state === undefined &&
-      this.#alerts.some((alert) => alert.node === node && alert.goneSeconds === null && isReason(alert))
+      this.alerts.some((alert) => alert.node === node && alert.goneSeconds === null && isReason(alert))
     );
   }
 
@@ -120,51 +112,23 @@ export class LeaderState {
     );
   }
 
-  /** Indexed, because each evaluation looks up every node. */
   repairOf(node: string): Repair | undefined {
-    const { repairs } = this.recovery;
-    if (repairs !== this.#indexedRepairs)
-      this.#repairByNode = new Map(repairs?.map((each) => [each.node, each]));
-    this.#indexedRepairs = repairs;
-    return this.#repairByNode.get(node);
-  }
-
-  get alerts(): readonly Alert[] {
-    return this.#alerts;
-  }
-
-  get notifications(): readonly Notification[] {
-    return this.#notifications;
-  }
-
-  /** The number of notifications dropped because of the limit. */
-  get droppedNotifications(): number {
-    return this.#droppedNotifications;
+    return this.#repairs(this.recovery.repairs).get(node);
   }
 
   /** Updates a notification, for example to record a delivery. */
   changeNotification(id: string, next: (notification: Notification) => Notification): void {
-    this.#notifications = this.#notifications.map((item) => (item.id === id ? next(item) : item));
-  }
-
-  /** How long each failed node has been unavailable, in seconds. */
-  get stopped(): StoppedNodes {
-    return this.#stopped;
-  }
-
-  /** Nodes that failed in the last 24 hours and have recovered, with the seconds since the failure. */
-  get returned(): StoppedNodes {
-    return this.#returned;
+    this.notifications = this.notifications.map((item) => (item.id === id ? next(item) : item));
   }
 
   /** Adopts the state in the leader's view. Older versions omit some fields. */
   adopt({ view, at }: DatedView): void {
-    this.#alerts = view.alerts;
-    this.#notifications = view.notifications;
-    this.#stopped = new Map(
+    this.alerts = view.alerts;
+    this.notifications = view.notifications;
+    this.stopped = new Map(
       view.nodes.flatMap(({ id, stoppedSeconds }) => (stoppedSeconds === null ? [] : [[id, stoppedSeconds]])),
     );
-    if (view.returned !== undefined) this.#returned = new Map(view.returned);
+    if (view.returned !== undefined) this.returned = new Map(view.returned);
     this.recovery = view.recovery ?? this.recovery;
     this.owners = view.owners ?? this.owners;
     this.#at = at;
@@ -177,9 +141,9 @@ export class LeaderState {
       (alert) => alert.state === "firing" || (alert.goneSeconds === null && needsInspection(alert)),
     );
     const keys = new Set(firing.map(keyOf));
-    this.#alerts = [...firing, ...this.#alerts.filter((alert) => !keys.has(keyOf(alert)))];
+    this.alerts = [...firing, ...this.alerts.filter((alert) => !keys.has(keyOf(alert)))];
     const ids = new Set(saved.notifications.map(({ id }) => id));
-    this.#notifications = [...saved.notifications, ...this.#notifications.filter(({ id }) => !ids.has(id))];
+    this.notifications = [...saved.notifications, ...this.notifications.filter(({ id }) => !ids.has(id))];
     this.owners = saved.owners ?? this.owners;
     this.recovery = mergedRecovery(saved.recovery ?? noRecovery, this.recovery);
   }
@@ -187,16 +151,16 @@ export class LeaderState {
   /** Advances the state to `now`. @returns the events to record */
   step(facts: LeaderFacts, now: number): readonly EventOccurrence[] {
     const elapsed = this.#at === 0 ? 0 : Math.max(0, now - this.#at);
-    const { alerts, events } = stepAlerts(this.#alerts, facts, elapsed);
+    const { alerts, events } = stepAlerts(this.alerts, facts, elapsed);
     // Manually drained nodes may be healthy.
     const drained = new Set(this.recovery.drains.flatMap(({ node, alert }) => (alert === null ? [] : node)));
-    const stops = stepStoppedNodes(this.#stopped, facts.nodes, facts.isSettled, elapsed, drained);
-    const stepped = stepNotifications(this.#notifications, { ...facts, alerts }, elapsed);
-    this.#alerts = stepped.alerts;
-    this.#notifications = stepped.notifications;
-    this.#droppedNotifications += stepped.dropped;
-    this.#stopped = stops.stopped;
-    this.#returned = stepReturnedNodes(this.#returned, stops, elapsed);
+    const stops = stepStoppedNodes(this.stopped, facts.nodes, facts.isSettled, elapsed, drained);
+    const stepped = stepNotifications(this.notifications, { ...facts, alerts }, elapsed);
+    this.alerts = stepped.alerts;
+    this.notifications = stepped.notifications;
+    this.droppedNotifications += stepped.dropped;
+    this.stopped = stops.stopped;
+    this.returned = stepReturnedNodes(this.returned, stops, elapsed);
     this.#at = now;
     return [...events, ...stops.events];
   }

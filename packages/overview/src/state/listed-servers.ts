@@ -31,7 +31,7 @@ export function standsAside(
 }
 
 /** The fault for this server's mismatch with the others; null if there is none. */
-export function ownDifference({ servers = [] }: Servers): OpenFault | null {
+export function ownMismatch({ servers = [] }: Servers): OpenFault | null {
   return servers.filter(({ isSelf }) => isSelf).flatMap(faultOf)[0] ?? null;
 }
 
@@ -41,7 +41,7 @@ export function mismatchFaults({ servers = [], elector }: MeshStatus): readonly 
 }
 
 /** The voters that are running but are not counted because of a mismatch. */
-export function differingVoters({ servers = [] }: Servers): readonly string[] {
+export function mismatchedVoters({ servers = [] }: Servers): readonly string[] {
   return servers.flatMap(({ voter, state }) => (state === "differs" ? voter : []));
 }
 
@@ -71,7 +71,7 @@ interface ServerMembership {
   readonly whyApart: (server: string) => string | null;
 }
 
-export function serverStanding(mesh: MeshStatus, ownId: string): ServerMembership {
+export function serverMembership(mesh: MeshStatus, ownId: string): ServerMembership {
   const { servers, members } = mesh;
   if (servers === undefined) return { members, isRemoved: () => false, whyApart: () => null };
   const rowOf = (id: string): ServerRow | undefined => servers.find((row) => row.isListed && row.name === id);

@@ -9,41 +9,21 @@ import { RingRiftError } from "@ringrift/protocol";
  */
 export class ReplicatedDecisions {
   #stamp: readonly [number, number] = [0, 0];
-  #confirmed = false;
-  #isLatestConfirmed = false;
-  #fault: string | null = null;
-  #text = "";
-  #decisions = readDecisions("");
-  #unconfirmed: OperatorDecisions | null = null;
-
-  /** The newest readable decisions. */
-  get decisions(): OperatorDecisions {
-    return this.#decisions;
-  }
-
-  /** A newer value that this server has stored, but that it does not know to be on a majority. */
-  get unconfirmed(): OperatorDecisions | null {
-    return this.#unconfirmed;
-  }
-
-  /** The decisions in their serialized, replicated form. */
-  get text(): string {
-    return this.#text;
-  }
-
   /** Whether a majority of servers has confirmed the decisions since this process started. */
-  get confirmed(): boolean {
-    return this.#confirmed;
-  }
+  confirmed: boolean = false;
+  #isLatestConfirmed = false;
+  /** Why the newest decisions are unreadable, in which case the previous ones apply; otherwise null. */
+  fault: string | null = null;
+  /** The decisions in their serialized, replicated form. */
+  text: string = "";
+  /** The newest readable decisions. */
+  decisions: OperatorDecisions = readDecisions("");
+  /** A newer value that this server has stored, but that it does not know to be on a majority. */
+  unconfirmed: OperatorDecisions | null = null;
 
   /** False while newer decisions may exist: the latest value is unconfirmed or unreadable. */
   get areCurrent(): boolean {
-    return this.#isLatestConfirmed && this.#fault === null;
-  }
-
-  /** Why the newest decisions are unreadable, in which case the previous ones apply; otherwise null. */
-  get fault(): string | null {
-    return this.#fault;
+    return this.#isLatestConfirmed && this.fault === null;
   }
 
   /** @returns false if nothing changed */
@@ -53,21 +33,21 @@ export class ReplicatedDecisions {
     const lead = stamp[0] - this.#stamp[0] || stamp[1] - this.#stamp[1];
     if (lead < 0) return false;
     // An unconfirmed write can still be lost.
-    const isPending = !agreed.confirmed && this.#confirmed;
-    this.#unconfirmed = isPending && lead > 0 ? readable(agreed.value) : null;
+    const isPending = !agreed.confirmed && this.confirmed;
+    this.unconfirmed = isPending && lead > 0 ? readable(agreed.value) : null;
     if (isPending) return false;
     try {
-      this.#decisions = readDecisions(agreed.value);
-      this.#text = agreed.value;
-      this.#fault = null;
+      this.decisions = readDecisions(agreed.value);
+      this.text = agreed.value;
+      this.fault = null;
       return true;
     } catch (error) {
       if (!(error instanceof RingRiftError)) throw error;
-      this.#fault = `${error.message} ${error.nextStep ?? ""}`.trim();
+      this.fault = `${error.message} ${error.nextStep ?? ""}`.trim();
       return false;
     } finally {
       this.#stamp = stamp;
-      this.#confirmed = agreed.confirmed;
+      this.confirmed = agreed.confirmed;
     }
   }
 }

@@ -22,7 +22,7 @@ function persistable(view: LeaderView): LeaderView {
 }
 
 /** The view saved by the previous run; null if there is none. */
-export function decidedBefore({ decided }: SavedOverview): DatedView | null {
+export function savedView({ decided }: SavedOverview): DatedView | null {
   return decided === null ? null : { view: decided.whole ?? unpackView(decided.view), at: decided.at };
 }
 

@@ -126,7 +126,7 @@ function unrecordedAttempt(decision: RequeueRecord): Attempt {
 
 /** Matched by time: Slurm's restart count ignores launches within one allocation. */
 export function isAboutAttempt(
-  { startedAt, since }: RequeueRecord,
+  { startedAt, since }: Pick<RequeueRecord, "startedAt" | "since">,
   attempt: Pick<TimelineAttempt, "startedAt" | "endedAt">,
 ): boolean {
   const hasStarted = (attempt.startedAt ?? 0) <= Math.max(since, startedAt + sameStartSeconds);

@@ -1,4 +1,4 @@
-import { errorText, RingRiftError, schedulerNames } from "@ringrift/protocol";
+import { RingRiftError, schedulerNames } from "@ringrift/protocol";
 import { problemText, SchedulerError } from "@ringrift/protocol/internal";
 import { automationHold } from "../core/automation-hold.ts";
 import { isOpen } from "../core/return-gate.ts";
@@ -42,17 +42,12 @@ export class LeaderRepairs {
     this.#leadsSince = options.nowSeconds();
   }
 
-  /** Never rejects. Ticks must not overlap. */
+  /** Ticks must not overlap. @throws RingRiftError if the leader may not act */
   async tick(): Promise<void> {
-    try {
-      const order = this.#nextOrder(this.#step());
-      if (order === undefined) return;
-      await this.#attempt(order);
-      this.#step();
-    } catch (error) {
-      this.#options.onFailure?.();
-      this.#options.log("warn", errorText(error));
-    }
+    const order = this.#nextOrder(this.#step());
+    if (order === undefined) return;
+    await this.#attempt(order);
+    this.#step();
   }
 
   #step(): readonly RepairOrder[] {

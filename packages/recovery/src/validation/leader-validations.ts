@@ -1,4 +1,4 @@
-import { type Drain, errorText } from "@ringrift/protocol";
+import type { Drain } from "@ringrift/protocol";
 import type { MaintenanceOrder, Validation } from "@ringrift/protocol/internal";
 import { hasTestingPeer, peerBandwidth, type TestedNode } from "./peer-bandwidth.ts";
 import type { MaintenanceLinks } from "./start-validation.ts";
@@ -7,8 +7,6 @@ export interface LeaderValidationsOptions extends Pick<MaintenanceLinks, "invent
   /** Includes retired nodes, which operators validate before they return them. */
   readonly nodes: () => readonly TestedNode[];
   readonly nowSeconds: () => number;
-  readonly onFailure?: () => void;
-  readonly log: (level: "warn", text: string) => void;
 }
 
 /** An agent aborts its validation after 120 s without a renewal. */
@@ -40,18 +38,9 @@ export class LeaderValidations {
     this.#mayHaveRuns = true;
   }
 
-  /** Never rejects. Ticks must not overlap. */
+  /** Ticks must not overlap. @throws SchedulerError */
   async tick(): Promise<void> {
     if (!this.#mayHaveRuns) return;
-    try {
-      await this.#supervise();
-    } catch (error) {
-      this.#options.onFailure?.();
-      this.#options.log("warn", errorText(error));
-    }
-  }
-
-  async #supervise(): Promise<void> {
     const { send, nowSeconds } = this.#options;
     const nodes = this.#options.nodes();
     const known = new Map(this.#runs.map((run) => [run.validation.id, run]));

@@ -164,7 +164,10 @@ export class VirtualCluster<Node extends UnguardedNode> {
         // Like the server's task runner, it never overlaps a task's runs.
         for (const part of parts.filter((each) => !busy.has(each))) {
           busy.add(part);
-          void part.tick().then(() => busy.delete(part));
+          void part
+            .tick()
+            .catch((error) => options.log("warn", String(error)))
+            .then(() => busy.delete(part));
         }
       },
     };

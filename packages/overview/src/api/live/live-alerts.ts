@@ -11,7 +11,7 @@ import {
   needsPerson,
   withoutExplained,
 } from "@ringrift/protocol";
-import { alertCardOf, type NeedParts } from "./live-need.ts";
+import { type AlertCardInputs, alertCardOf } from "./alert-card.ts";
 
 /** Longer lists are not useful to an operator; search finds the rest. */
 const [maxCards, maxPending] = [50, 20];
@@ -31,7 +31,7 @@ export const alertsUnknown: LiveAlerts = {
  * @param search Terms that an alert must contain to be shown. The headline counts all alerts.
  */
 export function composeLiveAlerts(
-  parts: NeedParts & { readonly hasLeader: boolean },
+  parts: AlertCardInputs & { readonly hasLeader: boolean },
   search = "",
 ): LiveAlerts {
   const { wallSeconds } = parts;
@@ -98,7 +98,7 @@ function concernOf(alert: AlertRow, wallSeconds: number): Concern {
 function cardOf(
   cause: Cause,
   inhibitedByAlert: ReadonlyMap<string | null, readonly AlertRow[]>,
-  parts: NeedParts,
+  parts: AlertCardInputs,
 ): LiveNeed {
   const inhibited = cause.alerts.flatMap(({ id }) => inhibitedByAlert.get(id) ?? []);
   // A group alert has no node, so use the nodes of the alerts that it inhibits.

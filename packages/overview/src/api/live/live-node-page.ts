@@ -13,12 +13,12 @@ import {
 } from "@ringrift/protocol";
 import { isSharedFault } from "@ringrift/protocol/internal";
 import { namedChecks } from "../first-run/named-checks.ts";
+import { type AlertCardInputs, alertCardOf } from "./alert-card.ts";
 import { type JobFacts, liveJob } from "./live-home.ts";
 import { liveHost, readingsOf } from "./live-host.ts";
-import { alertCardOf, type NeedParts } from "./live-need.ts";
 
 /** The current state of a node, for its dashboard page. */
-export function composeLiveNodePage(node: NodeHealth, parts: NeedParts & JobFacts): LiveNodePage {
+export function composeLiveNodePage(node: NodeHealth, parts: AlertCardInputs & JobFacts): LiveNodePage {
   const { id, role, daemons, version } = node;
   const { alerts, drains, wallSeconds } = parts;
   const faults = joinGpuFaults(node.faults, node.gpus?.length ?? null);

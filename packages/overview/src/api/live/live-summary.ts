@@ -13,12 +13,12 @@ import {
   type ViewNode,
 } from "@ringrift/protocol";
 import type { Identity } from "../../options.ts";
-import { alertCardOf, type NeedParts } from "./live-need.ts";
+import { type AlertCardInputs, alertCardOf } from "./alert-card.ts";
 
 /** A longer list is not useful to an operator; the alerts page has the rest. */
 const maxCards = 100;
 
-export interface LiveParts extends Omit<NeedParts, "drains" | "isAlone"> {
+export interface LiveParts extends Omit<AlertCardInputs, "drains" | "isAlone"> {
   readonly identity: Identity;
   readonly headline: StatusHeadline;
   readonly view: LeaderView;

@@ -16,6 +16,7 @@ const jobHistorySeconds = 30 * 86_400;
 export const maxPastJobs = 1000;
 /** As many as an agent keeps, and as a server holds in memory. */
 const maxScannedEvents = 10_000;
+const momentsPerQuery = 1000;
 /** Only the first update after an upgrade takes longer. */
 const updateWaitMs = 3000;
 /** Summarizing them takes about 2 s. */
@@ -36,7 +37,9 @@ export interface JobHistorySources {
   readonly index: JobIndex<StoredJob> | undefined;
 }
 
-type Found = Pick<PastJobList, "jobs" | "user" | "truncated" | "incomplete" | "recordedSince">;
+type Found = Pick<PastJobList, "user" | "truncated" | "incomplete" | "recordedSince"> & {
+  readonly records: readonly StoredJob[];
+};
 
 /** The attempts that have ended and match the query. Filters apply before the limit. */
 export async function findPastJobs(
@@ -59,7 +62,7 @@ export async function findPastJobs(
   const incomplete = coverage.incomplete(filter.since) ?? incompleteBefore;
   const recordedSince = coverage.recordedSince();
   return {
-    jobs: stored.slice(0, limit).map(({ job }) => job),
+    records: stored.slice(0, limit),
     ...(user !== undefined && { user }),
     truncated: stored.length > limit || !isComplete || incomplete !== undefined,
     ...(incomplete !== undefined && { incomplete }),
@@ -106,21 +109,6 @@ export async function scanPastJobs(
   return isComplete === true && wasCovered && isCovered(sources, filter.since);
 }
 
-/** The newest matching attempts, also while the index is unusable. */
-export async function recentAttempts(
-  sources: JobHistorySources,
-  filter: JobFilter,
-  limit: number,
-): Promise<readonly StoredJob[]> {
-  await sources.eventLog.opened;
-  const found: StoredJob[] = [];
-  await search(sources, filter, (page) => {
-    for (const each of page) found.push(each);
-    return found.length < limit;
-  });
-  return found;
-}
-
 function belongsTo(job: JobOwner, user: string | undefined): boolean {
   return user === undefined || jobUser(job) === user;
 }
@@ -131,11 +119,18 @@ export async function findPrecedingAttempts(
   moments: readonly JobMoment[],
 ): Promise<readonly (readonly StoredJob[])[]> {
   try {
-    if (index?.preceding !== undefined && (await isUpdated(index))) return await index.preceding(moments);
+    if (index?.preceding !== undefined && (await isUpdated(index))) {
+      const found: (readonly StoredJob[])[] = [];
+      for (let from = 0; from < moments.length; from += momentsPerQuery)
+        found.push(...(await index.preceding(moments.slice(from, from + momentsPerQuery))));
+      return found;
+    }
   } catch {
     // The store reports its own problem.
   }
-  const events = eventLog.newest.filter(({ name }) => projection.eventNames.includes(name));
+  const events = await eventLog
+    .query({ names: projection.eventNames, limit: maxScannedEvents })
+    .catch(() => eventLog.newest);
   const records = Map.groupBy(projection.compose(events), ({ key }) => key);
   return moments.map(([key, before]) =>
     (records.get(key) ?? [])

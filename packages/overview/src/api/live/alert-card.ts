@@ -27,7 +27,7 @@ import { deliveriesOf, impactOf, type Receivers } from "./alert-impact.ts";
 const maxOthers = 4;
 const maxJobs = 8;
 
-export interface NeedParts extends ClusterState {
+export interface AlertCardInputs extends ClusterState {
   readonly alerts: readonly AlertRow[];
   readonly jobs: readonly JobRow[];
   readonly receivers: Receivers;
@@ -40,7 +40,7 @@ export interface NeedParts extends ClusterState {
  *
  * @param cluster The whole state, if `parts` is narrowed to this cause.
  */
-export function alertCardOf(cause: Cause, parts: NeedParts, cluster: ClusterState = parts): LiveNeed {
+export function alertCardOf(cause: Cause, parts: AlertCardInputs, cluster: ClusterState = parts): LiveNeed {
   const { id, nodes, fault, handled, isNew } = cause;
   const { drains } = parts;
   const ids = new Set(nodes);
@@ -96,7 +96,7 @@ export function alertCardOf(cause: Cause, parts: NeedParts, cluster: ClusterStat
 function effectsOf(
   { fault, handled, alerts }: Cause,
   affectedNodes: readonly NodeHealth[],
-  { jobs, receivers, wallSeconds }: NeedParts,
+  { jobs, receivers, wallSeconds }: AlertCardInputs,
 ): Pick<LiveNeed, "cost" | "told" | "untold"> {
   const isActive = fault.backSeconds === undefined;
   const { told, untold } = deliveriesOf(alerts, receivers, wallSeconds);

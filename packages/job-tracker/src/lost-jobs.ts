@@ -1,9 +1,8 @@
-import type { EventLog } from "@ringrift/history";
 import { jobKey } from "@ringrift/jobs";
 import { lostParts, requeuedRuns, silentNodeSeconds } from "@ringrift/jobs/internal";
 import { type EventOccurrence, type NodeHealth, type NodeReport, readOccurrence } from "@ringrift/protocol";
 import { bootTag, type JobOutcome } from "@ringrift/protocol/internal";
-import type { ClusterStore } from "../state/cluster-store.ts";
+import type { TrackerOptions } from "./tracker-options.ts";
 
 const intervalSeconds = 10;
 /** A node connects shortly before it reports its boot ID. */
@@ -16,9 +15,7 @@ type Loss = NonNullable<JobOutcome["confirmedLoss"]>;
 
 /** Records the jobs of a node that goes down, and revises those records once the jobs are known to be dead. */
 export class LostJobs {
-  readonly #store: ClusterStore;
-  readonly #log: EventLog;
-  readonly #emit: (event: EventOccurrence) => void;
+  readonly #options: TrackerOptions;
   /** The node whose report is being applied, as it was in its previous boot. */
   #beforeBoot: NodeHealth | null = null;
   #confirmed: ReadonlySet<string> = new Set();
@@ -26,24 +23,22 @@ export class LostJobs {
   #queued = 0;
   #dueAt = 0;
 
-  constructor(store: ClusterStore, log: EventLog, emit: (event: EventOccurrence) => void) {
-    this.#store = store;
-    this.#log = log;
-    this.#emit = emit;
+  constructor(options: TrackerOptions) {
+    this.#options = options;
   }
 
   beforeReport(nodeId: string, { bootId }: NodeReport): void {
-    const { orchestrator } = this.#store;
+    const { orchestrator } = this.#options;
     const boot = bootId === undefined ? undefined : orchestrator.boots.current(nodeId);
     this.#beforeBoot =
       boot === undefined || boot === bootTag(bootId) ? null : orchestrator.getNodeHealth(nodeId);
   }
 
   onEvent({ name, data }: EventOccurrence): void {
-    if (!this.#store.isServer) return;
+    if (!this.#options.isServer) return;
     if (name === "NODE_DOWN")
-      for (const part of this.#partsOf(this.#store.orchestrator.getNodeHealth(data.nodeId)))
-        this.#emit({ name: "JOB_OUTCOME", data: part });
+      for (const part of this.#partsOf(this.#options.orchestrator.getNodeHealth(data.nodeId)))
+        this.#options.emit({ name: "JOB_OUTCOME", data: part });
     // A fast reboot can finish before the node is declared down.
     if (name === "UNEXPECTED_REBOOT") this.#confirm(data.nodeId, "rebooted", this.#partsOf(this.#beforeBoot));
     if (name === "NODE_FORGOTTEN") this.#confirm(data.nodeId, "gone");
@@ -51,22 +46,22 @@ export class LostJobs {
 
   /** Gives up the jobs of nodes that stay down, or whose jobs Slurm has restarted elsewhere. */
   tick(): void {
-    const now = this.#store.nowSeconds();
+    const now = this.#options.nowSeconds();
     if (now < this.#dueAt) return;
     this.#dueAt = now + intervalSeconds;
-    const gone = goneNodes(this.#store.orchestrator.getNodes());
+    const gone = goneNodes(this.#options.orchestrator.getNodes());
     for (const node of gone) if (!this.#confirmed.has(node)) this.#confirm(node, "gone");
     this.#confirmed = new Set(gone);
   }
 
   #partsOf(node: NodeHealth | null): readonly JobOutcome[] {
-    return node === null ? [] : lostParts(node, this.#store.nowSeconds(), this.#store.wallSeconds());
+    return node === null ? [] : lostParts(node, this.#options.nowSeconds(), this.#options.wallSeconds());
   }
 
   #confirm(node: string, confirmedLoss: Loss, lastKnown: readonly JobOutcome[] = []): void {
     if (this.#queued >= maxQueued) return;
     this.#queued += 1;
-    const at = this.#store.wallSeconds();
+    const at = this.#options.wallSeconds();
     this.#queue = this.#queue.then(async () => {
       const recorded = await this.#partsOfOutage(node, at).catch(() => []);
       this.#queued -= 1;
@@ -74,14 +69,15 @@ export class LostJobs {
       const parts = new Map([...lastKnown, ...recorded].map((part) => [jobKey(part.job, node), part]));
       for (const part of parts.values())
         if (part.confirmedLoss !== confirmedLoss && part.confirmedLoss !== "rebooted")
-          this.#emit({ name: "JOB_OUTCOME", data: { ...part, confirmedLoss } });
+          this.#options.emit({ name: "JOB_OUTCOME", data: { ...part, confirmedLoss } });
     });
   }
 
   /** From the log, because this server may have started during the outage. */
   async #partsOfOutage(node: string, at: number): Promise<readonly JobOutcome[]> {
-    await this.#log.opened;
-    const events = await this.#log.query({ node, names: ["NODE_UP", "JOB_OUTCOME"], limit: maxEvents });
+    const { eventLog } = this.#options;
+    await eventLog.opened;
+    const events = await eventLog.query({ node, names: ["NODE_UP", "JOB_OUTCOME"], limit: maxEvents });
     const lastUp = events.findLastIndex(
       ({ name, time }) => name === "NODE_UP" && time < at - firstReportSeconds,
     );

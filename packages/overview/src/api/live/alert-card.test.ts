@@ -2,7 +2,7 @@ import { joinIncidents, listConcerns, type OpenFault } from "@ringrift/protocol"
 import type { Repair } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { lostGpu } from "../../overview.test.kit.ts";
-import { alertCardOf } from "./live-need.ts";
+import { alertCardOf } from "./alert-card.ts";
 
 const lost: OpenFault = { ...lostGpu, action: "Drain the node, then reboot it." };
 const step = { step: "reboot", state: "running", at: 0, detail: "" } as const;

@@ -15,7 +15,6 @@ import {
 } from "@ringrift/history/internal";
 import { jobKey } from "@ringrift/jobs";
 import {
-  type Attempt,
   type AttemptPart,
   attemptEvents,
   attemptGapSeconds,
@@ -27,6 +26,7 @@ import {
   hasFailed,
   isDistributed,
   isHangOf,
+  type RecordedAttempt,
   type RecordedHang,
   readHang,
   readPart,
@@ -50,7 +50,7 @@ const stoppedStates = ["preempted", "cancelled"] as const;
 /** Raise it when the records change between releases. */
 const recordRevision = 6;
 
-export interface StoredJob extends Attempt {
+export interface StoredJob extends RecordedAttempt {
   /** When any of its ranks was last seen running. */
   readonly lastSeenAt: number;
   /** Where its ranks meet, if it spans nodes. */
@@ -95,6 +95,21 @@ export function jobProjection(
       return chained(records, preceding);
     },
   };
+}
+
+/** The attempts that these events describe, by the time of their end. */
+export function endedAttempts(events: readonly ListedEvent[]): readonly PastJob[] {
+  const records = jobProjection("").compose(events);
+  return records.map(({ body }) => body.job);
+}
+
+/** One job's records by the time of their end. `latest` is complete from its first record on, and is more recent. */
+export function mergeRecords(some: readonly StoredJob[], latest: readonly StoredJob[]): readonly StoredJob[] {
+  const identity = ({ job }: StoredJob): string => `${job.startedAt} ${job.endedAt} ${job.nodes[0]}`;
+  const listed = new Set(latest.map(identity));
+  const from = latest.length < maxPreceding ? Number.NEGATIVE_INFINITY : (latest[0]?.job.endedAt ?? 0);
+  const earlier = some.filter((each) => each.job.endedAt <= from && !listed.has(identity(each)));
+  return [...earlier.sort((a, b) => a.job.endedAt - b.job.endedAt), ...latest];
 }
 
 /** The name under which the index lists all jobs of a user. */

@@ -1,11 +1,12 @@
 import type { RunningJob } from "@ringrift/jobs";
 import { expect, it } from "vitest";
-import type { StoredJob } from "./job-records.ts";
+import type { StoredJob } from "../history/job-records.ts";
+import { jobFacts, track } from "./job-facts.test.kit.ts";
 import { jobResolution } from "./job-resolution.ts";
 
 /** Two ranks that started at 0 and have just made a step. The problem began at 100, and it is now 300. */
 function running(judged: object = {}, second: object = {}, startedAt = 0): RunningJob {
-  const rank = { process: "running", isHeard: true };
+  const rank = { process: "running", isHeard: true, progress: null };
   const run = { startedAt, ranks: [rank, { ...rank, ...second }] };
   return {
     owner: { kind: "slurm" },
@@ -15,7 +16,17 @@ function running(judged: object = {}, second: object = {}, startedAt = 0): Runni
 }
 
 const attempt = (failed: boolean | null, fields: Partial<StoredJob> = {}, startedAt = 0): StoredJob =>
-  ({ job: { failed, startedAt, why: "rank 1 hung", diagnosis: { verdict: "job" } }, ...fields }) as never;
+  ({
+    job: {
+      failed,
+      startedAt,
+      endedAt: startedAt + 200,
+      nodes: [],
+      why: "rank 1 hung",
+      diagnosis: { verdict: "job" },
+    },
+    ...fields,
+  }) as never;
 
 it.each([
   ["further steps", "job_stuck", running(), [], "recovered"],
@@ -35,7 +46,20 @@ it.each([
   ],
   ["no job and no record", "job_stuck", undefined, [], "ended?"],
   ["a failure", "loss_invalid", undefined, [attempt(true)], "failed"],
-  ["a failure beside another run", "job_stuck", running(), [attempt(true)], "failed"],
+  [
+    "a failure beside another run",
+    "job_stuck",
+    running(),
+    [{ job: { ...attempt(true).job, kind: "user" } } as StoredJob],
+    "failed",
+  ],
+  [
+    "a failure before another program",
+    "job_stuck",
+    { ...running({}, {}, 250), command: "python eval.py" },
+    [attempt(true, { command: "python train.py" })],
+    "failed",
+  ],
   [
     "a requeue that is pending",
     "job_stuck",
@@ -54,9 +78,10 @@ it.each([
     "restarted",
   ],
 ])("judges %s", (_, kind, job, attempts, expected) => {
-  const facts = { running: job, attempts, now: 300, wallSeconds: 300 };
+  const facts = jobFacts({ running: job, records: attempts.toReversed() });
   const { resolution, resolutionReason, isProvisional } = jobResolution(
     { kind, subject: "job:slurm:5", since: 100 },
+    track(facts),
     facts,
   );
   expect(resolution + (isProvisional ? "?" : "")).toBe(expected);

@@ -2,10 +2,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createSqliteStore, EventLog } from "@ringrift/history";
-import type { JobRow } from "@ringrift/protocol";
+import type { JobRow, NodeHealth } from "@ringrift/protocol";
 import type { JobOutcome } from "@ringrift/protocol/internal";
 import { jobOutcome, node } from "@ringrift/protocol/test-kit";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { JobSnapshot } from "../job-snapshot.ts";
 import {
   findJobArray,
   findPastJobs,
@@ -13,8 +14,7 @@ import {
   type PastJobQuery,
   scanPastJobs,
 } from "./job-history.ts";
-import { jobProjection, userIndexName } from "./job-records.ts";
-import { openAttempts } from "./open-attempt.ts";
+import { jobProjection, type StoredJob, userIndexName } from "./job-records.ts";
 
 const now = 1_800_000_000;
 const day = 86_400;
@@ -54,14 +54,19 @@ function record(
   );
 }
 
+/** The test for an open record, on a server whose wall clock is ahead. */
+function openAttempts(nodes: readonly NodeHealth[], aheadSeconds: number): (stored: StoredJob) => boolean {
+  return new JobSnapshot({ nodes, aheadSeconds } as never).isOpen;
+}
+
 async function find(
   sources: JobHistorySources,
   query: PastJobQuery,
-  isOpen = openAttempts([], 0),
+  isOpen: (stored: StoredJob) => boolean = () => false,
 ): Promise<readonly unknown[]> {
   await sources.index?.update();
-  const { jobs, truncated } = await findPastJobs(sources, query, isOpen, now);
-  return [jobs.map(({ id }) => id).join(), truncated];
+  const { records, truncated } = await findPastJobs(sources, query, isOpen, now);
+  return [records.map(({ job }) => job.id).join(), truncated];
 }
 
 describe.each([
@@ -133,7 +138,7 @@ it("catches up with events that a version without the index stored", async () =>
 it("rebuilds the records when jobErrors changes", async () => {
   const why = async (sources: JobHistorySources): Promise<unknown> => {
     await sources.index?.update();
-    return (await findPastJobs(sources, {}, () => false, now)).jobs.map((job) => job.why);
+    return (await findPastJobs(sources, {}, () => false, now)).records.map(({ job }) => job.why);
   };
   const masked = await open(true);
   record(masked, 1, "gpu-1", 0, {
@@ -158,7 +163,7 @@ it("answers from the events, marked as truncated, while the index cannot be writ
       now,
     ),
   ).toMatchObject({
-    jobs: [{ id: "1" }],
+    records: [{ job: { id: "1" } }],
     truncated: true,
   });
 });
@@ -221,8 +226,12 @@ it("keeps a hang until its attempt ends, and passes restarts on across a long wa
     record(sources, 1, "gpu-1", ago, { failed: true, ...fields });
     await sources.index?.update();
   }
-  const { jobs } = await findPastJobs(sources, {}, () => false, now);
-  expect(jobs).toMatchObject([{ restarts: 2 }, { restarts: 1 }, { hungSince: since }]);
+  const { records } = await findPastJobs(sources, {}, () => false, now);
+  expect(records.map(({ job }) => job)).toMatchObject([
+    { restarts: 2 },
+    { restarts: 1 },
+    { hungSince: since },
+  ]);
   const key = JSON.stringify(["slurm", "1"]);
   const found = await sources.index?.preceding?.([
     ["other", now],

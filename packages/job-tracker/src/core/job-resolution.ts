@@ -2,7 +2,14 @@
 import type { RunningJob } from "@ringrift/jobs";
 import type { Alert, PastJob } from "@ringrift/protocol";
 import type { Resolution } from "@ringrift/protocol/internal";
-import type { StoredJob } from "./job-records.ts";
+import {
+  clockSlackSeconds,
+  type EndedAttempt,
+  type JobFacts,
+  startedAfter,
+  type TrackedJob,
+} from "./attempt.ts";
+import { restartStatus } from "./restart-status.ts";
 
 /** A hang, invalid loss, slowdown or crash loop. `since` is a Unix timestamp. */
 export type JobProblem = Pick<Alert, "kind" | "subject" | "since">;
@@ -12,54 +19,59 @@ export interface JobResolution extends Resolution {
   readonly isProvisional: boolean;
 }
 
-export interface JobFacts {
-  readonly running: RunningJob | undefined;
-  /** Those that ended after the problem began, newest first. */
-  readonly attempts: readonly StoredJob[];
-  /** The leader has requeued the job since then. The attempt's record waits for the epilog. */
-  readonly isRequeued?: boolean;
-  /** By the clock of `running`. */
-  readonly now: number;
-  readonly wallSeconds: number;
-}
-
-const clockSlackSeconds = 2;
 const recentStepSeconds = 20;
+/** A restart decision dates the same problem up to this much earlier. */
+const reportSeconds = 10;
 
 /** What became of a job whose problem is no longer detected. Only evidence of further work counts as a recovery. */
-export function jobResolution(problem: JobProblem, facts: JobFacts): JobResolution {
-  const { running, attempts, now, wallSeconds } = facts;
-  const began = problem.since + clockSlackSeconds;
-  const isLoop = problem.kind === "job_crash_loop";
-  const affected = isLoop ? undefined : attempts.findLast(({ job }) => (job.startedAt ?? 0) <= began);
-  const alive = running?.run.ranks.filter(({ process, isHeard }) => process !== "ended" && isHeard) ?? [];
-  if (running === undefined || alive.length === 0) return ofStoppedJob(facts, affected);
-  const isNewAttempt = alive.every(
-    ({ startedAt = running.run.startedAt }) => startedAt !== null && startedAt + wallSeconds - now > began,
+export function jobResolution(
+  problem: JobProblem,
+  { ended, live }: TrackedJob,
+  facts: JobFacts,
+): JobResolution {
+  const { kind, since } = problem;
+  const { running, now, aheadSeconds } = facts;
+  const isLoop = kind === "job_crash_loop";
+  // A crash loop begins at the rounded end of an attempt.
+  const attempts = ended.filter(
+    ({ record }) => record.job.endedAt >= since - (isLoop ? clockSlackSeconds : 0),
   );
-  if (isNewAttempt && !isLoop) return restarted(affected);
-  if (isLoop && running.judged.motion === "starting") return restarted(attempts[0]);
+  const last = attempts.at(-1);
+  const affected = isLoop ? undefined : attempts.find((attempt) => !startedAfter(attempt, since));
+  if (!running?.run.ranks.some(({ process, isHeard }) => process !== "ended" && isHeard))
+    return ofStoppedJob(since, affected, last, facts);
   // One user's other runs have the same job ID.
-  return affected === undefined
-    ? ofRunningJob({ ...problem, since: problem.since - wallSeconds + now }, running, now)
-    : ofEnd(affected);
+  if (affected !== undefined) return ofFollowed(affected);
+  if (isLoop && running.judged.motion === "starting") return restarted(last);
+  if (!isLoop && startedAfter(live, since)) return restarted(undefined);
+  return ofRunningJob({ ...problem, since: since - aheadSeconds }, running, now);
 }
 
 function ofStoppedJob(
-  { running, attempts: [last], isRequeued }: JobFacts,
-  affected?: StoredJob,
+  since: number,
+  affected: EndedAttempt | undefined,
+  last: EndedAttempt | undefined,
+  facts: JobFacts,
 ): JobResolution {
-  if (running?.run.ranks.some(({ isHeard }) => !isHeard) && last?.job.failed !== true)
+  const hasFailed = last?.record.job.failed === true;
+  if (facts.running?.run.ranks.some(({ isHeard }) => !isHeard) && !hasFailed)
     return provisional("removed", "The job's state is unknown, because its nodes are not reporting.");
-  if (last === undefined && isRequeued) return provisional("restarted", "The job was requeued.");
-  if (last === undefined)
-    return provisional("ended", "The job is no longer running. Its outcome is unknown.");
-  return affected === undefined || affected === last || last.job.failed ? ofEnd(last) : restarted(affected);
+  if (last !== undefined)
+    return affected && affected !== last && !hasFailed ? ofFollowed(affected) : ofEnd(last);
+  // The attempt's record waits for the epilog.
+  return restartStatus({ startedAt: since - reportSeconds }, [], facts).restart === "requeued"
+    ? provisional("restarted", "The job was requeued.")
+    : provisional("ended", "The job is no longer running. Its outcome is unknown.");
 }
 
-function ofEnd(attempt: StoredJob): JobResolution {
-  const { job, stoppedAs } = attempt;
-  if (job.isRequeued) return final("restarted", `The job was requeued.${causeText(job)}`);
+function ofFollowed(attempt: EndedAttempt): JobResolution {
+  return attempt.restart === "none" ? ofEnd(attempt) : restarted(attempt);
+}
+
+function ofEnd({ restart, record: { job, stoppedAs } }: EndedAttempt): JobResolution {
+  const isCanceled = stoppedAs === "cancelled" && !job.isRequeued;
+  if (restart === "requeued" && !isCanceled)
+    return final("restarted", `The job was requeued.${causeText(job)}`);
   if (stoppedAs !== undefined)
     return final(
       "ended",
@@ -70,9 +82,11 @@ function ofEnd(attempt: StoredJob): JobResolution {
   return provisional("ended", `The job is no longer running. Its outcome is unknown.${causeText(job)}`);
 }
 
-function restarted(previous: StoredJob | undefined): JobResolution {
+function restarted(previous: EndedAttempt | undefined): JobResolution {
   const reason = "The job was restarted.";
-  return previous ? final("restarted", reason + causeText(previous.job)) : provisional("restarted", reason);
+  return previous
+    ? final("restarted", reason + causeText(previous.record.job))
+    : provisional("restarted", reason);
 }
 
 /** @param since By the clock of `now`. */

@@ -1,0 +1,1 @@
+export { endedAttempts } from "./history/job-records.ts";

@@ -1,0 +1,16 @@
+import type { HealthCheckOrchestrator } from "@ringrift/orchestrator";
+import type { EventOccurrence, NodeHealth } from "@ringrift/protocol";
+import type { RequeueIntent, RequeuePolicy } from "@ringrift/protocol/internal";
+import type { JobHistorySources } from "./history/job-history.ts";
+
+export interface TrackerOptions extends JobHistorySources {
+  readonly isServer: boolean;
+  readonly orchestrator: HealthCheckOrchestrator;
+  readonly speedWindowSeconds: number;
+  nodes(): readonly NodeHealth[];
+  requeueMode(): RequeuePolicy["mode"] | undefined;
+  requeueIntents(): readonly RequeueIntent[];
+  emit(event: EventOccurrence): void;
+  nowSeconds(): number;
+  wallSeconds(): number;
+}
