@@ -119,6 +119,8 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
     if (held !== null && job.hold === null) violated(`The hold of job ${job.id} was lifted.`);
     if (held === null && job.hold !== null) violated(`Job ${job.id} is left in a hold.`);
     if (restart === undefined || job.state !== "pending" || job.rejectsUpdates) return;
+    // Slurm delays the job again after its owner's requeue.
+    if (job.commands.some(({ name, at }) => name.startsWith("requeue") && at >= restart.at)) return;
     if (job.eligibleAt > now() && calmSeconds(job.completingUntil, restart.at) > resumeSeconds)
       violated(`The start of job ${job.id} is still postponed.`);
   }
