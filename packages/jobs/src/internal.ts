@@ -52,7 +52,7 @@ export { jobAdvice, runningJobPlan } from "./runs/job-advice.ts";
 export { requeueSafety } from "./runs/job-requeue.ts";
 export { joinRuns } from "./runs/join-runs.ts";
 export { gpusShowHang } from "./runs/motion-by-gpus.ts";
-export { isLost } from "./runs/placed-rank.ts";
+export { isLost, stillSince } from "./runs/placed-rank.ts";
 export { ReportedRuns } from "./runs/reported-runs.ts";
 export { waitingBetweenBatches } from "./runs/waiting-ranks.ts";
 export { sharedCauses } from "./shared-causes.ts";
