@@ -83,13 +83,8 @@ export async function composeServer(
   const tasks = new TaskRunner(log);
   const warn = (text: string): void => log.warn(text);
   const { cluster, events, store, outage, damaged } = storage;
-  const report = new ServerReport({
-    version,
-    startedAt: startedAtSeconds,
-    bootId: clock.read().boot,
-    thresholds,
-    clock,
-  });
+  const bootId = clock.read().boot;
+  const report = new ServerReport({ version, startedAt: startedAtSeconds, bootId, thresholds, clock });
   const budget = new DiskBudget({ ...clock, disk: storage.disk, settingBytes: config.diskBudgetBytes, log });
   const lateLoad = Promise.withResolvers<SavedOverview>();
   const saved = cluster.load(lateLoad.resolve);

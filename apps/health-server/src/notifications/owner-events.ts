@@ -76,7 +76,7 @@ export function ownerFailure(attempt: EndedAttempt, recipient: Recipient, wallSe
       : `${failed}${isRestarted ? " and was restarted" : ""}`;
   const event: OwnerEvent = {
     ...identify(job),
-    type: isLoop ? "crash_loop" : isRestarted ? "restarted" : "failed",
+    type: isLoop ? "crash_loop" : isRestarted ? "restarted" : endType(attempt),
     at: endedAt,
     summary: `${jobText(job)} ${outcome}${why === "" ? "" : `: ${why}`}`,
     title: diagnosis && `${jobText(job)} ${outcome}: ${diagnosis.summary}`,
@@ -141,6 +141,11 @@ export function ownerRequeue(record: RequeueRecord, recipient: Recipient): Owner
     isMuted,
     event,
   };
+}
+
+/** Without the final state, a preempted job may be back in the queue. Older agents do not report that. */
+function endType({ record }: EndedAttempt): OwnerEvent["type"] {
+  return record.job.outcome === "preempted" && record.awaitsScheduler ? "ended" : "failed";
 }
 
 function outcomeText(job: PastJob): string {

@@ -163,9 +163,27 @@ it("advises no resubmission after a later attempt that the filter hides", async 
   expect((await lastAdvice(scene, "?failed=true")).map(({ type }) => type)).toEqual(["task", "wait"]);
 });
 
-it("advises no resubmission of a job that Slurm has requeued", async () => {
+const preempted = { faults: [], scheduler: null, logs: [[{ rule: "preempted", line: 1, rank: null }]] };
+
+it.each([
+  ["it was requeued", { ...preempted, isRequeued: true }, "restarted", "job 7 was requeued"],
+  ["its state is unknown", preempted, "ended", "job 7 was preempted"],
+])("does not announce a preempted job as failed if %s", async (_, outcome, type, summary) => {
   const scene = await createScene();
-  scene.fail({ logs: [[{ rule: "requeued", line: 1, rank: null }]] });
+  scene.fail(outcome);
+  await scene.pass(20);
+  const failures = scene.server.overview.jobTracker.snapshot().failures(0);
+  expect(failures.map((attempt) => ownerFailure(attempt, recipient, now()).event)).toMatchObject([
+    { type, summary: expect.stringContaining(summary) },
+  ]);
+});
+
+it.each([
+  ["its output", { logs: [[{ rule: "requeued", line: 1, rank: null }]] }],
+  ["its agent", { isRequeued: true }],
+])("advises no resubmission of a job that Slurm has requeued, according to %s", async (_, outcome) => {
+  const scene = await createScene();
+  scene.fail(outcome);
   await scene.pass(20);
   expect((await lastAdvice(scene)).map(({ type }) => type)).toEqual(["task", "wait"]);
 });

@@ -48,7 +48,7 @@ import {
 
 const stoppedStates = ["preempted", "cancelled"] as const;
 /** Raise it when the records change between releases. */
-const recordRevision = 6;
+const recordRevision = 7;
 
 export interface StoredJob extends RecordedAttempt {
   /** When any of its ranks was last seen running. */
@@ -165,7 +165,9 @@ function toRecord(attempt: readonly AttemptPart[], hangsOfJob: readonly ListedHa
   const hang = finalHang(parts, hangs);
   const job = describeAttempt(parts, hang);
   const interruption = job.kind === "slurm" && job.failed && findInterruption(parts, hang);
-  const isRequeued = parts.some(({ logs }) => logs.flat().some(({ rule }) => rule === "requeued"));
+  const isRequeued = parts.some(
+    (part) => part.isRequeued || part.logs.flat().some(({ rule }) => rule === "requeued"),
+  );
   const namespace = job.id.split("/")[0];
   const pods = parts.flatMap((part) => part.pods ?? []).flatMap((pod) => [pod, `${namespace}/${pod}`]);
   return {

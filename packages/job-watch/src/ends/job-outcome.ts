@@ -33,6 +33,7 @@ export interface Exit {
   readonly said: EndReason | null;
   /** Slurm hides the job from this agent. */
   readonly isHidden?: boolean;
+  readonly isRequeued?: boolean;
 }
 
 /** Servers discard an event of more than 8,000 characters. The other fields can take 4,400. */
@@ -45,7 +46,7 @@ export function composeOutcome({
   output,
   faults,
   said,
-  isHidden,
+  ...flags
 }: Exit): Outcome {
   const isKilled = ({ pid }: KnownRank): boolean =>
     faults.some(({ kind, subject }) => kind === "out_of_memory" && subject === `process:${pid}`);
@@ -73,7 +74,7 @@ export function composeOutcome({
     ...(pods.size > 0 && { pods: [...pods].slice(0, 8) }),
     ...(main?.owner.kind === "slurm" && { requeue: requeueEvidence(group) }),
     scheduler: said?.scheduler ?? null,
-    ...(isHidden && { isHidden }),
+    ...flags,
     ...(hasRestarted && { nodeLoss: "restarted" }),
     faults: faults.filter((fault) => !standingFaults.includes(fault)),
     ...(standingFaults.length > 0 && { standingFaults }),

@@ -105,6 +105,12 @@ async function recordsOf(
   return await ends.take([], healthy, now, never);
 }
 
+it("records that Slurm has requeued the job, but not in the event that older servers read strictly", async () => {
+  const { outcomes, ended } = await recordsOf(exitOf(goneRank("exit code 143")), "requeued");
+  expect(outcomes).toMatchObject([{ scheduler: null, isRequeued: true }]);
+  expect(ended.map((end) => "isRequeued" in end)).toEqual([false]);
+});
+
 it("records a run of under a minute if it failed or was a whole Slurm job, and not otherwise", async () => {
   expect((await recordsOf(exitOf(brief, [[keyError]]), "none")).outcomes).toMatchObject([{ failed: true }]);
   expect((await recordsOf(exitOf(brief), completed)).outcomes).toMatchObject([{ failed: false }]);

@@ -126,6 +126,7 @@ export class RunEnds {
     const said = isOver ? "none" : isRetried ? "running" : await this.#ask(group, signal);
     if (typeof said === "object") each.exit = { ...each.exit, said };
     if (said === "hidden") each.exit = { ...each.exit, isHidden: true };
+    if (said === "requeued") each.exit = { ...each.exit, isRequeued: true };
     each.askedAt = now;
     const isOpen = said === "running" || said === "ending";
     each.askAt = isOpen ? now + Math.min(rarelySeconds, Math.max(soonSeconds, waited / 4)) : null;

@@ -165,16 +165,8 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
     const isCut = fresh !== null && isWithoutQuorum(mesh);
     const alone = fresh === null ? whyAlone(mesh) : null;
     const decisionAgeSeconds = latestView.last === null ? null : nowSeconds() - latestView.last.at;
-    const own =
-      alone !== null
-        ? []
-        : ownFaults({
-            identity,
-            mesh,
-            decisionAgeSeconds,
-            agreedFault: operators.fault,
-            unsaved: unsaved(mesh),
-          });
+    const ownFacts = { identity, mesh, decisionAgeSeconds, agreedFault: operators.fault };
+    const own = alone === null ? ownFaults({ ...ownFacts, unsaved: unsaved(mesh) }) : [];
     const alerts = alertRows();
     const decided = isCut
       ? { ...fresh, score: unknownScore }

@@ -53,7 +53,7 @@ const pastJob = jobOwnerSchema.extend({
     .number()
     .optional()
     .describe("Consecutive restarts, up to this attempt, that failed without progress. Absent if none."),
-  isRequeued: z.boolean().optional().describe("True if the job's output shows that Slurm requeued it."),
+  isRequeued: z.boolean().optional().describe("True if Slurm requeued the job after this attempt."),
   hungSince: z.number().optional().describe("When progress stopped, if the attempt ended during a hang."),
   diagnosis: diagnosis.optional().describe("Present if the job failed, or was preempted or evicted."),
 });

@@ -96,6 +96,8 @@ export const jobOutcomeSchema = z.object({
   scheduler: schedulerEnd.nullable(),
   /** `scheduler` is null because Slurm's `PrivateData=jobs` hides the job from the agent. */
   isHidden: z.boolean().optional(),
+  /** `scheduler` is null because Slurm had put the job back in its queue. */
+  isRequeued: z.boolean().optional(),
   /** `down` is recorded by the leader on behalf of a node that stopped responding; the job may still be running. */
   nodeLoss: z.enum(["restarted", "down"]).optional().catch(undefined),
   /** With `down`: how the leader knows that the job did not survive. */

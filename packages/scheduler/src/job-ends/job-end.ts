@@ -14,9 +14,10 @@ export interface JobEnd {
  * - `ending`: its epilog is running, or Slurm is not responding. Retry soon.
  * - `running`: its batch script continues.
  * - `hidden`: `PrivateData=jobs` hides it from this user.
- * - `none`: there will be none, because the job was purged or requeued, or the scheduler cannot be queried.
+ * - `requeued`: the job is back in the queue.
+ * - `none`: there will be none, because the job was purged, or the scheduler cannot be queried.
  */
-export type UnknownEnd = "ending" | "running" | "hidden" | "none";
+export type UnknownEnd = "ending" | "running" | "hidden" | "requeued" | "none";
 
 export function jobEnd(scheduler: SchedulerEnd, reason: string): JobEnd {
   const { state } = scheduler;

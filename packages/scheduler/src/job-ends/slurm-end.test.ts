@@ -21,9 +21,9 @@ it.each([
 it.each([
   ["RUNNING", "running"],
   ["COMPLETING", "ending"],
-  ["PENDING", "none"],
-  ["REQUEUE_HOLD", "none"],
-  ["EXPEDITING", "none"],
+  ["PENDING", "requeued"],
+  ["REQUEUE_HOLD", "requeued"],
+  ["EXPEDITING", "requeued"],
 ])("%s is not final", (state, expected) => {
   expect(parseSlurmEnd([state, "N/A", "1:0"])).toBe(expected);
 });

@@ -18,7 +18,8 @@ const states: ReadonlyMap<string, SchedulerEnd["state"]> = new Map([
 export const endColumns = "State:32,EndTime:24,exit_code:16";
 
 export function parseSlurmEnd([state, endTime = "", exitCode = "0"]: readonly string[]): JobEnd | UnknownEnd {
-  if (state === undefined || /^(?:PENDING|CONFIGURING|REQUEUE|EXPEDITING)/.test(state)) return "none";
+  if (state === undefined) return "none";
+  if (/^(?:PENDING|CONFIGURING|REQUEUE|EXPEDITING)/.test(state)) return "requeued";
   if (/^(?:COMPLETING|STAGE_OUT)$/.test(state)) return "ending";
   if (/^(?:RUNNING|SUSPENDED|STOPPED|SIGNALING|RESIZING)$/.test(state)) return "running";
   const exit = describeExit(exitCode);
