@@ -106,3 +106,8 @@ test("a requeued job is not reported as ended during a slow epilog", async () =>
 
 test("a hung job is restarted after the default grace period", () =>
   expectRestarts([hang], { requeues: 1, starts: 1 }, 420, { hangGraceSeconds: undefined }));
+
+test("an owner is notified once when Slurm restarts a hung job whose node has lost power", () => {
+  const cutPower = { after: "notification", action: "cutPower", node: 0, count: 1, seconds: 500 } as const;
+  return expectRestarts([hang, cutPower], { requeues: 0, starts: 1 }, 400, { hangGraceSeconds: 60 });
+});

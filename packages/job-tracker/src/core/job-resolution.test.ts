@@ -67,6 +67,7 @@ it.each([
     [{ job: { ...attempt(true).job, isRequeued: true } } as StoredJob],
     "restarted",
   ],
+  ["new ranks after an unknown end", "job_stuck", running({}, {}, 250), [attempt(null)], "restarted?"],
   ["new ranks", "job_stuck", running({}, {}, 250), [attempt(true)], "restarted"],
   ["a restart that completed", "job_stuck", undefined, [attempt(false, {}, 250), attempt(true)], "restarted"],
   ["progress after a crash loop", "job_crash_loop", running({}, {}, 250), [attempt(true)], "recovered"],

@@ -82,11 +82,11 @@ function ofEnd({ restart, record: { job, stoppedAs } }: EndedAttempt): JobResolu
   return provisional("ended", `The job is no longer running. Its outcome is unknown.${causeText(job)}`);
 }
 
+/** A lost node's record is revised to a failure seconds after the restart, and that failure reports it. */
 function restarted(previous: EndedAttempt | undefined): JobResolution {
-  const reason = "The job was restarted.";
-  return previous
-    ? final("restarted", reason + causeText(previous.record.job))
-    : provisional("restarted", reason);
+  const job = previous?.record.job;
+  const reason = `The job was restarted.${job ? causeText(job) : ""}`;
+  return (job && job.failed !== null ? final : provisional)("restarted", reason);
 }
 
 /** @param since By the clock of `now`. */
