@@ -1,6 +1,8 @@
+import { setImmediate } from "node:timers/promises";
+import type { MeshEvent } from "@ringrift/mesh";
 import { createHost, member, start } from "@ringrift/overview/test-kit";
 import { createFault, noRecovery } from "@ringrift/protocol";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { leadWith } from "../leader/leadership.test.kit.ts";
 import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
 import { NodeDepartures } from "./node-departures.ts";
@@ -58,4 +60,50 @@ it("forgets an ephemeral node after a clean shutdown, unless a repair is rebooti
     tasks.tick();
   }
   expect([...forgotten]).toEqual(["drained", "terminated"]);
+});
+
+/** A leader whose only node has disconnected, and whose scheduler has not responded to the query yet. */
+async function duringQuery() {
+  const host = createHost({ members: [member("a")] });
+  const onEvent = vi.fn<(listener: (event: MeshEvent) => void) => () => void>();
+  const forgetNodes = vi.fn(async () => undefined);
+  const response = Promise.withResolvers<ReadonlyMap<string, "deleted">>();
+  const departures = new NodeDepartures({
+    mesh: { onEvent, forgetNodes },
+    overview: () => host.overview,
+    file: { load: () => null, save: () => undefined },
+    forgetOfflineSeconds: null,
+    nowSeconds: host.overview.wallSeconds,
+    warn: (text) => expect.fail(text),
+  });
+  const tasks = createTestRunner();
+  const slurm = { scheduler: "slurm", nodeNames: async () => ["a"], presence: () => response.promise };
+  departures.addTasks(tasks, { allSchedulers: [slurm as never] });
+  const elect = leadWith(tasks, { queries: (term, task) => departures.startQueries("slurm", term, task) });
+  const down = member("a", { link: "down", lastSeenSeconds: 5 });
+  for (const second of [0, 10]) {
+    host.at(second);
+    tasks.tick();
+    await setImmediate();
+    host.mesh.members = [down];
+  }
+  onEvent.mock.calls[0]?.[0]({ type: "member", member: down, previous: "alive" });
+  return { host, departures, elect, response, forgetNodes };
+}
+
+it.each([true, false])("forgets a deleted node only within the query's term: %s", async (isSameTerm) => {
+  const { elect, response, forgetNodes } = await duringQuery();
+  if (!isSameTerm) elect(true);
+  response.resolve(new Map([["a", "deleted"]]));
+  await setImmediate();
+  expect(forgetNodes).toHaveBeenCalledTimes(Number(isSameTerm));
+});
+
+it("keeps a node suspect for at most 8 s while the scheduler does not respond", async () => {
+  const { host, departures } = await duringQuery();
+  const links = [18, 19].map((second) => {
+    host.at(second);
+    return departures.holdAll(host.mesh).members[0]?.link;
+  });
+  expect(links).toEqual(["suspect", "down"]);
 });

@@ -123,3 +123,12 @@ it("drops the labels of a forgotten node", async () => {
   await wait(1);
   expect(leader.overview.decided()?.topology).toEqual([]);
 });
+
+it("discards a response that arrives after its term", async () => {
+  topology.mockImplementation(async () => {
+    leader.elect("server-2");
+    return new Map([["a", { rack: "outdated" }]]);
+  });
+  await wait(60);
+  expect([topology.mock.calls.length, labelsOf("a")]).toEqual([2, { rack: "r1" }]);
+});

@@ -179,3 +179,18 @@ it("one of several servers drains although it cannot read its own record", async
   await server.tick(10, 12);
   expect(server.slurm.isDrained("gpu-1")).toBe(true);
 });
+
+it.each([
+  [null, ["gpu-1"]],
+  ["server-2", []],
+])("applies a listing only within its term (elected meanwhile: %s)", async (leaderId, drained) => {
+  const server = await RecoveryServer.create();
+  server.slurm.set("gpu-1", "new fans");
+  const list = server.slurm.drains.bind(server.slurm);
+  vi.spyOn(server.slurm, "drains").mockImplementation(async () => {
+    if (leaderId !== null) server.elect(leaderId);
+    return await list();
+  });
+  await server.tick(20, 2);
+  expect(server.overview.recovery().drains.map(({ node }) => node)).toEqual(drained);
+});

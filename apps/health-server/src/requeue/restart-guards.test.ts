@@ -540,3 +540,15 @@ describe("a failure", () => {
     },
   );
 });
+
+it("leaves a failure undecided only until the leader has declined it", async () => {
+  const scene = await failedScene();
+  const status = () => scene.server.overview.jobTracker.snapshot().failures(0)[0]?.restart;
+  const read = vi.spyOn(scene.slurm, "read").mockRejectedValue(unrecognized);
+  await scene.pass(20);
+  expect(status()).toBe("undecided");
+  read.mockRestore();
+  scene.change({ comment: "" });
+  await scene.pass(20);
+  expect([status(), scene.commands]).toEqual(["none", []]);
+});
