@@ -367,6 +367,34 @@ describe("a failure", () => {
     expect(requeues(scene)).toBe(count);
   });
 
+  it.each([
+    ["gpu-2", true, "released"],
+    ["gpu-1", false, "refused truncates"],
+  ])(
+    "that %s records first waits for the other node, which appends: %s",
+    async (first, appends, decision) => {
+      const scene = await RequeueScene.create();
+      const nodes = ["gpu-1", "gpu-2"];
+      set({ peers: { "gpu-2": [] } })(scene);
+      scene.change({ nodes });
+      const at = now();
+      scene.fail({ world: 2, nodeId: first });
+      await scene.pass(20, 5);
+      const late = { nodeId: nodes.find((id) => id !== first), firstExitAt: at, endedAt: at, lastSeenAt: at };
+      if (scene.commands.length === 0)
+        scene.fail({ ...late, world: 2, rankIds: [1], faults: [], requeue: { appends, uid: 1000 } });
+      await scene.pass(20, 5);
+      expect(await scene.decisions()).toBe(decision);
+    },
+  );
+
+  it("is restarted although one of its nodes records nothing", async () => {
+    const scene = await failedScene();
+    scene.change({ nodes: ["gpu-1", "gpu-2"] });
+    await scene.pass(70, 5);
+    expect(requeues(scene)).toBe(1);
+  });
+
   it.each([{}, { failed: false, scheduler: null }])(
     "is superseded by a later launch without a fault: %j",
     async (outcome) => {

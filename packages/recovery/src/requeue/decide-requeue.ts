@@ -22,6 +22,8 @@ export const clusterLimit = { restarts: 5, seconds: 600 } as const;
 const maxIntents = 20;
 const lastDecisionSeconds = 20;
 const clockSkewSeconds = 30;
+/** Each node records a failure on its own schedule, and any of them can change the decision. */
+const recordSeconds = 40;
 
 /** A job that may need a decision. `start`: it is healthy, and only its consent is checked. */
 export interface Candidate extends ObservedAttempt {
@@ -49,7 +51,7 @@ export interface DecisionFacts extends JobFacts {
 
 export type Notice = Pick<RequeueRecord, "state" | "reason" | "text" | "advice">;
 
-/** `ending`: the ranks have failed, and Slurm has no final state yet. */
+/** `ending`: the ranks have failed, and Slurm's final state or a node's record is still missing. */
 export type Decision = Notice | "restart" | "ending" | "ignore";
 
 export function clusterObstacle(
@@ -72,6 +74,8 @@ export function decideRequeue(candidate: Candidate, facts: DecisionFacts, now: n
   if (candidate.kind === "failure" && hasConsent && isActive(queued)) return "ending";
   if (queued.state !== (candidate.kind === "failure" ? "failed" : "running")) return "ignore";
   if (!hasConsent) return facts.isAnnounced ? notice("refused", { reason: "no_consent" }) : "ignore";
+  const isPartial = candidate.kind === "failure" && candidate.nodes.length < queued.nodes.length;
+  if (isPartial && now - Math.max(queued.endedAt ?? 0, facts.activeAt) < recordSeconds) return "ending";
   const [obstacle] = jobObstacles(candidate, facts);
   if (candidate.kind === "start")
     return obstacle === undefined || queued.restarts > 0 ? "ignore" : notice("not_covered", obstacle);
