@@ -368,25 +368,21 @@ describe("a failure", () => {
   });
 
   it.each([
-    ["gpu-2", true, "released"],
-    ["gpu-1", false, "refused truncates"],
-  ])(
-    "that %s records first waits for the other node, which appends: %s",
-    async (first, appends, decision) => {
-      const scene = await RequeueScene.create();
-      const nodes = ["gpu-1", "gpu-2"];
-      set({ peers: { "gpu-2": [] } })(scene);
-      scene.change({ nodes });
-      const at = now();
-      scene.fail({ world: 2, nodeId: first });
-      await scene.pass(20, 5);
-      const late = { nodeId: nodes.find((id) => id !== first), firstExitAt: at, endedAt: at, lastSeenAt: at };
-      if (scene.commands.length === 0)
-        scene.fail({ ...late, world: 2, rankIds: [1], faults: [], requeue: { appends, uid: 1000 } });
-      await scene.pass(20, 5);
-      expect(await scene.decisions()).toBe(decision);
-    },
-  );
+    ["gpu-2", "gpu-1", true, "released"],
+    ["gpu-1", "gpu-2", false, "refused truncates"],
+  ])("that %s records first waits for %s, which appends: %s", async (first, second, appends, decision) => {
+    const scene = await RequeueScene.create();
+    set({ peers: { "gpu-2": [] } })(scene);
+    scene.change({ nodes: ["gpu-1", "gpu-2"] });
+    const at = now();
+    scene.fail({ world: 2, nodeId: first });
+    await scene.pass(20, 5);
+    const late = { nodeId: second, firstExitAt: at, endedAt: at, lastSeenAt: at };
+    if (scene.commands.length === 0)
+      scene.fail({ ...late, world: 2, rankIds: [1], faults: [], requeue: { appends, uid: 1000 } });
+    await scene.pass(20, 5);
+    expect(await scene.decisions()).toBe(decision);
+  });
 
   it("is restarted although one of its nodes records nothing", async () => {
     const scene = await failedScene();
