@@ -32,13 +32,14 @@ export class JobTracker {
   /** As of the last call of `evaluate`. */
   hung: readonly RunningJob[] = [];
   slow: readonly RunningJob[] = [];
+  lastUpdate: Promise<void> = Promise.resolve();
   readonly #options: TrackerOptions;
   readonly #cache: RecordCache | undefined;
   readonly #provisional = new Map<string, { resolution: string; since: number; usedAt: number }>();
   #hangEvents: HangEvents | null = null;
   /** By job, the last attempt of each crash loop. */
   #crashLoops: ReadonlyMap<string, StoredJob> = new Map();
-  #updating: Promise<void> | null = null;
+  #updating: Promise<void> | undefined;
   #updateAt = 0;
 
   constructor(options: TrackerOptions) {
@@ -118,18 +119,16 @@ export class JobTracker {
     else if ((requeueMode() ?? "off") !== "off") this.requeues.update().catch(() => {});
     for (const [key, { usedAt }] of this.#provisional)
       if (now - usedAt > expirySeconds) this.#provisional.delete(key);
-    if (this.#updating === null) void this.update();
+    if (this.#updating === undefined) void this.update();
   }
 
-  /** Reads the changed records, unless they were read within the last seconds. Never rejects. */
+  /** Reads the changed records, unless they were read within the last seconds. A failure rejects only `lastUpdate`. */
   async update(): Promise<void> {
-    if (this.#updating !== null) await this.#updating;
+    if (this.#updating !== undefined) await this.#updating;
     const now = this.#options.nowSeconds();
-    if (this.#cache && now >= this.#updateAt)
-      // The store reports its own problem.
-      this.#updating ??= this.#update(this.#cache, now)
-        .catch(() => {})
-        .finally(() => (this.#updating = null));
+    if (this.#cache === undefined || now < this.#updateAt) return this.#updating;
+    this.lastUpdate = this.#update(this.#cache, now);
+    this.#updating = this.lastUpdate.catch(() => {}).finally(() => (this.#updating = undefined));
     await this.#updating;
   }
 

@@ -2,7 +2,7 @@ import { type DecisionCleanupParts, removeObsoleteDecisions } from "../decisions
 import type { NodeDepartures } from "../departures/node-departures.ts";
 import type { BaselineRequests } from "../nodes/baseline-requests.ts";
 import { type DiscoveryParts, startTopologyDiscovery } from "../nodes/topology-discovery.ts";
-import type { OwnerNotifications } from "../notifications/owner-notifications.ts";
+import type { OwnerNotifications, OwnerParts } from "../notifications/owner-notifications.ts";
 import type { ServerRecovery } from "../recovery/server-recovery.ts";
 import type { ServerRequeues } from "../requeue/server-requeues.ts";
 import { type StackSamplingParts, startStackSampling } from "../stacks/stack-sampling.ts";
@@ -12,6 +12,7 @@ import type { Leadership, StartWork } from "./leadership.ts";
 type LeaderParts = DecisionCleanupParts &
   DiscoveryParts &
   StackSamplingParts & {
+    readonly overview: OwnerParts["overview"];
     readonly baselines: BaselineRequests;
     readonly departures: NodeDepartures;
     readonly owners: OwnerNotifications;
@@ -32,6 +33,7 @@ export function addLeaderTasks(leader: Leadership, parts: LeaderParts): void {
     stack_sampling: [1, (_, task) => startStackSampling(parts, task)],
     decision_cleanup: [30, retrying(() => removeObsoleteDecisions(parts))],
     baseline_requests: [1, retrying(() => baselines.closeOne())],
+    owner_failures: [10, () => ({ tick: () => parts.overview.jobTracker.lastUpdate })],
     owner_notifications: [5, () => owners],
     slurm_departures: [1, (term, task) => departures.startQueries("slurm", term, task)],
     kubernetes_departures: [1, (term, task) => departures.startQueries("kubernetes", term, task)],
