@@ -41,6 +41,7 @@ export { type ForgetAnswer, forgetAnswerSchema, forgetSchemaName } from "./api/f
 export type { JobArray } from "./api/job-array.ts";
 export { type JobRequeueAnswer, jobRequeueAnswerSchema, type RequeueCoverage } from "./api/job-requeue.ts";
 export type { JobDiagnosis } from "./api/past-jobs.ts";
+export { firstVersionWithDeadlines } from "./api/receivers.ts";
 export {
   credentialTypes,
   type Revocation,
@@ -89,7 +90,7 @@ export {
 export { clip, maxTextLength, withGpuFields, withRemedy } from "./faults/fault.ts";
 export { catalogEntry } from "./faults/fault-catalog.ts";
 export { operatorStep, ownerStep } from "./faults/job-step.ts";
-export { drainAdviceOf, parseJobStep } from "./faults/legacy-advice.ts";
+export { asRecurred, drainAdviceOf, parseJobStep } from "./faults/legacy-advice.ts";
 export { blocksVoting, gpuIndexOf, xidOf } from "./faults/legacy-summary.ts";
 export { adviceOf, type FaultAdvice, remedyOf } from "./faults/remedy.ts";
 export { advise, isRestart, type Remedy, type RemedyStep, remedyText } from "./faults/remedy-step.ts";
@@ -114,6 +115,7 @@ export { priceFormat, readPrice } from "./input/price.ts";
 export { readBoolean, readNumber } from "./input/scalar.ts";
 export { readServerAddress } from "./input/server-address.ts";
 export { tokenFlaw } from "./input/token-strength.ts";
+export { type AlertAutomation, firingSeconds, recurrenceDays } from "./messages/alert.ts";
 export type { Allocation, ClusterAllocations, NodeAllocations } from "./messages/allocations.ts";
 export { type AuditMessage, firstVersionWithAudit, maxAuditSources } from "./messages/audit-message.ts";
 export {
@@ -269,6 +271,7 @@ export { withNodeName } from "./words/named-action.ts";
 export { drainCommand, drainTool } from "./words/next-command.ts";
 export { stepText } from "./words/progress-text.ts";
 export { isOwnerReceiver } from "./words/receiver-text.ts";
+export { recurrenceText } from "./words/recurrence-text.ts";
 export {
   drainSilencePrefix,
   isDrainSilence,

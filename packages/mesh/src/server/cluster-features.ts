@@ -1,6 +1,7 @@
 // core: pure
 import { MeshError } from "@ringrift/mesh-link";
 import {
+  firstVersionWithDeadlines,
   firstVersionWithOwners,
   firstVersionWithPause,
   firstVersionWithRequeue,
@@ -26,6 +27,7 @@ export type ClusterFeature =
   | "pause"
   | "requeue"
   | "owners"
+  | "deadlines"
   | "usage";
 
 /** The features that need support on every server. */
@@ -41,6 +43,7 @@ export const clusterFeatures: Readonly<Record<ClusterFeature, Feature>> = {
   pause: { title: "The automation pause", minProtocol: firstVersionWithPause },
   requeue: { title: "Restarting jobs", minProtocol: firstVersionWithRequeue },
   owners: { title: "Notifying job owners", minProtocol: firstVersionWithOwners },
+  deadlines: { title: "Waiting for automation", minProtocol: firstVersionWithDeadlines },
   usage: { title: "Uninterrupted usage accounting", minProtocol: firstVersionWithUsage },
 };
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { faultSchema } from "../faults/fault.ts";
-import { alertStates, resolutionFields } from "../messages/alert.ts";
+import { alertAutomationSchema, alertStates, recurrenceSchema, resolutionFields } from "../messages/alert.ts";
 import type { Shape } from "../shape.ts";
 import { answer, incompleteHistory } from "./answer.ts";
 
@@ -56,6 +56,10 @@ export const alertRowSchema = faultSchema
         "When a flapping fault last cleared. The alert resolves after 10 minutes without a recurrence.",
       ),
     returns: z.number().describe("Number of recurrences."),
+    recurrence: recurrenceSchema,
+    automation: alertAutomationSchema
+      .optional()
+      .describe("Absent if no automatic action is enabled for the alert, and while there is no leader."),
     explainedBy: z
       .string()
       .nullable()

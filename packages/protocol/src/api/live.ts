@@ -85,6 +85,9 @@ export const liveNeedSchema = z.object({
   cost: cost.optional(),
   /** The messages about it that arrived. */
   told: alertRowSchema.shape.told,
+  /** If its alerts differ, one that automation is not handling. */
+  automation: alertRowSchema.shape.automation,
+  recurrence: alertRowSchema.shape.recurrence,
   /** Why nobody got one, where that is so. */
   untold: z.enum(["no_receiver", "not_taken", "not_sent"]).optional(),
 });

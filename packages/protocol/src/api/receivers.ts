@@ -2,6 +2,9 @@ import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { answer, pageHeadline } from "./answer.ts";
 
+/** The first mesh protocol version whose leaders withhold the alerts that automation is handling. */
+export const firstVersionWithDeadlines = 8;
+
 export const receiverSettingsSchema = z.object({
   name: z.string().regex(/^[a-z0-9][a-z0-9-]{0,29}$/, "must be 1 to 30 lowercase letters, digits or hyphens"),
   type: z.string().max(30).describe("Such as `slack`, `pagerduty` or `email`."),
@@ -23,6 +26,16 @@ export const receiverSettingsSchema = z.object({
   besideAlertmanager: z
     .boolean()
     .describe("Keep sending to this receiver when an Alertmanager receiver is configured."),
+  waitForAutomation: z
+    .boolean()
+    .optional()
+    .describe("Withhold an alert while an automatic repair or job restart is handling it."),
+  deadlineSeconds: z
+    .number()
+    .optional()
+    .describe(
+      "With `waitForAutomation`: the longest time to withhold an alert, from 60 s to 7 days. Default: 3600.",
+    ),
 });
 /** Who gets messages about alerts, and which. */
 export interface ReceiverSettings extends Shape<typeof receiverSettingsSchema> {}

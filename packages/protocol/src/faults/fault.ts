@@ -48,6 +48,10 @@ export const faultSchema = z.object({
     .boolean()
     .optional()
     .describe("Whether a reboot only hides the fault. If absent, the fault kind decides."),
+  isExpiring: z
+    .boolean()
+    .optional()
+    .describe("True for a logged error that will soon expire, because it has not been logged again."),
   /** What was measured or read, where the summary does not say it all. */
   evidence: z.string().max(maxTextLength).optional(),
   user: z.string().max(200).optional().describe("The user of a job's fault; in Kubernetes, the namespace."),

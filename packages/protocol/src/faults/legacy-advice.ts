@@ -82,3 +82,8 @@ export function withPlaceholders(text: string, nodeId: string | null, subject: s
   const [, busId] = /^gpu:(\w+:\S+)$/.exec(subject) ?? [];
   return busId === undefined ? general : general.replaceAll(busId, "BUS_ID");
 }
+
+/** A remedy's advice for a recurrence, reworded for a fault that has recurred. Agents of any version send it as text. */
+export function asRecurred(text: string): string {
+  return text.replace(/If the (fault|errors?) recurs?[,:]/, "Because the $1 recurred,");
+}

@@ -13,10 +13,33 @@ export const resolutionFields = {
     .optional()
     .catch(undefined)
     .describe(
-      "Why the alert resolved. `recovered`: the fault cleared. `repaired`: the reboot of a repair cleared it. `removed`: the alert no longer applies, but the fault may remain. `failed`, `restarted`, `ended`: the alert's job did so instead of resuming. Absent if an older version resolved it.",
+      "Why the alert resolved. `recovered`: the fault cleared. `repaired`: a repair cleared it, and the node passed its validation. `removed`: the alert no longer applies, but the fault may remain. `failed`, `restarted`, `ended`: the alert's job did so instead of resuming. Absent if an older version resolved it.",
     ),
   resolutionReason: z.string().max(1000).optional().describe("The resolution as a sentence."),
 };
+
+export const alertAutomationSchema = z
+  .object({
+    isHandling: z
+      .boolean()
+      .describe("True while an automatic repair or job restart is expected to resolve the alert."),
+    text: z
+      .string()
+      .max(1000)
+      .describe("What automation will do and how to stop it, or why it will not act."),
+  })
+  .meta({ id: "AlertAutomation" });
+export interface AlertAutomation extends Shape<typeof alertAutomationSchema> {}
+
+export const recurrenceDays = 28;
+export const recurrenceSchema = z
+  .object({
+    earlier: z.int().min(1).describe("Number of earlier alerts for this fault and component in 28 days."),
+    lastSeconds: z.number().describe("Time from the resolution of the last one to the start of this one."),
+  })
+  .optional()
+  .catch(undefined)
+  .describe("Present if the fault has recurred.");
 
 export const alertSchema = faultSchema.extend({
   /** 10 letters and digits, which people type. */
@@ -47,7 +70,17 @@ export const alertSchema = faultSchema.extend({
   sources: z.array(z.string().max(64)).max(8).optional(),
   /** The fault needs an inspection, and a reboot has cleared its evidence. False if it outlasted a reboot. */
   isHidden: z.boolean().optional(),
+  /** Absent if no automatic action is enabled for it. */
+  automation: alertAutomationSchema.optional().catch(undefined),
+  /** Its age when it fired, from which deadlines count. Present only with `automation`. */
+  firedAtAge: z.number().optional(),
+  recurrence: recurrenceSchema,
 });
 
 /** A fault that lasts, as the leader keeps it. `id` names this occurrence of it. */
 export interface Alert extends Shape<typeof alertSchema> {}
+
+/** For how long an alert with `automation` has been firing. The time stops while its fault is gone. */
+export function firingSeconds({ ageSeconds, goneSeconds, firedAtAge = ageSeconds }: Alert): number {
+  return Math.max(0, ageSeconds - (goneSeconds ?? 0) - firedAtAge);
+}

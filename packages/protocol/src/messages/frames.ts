@@ -13,7 +13,7 @@ import { reportUpdateSchema } from "./report-update.ts";
 import { usageMessageSchema } from "./usage-message.ts";
 
 /** Newest version of the mesh's frames that this code speaks; the hello names it. */
-export const frameVersion = 7;
+export const frameVersion = 8;
 /** Oldest version that it still speaks. Two peers use the newest one that both speak. */
 export const oldestFrameVersion = 1;
 /** Agents that speak an older version do not answer `ask`. */

@@ -43,6 +43,10 @@ const groupMember = faultSchema
     sent: z.array(z.tuple([delivery.shape.receiver, seconds])).max(20),
     /** The receivers that got its cause instead. */
     inhibitedFor: z.array(delivery.shape.receiver).optional(),
+    /** The receivers that are waiting for automation. */
+    withheldFrom: z.array(delivery.shape.receiver).optional(),
+    /** Why automation stopped handling it. From then on, it is withheld from no receiver. */
+    escalation: z.string().max(1000).optional(),
     ...resolutionFields,
   });
 /** An alert in the notification log. The entry outlives the alert, until receivers have its resolution. */
