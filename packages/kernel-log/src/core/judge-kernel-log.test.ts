@@ -43,3 +43,18 @@ describe("a host without a kernel log", () => {
     expect(concludeKernelLog(evidence(true), { ...nobody, logWanted: true }, now).state).toBe("unknown");
   });
 });
+
+it.each([
+  ["NVRM: Xid (PCI:0000:3b:00): 119, pid=1, name=python3, Timeout waiting for RPC from GSP!", "gpuFaults"],
+  ["watchdog: BUG: soft lockup - CPU#3 stuck for 26s! [python3:4711]", "hostFaults"],
+] as const)("a logged fault is marked shortly before it expires: %s", (message, list) => {
+  const log = { ...evidence(true), problem: null };
+  log.faults.take({ position: "1", bootId: "boot", at: now, message }, now);
+  const windowSeconds = log.faults[list](now)[0]?.windowSeconds ?? 0;
+  const marksAt = (at: number): unknown[] =>
+    [...judgeXids(log, nobody, roster, at).faults, ...judgeKernelLog(log, nobody, at).faults].map(
+      ({ isExpiring }) => isExpiring,
+    );
+  expect(marksAt(now + windowSeconds / 3)).toEqual([undefined]);
+  expect(marksAt(now + windowSeconds - 120)).toEqual([true]);
+});

@@ -5,7 +5,7 @@ import type { SourceProblem } from "../source.ts";
 import type { KernelFaults } from "./kernel-faults.ts";
 import type { KeptFault } from "./kernel-memory.ts";
 import { withoutFollowers } from "./one-cause.ts";
-import { reportedGpuFault, reportedHostFault, suspectGpuFault } from "./reported-fault.ts";
+import { reportedGpuFault, reportedHostFault, suspectGpuFault, withExpiry } from "./reported-fault.ts";
 import { withoutFollowingXids } from "./xid-followers.ts";
 
 /** What is known of the kernel log after a poll. */
@@ -57,7 +57,9 @@ export function judgeXids(
     };
   const faults = [
     ...suspects.map((suspect) => suspectGpuFault(suspect, roster)),
-    ...withoutFollowingXids(kept).map((fault) => reportedGpuFault(fault, roster)),
+    ...withoutFollowingXids(kept).map((fault) =>
+      withExpiry(reportedGpuFault(fault, roster), fault, nowSeconds),
+    ),
   ];
   const { problem } = evidence;
   const isReportedBefore = problem !== null && (expected.logWanted || !problem.absent);
@@ -96,7 +98,7 @@ export function judgeKernelLog(
   ];
   return {
     ...whatIsKnown(evidence, expected.logWanted, "No active faults in the kernel log."),
-    faults: kept.map(reportedHostFault),
+    faults: kept.map((fault) => withExpiry(reportedHostFault(fault), fault, nowSeconds)),
     details: detailsOf(evidence, kept, nowSeconds),
     measures,
   };

@@ -12,6 +12,7 @@ import { xidRemedy } from "./xid-remedy.ts";
 
 const busId = /^[0-9a-f]{4,8}:[0-9a-f]{2}:[0-9a-f]{2}/;
 const maxSummary = 80;
+const maxExpiryNoticeSeconds = 1800;
 
 const severities = { info: "info", warning: "warning", error: "critical", critical: "critical" } as const;
 
@@ -64,6 +65,12 @@ export function reportedGpuFault(kept: KeptFault, roster: GpuRoster): Fault {
   const kind = kindOf(Number(code), entry, kept);
   const summary = kept.summary?.replace("GPU %", name) ?? gpuSummary(name, Number(code), entry, kept);
   return createFault(kind, `gpu:${kept.subject}`, summary, { ...parts, xid: Number(code) });
+}
+
+/** Lets the servers tell an expiry from a recovery. The notice outlasts an election or a short network outage. */
+export function withExpiry(fault: Fault, { lastAt, windowSeconds }: KeptFault, nowSeconds: number): Fault {
+  const noticeSeconds = Math.min(windowSeconds / 2, maxExpiryNoticeSeconds);
+  return nowSeconds > lastAt + windowSeconds - noticeSeconds ? { ...fault, isExpiring: true } : fault;
 }
 
 /** A GPU on which program after program fails. */
