@@ -1,6 +1,6 @@
 // core: pure
 import type { Alert, OpenFault } from "@ringrift/protocol";
-import type { Resolution } from "@ringrift/protocol/internal";
+import type { Repair, Resolution } from "@ringrift/protocol/internal";
 import type { RuleFaults } from "../rules/rule-faults.ts";
 import type { RebootFacts } from "./reboots.ts";
 import type { AlertNode } from "./visibility.ts";
@@ -39,4 +39,6 @@ export interface AlertFacts {
   /** @internal What became of the job of an alert whose fault is gone. Null while that is being determined. */
   readonly jobResolution?: (alert: Alert) => Resolution | null;
   readonly isRepairCompleted?: (node: string) => boolean;
+  /** @internal The node's latest repair. */
+  readonly repairOf?: (node: string) => Repair | undefined;
 }

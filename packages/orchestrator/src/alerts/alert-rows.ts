@@ -42,6 +42,7 @@ export function alertRows(
         boot,
         sources,
         isHidden,
+        firedAtAge,
         notification,
         ...rest
       } = alert;

@@ -4,11 +4,15 @@ import { isJobEnd, plainRecovery, type Resolution } from "@ringrift/protocol/int
 import { isUncleanAbsence } from "../node-boots.ts";
 import type { AlertFacts } from "./alert-facts.ts";
 import { hasRebooted, isConfirmed } from "./reboots.ts";
+import { repairResolution } from "./repair-outcome.ts";
 import { type AlertNode, isOfWholeNode } from "./visibility.ts";
 
 /** Not a valid check name. */
 const ruleSource = ":rule";
 const maxSources = 8;
+const expired = removed(
+  "The error has expired because it was not logged again. Nothing confirms that its cause was fixed.",
+);
 
 export interface ResolutionFacts {
   readonly facts: AlertFacts;
@@ -62,12 +66,9 @@ export function resolutionOf(alert: Alert, context: ResolutionFacts): Resolution
     replacement(alert, context);
   if (doubt !== null) return removed(doubt);
   if (node === undefined) return jobResolutionOf(alert, facts) ?? plainRecovery;
-  if (!hasRebooted(alert, node)) return plainRecovery;
-  if (!isUncleanAbsence(alert.kind) && facts.reboots?.wasOrdered(node, alert.boot ?? ""))
-    return {
-      resolution: "repaired",
-      resolutionReason: "The reboot of a repair cleared the fault.",
-    };
+  const ofRepair = repairResolution(alert, node, facts);
+  if (ofRepair !== null) return ofRepair;
+  if (!hasRebooted(alert, node)) return alert.isExpiring ? expired : plainRecovery;
   const reboot = facts.reboots?.crashedBoot(node.id) === alert.boot ? "an unexpected reboot" : "a reboot";
   const outcome = isUncleanAbsence(alert.kind) ? "The node is back" : "The fault cleared";
   return { resolution: "recovered", resolutionReason: `${outcome} after ${reboot}.` };

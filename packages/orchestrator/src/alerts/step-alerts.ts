@@ -18,6 +18,7 @@ import { ageAlert, openAlert } from "./alert-step.ts";
 import { FailureDomains } from "./failure-domains.ts";
 import { findGroupShutdowns, withNotBack } from "./group-shutdowns.ts";
 import { awaitsBootId, covers, isHeld, markHidden } from "./reboots.ts";
+import { awaitsRepair, withRepairFailure } from "./repair-outcome.ts";
 import {
   jobResolutionOf,
   type ResolutionFacts,
@@ -257,11 +258,16 @@ class Step {
       alertOf.set(fault, own.alert);
     }
     for (const { alert, fault } of withCauses(stepped, alertOf, groupAlertId)) {
-      const next = health === undefined ? alert : withOrigin(alert, fault, health, this.#facts);
+      const located = health === undefined ? alert : withOrigin(alert, fault, health, this.#facts);
+      const next = health === undefined ? located : withRepairFailure(located, health, this.#facts);
       const isNewlyResolved =
         next.state === "resolved" && before.some(({ id, state }) => id === next.id && state !== "resolved");
       if (isNewlyResolved) this.#resolve(next, resolution(next));
-      else this.#keep(withLateJobEnd(withLateReboot(next, context), this.#facts), fault !== undefined);
+      else
+        this.#keep(
+          withLateJobEnd(withLateReboot(next, context), this.#facts),
+          fault !== undefined || next !== located,
+        );
     }
   }
 
@@ -321,7 +327,12 @@ class Step {
 
   #staysOpen(alert: Alert, node: AlertNode | undefined): boolean {
     const { reboots } = this.#facts;
-    return node !== undefined && (isHeld(alert, node, reboots) || awaitsBootId(alert, node, reboots));
+    if (node === undefined) return false;
+    return (
+      isHeld(alert, node, reboots) ||
+      awaitsBootId(alert, node, reboots) ||
+      awaitsRepair(alert, node, this.#facts)
+    );
   }
 
   /** A job's alert stays open until it is known whether the job resumed. The end of a job cannot flap. */
