@@ -1,14 +1,17 @@
 // For RingRift packages only. These names can change in any version.
 
+export type { AutomationVerdict } from "./core/alert-automation.ts";
 export type { AutomationState } from "./core/automation-hold.ts";
 export { hasLastingDrain, keepOwn } from "./core/own-drain.ts";
 export { isRebootPending } from "./core/return-gate.ts";
 export { ProblemPublisher } from "./node-problems/problem-publisher.ts";
 export { LeaderRepairs, type LeaderRepairsOptions } from "./repair/leader-repairs.ts";
+export { type NodeAutomationFacts, nodeAutomation } from "./repair/node-automation.ts";
 export { planManualRepair } from "./repair/plan-manual-repair.ts";
 export { type Candidate, clusterObstacle } from "./requeue/decide-requeue.ts";
 export { describeCoverage, type JobFacts, type ObservedAttempt } from "./requeue/eligibility.ts";
 export { stalledFaults } from "./requeue/intent-steps.ts";
+export { jobAutomation } from "./requeue/job-automation.ts";
 export { LeaderRequeues } from "./requeue/leader-requeues.ts";
 export { OpenRequeues } from "./requeue/open-requeues.ts";
 export type { RequeueLinks } from "./requeue/requeue-links.ts";

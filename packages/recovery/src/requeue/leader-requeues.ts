@@ -62,6 +62,10 @@ export class LeaderRequeues {
     return watched?.candidate.kind === "failure" && !isPending(watched);
   }
 
+  watchedJob(job: string): WatchedJob | undefined {
+    return this.#watched.get(job);
+  }
+
   #observe(): void {
     const links = this.#links;
     const now = links.nowSeconds();

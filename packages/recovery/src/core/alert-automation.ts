@@ -1,0 +1,16 @@
+// core: pure
+import type { AlertAutomation } from "@ringrift/protocol/internal";
+
+/** `unchanged`: the facts are briefly incomplete, so the last result still holds. Undefined: no policy applies. */
+export type AutomationVerdict = AlertAutomation | "unchanged" | undefined;
+
+/** Automation that is this late has declined, whatever the cause. Receivers are notified within 90 s. */
+export const overdueSeconds = 70;
+
+export function handling(text: string): AlertAutomation {
+  return { isHandling: true, text };
+}
+
+export function notHandling(text: string): AlertAutomation {
+  return { isHandling: false, text };
+}

@@ -1,0 +1,65 @@
+// core: pure
+import type { Alert } from "@ringrift/protocol";
+import { firingSeconds, type RequeueIntent, type RequeuePolicy } from "@ringrift/protocol/internal";
+import { type AutomationVerdict, handling, notHandling, overdueSeconds } from "../core/alert-automation.ts";
+import { notice } from "./decide-requeue.ts";
+import { intentRecord, isStalled } from "./intent-steps.ts";
+import type { WatchedJob } from "./watched-jobs.ts";
+
+export interface JobAutomationFacts {
+  readonly mode: RequeuePolicy["mode"];
+  readonly isPaused: boolean;
+  /** The job's restart for this alert, once it has begun. */
+  readonly intent: RequeueIntent | undefined;
+  /** `suspected`: it is not confirmed by instrumentation. `over`: the job has resumed or exited, or its nodes are unreachable. */
+  readonly hang: "confirmed" | "suspected" | "over";
+  readonly watched: WatchedJob | undefined;
+  readonly graceSeconds: number;
+  readonly leadsForSeconds: number;
+  readonly nowSeconds: number;
+  readonly wallSeconds: number;
+}
+
+/** The leader retries within seconds. */
+const briefObstacles: readonly string[] = ["unsaved", "slow_scheduler"];
+const overdue = notHandling("The automatic restart is overdue. Check whether Slurm is responding.");
+
+/** What the automatic restart does about the alert of a hung Slurm job. */
+export function jobAutomation(alert: Alert, facts: JobAutomationFacts): AutomationVerdict {
+  const { intent, hang, watched, wallSeconds } = facts;
+  if (intent !== undefined) {
+    const text =
+      intentRecord(intent, wallSeconds)?.text ??
+      "The requeue has been requested, but Slurm has not confirmed it.";
+    return isStalled(intent, wallSeconds)
+      ? notHandling(`The automatic restart has stalled. ${text}`)
+      : handling(text);
+  }
+  if (facts.mode !== "act") return undefined;
+  if (hang === "over") return "unchanged";
+  if (hang === "suspected")
+    return notHandling("Not restarted: only a hang that instrumentation confirms is restarted.");
+  const { decision, steadySince } = watched?.candidate.kind === "hang" ? watched : {};
+  const seconds =
+    steadySince === undefined
+      ? Math.min(firingSeconds(alert), facts.leadsForSeconds)
+      : facts.nowSeconds - steadySince;
+  if (decision === "ignore")
+    return notHandling("Not restarted: the job has not opted in, or Slurm is not running it.");
+  if (
+    typeof decision === "object" &&
+    decision.state !== "scheduled" &&
+    !briefObstacles.includes(decision.reason)
+  )
+    return notHandling(decision.text);
+  if (facts.isPaused) return notHandling(notice("waiting", { reason: "paused" }).text);
+  if (decision === undefined)
+    return seconds < overdueSeconds
+      ? handling("Checking whether the job can be restarted automatically.")
+      : overdue;
+  if (seconds >= facts.graceSeconds + overdueSeconds) return overdue;
+  const minutes = Math.max(1, Math.ceil((facts.graceSeconds - seconds) / 60));
+  return handling(
+    `The job will be restarted automatically within ${minutes} min, unless it resumes. To stop all automation: ringrift automation pause`,
+  );
+}
