@@ -22,6 +22,7 @@ import type { OwnerStore } from "./owners/owner-sender.ts";
 import type { MessageReason } from "./plan/due-message.ts";
 import { messageContent } from "./plan/message-content.ts";
 import { stepOutage } from "./plan/outage.ts";
+import { escalationLines, withheldAlerts } from "./plan/withholding.ts";
 import type { AlertList, ListedAlert, ReceiverType } from "./receiver.ts";
 import { ReceiverNews } from "./receiver-news.ts";
 import { hiddenTarget, titleOf } from "./settings.ts";
@@ -37,6 +38,8 @@ export interface AlertSource {
   /** Whether operators take care of all its open alerts, or none is open. */
   isTakenCareOf(notification: Notification): boolean;
   adviseOn(notification: Notification): Pick<MessageContext, "effects" | "action" | "command">;
+  /** @internal */
+  closingLines?(notification: Notification): readonly string[];
   /** @internal */
   currentActions?(): (alert: ListedAlert) => string;
   /** The alerts with messages to people, and those that ended in the last minutes. */
@@ -101,6 +104,14 @@ export interface SavedOutage extends Shape<typeof savedOutageSchema> {}
 /** Of the fault of a receiver that takes no messages. */
 function subjectOf(receiver: string): string {
   return `receiver:${receiver}`;
+}
+
+function stoppedHeartbeat(unreached: readonly string[]): Pick<ReceiverRow, "state" | "answer" | "advice"> {
+  return {
+    state: "fails",
+    answer: `Stopped, because critical notifications to ${unreached.join(", ")} have been failing for 10 minutes`,
+    advice: "The heartbeat resumes when they are delivered.",
+  };
 }
 
 /** Tells people of alerts: the leader of all, and every server that there is no leader. */
@@ -209,13 +220,15 @@ export class AlertMessages extends HealthCheckBase {
     const outboxes = this.#options.servers().isLeader
       ? own.outboxes
       : [this.#clusterOutbox(), ...own.outboxes];
+    const unreached = this.#notifier.unreached({ ...own, outboxes });
     return this.#notifier.states().map((receiver) => {
-      const { name, target } = receiver.settings;
+      const { name, type, target } = receiver.settings;
       return {
         ...receiver.settings,
         title: titleOf(receiver.settings),
         target: hiddenTarget(target),
         ...this.#news.stateOf({ name, ...receiver }, this.#ofSender(receiver), nowSeconds(), wallSeconds()),
+        ...(type === "heartbeat" && unreached.length > 0 && stoppedHeartbeat(unreached)),
         ...(receiver.isOff ? { state: "off" } : {}),
         waiting: this.#notifier.waiting(name, { ...own, outboxes }),
       };
@@ -358,8 +371,15 @@ export class AlertMessages extends HealthCheckBase {
   ): Message {
     const { cluster, pageUrl, alerts, wallSeconds } = this.#options;
     const content = messageContent(notification, how.receiver ?? "", reason, alerts().toldAlerts());
+    const advice = alerts().adviseOn(content);
+    const { deadlineSeconds } = this.settingsOf(how.receiver ?? "") ?? {};
+    const reasons =
+      deadlineSeconds === undefined ? [] : escalationLines(content.members ?? [], deadlineSeconds);
+    const isNew = (line: string): boolean => !advice.effects.some((effect) => effect.endsWith(line));
     return composeMessage(content, reason, {
-      ...alerts().adviseOn(content),
+      ...advice,
+      effects: [...reasons.filter(isNew), ...advice.effects],
+      closingLines: reason === "over" ? alerts().closingLines?.(content) : undefined,
       cluster,
       pageUrl,
       wallSeconds: wallSeconds(),
@@ -382,6 +402,7 @@ export class AlertMessages extends HealthCheckBase {
       wallSeconds: wallSeconds(),
       alerts: [...open, ...missing],
       currentActions: () => alerts().currentActions?.(),
+      withheldFrom: (receiver) => withheldAlerts(alerts().notifications(), notified, receiver),
     };
   }
 }

@@ -2,6 +2,7 @@ import { errorText, type Notification } from "@ringrift/protocol";
 import type { Message, MessageContext } from "./message.ts";
 import { describeFailure, NotifyError } from "./notify-error.ts";
 import {
+  deliveryTo,
   dueMessage,
   isBegun,
   isSameMessage,
@@ -84,6 +85,22 @@ export class MessageSender {
   /** How many messages wait. */
   waiting(outboxes: readonly Outbox[], rules: ReceiverRules): number {
     return this.#due(outboxes, rules).length;
+  }
+
+  /** For how long each critical notification has failed. The start of its delivery is replicated, so this survives a leader change. */
+  criticalWaits(
+    outboxes: readonly Outbox[],
+    rules: ReceiverRules,
+    failingSeconds: number,
+  ): readonly number[] {
+    return this.#due(outboxes, rules).flatMap(({ notification, reason, severity }) => {
+      if (severity !== "critical" || reason === "over") return [];
+      const { ageSeconds, grownAt } = notification;
+      const begunAt = isBegun(notification, rules.name, reason)
+        ? deliveryTo(notification, rules.name)?.at
+        : undefined;
+      return begunAt === undefined ? Math.min(failingSeconds, ageSeconds - grownAt) : ageSeconds - begunAt;
+    });
   }
 
   #due(outboxes: readonly Outbox[], rules: ReceiverRules): readonly Due[] {

@@ -78,6 +78,8 @@ export interface MessageContext {
   readonly wallSeconds: number;
   /** What has happened because of the fault, as whole sentences. */
   readonly effects: readonly string[];
+  /** @internal The state of the nodes, for a closing notification. */
+  readonly closingLines?: readonly string[] | undefined;
   /** The recommended actions for the current state. The default is the fault's own action. */
   readonly action?: string;
   readonly command: string | null;
@@ -109,7 +111,7 @@ export function composeMessage(raw: Notification, reason: MessageReason, context
     lines: [
       ...opening(notification, reason, context.receiver),
       ...(isOver
-        ? alertLines(alerts)
+        ? [...alertLines(alerts), ...(context.closingLines ?? []).map(inertText)]
         : [...details(notification, alerts), ...context.effects.map(inertText)]),
       ...userLines(users),
       ...(context.isRepeat ? [duplicateNote] : []),

@@ -34,6 +34,7 @@ interface Working {
 /** Who runs a test waits for it, also where the receiver may need longer. */
 const testLimitMs = 8000;
 const longTestLimitMs = 60_000;
+const unreachedSeconds = 600;
 const unused: SenderState = { works: null, answer: "", failingSince: null };
 
 /** Sends what is due to every receiver. Each has a sender of its own. */
@@ -76,7 +77,8 @@ export class Notifier {
   }
 
   /** Begins to send what is due. Call it after each change and once a second. */
-  run({ outboxes, alertList, owners, wallSeconds }: Outgoing): void {
+  run(outgoing: Outgoing): void {
+    const { outboxes, alertList, owners, wallSeconds } = outgoing;
     const isSender = alertList !== null;
     if (isSender && !this.#isSender)
       for (const { messageSender, listSender } of this.#working) {
@@ -90,8 +92,28 @@ export class Notifier {
       item.messageSender?.run(outboxes, rulesOf(item.settings, wallSeconds));
       if (owners?.isLeader) item.ownerSender?.run(owners, item.settings.timeZone);
       // Without a leader every server goes on; who counts the calls hears one of them.
-      if (alertList !== null && (isFirst || item.type.removesDoubles)) item.listSender?.run(alertList);
+      if (alertList === null || item.listSender === null || !(isFirst || item.type.removesDoubles)) continue;
+      if (item.type.type !== "heartbeat" || this.unreached(outgoing).length === 0)
+        item.listSender.run(listFor(item.settings, alertList));
     }
+  }
+
+  /** The receivers that have been failing to accept a critical notification for 10 minutes. They stop the heartbeat. */
+  unreached({ outboxes, alertList, wallSeconds }: Outgoing): readonly string[] {
+    return this.#working.flatMap((item) => {
+      const { settings, messageSender, listSender, type } = item;
+      if (this.#isOff(item) || type.type === "heartbeat") return [];
+      const { failingSince } = stateOf(item);
+      const failingSeconds = failingSince === null ? 0 : (this.#nowMs() - failingSince) / 1000;
+      const listed = listSender && alertList && failingSeconds > 0 ? listFor(settings, alertList).alerts : [];
+      const waits = [
+        ...(messageSender?.criticalWaits(outboxes, rulesOf(settings, wallSeconds), failingSeconds) ?? []),
+        ...listed.flatMap(({ severity, state, since }) =>
+          severity === "critical" && state === "firing" ? Math.min(failingSeconds, wallSeconds - since) : [],
+        ),
+      ];
+      return waits.some((seconds) => seconds >= unreachedSeconds) ? settings.name : [];
+    });
   }
 
   /** How messages to each receiver go. */
@@ -206,6 +228,13 @@ function stateOf({ messageSender, listSender, ownerSender }: Working): SenderSta
   return (messageSender ?? listSender ?? ownerSender)?.state ?? unused;
 }
 
+function listFor({ name, waitForAutomation }: ReceiverSettings, list: AlertList): AlertList {
+  const withheld = waitForAutomation ? list.withheldFrom?.(name) : undefined;
+  return withheld === undefined
+    ? list
+    : { ...list, alerts: list.alerts.filter(({ id }) => !withheld.has(id)) };
+}
+
 function rulesOf(settings: ReceiverSettings, wallSeconds: number): ReceiverRules {
   const { name, severity, remindSeconds, quiet, timeZone } = settings;
   const hours = quiet === null ? null : readQuietHours(quiet);
@@ -213,6 +242,7 @@ function rulesOf(settings: ReceiverSettings, wallSeconds: number): ReceiverRules
     name,
     severity,
     pages: settings.type === "pagerduty",
+    waitsForAutomation: settings.waitForAutomation,
     remindSeconds,
     isQuiet: hours !== null && isQuiet(hours, wallSeconds, timeZone),
     timeZone,

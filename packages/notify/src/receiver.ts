@@ -55,6 +55,8 @@ export interface AlertList {
   readonly alerts: readonly ListedAlert[];
   /** @internal Gives the recommended actions for the current state. Call it only when the list is sent. */
   currentActions?(): ((alert: ListedAlert) => string) | undefined;
+  /** @internal The IDs of the alerts for which a receiver is waiting for automation. */
+  withheldFrom?(receiver: string): ReadonlySet<string>;
   readonly pageUrl: string | null;
   readonly wallSeconds: number;
 }

@@ -12,6 +12,7 @@ import { readQuietHours } from "./quiet-hours.ts";
 import type { FormValues } from "./receiver.ts";
 import { receiverType, receiverTypes } from "./receivers/index.ts";
 
+const deadline = { min: 60, default: 3600, max: 7 * 86_400 } as const;
 const longestTarget = receiverSettingsSchema.shape.target.maxLength ?? Number.POSITIVE_INFINITY;
 
 /** The settings of a new receiver with what was left out. @throws RingRiftError `BAD_RECEIVER` */
@@ -50,7 +51,31 @@ export function completeReceiver(given: NewReceiver): ReceiverSettings {
     quiet,
     timeZone,
     besideAlertmanager: given.besideAlertmanager ?? false,
+    ...automationSettings(given),
   };
+}
+
+function automationSettings({
+  type,
+  waitForAutomation = false,
+  deadlineSeconds,
+}: NewReceiver): Pick<ReceiverSettings, "waitForAutomation" | "deadlineSeconds"> {
+  if (!waitForAutomation) {
+    if (deadlineSeconds === undefined) return {};
+    throw mistake(
+      "A deadline applies only to a receiver that waits for automation.",
+      "Add --wait-for-automation, or `waitForAutomation: true` in the rules file.",
+    );
+  }
+  if (type === "heartbeat" || isOwnerReceiver({ type }))
+    throw mistake(
+      `Receiver type ${type} gets no alerts, so it cannot wait for automation.`,
+      "Remove this option.",
+    );
+  const seconds = deadlineSeconds ?? deadline.default;
+  if (!(seconds >= deadline.min && seconds <= deadline.max))
+    throw mistake("The deadline is out of range.", "Use a duration from 1m to 7d.");
+  return { waitForAutomation, deadlineSeconds: seconds };
 }
 
 /** The forms of the page: what people enter for each type, and the way between that and a target. */

@@ -13,6 +13,8 @@ interface Options {
   readonly quiet?: string;
   readonly timeZone?: string;
   readonly besideAlertmanager?: boolean;
+  readonly waitForAutomation?: boolean;
+  readonly deadline?: number;
 }
 
 const templateWarning =
@@ -90,23 +92,33 @@ function addAdd(notify: Command, line: CommandLine): void {
     )
     .option("--quiet <hours>", "Quiet hours during which warnings are deferred, such as 22:00-07:00")
     .option("--time-zone <name>", "Time zone for quiet hours and timestamps, such as Europe/Berlin")
+    .option(
+      "--wait-for-automation",
+      "Withhold alerts while an automatic repair or job restart is handling them",
+    )
+    .addOption(
+      new Option("--deadline <duration>", "Longest time to wait for automation (default: 60m)").argParser(
+        readDuration("deadline"),
+      ),
+    )
     .option("--beside-alertmanager", "Keep this receiver enabled alongside an Alertmanager receiver")
     .addHelpText(
       "after",
       examples(
         "ringrift notify add slack https://hooks.slack.com/services/T0000/B0000/SECRET",
-        "ringrift notify add pagerduty 0123456789abcdef0123456789abcdef --severity critical",
+        "ringrift notify add pagerduty 0123456789abcdef0123456789abcdef --severity critical --wait-for-automation",
         'ringrift notify add email "smtp://user:password@mail.example.org:587?from=ringrift@example.org&to=ops@example.org" --quiet 22:00-07:00',
         "ringrift notify add alertmanager http://alertmanager:9093",
         "ringrift notify add heartbeat https://hc-ping.com/SECRET",
         'ringrift notify add owner-email "smtp://mail.example.org?from=ringrift@example.org&to={user}@example.org"',
       ),
     )
-    .action(async (type: string, target: string, { remind, ...settings }: Options) => {
+    .action(async (type: string, target: string, { remind, deadline, ...settings }: Options) => {
       const body = {
         type,
         target,
         ...settings,
+        ...(deadline !== undefined && { deadlineSeconds: deadline }),
         ...(remind === undefined ? {} : { remindSeconds: remind === "never" ? null : remind }),
       };
       const answer = await line.change(async (server) =>

@@ -1,5 +1,5 @@
 import { type AlertRow, durationText, toldText } from "@ringrift/protocol";
-import { isSharedFault } from "@ringrift/protocol/internal";
+import { isSharedFault, recurrenceText } from "@ringrift/protocol/internal";
 import { dateTime } from "./table.ts";
 
 /**
@@ -28,7 +28,11 @@ export function remarksOf(alert: AlertRow, followers: number, now: number): stri
       : [`Silenced${byText(silenced.by)} until ${dateTime(silenced.until)}${reasonText(silenced.reason)}`]),
     ...(followers === 0 ? [] : [`${followers} dependent ${followers === 1 ? "alert" : "alerts"}.`]),
     ...(explainedBy === null ? [] : [`Caused by alert ${explainedBy}.`]),
-    ...(returns === 0 ? [] : [`The fault has recurred ${returns === 1 ? "once" : `${returns} times`}.`]),
+    ...(alert.automation === undefined ? [] : [alert.automation.text]),
+    ...(alert.recurrence === undefined ? [] : [recurrenceText(alert)]),
+    ...(returns === 0 || alert.recurrence
+      ? []
+      : [`The fault has recurred ${returns === 1 ? "once" : `${returns} times`}.`]),
     ...(quietSince === undefined
       ? []
       : [

@@ -4,7 +4,15 @@ import type { Delivery, DeliveryState, Notification } from "@ringrift/protocol";
 import type { GroupMember } from "@ringrift/protocol/internal";
 import { isShareable } from "@ringrift/protocol/internal";
 import { isHang } from "./hang-groups.ts";
-import { isActive, isUndelivered, membersOf, rankOf, wasSent, withSent } from "./notification-log.ts";
+import {
+  isActive,
+  isUndelivered,
+  isWithheld,
+  membersOf,
+  rankOf,
+  wasSent,
+  withSent,
+} from "./notification-log.ts";
 
 /** Why a message is sent. `again`: it was said to be over. */
 export const messageReasons = ["new", "again", "grown", "reminder", "over"] as const;
@@ -17,6 +25,8 @@ export interface ReceiverRules {
   readonly severity: "warning" | "critical";
   /** Each notification pages an on-call operator. */
   readonly pages?: boolean;
+  /** @internal */
+  readonly waitsForAutomation?: boolean | undefined;
   /** The repeat interval; null for never. */
   readonly remindSeconds: number | null;
   /** Warnings wait until the quiet hours are over. */
@@ -58,7 +68,7 @@ function dueWhileFiring(
   last?: Delivery,
 ): MessageReason | null {
   const minRank = rankOf(rules.isQuiet ? { severity: "critical" } : rules);
-  const matching = membersOf(notification).filter(
+  const matching = membersFor(notification, rules.name).filter(
     (member) => isActive(member) && rankOf(member) >= minRank && !(rules.pages && isCrashLoopWarning(member)),
   );
   // A shared incident takes over the reminders of members that were notified before it.
@@ -74,7 +84,14 @@ function dueWhileFiring(
   if (undelivered.length === 0) return isRepeatDue ? "reminder" : null;
   const severity = undelivered.some((member) => member.severity === "critical") ? "critical" : "warning";
   const hasEscalated = rankOf({ severity }) > rankOf(last);
-  return isRepeatDue || hasEscalated || passed >= groupIntervalSeconds[severity] ? "grown" : null;
+  const wasAutomated =
+    rules.waitsForAutomation && undelivered.some((each) => each.escalation ?? each.withheldFrom);
+  const interval = groupIntervalSeconds[wasAutomated ? "critical" : severity];
+  return isRepeatDue || hasEscalated || passed >= interval ? "grown" : null;
+}
+
+function membersFor(notification: Notification, receiver: string): readonly GroupMember[] {
+  return membersOf(notification).filter((member) => !isWithheld(member, receiver));
 }
 
 /** Only the job's owner can fix it. */
@@ -88,13 +105,13 @@ function hasGroupWaitPassed({ ageSeconds, grownAt, nodes, kind }: Notification):
   return ageSeconds >= groupWaitSeconds.max || ageSeconds - grownAt >= groupWaitSeconds[size];
 }
 
-/** The alerts that a message reports. Silenced and acknowledged alerts are not announced. */
+/** The alerts that a message reports. Silenced, acknowledged and withheld alerts are not announced. */
 export function listedMembers(
   notification: Notification,
   receiver: string,
   reason: MessageReason,
 ): readonly GroupMember[] {
-  const members = membersOf(notification);
+  const members = membersFor(notification, receiver);
   if (reason !== "over") return members.filter(members.some(isActive) ? isActive : ({ isMuted }) => !isMuted);
   const known = members.filter((member) => !member.isMuted || wasSent(member, receiver));
   // An unconfirmed message may have opened an incident.

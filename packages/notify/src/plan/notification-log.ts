@@ -28,6 +28,10 @@ export function wasSent({ sent }: GroupMember, receiver: string): boolean {
   return sent.some(([name]) => name === receiver);
 }
 
+export function isWithheld({ withheldFrom }: GroupMember, receiver: string): boolean {
+  return withheldFrom?.includes(receiver) === true;
+}
+
 /** Whether a receiver still has to be notified of this alert. */
 export function isUndelivered(member: GroupMember, receiver: string): boolean {
   return isActive(member) && !wasSent(member, receiver) && !member.inhibitedFor?.includes(receiver);
@@ -68,6 +72,7 @@ export function updatedMember(before: GroupMember, alert: Alert, isMuted: boolea
   const isNew = before.state === "resolved" || (!isMuted && hasEscalated(before, alert));
   return {
     ...(isNew ? newMember(alert) : before),
+    ...(before.state === "firing" && before.escalation !== undefined && { escalation: before.escalation }),
     ...(isSharedFault(alert) && { summary: shortened(alert.summary) }),
     isMuted,
   };

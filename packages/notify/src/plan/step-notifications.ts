@@ -16,6 +16,7 @@ import { Inhibition } from "./inhibition.ts";
 import { inferredMembers } from "./notification-log.ts";
 import { throughMembers } from "./shared-faults.ts";
 import { updateGroup } from "./update-group.ts";
+import type { Deadlines } from "./withholding.ts";
 
 /** The resolved notification waits this long, because the fault may return. */
 export const settleSeconds = 120;
@@ -26,6 +27,8 @@ export interface NotificationFacts {
   readonly handled: (alerts: readonly Alert[]) => ReadonlySet<string>;
   /** Names of the receivers. What another one was told counts no longer. */
   readonly receivers: readonly string[];
+  /** @internal */
+  readonly deadlines?: Deadlines | undefined;
   /** Without it, each hung job has a notification of its own. */
   readonly sharesCause?: SharesCause;
   /** @internal Whether one of the alerts is a slow job with the same cause as the other. */
@@ -43,7 +46,14 @@ export interface NotificationStep {
 /** Groups the alerts and updates the notification log. It has no clock, so the next leader can continue from its result. */
 export function stepNotifications(
   before: readonly Notification[],
-  { alerts, handled, receivers, sharesCause: blocksJob = () => false, sharesSlowdown }: NotificationFacts,
+  {
+    alerts,
+    handled,
+    receivers,
+    deadlines,
+    sharesCause: blocksJob = () => false,
+    sharesSlowdown,
+  }: NotificationFacts,
   elapsedSeconds: number,
 ): NotificationStep {
   const sharesCause = throughMembers(blocksJob, alerts);
@@ -84,7 +94,7 @@ export function stepNotifications(
   });
 
   const stepped = [...groups].flatMap(([id, group]): Notification[] => {
-    const updated = updateGroup(group, isMuted, inhibition);
+    const updated = updateGroup(group, isMuted, inhibition, deadlines);
     const isAwaitingCause =
       updated.deliveries.length === 0 && hasPendingCause(group.alerts, alerts, sharesCause);
     const current = isAwaitingCause ? withGroupWait(updated) : updated;

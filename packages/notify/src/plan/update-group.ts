@@ -8,6 +8,7 @@ import { isHang } from "./hang-groups.ts";
 import { incidentName } from "./incident-names.ts";
 import type { Inhibition } from "./inhibition.ts";
 import { hasEscalated, newMember, nodesOf, rankOf, updatedMember } from "./notification-log.ts";
+import { type Deadlines, withWithholding } from "./withholding.ts";
 
 export const maxNames = 5;
 /** For each resolution, so that a late resolved notification still reports every outcome. */
@@ -18,6 +19,7 @@ export function updateGroup(
   { notification: before, alerts }: Group,
   isMuted: (alert: Alert) => boolean,
   inhibition: Inhibition,
+  deadlines: Deadlines = new Map(),
 ): Notification {
   const known = new Map(before.members?.map((member) => [member.id, member]));
   const replacesText = (alert: Alert): boolean => {
@@ -29,7 +31,11 @@ export function updateGroup(
   const [worst] = alerts.filter(replacesText).sort(byUrgency);
   const current = alerts.map(
     (alert): GroupMember => ({
-      ...updatedMember(known.get(alert.id) ?? newMember(alert), alert, isMuted(alert)),
+      ...withWithholding(
+        updatedMember(known.get(alert.id) ?? newMember(alert), alert, isMuted(alert)),
+        alert,
+        deadlines,
+      ),
       inhibitedFor: inhibition.inhibitedFor(alert, alerts),
     }),
   );

@@ -5,7 +5,17 @@ import type { YamlEntry, YamlPlaces } from "./yaml-places.ts";
 /** Checks a receiver and adds what was left out. @throws RingRiftError that says what is wrong */
 export type CompleteReceiver = (given: NewReceiver) => ReceiverSettings;
 
-const keys = ["type", "target", "severity", "quiet", "timeZone", "remind", "besideAlertmanager"] as const;
+const keys = [
+  "type",
+  "target",
+  "severity",
+  "quiet",
+  "timeZone",
+  "remind",
+  "besideAlertmanager",
+  "waitForAutomation",
+  "deadline",
+] as const;
 
 export function readReceivers(
   places: YamlPlaces,
@@ -47,6 +57,11 @@ function readReceiver(
       entry,
       "has an invalid besideAlertmanager value, which counts as false; expected true or false",
     );
+  const automation = readAutomation(fields);
+  if (typeof automation === "string") {
+    places.mistake(entry, automation);
+    return [];
+  }
   try {
     const given = complete({
       name: entry.key,
@@ -57,6 +72,7 @@ function readReceiver(
       quiet: fields.get("quiet"),
       timeZone: fields.get("timeZone"),
       besideAlertmanager: besideAlertmanager === true,
+      ...automation,
     });
     return [given];
   } catch (error) {
@@ -64,4 +80,16 @@ function readReceiver(
     places.mistake(entry, `is invalid. ${error.message} ${error.nextStep ?? ""}`.trim());
     return [];
   }
+}
+
+/** Returns the mistake if there is one. */
+function readAutomation(
+  fields: ReadonlyMap<string, string>,
+): Pick<NewReceiver, "waitForAutomation" | "deadlineSeconds"> | string {
+  const waitForAutomation = readBoolean(fields.get("waitForAutomation") || "false");
+  if (waitForAutomation === null) return "has an invalid waitForAutomation value; expected true or false";
+  const deadline = fields.get("deadline");
+  const deadlineSeconds = deadline === undefined ? undefined : readSpan(deadline);
+  if (deadlineSeconds === null) return `has invalid deadline "${deadline}"; expected a duration, such as 60m`;
+  return { waitForAutomation, deadlineSeconds };
 }

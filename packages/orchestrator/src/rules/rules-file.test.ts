@@ -67,6 +67,15 @@ it("A rules file can name who gets messages, and says in which line one is wrong
   ]);
 });
 
+it.each([
+  ["waitForAutomation: sometimes", "has an invalid waitForAutomation value"],
+  ["waitForAutomation: true, deadline: soon", 'has invalid deadline "soon"'],
+])("A receiver with %s is refused", (fields, mistake) => {
+  expect(mistakesIn(`receivers:\n  ntfy: { target: https://ntfy.sh/a, ${fields} }\n`)).toEqual([
+    expect.stringContaining(mistake),
+  ]);
+});
+
 it.each(["", "faults:\nrules:\n", "# nothing yet\n"])("An empty rules file has no rules: %j", (text) => {
   expect(parseRulesFile(text, "rules.yaml", complete).rules).toEqual([]);
 });
