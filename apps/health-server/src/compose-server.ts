@@ -19,6 +19,7 @@ import { addLeaderTasks } from "./leader/leader-tasks.ts";
 import { Leadership } from "./leader/leadership.ts";
 import { BaselineRequests } from "./nodes/baseline-requests.ts";
 import { HostReachability } from "./nodes/host-reachability.ts";
+import { ClosingStates } from "./notifications/closing-states.ts";
 import { ServerNotifications } from "./notifications/server-notifications.ts";
 import { manualRepairOf } from "./recovery/manual-repairs.ts";
 import { ServerRecovery } from "./recovery/server-recovery.ts";
@@ -98,6 +99,7 @@ export async function composeServer(
     nodeId,
     mesh,
     tasks,
+    nowSeconds: clock.nowSeconds,
     pause: () => ({
       isPaused: overview.operatorDecisions().pause !== undefined,
       isConfirmed: overview.areDecisionsCurrent(),
@@ -138,6 +140,13 @@ export async function composeServer(
     hasAlertmanager: notifications.hasAlertmanager,
     ownHost: () => hostSetup({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
     automation: () => recovery.automation.current(),
+    deadlines: notifications.deadlines,
+    automationOfAlerts: () => {
+      const ofNode = recovery.automationOf();
+      return (alert) =>
+        alert.node === null ? requeues.automationOf(alert) : ofNode({ ...alert, node: alert.node });
+    },
+    inServiceIn: (node) => closingStates.inServiceIn(node),
     isDrainUnknown: (node) => recovery.mayHaveDrained(node),
     moreFaults: () => [
       ...notifications.faults(),
@@ -163,6 +172,7 @@ export async function composeServer(
     adapters: schedulerAdapters,
     manualRepairOf: (id) => manualRepairOf(overview, id),
   });
+  const closingStates: ClosingStates = new ClosingStates(overview, schedulers.inventory);
   const access = new ServerAccess(config, context, { mesh, overview, tasks, dataDir: storage.dataDir });
   const shared = { mesh, leader, overview, rules: () => rules.current, context, limits, schedulers };
   const recovery: ServerRecovery = new ServerRecovery({
@@ -171,7 +181,7 @@ export async function composeServer(
     pollSeconds: config.schedulerPollSeconds,
     kubernetesConditions: config.kubernetesConditions,
   });
-  const requeues = new ServerRequeues({
+  const requeues: ServerRequeues = new ServerRequeues({
     ...shared,
     audit: (record) => access.policy.audit?.(record),
     canSaveHistory: () => store.problem() === null,
@@ -225,7 +235,15 @@ export async function composeServer(
   usage.addTasks(tasks);
   // Before the repairs, which count as running for the rest of their tick.
   handover.addTasks(tasks);
-  addLeaderTasks(leader, { ...clock, ...features, mesh, overview, inventory: schedulers.inventory, warn });
+  addLeaderTasks(leader, {
+    ...clock,
+    ...features,
+    closingStates,
+    mesh,
+    overview,
+    inventory: schedulers.inventory,
+    warn,
+  });
   // The databases report their own problems.
   tasks.every("disk_budget", diskBudgetMs, async (task) => {
     await budget.enforce().catch(task.reportFailure);

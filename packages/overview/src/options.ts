@@ -3,8 +3,8 @@ import type { JobIndex } from "@ringrift/history/internal";
 import type { StoredJob } from "@ringrift/job-tracker/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import type { Retirement } from "@ringrift/orchestrator";
-import type { LeaderView, OpenFault, ThresholdValues } from "@ringrift/protocol";
-import type { Automation, JobErrorDetail } from "@ringrift/protocol/internal";
+import type { Alert, LeaderView, OpenFault, Scheduler, ThresholdValues } from "@ringrift/protocol";
+import type { AlertAutomation, Automation, JobErrorDetail } from "@ringrift/protocol/internal";
 import type { OwnHost } from "./api/first-run/next-steps.ts";
 import type { SavedOverview } from "./state/saved-overview-schema.ts";
 
@@ -50,6 +50,12 @@ export interface OverviewOptions {
   readonly ownHost?: () => OwnHost;
   /** @internal For the status and the dashboard. */
   readonly automation?: () => Automation;
+  /** @internal By name, how long each receiver waits for automation. */
+  readonly deadlines?: () => ReadonlyMap<string, number>;
+  /** @internal Returns what automation does about each alert, as of this call. `unchanged` keeps the last result. */
+  readonly automationOfAlerts?: () => (alert: Alert) => AlertAutomation | "unchanged" | undefined;
+  /** @internal The scheduler that can start jobs on a node whose alerts have resolved. */
+  readonly inServiceIn?: (node: string) => Scheduler | undefined;
   /** @internal Whether the scheduler may have an automatic drain that the recovery state lacks, as after a failover. */
   readonly isDrainUnknown?: (node: string) => boolean;
   /** Additional cluster faults that this process detects. */

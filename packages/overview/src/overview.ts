@@ -53,7 +53,7 @@ export function createOverview(options: OverviewOptions): Overview {
     nodeTable: agents,
     ...createClusterReader(options, store),
     ...createEvaluation(options, store),
-    ...createNotificationSource(store),
+    ...createNotificationSource(store, options),
     ...createResponses(options, store),
     hungJobs: () => (store.events.role.isLeader ? jobs.hung : []),
     gate: () => store.gate(),

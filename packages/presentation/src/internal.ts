@@ -25,7 +25,7 @@ export {
 } from "./jobs/attempt-timeline.ts";
 export { arrayHeadline, taskGroupState } from "./jobs/job-array.ts";
 export { logSourceText, partialExitText, restartText, slowdownText } from "./jobs/job-details.ts";
-export { coverageTones, isRequeued, requeuePath, unknownCoverage } from "./jobs/requeue-status.ts";
+export { coverageTones, isRequeued, requeuePath, restartOf, unknownCoverage } from "./jobs/requeue-status.ts";
 export {
   hasCurrentDecision,
   recentTimelineEntries,

@@ -32,8 +32,12 @@ export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts
   });
   addSilenceRoutes(app, { ...shared, decisions, nodes: () => orchestrator.getNodes() });
   const isInFile = (name: string): boolean => rules.current.receivers.some((each) => each.name === name);
-  const assertOwnerSupport = (): void => asServerMesh(mesh).assertUpgraded("owners");
-  addReceiverRoutes(app, { ...shared, notifier, isInFile, assertOwnerSupport });
+  addReceiverRoutes(app, {
+    ...shared,
+    notifier,
+    isInFile,
+    assertUpgraded: (feature) => asServerMesh(mesh).assertUpgraded(feature),
+  });
   const former = new FormerAlerts(alerts() ?? []);
   const until = wallSeconds() + transferWindowSeconds;
   tasks.every("acknowledgement_transfer", tickMs, async (task) => {

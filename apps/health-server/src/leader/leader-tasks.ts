@@ -2,6 +2,7 @@ import { type DecisionCleanupParts, removeObsoleteDecisions } from "../decisions
 import type { NodeDepartures } from "../departures/node-departures.ts";
 import type { BaselineRequests } from "../nodes/baseline-requests.ts";
 import { type DiscoveryParts, startTopologyDiscovery } from "../nodes/topology-discovery.ts";
+import type { ClosingStates } from "../notifications/closing-states.ts";
 import type { OwnerNotifications, OwnerParts } from "../notifications/owner-notifications.ts";
 import type { ServerRecovery } from "../recovery/server-recovery.ts";
 import type { ServerRequeues } from "../requeue/server-requeues.ts";
@@ -14,6 +15,7 @@ type LeaderParts = DecisionCleanupParts &
   StackSamplingParts & {
     readonly overview: OwnerParts["overview"];
     readonly baselines: BaselineRequests;
+    readonly closingStates: ClosingStates;
     readonly departures: NodeDepartures;
     readonly owners: OwnerNotifications;
     readonly recovery: ServerRecovery;
@@ -35,6 +37,7 @@ export function addLeaderTasks(leader: Leadership, parts: LeaderParts): void {
     baseline_requests: [1, retrying(() => baselines.closeOne())],
     owner_failures: [10, () => ({ tick: () => parts.overview.jobTracker.lastUpdate })],
     owner_notifications: [5, () => owners],
+    closing_states: [15, (term) => parts.closingStates.start(term)],
     slurm_departures: [1, (term, task) => departures.startQueries("slurm", term, task)],
     kubernetes_departures: [1, (term, task) => departures.startQueries("kubernetes", term, task)],
     node_expiry: [1, (_, task) => ({ tick: () => departures.forgetExpired(task) })],

@@ -15,7 +15,7 @@ export function leadWith(
   };
   const mesh = { onEvent, isWaking, assertLeader: () => undefined };
   const pause = () => ({ isPaused: false, isConfirmed: true });
-  const leader = new Leadership({ nodeId: "self", mesh, tasks, pause });
+  const leader = new Leadership({ nowSeconds: () => 0, nodeId: "self", mesh, tasks, pause });
   for (const [name, start] of Object.entries(work)) leader.every(name, 1000, start);
   const elect = (isLeader: boolean): void =>
     emit({ type: "leader", leaderId: isLeader ? "self" : null, previous: null, term: 1 });

@@ -15,7 +15,7 @@ function setUp() {
   };
   const tasks = createTestRunner();
   const mesh = { onEvent, assertLeader, isWaking: () => state.isWaking };
-  const leader = new Leadership({ nodeId: "a", mesh, tasks, pause: () => state });
+  const leader = new Leadership({ nowSeconds: () => 0, nodeId: "a", mesh, tasks, pause: () => state });
   const terms: { readonly term: LeaderTerm; runs: number; ends: number }[] = [];
   leader.every("work", 1000, (term) => {
     const own = { term, runs: 0, ends: 0 };

@@ -11,6 +11,7 @@ export interface LeaderTerm {
   assertMayAct(): void;
   /** An automatic action starts only while this is `running`. */
   automation(): AutomationState;
+  ageSeconds(): number;
   onEnd(listener: () => void): void;
 }
 
@@ -26,6 +27,7 @@ interface LeadershipParts {
   readonly nodeId: string;
   readonly mesh: Pick<Mesh, "onEvent" | "assertLeader" | "isWaking">;
   readonly tasks: TaskRunner;
+  readonly nowSeconds: () => number;
   readonly pause: () => { readonly isPaused: boolean; readonly isConfirmed: boolean };
 }
 
@@ -64,7 +66,8 @@ export class Leadership {
   }
 
   #createTerm(): LeaderTerm {
-    const { nodeId, mesh, pause } = this.#parts;
+    const { nodeId, mesh, pause, nowSeconds } = this.#parts;
+    const since = nowSeconds();
     const term: LeaderTerm = {
       mayAct: () => {
         try {
@@ -83,6 +86,7 @@ export class Leadership {
         if (isPaused) return "paused";
         return isConfirmed && term.mayAct() ? "running" : "unknown";
       },
+      ageSeconds: () => nowSeconds() - since,
       onEnd: (listener) => void this.#onEnd.push(listener),
     };
     return term;

@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addReceiverRoutes } from "./receiver-routes.ts";
 
-function setUp(assertOwnerSupport = (): void => undefined) {
+function setUp(assertUpgraded = (): void => undefined) {
   let agreed = "";
   const ofFile = completeReceiver({ name: "file", type: "ntfy", target: "https://ntfy.example.org/topic" });
   const notifier = new AlertMessages({
@@ -29,7 +29,7 @@ function setUp(assertOwnerSupport = (): void => undefined) {
   const app = createApp({ token: "token" });
   addReceiverRoutes(app, {
     notifier,
-    assertOwnerSupport,
+    assertUpgraded,
     isInFile: (name) => name === "file",
     wallSeconds: () => 1,
     propose: async (proposal) => {

@@ -28,8 +28,8 @@ export interface ReceiverParts extends Pick<AlertParts, "propose" | "wallSeconds
   readonly notifier: AlertMessages;
   /** Whether the rules file names this receiver. */
   isInFile(name: string): boolean;
-  /** @throws if a server is too old to notify owners */
-  assertOwnerSupport(): void;
+  /** @throws if a server is too old for the feature */
+  assertUpgraded(feature: "owners" | "deadlines"): void;
 }
 
 /** Adds the routes that manage and test notification receivers. */
@@ -82,8 +82,9 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
       if (isInFile(name)) refuseInFile(name, "Change");
       const target = body.target ?? receiverForms.targetOf(type, fields, notifier.settingsOf(name));
       const receiver = completeReceiver({ ...body, target });
+      if (receiver.waitForAutomation) parts.assertUpgraded("deadlines");
       if (isOwnerReceiver(receiver)) {
-        parts.assertOwnerSupport();
+        parts.assertUpgraded("owners");
         const other = notifier.rows().find((row) => isOwnerReceiver(row) && row.name !== name);
         if (other !== undefined) refuseSecondOwnerReceiver(other.name);
       }

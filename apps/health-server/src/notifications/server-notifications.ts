@@ -34,6 +34,13 @@ export class ServerNotifications {
 
   /** The names of the notification receivers. */
   readonly receivers = (): readonly string[] => this.#notifier?.receivers() ?? [];
+  /** By name, how long each receiver waits for automation. */
+  readonly deadlines = (): ReadonlyMap<string, number> =>
+    new Map(
+      this.#settings().flatMap(({ name, deadlineSeconds }) =>
+        deadlineSeconds ? [[name, deadlineSeconds]] : [],
+      ),
+    );
   readonly hasAlertmanager = (): boolean => this.#settings().some(({ type }) => type === "alertmanager");
   /** Delivery failures. */
   readonly faults = (): readonly OpenFault[] => this.#notifier?.faults() ?? [];

@@ -17,8 +17,8 @@ function alertOf({ overview }: RecoveryServer, kind: string): AlertRow | undefin
 }
 
 it.each([
-  ["gpu_lost: { recovery: repair }", "repaired"],
-  ["hardware_error: { recovery: repair }", "repaired"],
+  ["gpu_lost: { recovery: repair }", undefined],
+  ["hardware_error: { recovery: repair }", undefined],
   ["gpu_lost: { recovery: act }", "recovered"],
 ])(
   "with %s, a memory error that a reboot hides holds the node until it is undrained",
@@ -40,13 +40,16 @@ it.each([
     server.node.finishValidation("passed");
     await server.tick(60, 30);
     expect(server.slurm.isDrained("gpu-1")).toBe(true);
-    expect(overview.alerts()).toMatchObject([
+    const ofHold = (): readonly AlertRow[] | undefined =>
+      overview.alerts()?.filter(({ kind }) => kind !== "gpu_lost");
+    expect(ofHold()).toMatchObject([
       { kind: "hardware_error", state: "firing" },
       { kind: "inspection_required", action: expect.stringMatching(/inspected.*ringrift undrain gpu-1/) },
     ]);
     await server.request("POST", "nodes/gpu-1/undrain");
     await server.tick(10, 6);
-    expect(overview.alerts()?.map((alert) => alert.resolution)).toEqual(["removed", "removed"]);
+    expect(ofHold()?.map((alert) => alert.resolution)).toEqual(["removed", "removed"]);
+    expect(overview.alerts()?.filter(({ state }) => state !== "resolved")).toEqual([]);
     const fired = overview.events.newest.filter(({ name }) => name === "ALERT_FIRING");
     expect(fired.map(({ data }) => data.kind).sort()).toEqual([
       "gpu_lost",

@@ -3,13 +3,16 @@ import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { AlertRules } from "@ringrift/orchestrator";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import type { ProgramContext } from "@ringrift/program";
-import { errorText, type NodeHealth, RingRiftError } from "@ringrift/protocol";
+import { type Alert, errorText, type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import type { MaintenanceAnswer, MaintenanceOrder } from "@ringrift/protocol/internal";
 import { LeaderRecovery, type RecoveryLimits, recoveryLimits, SchedulerError } from "@ringrift/recovery";
 import {
+  type AutomationVerdict,
   LeaderRepairs,
   type LeaderRepairsOptions,
   LeaderValidations,
+  type NodeAutomationFacts,
+  nodeAutomation,
   ProblemPublisher,
 } from "@ringrift/recovery/internal";
 import type { SchedulerConnection } from "@ringrift/scheduler/internal";
@@ -55,13 +58,12 @@ export class ServerRecovery {
 
   constructor(parts: RecoveryParts) {
     this.#parts = parts;
-    const { mesh, leader, overview, rules, context, limits = recoveryLimits } = parts;
+    const { mesh, leader, overview, context, limits = recoveryLimits } = parts;
     const { inventory } = parts.schedulers;
     this.#links = { cluster: overview, inventory, send: this.#send.bind(this) };
     this.#plannedWork = new PlannedWork(parts);
     this.automation = new ServerAutomation(parts);
-    const policyOf = (kind: string, node: string = ""): string =>
-      recoveryOf(rules(), kind, () => overview.orchestrator.getNodeHealth(node));
+    const policyOf = this.#policyOf.bind(this);
     this.#options = {
       ...this.#links,
       cluster: this.#plannedWork.cluster(),
@@ -100,6 +102,29 @@ export class ServerRecovery {
     const { overview, schedulers } = this.#parts;
     const isInUse = schedulers.inventory.schedulers.length > 0 && overview.recovery().isKnown;
     return this.#drains?.hasListedDrain(node) ?? isInUse;
+  }
+
+  /** Returns what draining and repair do about each alert of a node, as of this call. */
+  automationOf(): (alert: Alert & { readonly node: string }) => AutomationVerdict {
+    const { overview, leader, schedulers } = this.#parts;
+    let nodes: readonly NodeHealth[] | undefined;
+    const facts: NodeAutomationFacts = {
+      ...this.#options,
+      now: this.#options.wallSeconds(),
+      leadsForSeconds: leader.term?.ageSeconds() ?? 0,
+      memory: overview.recovery(),
+      isPaused: overview.operatorDecisions().pause !== undefined,
+      hasScheduler: schedulers.inventory.schedulers.length > 0,
+      nodes: () => (nodes ??= overview.fleet()),
+      nodeOf: (id) => overview.orchestrator.getNodeHealth(id),
+      policyOf: this.#policyOf.bind(this),
+    };
+    return (alert) => nodeAutomation(alert, facts);
+  }
+
+  #policyOf(kind: string, node: string = ""): ReturnType<typeof recoveryOf> {
+    const { rules, overview } = this.#parts;
+    return recoveryOf(rules(), kind, () => overview.orchestrator.getNodeHealth(node));
   }
 
   startDrains(term: LeaderTerm, task: Task): LeaderWork {

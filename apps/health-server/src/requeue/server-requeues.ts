@@ -1,8 +1,8 @@
 import type { EndpointsApp } from "@ringrift/endpoints";
-import { hangEvents, readHang } from "@ringrift/jobs/internal";
+import { hangEvents, isObservedHang, readHang } from "@ringrift/jobs/internal";
 import type { Overview } from "@ringrift/overview";
-import { isRequeued } from "@ringrift/presentation/internal";
-import { errorText } from "@ringrift/protocol";
+import { isRequeued, restartOf } from "@ringrift/presentation/internal";
+import { type Alert, errorText, jobOfSubject } from "@ringrift/protocol";
 import {
   type AuditRecord,
   type RequeuePolicy,
@@ -10,8 +10,10 @@ import {
   singleLine,
 } from "@ringrift/protocol/internal";
 import {
+  type AutomationVerdict,
   type Candidate,
   type JobFacts,
+  jobAutomation,
   LeaderRequeues,
   type ObservedAttempt,
   OpenRequeues,
@@ -33,7 +35,8 @@ const accessSeconds = { granted: 600, denied: 20 } as const;
 const maxHangEvents = 20_000;
 const noSlurm = "This server has no access to Slurm.";
 
-interface RequeueParts extends Pick<RecoveryParts, "mesh" | "rules" | "context" | "schedulers" | "limits"> {
+interface RequeueParts
+  extends Pick<RecoveryParts, "mesh" | "leader" | "rules" | "context" | "schedulers" | "limits"> {
   readonly overview: RecoveryParts["overview"] & Pick<Overview, "jobTracker" | "hungJobs" | "recordEvent">;
   readonly audit: (record: AuditRecord) => void;
   readonly canSaveHistory: () => boolean;
@@ -46,6 +49,8 @@ export class ServerRequeues {
   readonly #links: Omit<RequeueLinks, "automation" | "assertLeader" | "candidates" | "onError">;
   #access: { readonly problem: string | undefined; readonly until: number } | undefined;
   #lastError = "";
+  /** Of the current term. */
+  #decisions: LeaderRequeues | undefined;
 
   constructor(parts: RequeueParts) {
     const { overview, context } = parts;
@@ -87,7 +92,28 @@ export class ServerRequeues {
     addRequeueRoute(app, this.#parts.overview, this.#links);
   }
 
-  start({ automation, assertMayAct }: LeaderTerm, task: Task): LeaderWork {
+  /** What the automatic restart does about an alert. */
+  automationOf(alert: Alert): AutomationVerdict {
+    const { overview, leader } = this.#parts;
+    const job = jobOfSubject(alert.subject);
+    if (job?.kind !== "slurm" || (alert.kind !== "job_stuck" && alert.kind !== "job_may_be_stuck"))
+      return undefined;
+    const hung = overview.jobTracker.hung.find(({ owner }) => owner.kind === job.kind && owner.id === job.id);
+    const isConfirmed = alert.kind === "job_stuck" && (hung === undefined || isObservedHang(hung));
+    return jobAutomation(alert, {
+      mode: this.#mode(),
+      isPaused: overview.operatorDecisions().pause !== undefined,
+      intent: restartOf(alert, this.#links.intents()),
+      hang: !isConfirmed ? "suspected" : hung === undefined ? "over" : "confirmed",
+      watched: this.#decisions?.watchedJob(job.id),
+      graceSeconds: this.#links.graceSeconds,
+      leadsForSeconds: leader.term?.ageSeconds() ?? 0,
+      nowSeconds: this.#links.nowSeconds(),
+      wallSeconds: this.#links.wallSeconds(),
+    });
+  }
+
+  start({ automation, assertMayAct, onEnd }: LeaderTerm, task: Task): LeaderWork {
     const { overview, context } = this.#parts;
     const { jobTracker } = overview;
     const isActive = (): boolean => this.#mode() !== "off" && overview.isSettled();
@@ -106,6 +132,8 @@ export class ServerRequeues {
       onError: (job, error) => this.#onError(task, `Automatic restart of job ${job}`, error),
     };
     const [decisions, open] = [new LeaderRequeues(links), new OpenRequeues(links)];
+    this.#decisions = decisions;
+    onEnd(() => (this.#decisions = undefined));
     const tick = async (): Promise<void> => {
       if (this.#mode() !== "off") await this.#checkAccess();
       const requeue = this.#policy();

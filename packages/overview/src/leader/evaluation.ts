@@ -2,6 +2,7 @@ import type { JobSnapshot } from "@ringrift/job-tracker/internal";
 import { sharedCauses, sharedSlowdowns } from "@ringrift/jobs/internal";
 import type { MeshEvent, MeshStatus } from "@ringrift/mesh";
 import type { AlertFacts } from "@ringrift/orchestrator";
+import { restartOf } from "@ringrift/presentation/internal";
 import type { Alert, EventOccurrence, LeaderView, NodeReport, RecoveryMemory } from "@ringrift/protocol";
 import type { OwnerState } from "@ringrift/protocol/internal";
 import type { OverviewOptions } from "../options.ts";
@@ -10,9 +11,11 @@ import type { LeaderState } from "../state/leader-state.ts";
 import { listedNames, standsAside } from "../state/listed-servers.ts";
 import type { SavedOverview } from "../state/saved-overview-schema.ts";
 import { createStateUpdates } from "../state/state-updates.ts";
+import { withContext } from "./alert-context.ts";
 import { clusterFaults, evaluateCluster } from "./compose-view.ts";
 import { MeshEvents } from "./mesh-events.ts";
 import { handledAlerts } from "./notification-source.ts";
+import { Recurrences } from "./recurrences.ts";
 import { throttle } from "./throttle.ts";
 
 /** Unauthenticated peers must cause no work. Servers compare their stored data every few seconds, but only new events matter. */
@@ -83,6 +86,7 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
   }
   const evaluateSoon = isServer ? throttle(() => evaluate()) : () => undefined;
   store.agents.onRemove = evaluateSoon;
+  const recurrences = new Recurrences(options.eventLog, evaluateSoon);
 
   /** Steps the alerts and their notifications. */
   function stepAlerts(cluster: ClusterFacts): void {
@@ -103,7 +107,21 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
       rules: orchestrator.rules,
       reboots,
       isRepairCompleted: (node: string) => leaderState.repairOf(node)?.state === "completed",
+      repairOf: (node: string) => leaderState.repairOf(node),
+      deadlines: options.deadlines?.(),
+      withContext: (alerts: readonly Alert[], before: readonly Alert[]) => {
+        if (alerts.length === 0) return alerts;
+        recurrences.keepOnly(alerts);
+        return withContext(alerts, before, {
+          isSettled: cluster.isSettled,
+          automationOf: options.automationOfAlerts?.() ?? (() => undefined),
+          recurrenceOf: (alert) => recurrences.of(alert),
+        });
+      },
       jobResolution: (alert: Alert) => {
+        // A restart that stalls needs attention.
+        const { stage } = restartOf(alert, store.operators.decisions.requeues ?? []) ?? {};
+        if (stage === "planned" || stage === "held") return null;
         const isNotified = leaderState.notifications.some(({ id }) => id === alert.notification);
         snapshot ??= jobs.snapshot(cluster.nodes);
         return alert.state !== "resolved" || isNotified ? jobs.resolutionOf(alert, snapshot) : null;

@@ -23,6 +23,7 @@ import {
 } from "@ringrift/protocol";
 import { type GroupMember, isSharedFault } from "@ringrift/protocol/internal";
 import { blocksTraining } from "../state/gate-queries.ts";
+import { automationLines, historyLines, timeText } from "./notification-context.ts";
 
 type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable" | "repairs" | "remedies">;
 
@@ -50,6 +51,13 @@ export function adviseOn(
   const shared = alerts.filter(
     ({ explainedBy, goneSeconds }) => incidents.has(explainedBy) && goneSeconds === null,
   );
+  const listed = new Set<string | null>(
+    members.flatMap((member) => (member.state === "firing" ? member.id : [])),
+  );
+  const firing = alerts.filter((alert) => listed.has(alert.id));
+  const ofGroups = alerts.filter(({ explainedBy, kind }) => listed.has(explainedBy) && kind === "node_down");
+  // An alert's own text replaces what the recovery state says about its node.
+  const explained = new Set(firing.flatMap(({ node, automation }) => (automation ? node : [])));
   const ids = new Set([first, ...[...own, ...shared].map(({ node }) => node)]);
   const affected = nodes.filter((node) => ids.has(node.id)).sort(byRoleAndId);
   const causes = gate.reasons.map((reason) => pauseReasonText(reason, null)).join(", ");
@@ -69,9 +77,20 @@ export function adviseOn(
   const next = nextStepOf(steps);
   return {
     effects: [
+      ...historyLines(
+        [...firing, ...ofGroups],
+        Map.groupBy(alerts, ({ node }) => node),
+      ),
       ...healthText(affected, recovery),
-      ...drainTexts(affected, recovery, notification.since + notification.ageSeconds),
-      ...repairTexts(affected, recovery),
+      ...drainTexts(
+        affected,
+        { ...recovery, undrained: recovery.undrained.filter(({ node }) => !explained.has(node)) },
+        notification.since + notification.ageSeconds,
+      ),
+      ...automationLines(
+        firing.filter(({ node, automation }) => automation ?? !nodeStateOf(node ?? "", recovery).repair),
+      ),
+      ...repairTexts(affected.some(({ id }) => explained.has(id)) ? [] : affected, recovery),
       ...jobs.map((job) => `${job.charAt(0).toUpperCase()}${job.slice(1)}.`),
       ...pause,
     ],
@@ -118,10 +137,4 @@ function repairTexts(nodes: readonly NodeHealth[], recovery: Scheduling): readon
   return [
     `${running.some(({ manual }) => manual) ? "A" : "An automatic"} repair is in progress${where}. Another alert follows if it fails.`,
   ];
-}
-
-/** Recipients may be in different time zones, so times include the zone. */
-function timeText(seconds: number, now: number): string {
-  const [day, time = ""] = new Date(seconds * 1000).toISOString().split("T");
-  return `${now - seconds < 43_200 ? "" : `${day} `}${time.slice(0, 5)} UTC`;
 }

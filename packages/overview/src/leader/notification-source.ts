@@ -1,11 +1,14 @@
 // core: pure
 
+import { inertText } from "@ringrift/notify/internal";
 import { briefAdvice, type ClusterState, planAdvice } from "@ringrift/presentation/internal";
 import type { Alert, AlertRow, Fault, Notification } from "@ringrift/protocol";
 import { adviceState } from "../api/advice-state.ts";
+import type { OverviewOptions } from "../options.ts";
 import type { ClusterStore } from "../state/cluster-store.ts";
 import { memoize } from "../state/memoize.ts";
 import { adviseOn, type NotificationAdvice } from "./notification-advice.ts";
+import { automationLines, closingLines, historyLines } from "./notification-context.ts";
 
 /** What the notification sender reads from the cluster state. */
 export interface NotificationSource {
@@ -16,11 +19,16 @@ export interface NotificationSource {
   /** Whether every firing alert of a notification is acknowledged or silenced. */
   isTakenCareOf(notification: Notification): boolean;
   adviseOn(notification: Notification): NotificationAdvice;
+  /** @internal The scheduler state of the nodes, for a closing notification. */
+  closingLines(notification: Notification): readonly string[];
   /** @internal Returns a function that gives the recommended actions for an alert, as of this call. */
   currentActions(): (alert: Fault & Pick<Alert, "id" | "node">) => string;
 }
 
-export function createNotificationSource(store: ClusterStore): NotificationSource {
+export function createNotificationSource(
+  store: ClusterStore,
+  { inServiceIn }: Pick<OverviewOptions, "inServiceIn">,
+): NotificationSource {
   const { leaderState, operators, orchestrator } = store;
   // Cached per evaluation, because it is read for every notification and receiver.
   const handledOf = memoize((alerts: readonly Alert[], _decisions: unknown) =>
@@ -41,15 +49,23 @@ export function createNotificationSource(store: ClusterStore): NotificationSourc
         ...adviceState(store, []),
         undrained: leaderState.recovery.undrained,
       }),
+    closingLines: (notification) =>
+      closingLines(notification, leaderState.recovery, {
+        inServiceIn: (node) => inServiceIn?.(node),
+        isAgent: (node) => orchestrator.getNodeHealth(node)?.role === "agent",
+      }),
     currentActions: () => {
       const state = adviceState(store, leaderState.alerts);
       const members = Map.groupBy(leaderState.alerts, ({ explainedBy }) => explainedBy);
+      const byId = new Map(leaderState.alerts.map((alert) => [alert.id, alert]));
+      const byNode = Map.groupBy(leaderState.alerts, ({ node }) => node);
       const cluster: ClusterState = { ...state, node: (id) => ({ faults: state.node?.(id)?.faults ?? [] }) };
       return (alert) => {
         const nodes = (members.get(alert.id) ?? []).flatMap(({ node }) => node ?? []);
-        return briefAdvice(
-          planAdvice(alert, alert.node === null ? [...new Set(nodes)] : [alert.node], cluster),
-        );
+        const steps = planAdvice(alert, alert.node === null ? [...new Set(nodes)] : [alert.node], cluster);
+        const own = byId.get(alert.id);
+        const lines = own ? [...historyLines([own], byNode), ...automationLines([own])] : [];
+        return [...lines.map(inertText), briefAdvice(steps)].join(" ").trim();
       };
     },
   };

@@ -163,7 +163,9 @@ export class ClusterStore {
     const { decisions } = this.operators;
     // Only silences need the nodes, which are expensive to list in a large cluster.
     const nodes = alerts.length > 0 && decisions.silences.length > 0 ? this.orchestrator.getNodes() : [];
-    return alertRows(alerts, decisions, nodes, this.wallSeconds(), this.leaderState.notifications);
+    const rows = alertRows(alerts, decisions, nodes, this.wallSeconds(), this.leaderState.notifications);
+    // Only a leader acts.
+    return this.latestView.fresh(this.nowSeconds()) ? rows : rows.map(({ automation, ...row }) => row);
   }
 
   facts(mesh: MeshStatus = this.#options.mesh()): ClusterFacts {

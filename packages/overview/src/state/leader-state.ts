@@ -32,6 +32,8 @@ import { mergedRecovery } from "./merged-recovery.ts";
 
 interface LeaderFacts extends Omit<AlertFacts, "handled">, Omit<NotificationFacts, "alerts"> {
   readonly nodes: readonly NodeHealth[];
+  /** Runs before the alerts are grouped into notifications. */
+  readonly withContext?: (alerts: readonly Alert[], before: readonly Alert[]) => readonly Alert[];
 }
 
 /**
@@ -151,7 +153,8 @@ export class LeaderState {
   /** Advances the state to `now`. @returns the events to record */
   step(facts: LeaderFacts, now: number): readonly EventOccurrence[] {
     const elapsed = this.#at === 0 ? 0 : Math.max(0, now - this.#at);
-    const { alerts, events } = stepAlerts(this.alerts, facts, elapsed);
+    const { alerts: current, events } = stepAlerts(this.alerts, facts, elapsed);
+    const alerts = facts.withContext?.(current, this.alerts) ?? current;
     // Manually drained nodes may be healthy.
     const drained = new Set(this.recovery.drains.flatMap(({ node, alert }) => (alert === null ? [] : node)));
     const stops = stepStoppedNodes(this.stopped, facts.nodes, facts.isSettled, elapsed, drained);

@@ -10,7 +10,8 @@ import {
 } from "@ringrift/protocol";
 import { asRepairDrain, isGroupAlert, type Repair, type SchedulableNode } from "@ringrift/protocol/internal";
 
-type KnownAlert = Fault & Pick<AlertRow, "id" | "node" | "state" | "explainedBy">;
+type KnownAlert = Fault &
+  Pick<AlertRow, "id" | "node" | "state" | "explainedBy" | "automation" | "recurrence">;
 
 /** What the planner knows about the cluster. An absent part is unknown. */
 export interface ClusterState
@@ -66,12 +67,14 @@ function isActive(repair: Repair, drain: Drain | undefined): boolean {
   return drain === undefined || isDraining(repair) || asRepairDrain(drain).alert === repair.alert;
 }
 
+export function alertOf(fault: Fault, node: string, { alerts }: ClusterState): KnownAlert | undefined {
+  return entriesOf(alerts, node).find((alert) => alert.state !== "resolved" && isSameFault(alert, fault));
+}
+
 /** The incident of several nodes that this fault of a node belongs to. */
-export function incidentOf(fault: Fault, node: string, { alerts }: ClusterState): Fault | undefined {
-  const own = entriesOf(alerts, node).find(
-    (alert) => alert.state !== "resolved" && isSameFault(alert, fault),
-  );
-  return entriesOf(alerts, null).find(
+export function incidentOf(fault: Fault, node: string, cluster: ClusterState): Fault | undefined {
+  const own = alertOf(fault, node, cluster);
+  return entriesOf(cluster.alerts, null).find(
     (alert) => alert.id === own?.explainedBy && alert.state !== "resolved" && isGroupAlert(alert),
   );
 }

@@ -10,6 +10,7 @@ import {
 import {
   type AdviceStep,
   advise,
+  asRecurred,
   catalogEntry,
   isManagedDrain,
   isRepairable,
@@ -20,7 +21,14 @@ import {
   type RemedyStep,
   remedyOf,
 } from "@ringrift/protocol/internal";
-import { type ClusterState, incidentOf, isDraining, type NodeState, nodeStateOf } from "./cluster-state.ts";
+import {
+  alertOf,
+  type ClusterState,
+  incidentOf,
+  isDraining,
+  type NodeState,
+  nodeStateOf,
+} from "./cluster-state.ts";
 import {
   drainStep,
   evidenceStep,
@@ -77,28 +85,52 @@ export function planAdvice(
 
 function stepsFor(target: Target): AdviceStep[] {
   const { fault, nodes } = target;
-  const remedy = remedyOf(fault);
+  const alerts = nodes.map(({ id }) => alertOf(fault, id, target.cluster));
+  const hasRecurred = nodes.length > 0 && alerts.every((alert) => alert?.recurrence);
+  const remedy = remedyOf(fault).map((step) =>
+    hasRecurred ? { ...step, text: asRecurred(step.text) } : step,
+  );
   const isCovered = ({ repair }: NodeState): boolean =>
     repair !== undefined && !needsInspection(fault) && (repair.kind === fault.kind || remedy.some(isDrain));
   const repairing = nodes.filter(isCovered);
-  if (repairing.length === 0) return manualSteps(remedy, target);
+  if (repairing.length === 0) {
+    // A manual drain would prevent the repair.
+    const isPlanned = alerts.length > 0 && alerts.every((alert) => alert?.automation?.isHandling);
+    if (isPlanned)
+      return [filledStep(advise.note("An automatic repair will follow."), target), waitStep(true)];
+    const failure = isRepairable(fault) ? failureAfterReboot(target) : undefined;
+    return manualSteps(failure ? remedyOf(failure) : remedy, target);
+  }
   const progress = repairProgress(repairing, target);
   const others = nodes.filter((node) => !isCovered(node));
   if (others.length > 0) return [progress, ...manualSteps(remedy, { ...target, nodes: others })];
   // Until the repair has drained a node, an operator should still do so.
   const exposed = nodes.filter(({ drain, repair }) => drain === undefined && repair && isDraining(repair));
   const paused = nodes.filter(({ repair }) => repair?.isPaused);
-  const wait: AdviceStep = {
-    type: "wait",
-    text: `No manual ${exposed.length === 0 ? "drain or " : ""}reboot is needed.`,
-    command: null,
-  };
   const drain = drainStep(advise.drain(), { ...target, nodes: exposed });
   return [
     ...drain,
     progress,
-    ...(paused.length === nodes.length ? repairStep({ ...target, nodes: paused }) : [wait]),
+    ...(paused.length === nodes.length
+      ? repairStep({ ...target, nodes: paused })
+      : [waitStep(exposed.length === 0)]),
   ];
+}
+
+function waitStep(includesDrain: boolean): AdviceStep {
+  return {
+    type: "wait",
+    text: `No manual ${includesDrain ? "drain or " : ""}reboot is needed.`,
+    command: null,
+  };
+}
+
+/** The failure of a repair that has already rebooted these nodes, so that another reboot is no remedy. */
+function failureAfterReboot({ nodes, cluster }: Target): Fault | undefined {
+  const isRebooted = ({ id }: NodeState): boolean =>
+    cluster.repairs?.some(({ node, rebootAt }) => node === id && rebootAt !== undefined) === true;
+  const failure = commonFault(nodes, "repair_failed");
+  return failure && nodes.every(isRebooted) ? failure : undefined;
 }
 
 function manualSteps(remedy: Remedy, target: Target): AdviceStep[] {

@@ -1,7 +1,7 @@
 // core: pure
 
-import type { JobOwner, StateTone } from "@ringrift/protocol";
-import type { RequeueCoverage, RequeueRecord } from "@ringrift/protocol/internal";
+import type { Alert, JobOwner, StateTone } from "@ringrift/protocol";
+import type { RequeueCoverage, RequeueIntent, RequeueRecord } from "@ringrift/protocol/internal";
 
 /** Without the leading slash. Null for a job that is never restarted automatically. */
 export function requeuePath({ kind, id }: JobOwner): string | null {
@@ -25,4 +25,12 @@ export const coverageTones: Readonly<Record<RequeueCoverage["state"], StateTone>
 /** Whether Slurm has accepted our requeue. */
 export function isRequeued(record: RequeueRecord | null | undefined): boolean {
   return ["held", "stalled", "released", "abandoned"].includes(record?.state ?? "");
+}
+
+/** The automatic restart that began during a job's alert. */
+export function restartOf(
+  { subject, since }: Pick<Alert, "subject" | "since">,
+  intents: readonly RequeueIntent[],
+): RequeueIntent | undefined {
+  return intents.findLast(({ job, at }) => subject === `job:${job.kind}:${job.id}` && at >= since);
 }

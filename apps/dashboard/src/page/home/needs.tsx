@@ -1,5 +1,6 @@
 import { briefSteps, textBesideCommand } from "@ringrift/presentation/internal";
 import { jobOfSubject, type LiveNeed, type StateTone, toldText } from "@ringrift/protocol";
+import { recurrenceText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { jobLink, link, nodeLink } from "../address.ts";
 import { Advice } from "../advice.tsx";
@@ -36,6 +37,7 @@ export function Needs(props: {
 function headingOf(needs: readonly LiveNeed[]): string {
   const open = needs.filter(({ handled }) => handled === null);
   if (open.length === 0) return "Acknowledged or silenced";
+  if (open.every(({ automation }) => automation?.isHandling)) return "Handled by automation";
   return open.some(({ phase }) => phase === undefined) ? "Needs attention" : "Pending or recovering";
 }
 
@@ -69,6 +71,12 @@ function Need({
         )}
         {isBrief ? nodes && `${counted(nodes.length, "node")}: ` : <NodesButton need={need} />}
         {jobOfSubject(fault.subject ?? "") === null ? fault.summary : capitalized(fault.summary)}
+        {need.automation?.isHandling && (
+          <>
+            {" "}
+            <span class="tag">Automation is handling this</span>
+          </>
+        )}
       </h2>
       <Age need={need} />
     </>
@@ -134,6 +142,7 @@ export function NeedBody({ need, isBrief }: { need: LiveNeed; isBrief?: boolean 
       </p>
       <DrainedText nodes={of} drains={drains} schedulable={need.schedulable} />
       <p class="dim">{[fault.user && `User: ${fault.user}`, fault.evidence].filter(Boolean).join(" · ")}</p>
+      <p>{`${recurrenceText(need)} ${need.automation?.text ?? ""}`.trim()}</p>
       {handled === null ? <ToDo need={need} /> : <p>{handledText(handled)}</p>}
       <Also need={need} />
       {(need.told !== undefined || need.untold === "not_sent") && (

@@ -67,6 +67,17 @@ export function ReceiverForm({ kind, all, before }: Props): JSX.Element {
       </div>
       <div class="fields" key={`options ${added}`}>
         {!keepsList && <Options kind={kind} all={all} {...(before && { before })} />}
+        {(!keepsList || type === "alertmanager") && (
+          <Select
+            name="deadline"
+            label="Alerts that automation is handling"
+            of={["", "1800", "3600", "14400"]}
+            chosen={String(before?.deadlineSeconds ?? "")}
+            text={(seconds) =>
+              seconds === "" ? "Send immediately" : `Wait up to ${durationText(Number(seconds))}`
+            }
+          />
+        )}
         {own === undefined && (
           <label>
             Name
@@ -96,13 +107,14 @@ function freeName(type: string, all: readonly ReceiverRow[], number = 1): string
 }
 
 function settingsOf(entered: Entered, { fields }: ReceiverKind, before: ReceiverRow | undefined): object {
-  const { severity, quiet, remind, beside } = entered;
+  const { severity, quiet, remind, beside, deadline } = entered;
   return {
     fields: Object.fromEntries(fields.map(({ name }) => [name, entered[name]])),
     severity,
     quiet: quiet || null,
     remindSeconds: Number(remind) || null,
     besideAlertmanager: beside === undefined ? before?.besideAlertmanager : beside !== "",
+    ...(deadline && { waitForAutomation: true, deadlineSeconds: Number(deadline) }),
     // The hours that people choose are those of their own clock.
     timeZone:
       before === undefined || (quiet && quiet !== before.quiet)

@@ -89,8 +89,14 @@ export function alertCardOf(cause: Cause, parts: AlertCardInputs, cluster: Clust
         action: briefAdvice(withoutRepeats(planAdvice(other, nodes, cluster), steps)),
       };
     }),
+    ...contextOf(cause.alerts),
     ...effectsOf(cause, affectedNodes, parts),
   };
+}
+
+function contextOf(alerts: readonly AlertRow[]): Pick<LiveNeed, "automation" | "recurrence"> {
+  const { automation, recurrence } = alerts.find((alert) => !alert.automation?.isHandling) ?? alerts[0] ?? {};
+  return { ...(automation && { automation }), ...(alerts.length === 1 && recurrence && { recurrence }) };
 }
 
 function effectsOf(

@@ -76,6 +76,7 @@ export function deliveriesOf(
     alert.told !== undefined &&
     alert.severity === "warning" &&
     alert.returns === 0 &&
+    !alert.automation?.isHandling &&
     wallSeconds - alert.since > (alertDelaySeconds(alert) ?? 0) + groupingSeconds;
   return alerts.some(isOverdue) ? { untold: "not_sent" } : {};
 }

@@ -1,0 +1,273 @@
+import { createFault, type OpenFault } from "@ringrift/protocol";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { interceptHttp } from "../../sim/index.ts";
+import { RecoveryServer, repairUntil } from "../recovery/server-recovery.test.kit.ts";
+
+const repairs = "gpu_lost: { recovery: repair }";
+const receivers = `receivers:
+  chat: { type: webhook, target: "http://chat/", besideAlertmanager: true }
+  pager: { type: webhook, target: "http://pager/", severity: critical, besideAlertmanager: true, waitForAutomation: true, deadline: 30m }
+  alertmanager: { target: "http://alertmanager/", waitForAutomation: true }
+  heartbeat: http://heartbeat/
+`;
+
+interface Scene {
+  readonly server: RecoveryServer;
+  /** The hosts that respond with an error. */
+  readonly failing: Set<string>;
+  /** The title and lines of each accepted notification, or the body of any other request. */
+  sentTo(host: string): string[];
+}
+
+async function setUp(policy: string = repairs, leadsForSeconds: number = 600): Promise<Scene> {
+  const requests: (readonly [string, string])[] = [];
+  const failing = new Set<string>();
+  const server = await RecoveryServer.create();
+  onTestFinished(
+    interceptHttp(async ({ hostname }, body) => {
+      if (failing.has(hostname)) return 503;
+      const { data } = (body ?? {}) as { data?: { title: string; lines: string[]; command: string | null } };
+      requests.push([
+        hostname,
+        data ? [data.title, ...data.lines, `$ ${data.command}`].join("\n") : JSON.stringify(body),
+      ]);
+      return 200;
+    }),
+  );
+  server.server.loadRules(`${receivers}faults:\n  ${policy}\n`);
+  await server.tick(leadsForSeconds);
+  return { server, failing, sentTo: (host) => requests.flatMap(([to, text]) => (to === host ? text : [])) };
+}
+
+/** With the delay of an Xid. */
+function loseGpu(node: RecoveryServer["node"]): void {
+  node.loseGpu();
+  node.report({ faults: node.health().faults.map((fault) => ({ ...fault, alertAfterSeconds: 10 })) });
+}
+
+async function withLostGpu(...settings: Parameters<typeof setUp>): Promise<Scene> {
+  const scene = await setUp(...settings);
+  loseGpu(scene.server.node);
+  await scene.server.tick(2, 10);
+  return scene;
+}
+
+describe("an automatic repair", () => {
+  it("is announced to chat, pages nobody, and closes as repaired once the node is back in service", async () => {
+    const { server, sentTo } = await withLostGpu();
+    expect(sentTo("chat")).toEqual([
+      expect.stringMatching(/automatic repair .*To stop it.*ringrift drain gpu-1.*\$ null$/s),
+    ]);
+    expect(server.overview.live(null).needs).toMatchObject([{ automation: { isHandling: true } }]);
+    await repairUntil(server, 4);
+    expect(server.overview.alerts()).toMatchObject([{ state: "firing", automation: { isHandling: true } }]);
+    await repairUntil(server, 5);
+    await server.tick(10, 15);
+    expect(sentTo("chat")[1]).toMatch(/Repaired: .*passed its validation.*The node is in service in Slurm/s);
+    expect(sentTo("pager")).toEqual([]);
+    expect(sentTo("alertmanager").join()).not.toContain("GpuLost");
+  });
+
+  it("that fails its validation pages with the reason, and is never called repaired", async () => {
+    const { server, sentTo } = await withLostGpu();
+    await repairUntil(server, 4);
+    server.node.finishValidation("failed");
+    await server.tick(10, 20);
+    expect(sentTo("pager")).toEqual([
+      expect.stringMatching(/^CRITICAL.*repair failed at the validate step/s),
+    ]);
+    expect(sentTo("pager")[0]).not.toMatch(/reboot it|ringrift repair/i);
+    expect(sentTo("alertmanager").at(-1)).toMatch(/GpuLost.*repair failed at the validate step/);
+    await server.request("POST", "nodes/gpu-1/drain", { reason: "vendor ticket", confirmed: true });
+    await server.tick(10, 15);
+    expect(sentTo("pager")[1]).toMatch(
+      /Removed: .*the repair failed at the validate step.*still out of service.*vendor ticket/s,
+    );
+    expect(sentTo("chat").join()).not.toContain("Repaired");
+  });
+
+  it("keeps the alert of a fault that clears before the reboot, so that a later failure still pages", async () => {
+    const { server, sentTo } = await withLostGpu();
+    server.node.recover();
+    await repairUntil(server, 3);
+    server.node.boot();
+    await repairUntil(server, 4);
+    server.node.finishValidation("failed");
+    await server.tick(10, 3);
+    expect(sentTo("pager")).toEqual([expect.stringContaining("repair failed")]);
+  });
+
+  it("pages if it fails, although its reboot cleared the fault before the alert fired", async () => {
+    const { server, sentTo } = await setUp();
+    server.node.loseGpu();
+    await repairUntil(server, 4, 4);
+    expect(server.overview.alerts()).toMatchObject([{ state: "pending" }]);
+    server.node.finishValidation("failed");
+    await server.tick(10, 3);
+    expect(sentTo("pager")).toEqual([expect.stringContaining("repair failed")]);
+  });
+
+  it("pages at the deadline, which a leader change does not move", async () => {
+    const { server, sentTo } = await withLostGpu();
+    await repairUntil(server, 3);
+    await server.tick(60, 15);
+    server.elect("server-2");
+    server.elect();
+    await server.tick(60, 13);
+    expect(sentTo("pager")).toEqual([]);
+    await server.tick(30, 5);
+    expect(sentTo("pager")).toEqual([expect.stringContaining("within its deadline of 30 min")]);
+    expect(sentTo("alertmanager").join()).not.toContain("GpuLost");
+  });
+
+  it("pages when automation is paused, even if it is resumed before the pager accepts", async () => {
+    const { server, sentTo, failing } = await withLostGpu();
+    failing.add("pager");
+    await server.request("POST", "automation/pause");
+    await server.tick(2, 2);
+    await server.request("POST", "automation/resume");
+    await server.tick(2, 2);
+    failing.clear();
+    await server.tick(10, 4);
+    expect(sentTo("pager")).toEqual([expect.stringContaining("Automation is paused")]);
+    expect(sentTo("alertmanager").at(-1)).toContain("GpuLost");
+  });
+
+  it("pages when an operator takes over its drain", async () => {
+    const { server, sentTo } = await withLostGpu();
+    await server.request("POST", "nodes/gpu-1/drain", { reason: "hold", confirmed: true });
+    await server.tick(2, 5);
+    expect(sentTo("pager")).toEqual([expect.stringContaining("the node has a manual drain")]);
+  });
+
+  it("that an operator has continued keeps its alert open, and handles no further fault", async () => {
+    const { server, sentTo } = await withLostGpu(`${repairs}\n  gpu_needs_reset: { recovery: repair }`);
+    await repairUntil(server, 4);
+    server.node.finishValidation("failed");
+    await server.tick(10, 3);
+    expect(await server.request("POST", "nodes/gpu-1/repair", { confirmed: true })).toMatchObject({
+      changed: true,
+    });
+    server.node.report({
+      faults: [{ ...createFault("gpu_needs_reset", "gpu:2", "GPU 2 is stuck"), ageSeconds: 0 }],
+    });
+    await server.tick(10, 15);
+    expect(sentTo("pager").at(-1)).toMatch(/GPU 2 is stuck.*An operator has started a repair/s);
+    expect(sentTo("chat").join()).not.toMatch(/RESOLVED gpu-1: GPU 5/);
+  });
+
+  it("waits for a new leader's first 10 minutes without paging", async () => {
+    const { server, sentTo } = await withLostGpu(repairs, 100);
+    await server.tick(10, 60);
+    expect(sentTo("chat")[0]).toMatch(/will start within \d+ min, because the leader has just changed/);
+    expect([server.slurm.isDrained("gpu-1"), sentTo("pager")]).toEqual([true, []]);
+  });
+
+  it("pages within 90 s if the scheduler does not respond", async () => {
+    const { server, sentTo } = await setUp();
+    vi.spyOn(server.slurm, "drains").mockRejectedValue(new Error("Unreachable."));
+    await server.tick(10, 2);
+    loseGpu(server.node);
+    await server.tick(5, 19);
+    expect(sentTo("pager")).toEqual([expect.stringContaining("The automatic drain is overdue")]);
+  });
+
+  it("pages for a second node, which a safety limit keeps undrained", async () => {
+    const { server, sentTo } = await withLostGpu();
+    loseGpu(server.peer);
+    await server.tick(2, 10);
+    expect(sentTo("pager")).toEqual([expect.stringMatching(/^CRITICAL gpu-2: .*Limit reached/s)]);
+    expect(sentTo("pager")[0]).not.toContain("gpu-1");
+  });
+});
+
+it.each([
+  ["gpu_lost: { recovery: act }", /drained automatically.*automatic repair/],
+  ["gpu_lost: { recovery: advise }", /No automatic drain or repair is enabled/],
+])("with %s, the pager gets the alert immediately, with the reason", async (policy, reason) => {
+  const { sentTo } = await withLostGpu(policy);
+  expect(sentTo("pager")).toEqual([expect.stringMatching(reason)]);
+});
+
+it("says that a fault has recurred, and rewords the advice for a recurrence", async () => {
+  const { server, sentTo } = await setUp("gpu_lost: { recovery: advise }");
+  const action = "Drain the node. If the fault recurs, have the GPU inspected.";
+  const fault = (subject: string): OpenFault => ({
+    ...createFault("gpu_lost", subject, "GPU lost", { action }),
+    ageSeconds: 0,
+  });
+  for (const subject of ["gpu:1", "gpu:2", "gpu:1"]) {
+    server.node.report({ faults: [fault(subject)] });
+    await server.tick(10, 9);
+    server.node.recover();
+    await server.tick(600, 6);
+  }
+  const firing = sentTo("chat").filter((text) => text.startsWith("CRITICAL"));
+  expect(firing.map((text) => text.includes("has recurred"))).toEqual([false, false, true]);
+  expect(firing[2]).toMatch(/Because the fault recurred, have the GPU inspected.*2 alerts in 28 days/s);
+});
+
+it.each([
+  [true, /Removed: The error has expired/],
+  [undefined, /Recovered/],
+])("closes a fault with isExpiring %s truthfully", async (isExpiring, outcome) => {
+  const { server, sentTo } = await setUp();
+  const fault = { ...createFault("gpu_error", "gpu:1", "Xid 63 on GPU 1"), ageSeconds: 600 };
+  for (const faults of [[fault], [{ ...fault, isExpiring }], []]) {
+    server.node.report({ faults });
+    await server.tick(10, 15);
+  }
+  expect(sentTo("chat")).toEqual([expect.any(String), expect.stringMatching(outcome)]);
+});
+
+describe("the heartbeat", () => {
+  async function pingsIn(minutes: number, { server, sentTo }: Scene): Promise<number> {
+    const before = sentTo("heartbeat").length;
+    await server.tick(20, 3 * minutes);
+    return sentTo("heartbeat").length - before;
+  }
+
+  it.each(["pager", "alertmanager"])(
+    "stops while %s fails to accept a critical alert, and resumes",
+    async (host) => {
+      const scene = await setUp("gpu_lost: { recovery: advise }");
+      scene.failing.add(host);
+      loseGpu(scene.server.node);
+      expect(await pingsIn(9, scene)).toBeGreaterThan(5);
+      await pingsIn(3, scene);
+      if (host === "pager") {
+        scene.server.elect("server-2");
+        scene.server.elect();
+      }
+      expect(await pingsIn(5, scene)).toBe(0);
+      expect(JSON.stringify(await scene.server.request("GET", "receivers"))).toContain(
+        `critical notifications to ${host} have`,
+      );
+      scene.failing.clear();
+      expect(await pingsIn(3, scene)).toBeGreaterThan(0);
+    },
+  );
+
+  it("continues while only a warning is undelivered", async () => {
+    const scene = await setUp();
+    scene.failing.add("chat").add("alertmanager");
+    scene.server.node.report({
+      faults: [{ ...createFault("gpu_error", "gpu:1", "Xid 63"), ageSeconds: 600 }],
+    });
+    await pingsIn(12, scene);
+    expect(await pingsIn(3, scene)).toBeGreaterThan(0);
+  });
+});
+
+it("refuses a receiver that waits for automation until all servers are upgraded", async () => {
+  const server = await RecoveryServer.create();
+  const add = (more: object): Promise<object> =>
+    server.request("POST", "receivers", { type: "webhook", target: "http://pager/", ...more });
+  server.isUpgraded = false;
+  expect(await add({ waitForAutomation: true })).toMatchObject({ status: 409 });
+  server.isUpgraded = true;
+  expect(await add({ waitForAutomation: true })).toMatchObject({ receivers: [{ deadlineSeconds: 3600 }] });
+  expect(await add({ deadlineSeconds: 600 })).toMatchObject({ status: 400 });
+  expect(await add({ waitForAutomation: true, deadlineSeconds: 5 })).toMatchObject({ status: 400 });
+  expect(await add({ type: "heartbeat", waitForAutomation: true })).toMatchObject({ status: 400 });
+});
