@@ -10,6 +10,7 @@ import { handover } from "./guarantees/handover.ts";
 import { jobOutcomes } from "./guarantees/job-outcomes.ts";
 import { jobRestarts } from "./guarantees/job-restarts.ts";
 import { operatorCommands } from "./guarantees/operator-commands.ts";
+import { paging } from "./guarantees/paging.ts";
 import { quiet } from "./guarantees/quiet.ts";
 import { resolution } from "./guarantees/resolution.ts";
 import { safeReturn } from "./guarantees/safe-return.ts";
@@ -30,6 +31,7 @@ export const guarantees: Readonly<Record<string, Guarantee>> = {
   "8 True job outcomes": jobOutcomes,
   "9 Shared incidents": sharedIncidents,
   "10 Job restarts": jobRestarts,
+  "11 Paging": paging,
 };
 
 const sampleSeconds = 9;
@@ -72,12 +74,7 @@ export async function runScenario(
     effects.add(effect.type);
     for (const checker of checkers) checker?.onEffect?.(effect);
   });
-  const restoreHttp = interceptHttp(
-    async ({ hostname }, body) =>
-      (await [...world.receivers, world.ownerReceiver]
-        .find(({ name }) => name === hostname)
-        ?.receive(body)) ?? 404,
-  );
+  const restoreHttp = interceptHttp(({ hostname }, body) => world.receive(hostname, body));
   let samples = 0;
   async function check(): Promise<void> {
     const { running } = world.servers;
@@ -140,7 +137,7 @@ async function advance(
   await clock.run(end - now(), isDone);
 }
 
-async function skipNewLeaderPause(clock: VirtualClock): Promise<void> {
+export async function skipNewLeaderPause(clock: VirtualClock): Promise<void> {
   await clock.run(10);
   for (let step = 0; step < 29; step += 1) await clock.jump(20);
   await clock.run(10.5);

@@ -331,7 +331,12 @@ export const suites: readonly Suite[] = [
   },
   { name: "simulator", tier: "full", include: [...soak("simulator"), ...longSimulations], needs: [] },
   { name: "planted-bugs", tier: "full", include: soak("planted-bugs"), needs: [] },
-  { name: "quiet", tier: "full", include: soak("quiet quiet-jobs quiet-month quiet-upgrade"), needs: [] },
+  {
+    name: "quiet",
+    tier: "full",
+    include: soak("quiet quiet-jobs quiet-month quiet-pager quiet-upgrade"),
+    needs: [],
+  },
   {
     name: "kills",
     tier: "full",

@@ -1,6 +1,6 @@
 import { now } from "@ringrift/health-server/test-kit";
 import type { WebhookPayload } from "../world/environment.ts";
-import { componentNames } from "../world/faults.ts";
+import { componentNames, type Fault } from "../world/faults.ts";
 import type { World } from "../world/world.ts";
 import { bounds, Durations, mentions, problemsOf } from "./expectations.ts";
 import type { Guarantee, Verdicts } from "./guarantee.ts";
@@ -24,7 +24,11 @@ export const delivery: Guarantee = (world, verdicts) => {
         for (const problem of overdue) verdicts.violated(`${problem.name} is not open in ${name}.`);
       }
     },
-    onEffect: (effect) => effect.type === "notification" && checkComponents(world, effect.payload, verdicts),
+    onEffect: (effect) => {
+      if (effect.type !== "notification") return;
+      checkComponents(world, effect.payload, verdicts);
+      checkLastFaults(world, effect.payload, verdicts);
+    },
   };
 };
 
@@ -43,4 +47,18 @@ function checkComponents({ hosts }: World, payload: WebhookPayload, verdicts: Ve
       for (const host of hosts.filter((each) => mentions(statement, each)))
         if (!host.faults.some((fault) => fault.component === component))
           verdicts.violated(`${host.id} has no fault on ${component}: "${statement}"`);
+}
+
+/** The first notification of one node's outage names a critical fault that the servers had received. */
+function checkLastFaults({ hosts, servers }: World, { data }: WebhookPayload, verdicts: Verdicts): void {
+  const [alert, other] = data.alerts;
+  if (data.reason !== "new" || alert?.kind !== "node_down" || other !== undefined) return;
+  const host = hosts.find(({ id, removedAt }) => id === alert.node && removedAt === 0);
+  const since = host?.absence?.since ?? 0;
+  const isKnown = ({ type, reportedAt, since: began }: Fault): boolean =>
+    !type.escalates && reportedAt > servers.leaderSince && began < since - 1;
+  if (!host?.activeFaults.some(isKnown)) return;
+  verdicts.exercised("outages after a critical fault", alert.id);
+  if (!data.lines.some((line) => line.includes("Last critical faults")))
+    verdicts.violated(`"${data.title}" omits the node's last critical faults.`);
 }

@@ -1,6 +1,6 @@
 import { now } from "@ringrift/health-server/test-kit";
 import type { AlertList, ListedEvent } from "@ringrift/protocol";
-import type { NotifiedAlert } from "../world/environment.ts";
+import type { NotifiedAlert, WebhookPayload } from "../world/environment.ts";
 import type { Host } from "../world/host.ts";
 import { alertText } from "../world/receivers.ts";
 import type { World } from "../world/world.ts";
@@ -30,8 +30,10 @@ export const resolution: Guarantee = (world, verdicts) => {
         verdicts.violated(`${server} lists no alert for ${name}.`);
     },
     onEffect: (effect) => {
-      if (effect.type === "notification" && effect.payload.data.reason === "over")
-        effect.payload.data.alerts.forEach(checkResolved);
+      if ((effect.type !== "notification" && effect.type !== "page") || effect.payload.data.reason !== "over")
+        return;
+      effect.payload.data.alerts.forEach(checkResolved);
+      checkSchedulerState(world, effect.payload, verdicts);
     },
     onEnd: async () => {
       const history = await world.operator.request<AlertList>("GET", "/v1/alerts?since=0");
@@ -48,11 +50,38 @@ function wrongResolution(world: World, { node, kind, subject, resolution }: Reso
   if (host === undefined || faults.length === 0) return null;
   const hasEnded = faults.some(({ clearedAt, type }) => clearedAt !== null && type.reboot !== "hides");
   if (resolution === "removed") {
-    const isUnmonitored = host.removedAt > 0 || host.absences.length > 0;
+    const isUnmonitored =
+      host.removedAt > 0 || host.absences.length > 0 || world.scheduler.changedAt(host) > 0;
     return isUnmonitored ? null : "the node is still monitored";
   }
   if (!hasEnded) return "the fault remains";
-  return resolution === "repaired" && !host.agent.hasApprovedReboot ? "no repair rebooted the node" : null;
+  return resolution === "repaired" && host.agent.validatedBoot === "" ? "no validation has passed" : null;
+}
+
+/** The leader's listing is up to 15 s old, and a delivery takes a few more. */
+const listingSeconds = 30;
+
+function checkSchedulerState(
+  { hosts, scheduler, servers, receivers }: World,
+  { data }: WebhookPayload,
+  verdicts: Verdicts,
+): void {
+  const nodes = new Set(data.alerts.map(({ node }) => node));
+  const host = hosts.find(({ id }) => nodes.size === 1 && nodes.has(id));
+  if (host === undefined || host.schedulerName === null || host.removedAt > 0 || host.absence) return;
+  const changes = [
+    scheduler.changedAt(host),
+    scheduler.outage.until,
+    servers.leaderSince,
+    ...host.absences.map(({ until }) => until ?? 0),
+  ];
+  // A closing notification can be retried long after its nodes were queried.
+  if (now() - Math.max(...changes, ...receivers.map(({ outage }) => outage.until)) < listingSeconds) return;
+  if (host.isRebootPending) return;
+  const expected = scheduler.drainOf(host) === null ? "is in service in Slurm" : "is still out of service";
+  verdicts.exercised(`closings of a node that ${expected}`, data);
+  if (!data.lines.some((line) => line.includes(expected)))
+    verdicts.violated(`"${data.title}" does not say that the node ${expected}: ${data.lines.join(" ")}`);
 }
 
 async function checkReboots(

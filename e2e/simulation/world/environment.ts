@@ -54,6 +54,7 @@ export type Effect =
   | { readonly type: JobEffect; readonly job: string; readonly sentAt: number }
   | { readonly type: "handover"; readonly from: string; readonly to: string }
   | { readonly type: "ownerNotification"; readonly payload: OwnerPayload }
+  | { readonly type: "page"; readonly payload: WebhookPayload }
   | { readonly type: "notification"; readonly payload: WebhookPayload };
 
 export interface Environment {

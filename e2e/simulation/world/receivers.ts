@@ -3,9 +3,10 @@ import type { Environment, NotifiedAlert, OwnerPayload, WebhookPayload } from ".
 import { ServiceOutage } from "./outage.ts";
 
 export const receiverNames = ["webhook", "pagerduty", "alertmanager"] as const;
-export type ReceiverName = (typeof receiverNames)[number] | "owners";
+export type ReceiverName = (typeof receiverNames)[number] | "owners" | "pager";
 
-export const receiverRules = `receivers:
+export const receiverRules = (deadlineSeconds: number): string => `receivers:
+  pager: { type: webhook, target: "http://pager/", severity: critical, remind: never, besideAlertmanager: true, waitForAutomation: true, deadline: ${deadlineSeconds}s }
   webhook: { target: "http://webhook/", besideAlertmanager: true }
   pagerduty: { target: "http://key@pagerduty/", severity: critical, besideAlertmanager: true }
   alertmanager: http://alertmanager/
@@ -58,7 +59,7 @@ export class SimulatedReceiver {
   async receive(body: unknown): Promise<number> {
     const { mode } = this.outage;
     if (mode === "refuses") return 503;
-    if (this.name === "webhook") this.#receiveWebhook(body as WebhookPayload);
+    if (this.name === "webhook" || this.name === "pager") this.#receiveWebhook(body as WebhookPayload);
     else if (this.name === "pagerduty") this.#receiveEvent(body as PagerDutyEvent);
     else if (this.name === "owners")
       this.#environment.record({ type: "ownerNotification", payload: body as OwnerPayload });
@@ -69,7 +70,9 @@ export class SimulatedReceiver {
   }
 
   #receiveWebhook(payload: WebhookPayload): void {
-    this.#environment.record({ type: "notification", payload });
+    this.#environment.record(
+      this.name === "pager" ? { type: "page", payload } : { type: "notification", payload },
+    );
     for (const alert of payload.data.alerts) {
       // A new leader that has lost an alert's ID gives it another one.
       const key = `${alert.node} ${alert.kind} ${alert.id}`;

@@ -20,6 +20,8 @@ export interface Setup {
   readonly scope?: "label: rack=r0" | "nodes: gpu-b*" | "label: rack=r1, elsewhere: act" | undefined;
   readonly requeue?: "off" | "advise" | "act";
   readonly hangGraceSeconds?: number | undefined;
+  /** The pager's deadline. The default fits into a scenario. */
+  readonly deadlineSeconds?: number;
   /** By fault kind. */
   readonly recovery: Readonly<Record<string, "advise" | "act" | "repair">>;
 }
@@ -31,6 +33,9 @@ export class World {
   readonly scheduler: SimulatedScheduler;
   readonly receivers: readonly SimulatedReceiver[];
   readonly ownerReceiver: SimulatedReceiver;
+  /** Gets critical alerts, and waits for automation. */
+  readonly pager: SimulatedReceiver;
+  readonly deadlineSeconds: number;
   readonly servers: Servers;
   readonly operator: Operator;
   readonly commands: NodeCommands;
@@ -56,12 +61,14 @@ export class World {
     );
     const { requeue, hangGraceSeconds } = setup;
     const limits = hangGraceSeconds === undefined ? undefined : { ...recoveryLimits, hangGraceSeconds };
-    const rules = `${receiverRules}${requeue ? `requeue: ${requeue}\n` : ""}faults:\n${policies.join("")}`;
+    this.deadlineSeconds = setup.deadlineSeconds ?? 900;
+    const rules = `${receiverRules(this.deadlineSeconds)}${requeue ? `requeue: ${requeue}\n` : ""}faults:\n${policies.join("")}`;
     this.setup = setup;
     this.hosts = Array.from({ length: setup.nodes }, (_, index) => createHost(index, setup, environment));
     this.scheduler = new SimulatedScheduler(this.hosts, environment);
     this.receivers = receiverNames.map((name) => new SimulatedReceiver(name, environment));
     this.ownerReceiver = new SimulatedReceiver("owners", environment);
+    this.pager = new SimulatedReceiver("pager", environment);
     this.servers = new Servers({ ...environment, ids, rules, limits, scheduler: this.scheduler, onError });
     this.operator = new Operator(this.servers);
     this.commands = new NodeCommands(this.operator, this.scheduler);
@@ -88,6 +95,14 @@ export class World {
 
   get jobs(): readonly TrainingJob[] {
     return this.hosts.flatMap(({ training }) => training);
+  }
+
+  /** Handles a server's HTTP request. @returns the status */
+  async receive(hostname: string, body: unknown): Promise<number> {
+    const receiver = [...this.receivers, this.ownerReceiver, this.pager].find(
+      ({ name }) => name === hostname,
+    );
+    return (await receiver?.receive(body)) ?? 404;
   }
 
   /** By ID, or by any index. */
@@ -120,7 +135,7 @@ function effectText(effect: Effect): string {
   if (effect.type === "handover") return `${effect.from} hands over to ${effect.to}`;
   if (effect.type === "ownerNotification")
     return `to ${effect.payload.data.user}: ${effect.payload.data.title}`;
-  if (effect.type !== "notification") return `${effect.type} of ${effect.node}`;
+  if (effect.type !== "notification" && effect.type !== "page") return `${effect.type} of ${effect.node}`;
   const { reason, alerts } = effect.payload.data;
-  return `webhook (${reason}): ${alerts.map((alert) => `${alert.resolution ?? alert.severity} ${alertText(alert)}`).join(" | ")}`;
+  return `${effect.type === "page" ? "pager" : "webhook"} (${reason}): ${alerts.map((alert) => `${alert.resolution ?? alert.severity} ${alertText(alert)}`).join(" | ")}`;
 }
