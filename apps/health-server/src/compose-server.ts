@@ -22,6 +22,7 @@ import { HostReachability } from "./nodes/host-reachability.ts";
 import { ClosingStates } from "./notifications/closing-states.ts";
 import { ServerNotifications } from "./notifications/server-notifications.ts";
 import { manualRepairOf } from "./recovery/manual-repairs.ts";
+import { SchedulerMonitor } from "./recovery/scheduler-monitor.ts";
 import { ServerRecovery } from "./recovery/server-recovery.ts";
 import { connectSchedulers } from "./recovery/server-schedulers.ts";
 import { ServerRequeues } from "./requeue/server-requeues.ts";
@@ -148,6 +149,7 @@ export async function composeServer(
     },
     inServiceIn: (node) => closingStates.inServiceIn(node),
     isDrainUnknown: (node) => recovery.mayHaveDrained(node),
+    schedulers: () => schedulerMonitor.readings,
     moreFaults: () => [
       ...notifications.faults(),
       ...leader.faults(),
@@ -173,6 +175,13 @@ export async function composeServer(
     manualRepairOf: (id) => manualRepairOf(overview, id),
   });
   const closingStates: ClosingStates = new ClosingStates(overview, schedulers.inventory);
+  const schedulerMonitor: SchedulerMonitor = new SchedulerMonitor({
+    overview,
+    inventory: schedulers.inventory,
+    isInUse: (scheduler) => departures.isInUse(scheduler),
+    pollSeconds: config.schedulerPollSeconds,
+    nowSeconds: clock.nowSeconds,
+  });
   const access = new ServerAccess(config, context, { mesh, overview, tasks, dataDir: storage.dataDir });
   const shared = { mesh, leader, overview, rules: () => rules.current, context, limits, schedulers };
   const recovery: ServerRecovery = new ServerRecovery({
@@ -212,6 +221,7 @@ export async function composeServer(
     departures,
     recovery,
     requeues,
+    schedulerMonitor,
     usage,
     owners: notifications.owners(overview),
   };

@@ -4,7 +4,7 @@ import type { StoredJob } from "@ringrift/job-tracker/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import type { Retirement } from "@ringrift/orchestrator";
 import type { Alert, LeaderView, OpenFault, Scheduler, ThresholdValues } from "@ringrift/protocol";
-import type { AlertAutomation, Automation, JobErrorDetail } from "@ringrift/protocol/internal";
+import type { AlertAutomation, Automation, JobErrorDetail, SchedulerReading } from "@ringrift/protocol/internal";
 import type { OwnHost } from "./api/first-run/next-steps.ts";
 import type { SavedOverview } from "./state/saved-overview-schema.ts";
 
@@ -58,6 +58,8 @@ export interface OverviewOptions {
   readonly inServiceIn?: (node: string) => Scheduler | undefined;
   /** @internal Whether the scheduler may have an automatic drain that the recovery state lacks, as after a failover. */
   readonly isDrainUnknown?: (node: string) => boolean;
+  /** @internal The leader's latest readings. */
+  readonly schedulers?: () => ReadonlyMap<Scheduler, SchedulerReading>;
   /** Additional cluster faults that this process detects. */
   readonly moreFaults?: () => readonly OpenFault[];
 }

@@ -95,6 +95,7 @@ export { blocksVoting, gpuIndexOf, xidOf } from "./faults/legacy-summary.ts";
 export { adviceOf, type FaultAdvice, remedyOf } from "./faults/remedy.ts";
 export { advise, isRestart, type Remedy, type RemedyStep, remedyText } from "./faults/remedy-step.ts";
 export { directReportText, procedureOf } from "./faults/runbook.ts";
+export { isSchedulerFault } from "./faults/scheduler-faults.ts";
 export {
   domainLabels,
   isGroupAlert,
@@ -105,6 +106,7 @@ export {
 } from "./faults/shared-fault.ts";
 export { EventSubscribers } from "./health/event-subscribers.ts";
 export { SchedulerError } from "./health/scheduler-error.ts";
+export type { SchedulerReading, UnavailableNodes } from "./health/scheduler-reading.ts";
 export { checkpointBeforeInvalidLoss, resumeAfterInvalidLoss } from "./health/valid-checkpoint.ts";
 export { hostAndPort } from "./host-and-port.ts";
 export { readSeconds } from "./input/duration.ts";

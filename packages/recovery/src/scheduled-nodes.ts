@@ -95,6 +95,11 @@ export class ScheduledNodes {
     }));
   }
 
+  /** A scheduler that has never listed a node may be installed but unused. */
+  get isInUse(): boolean {
+    return this.#listed.size > 0;
+  }
+
   /** The nodes that keep their scheduler names after they are forgotten. */
   reservedIds(): readonly string[] {
     return [...this.#listed].flatMap(([id, { lookalike }]) => (lookalike === undefined ? [] : id));
@@ -208,12 +213,11 @@ export class ScheduledNodes {
       this.#failing.delete(kind);
       return result;
     } catch (error) {
-      // A scheduler that has never listed a node may be installed but unused.
-      if (this.#failing.size === 0 && this.#listed.size > 0)
+      if (this.#failing.size === 0 && this.isInUse)
         warn(
           `Cannot detect planned departures in ${schedulerNames[scheduler.scheduler]}. ${errorText(error)}`,
         );
-      if (this.#listed.size > 0) this.#options.onFailure?.(kind);
+      if (this.isInUse) this.#options.onFailure?.(kind);
       this.#failing.add(kind);
       return undefined;
     }

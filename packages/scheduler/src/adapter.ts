@@ -1,5 +1,5 @@
 import type { Drain, Scheduler, SchedulerAccess } from "@ringrift/protocol";
-import type { TopologyLabels } from "@ringrift/protocol/internal";
+import type { TopologyLabels, UnavailableNodes } from "@ringrift/protocol/internal";
 import type { AllocationSource } from "./allocations/allocation-source.ts";
 import type { JobControl } from "./job-control.ts";
 
@@ -63,6 +63,8 @@ export interface SchedulerAdapter extends WorkScheduler {
   readonly allocations?: AllocationSource;
   /** By node name, with values of any length. Null if this server has no access. @throws SchedulerError */
   topology?(): Promise<ReadonlyMap<string, TopologyLabels> | null>;
+  /** From the listing that polling shares. @throws SchedulerError */
+  unavailable?(): Promise<UnavailableNodes>;
   /** A cheaper `drains` for frequent polling: only the named nodes are up to date. @throws SchedulerError */
   recheckDrains?(names: readonly string[]): Promise<readonly Drain[]>;
 }

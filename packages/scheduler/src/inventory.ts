@@ -146,6 +146,17 @@ export class SchedulerInventory {
     });
   }
 
+  /** A scheduler's `UnavailableNodes`, by node ID. @throws SchedulerError */
+  async unavailable(from: SchedulerReader): Promise<Map<string, string | null>> {
+    const found = new Map(await from.unavailable?.());
+    const ids = new Set(this.agentIds());
+    if ([...found.keys()].every((name) => ids.has(name))) return found;
+    const matches = matchNodes([...found.keys(), ...(await this.#namesIn(from))], ids);
+    return new Map(
+      [...matches].flatMap(([name, id]) => (found.has(name) ? [[id, found.get(name) ?? null]] : [])),
+    );
+  }
+
   /** Those of the nodes on which a scheduler is known to be able to start jobs. */
   async inService(
     ids: readonly string[],

@@ -92,6 +92,7 @@ export function checkNode(status: StatusDocument, id: string): PluginAnswer | nu
 function exitCodeOfNode({ state, faults }: StatusNode): PluginAnswer["exitCode"] {
   if (state === "retired") return 0;
   if (faults.some((fault) => fault.severity === "critical" && !isDrill(fault))) return 2;
+  if (state === "healthy" && faults.some(({ kind }) => kind === "node_out_of_service")) return 1;
   const codes = {
     healthy: 0,
     degraded: 1,

@@ -106,7 +106,11 @@ function silence(to: Answerable, { what, pick }: Entered, who: object): Promise<
   // The alert of nodes that stopped together is silenced with those of all its nodes.
   const memberKind = to.subject?.startsWith("shutdown:") ? "node_not_back" : "*_down";
   const kind = isSharedFault(to) ? memberKindOf(to.subject ?? "") : to.kind;
-  const kindOnNodes = to.kind === "nodes_down_together" ? memberKind : kind;
+  const memberKinds: Record<string, string> = {
+    nodes_down_together: memberKind,
+    nodes_out_of_service: "node_out_of_service",
+  };
+  const kindOnNodes = memberKinds[to.kind] ?? kind;
   return change("POST", "v1/silences", {
     node: to.node ?? (what === "nodes" ? namesOf(to) : undefined),
     kind: what === "node" ? undefined : what === "kind" ? kind : kindOnNodes,

@@ -72,6 +72,10 @@ export class NodeDepartures {
     return { ...status, members: status.members.map((member) => this.hold(member)) };
   }
 
+  isInUse(scheduler: Scheduler): boolean {
+    return this.#schedulers.get(scheduler)?.isInUse ?? false;
+  }
+
   /** Forgotten nodes whose scheduler names must not pass to another host. */
   reservedIds(): readonly string[] {
     return [...this.#schedulers.values()].flatMap((each) => each.reservedIds());

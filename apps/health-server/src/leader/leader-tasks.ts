@@ -4,6 +4,7 @@ import type { BaselineRequests } from "../nodes/baseline-requests.ts";
 import { type DiscoveryParts, startTopologyDiscovery } from "../nodes/topology-discovery.ts";
 import type { ClosingStates } from "../notifications/closing-states.ts";
 import type { OwnerNotifications, OwnerParts } from "../notifications/owner-notifications.ts";
+import type { SchedulerMonitor } from "../recovery/scheduler-monitor.ts";
 import type { ServerRecovery } from "../recovery/server-recovery.ts";
 import type { ServerRequeues } from "../requeue/server-requeues.ts";
 import { type StackSamplingParts, startStackSampling } from "../stacks/stack-sampling.ts";
@@ -20,6 +21,7 @@ type LeaderParts = DecisionCleanupParts &
     readonly owners: OwnerNotifications;
     readonly recovery: ServerRecovery;
     readonly requeues: ServerRequeues;
+    readonly schedulerMonitor: SchedulerMonitor;
     readonly usage: ServerUsage;
   };
 
@@ -30,7 +32,7 @@ function retrying(run: () => Promise<void>): StartWork {
 
 /** Every task that runs only on the leader. */
 export function addLeaderTasks(leader: Leadership, parts: LeaderParts): void {
-  const { baselines, departures, owners, recovery, requeues, usage } = parts;
+  const { baselines, departures, owners, recovery, requeues, schedulerMonitor, usage } = parts;
   const tasks: Readonly<Record<string, readonly [intervalSeconds: number, StartWork]>> = {
     stack_sampling: [1, (_, task) => startStackSampling(parts, task)],
     decision_cleanup: [30, retrying(() => removeObsoleteDecisions(parts))],
@@ -44,6 +46,9 @@ export function addLeaderTasks(leader: Leadership, parts: LeaderParts): void {
     topology: [1, (term, task) => startTopologyDiscovery(parts, term, task)],
     usage_sampling: [1, (term, task) => usage.startSampling(term, task)],
     drains: [2, (term, task) => recovery.startDrains(term, task)],
+    // After the drains, so that they share a listing.
+    slurm_health: [2, (term, task) => schedulerMonitor.start("slurm", term, task)],
+    kubernetes_health: [2, (term, task) => schedulerMonitor.start("kubernetes", term, task)],
     repairs: [2, (term, task) => recovery.startRepairs(term, task)],
     recovery_policies: [2, () => ({ tick: () => recovery.automation.sharePolicies() })],
     repair_requests: [10, retrying(() => recovery.removeEndedRequests())],

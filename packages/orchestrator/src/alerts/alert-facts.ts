@@ -1,6 +1,6 @@
 // core: pure
-import type { Alert, OpenFault } from "@ringrift/protocol";
-import type { Repair, Resolution } from "@ringrift/protocol/internal";
+import type { Alert, OpenFault, Scheduler } from "@ringrift/protocol";
+import type { Repair, Resolution, SchedulerReading } from "@ringrift/protocol/internal";
 import type { RuleFaults } from "../rules/rule-faults.ts";
 import type { RebootFacts } from "./reboots.ts";
 import type { AlertNode } from "./visibility.ts";
@@ -35,6 +35,8 @@ export interface AlertFacts {
   readonly handled?: (alerts: readonly Alert[]) => ReadonlySet<string>;
   /** What the rules of a user change; absent where there are none. */
   readonly rules?: Pick<RuleFaults, "changed" | "isKnown"> & Partial<Pick<RuleFaults, "defines">>;
+  /** @internal A scheduler without an entry has not been read. */
+  readonly schedulers?: ReadonlyMap<Scheduler, SchedulerReading> | undefined;
   readonly reboots?: RebootFacts;
   /** @internal What became of the job of an alert whose fault is gone. Null while that is being determined. */
   readonly jobResolution?: (alert: Alert) => Resolution | null;

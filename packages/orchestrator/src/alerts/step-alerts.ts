@@ -27,6 +27,7 @@ import {
   withLateJobEnd,
   withOrigin,
 } from "./resolution.ts";
+import { SchedulerAlerts } from "./scheduler-alerts.ts";
 import { findSharedIncidents, type SharedIncident } from "./shared-incidents.ts";
 import { parentFault, parentResolution, withMemberDelay } from "./shared-parent.ts";
 import { findGroupOutages, type GroupOutage, isDown } from "./stopped-together.ts";
@@ -55,14 +56,20 @@ export interface AlertStep {
  * @param elapsedSeconds Since `before` was made.
  */
 export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedSeconds: number): AlertStep {
-  const step = new Step(before, facts, elapsedSeconds);
+  const schedulers = new SchedulerAlerts(before, facts);
+  const step = new Step(before, facts, elapsedSeconds, schedulers);
   const { rules } = facts;
   const changed = (fault: OpenFault): OpenFault => rules?.changed(fault) ?? fault;
   const domains = new FailureDomains(facts.nodes);
   const outages = findGroups(before, facts, domains, changed);
-  const ofCluster = [...facts.clusterFaults, ...outages.map(({ fault }) => fault)];
+  const ofCluster = [
+    ...facts.clusterFaults,
+    ...outages.map(({ fault }) => fault),
+    ...schedulers.clusterFaults,
+  ];
   step.take(null, ofCluster, visibilityOfCluster(facts.isSettled), null);
   const groupAlertOf = groupAlertIds(outages, step.alerts);
+  const removals = schedulers.nodeFaults(step.alerts);
   // Servers wait whether many silent agents come back. Until then a node that is down gets no alert
   // of its own.
   const undecided = step.alerts.find(
@@ -71,9 +78,10 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
   for (const node of facts.nodes) {
     const { id, state } = node;
     if (state !== "retired") step.addEarlierFaults(id);
-    if (node.faults.length === 0 && !step.isOpen(id)) continue;
+    if (node.faults.length === 0 && !step.isOpen(id) && !removals.has(id)) continue;
     const listed = groupAlertOf.has(id) || step.isNotBack(id) ? withNotBack(node, changed) : node.faults;
-    const faults = state === "retired" ? [] : joinGpuFaults(listed, gpusOf(node));
+    const faults =
+      state === "retired" ? [] : [...joinGpuFaults(listed, gpusOf(node)), ...(removals.get(id) ?? [])];
     const groupAlertId =
       groupAlertOf.get(id) ?? (node.link === "left" || step.hasFiredForOutage(id) ? null : undecided?.id);
     const visibility = visibilityOfNode(node, rules, facts.awaitsFullReport?.(id));
@@ -146,11 +154,18 @@ class Step {
   readonly #elapsedSeconds: number;
   readonly #ids: Set<string>;
   readonly #isHandled: (alert: Alert) => boolean;
+  readonly #schedulers: SchedulerAlerts;
 
-  constructor(before: readonly Alert[], facts: AlertFacts, elapsedSeconds: number) {
+  constructor(
+    before: readonly Alert[],
+    facts: AlertFacts,
+    elapsedSeconds: number,
+    schedulers: SchedulerAlerts,
+  ) {
     const { wallMs, handled } = facts;
     this.#all = before;
     this.#facts = facts;
+    this.#schedulers = schedulers;
     this.#before = Map.groupBy(
       before.filter((alert) => !isSharedFault(alert)),
       ({ node }) => node,
@@ -236,20 +251,18 @@ class Step {
         ? !hidden.some((alert) => isSameFault(alert, fault))
         : node === null || this.#facts.isCarriedOver?.(node, fault) !== true;
     const faults = alertable(listed).filter(counts);
-    const stepped = before.flatMap(
-      (alert) =>
-        this.#goOn(
-          alert,
-          faults,
-          this.#staysOpen(alert, health) ? invisible : (this.#visibilityOfJob(alert, listed) ?? visibility),
-        ) ?? [],
-    );
+    const visibilityOf = (alert: Alert): Visibility =>
+      (visibility.removed === null ? this.#schedulers.visibilityOf(alert) : undefined) ??
+      (this.#staysOpen(alert, health) ? invisible : (this.#visibilityOfJob(alert, listed) ?? visibility));
+    const stepped = before.flatMap((alert) => this.#goOn(alert, faults, visibilityOf(alert)) ?? []);
     const newFaults = faults.filter(
       (fault) => !before.some((alert) => alert.goneSeconds === null && isSameFault(alert, fault)),
     );
     const context = { facts: this.#facts, before: this.#all, node: health, faults: listed, newFaults };
     const resolution = (alert: Alert): Resolution =>
-      visibility.removed === null ? resolutionOf(alert, context) : removed(visibility.removed);
+      visibility.removed === null
+        ? (this.#schedulers.resolutionOf(alert) ?? resolutionOf(alert, context))
+        : removed(visibility.removed);
     const alertOf = new Map<OpenFault, Alert>();
     for (const fault of faults) {
       const known = stepped.findLast((each) => each.fault === fault && !each.isPart);
@@ -257,7 +270,9 @@ class Step {
       if (known === undefined) stepped.push(own);
       alertOf.set(fault, own.alert);
     }
-    for (const { alert, fault } of withCauses(stepped, alertOf, groupAlertId)) {
+    const groupOf = (alert: Alert): string | null =>
+      isDown(alert.kind) || alert.kind === "node_not_back" ? groupAlertId : this.#schedulers.parentOf(alert);
+    for (const { alert, fault } of withCauses(stepped, alertOf, groupOf)) {
       const located = health === undefined ? alert : withOrigin(alert, fault, health, this.#facts);
       const next = health === undefined ? located : withRepairFailure(located, health, this.#facts);
       const isNewlyResolved =
@@ -419,7 +434,7 @@ function mayInhibit(ofNode: Alert, { severity, state, kind }: Alert): boolean {
 function withCauses(
   stepped: readonly SteppedAlert[],
   alertOf: ReadonlyMap<OpenFault, Alert>,
-  groupAlertId: string | null,
+  groupOf: (alert: Alert) => string | null,
 ): readonly SteppedAlert[] {
   const ofNode = stepped.find(({ alert, fault }) => fault !== undefined && isOfWholeNode(alert.kind))?.alert;
   const hold = stepped.find(({ fault }) => fault?.kind === "inspection_required")?.alert;
@@ -427,7 +442,7 @@ function withCauses(
     const ofHidden = alert.isHidden && alert.state === "pending" ? hold : undefined;
     const ofFault = fault === undefined ? ofHidden : alertOf.get(fault);
     const cause = ofNode !== undefined && mayInhibit(ofNode, alert) ? ofNode : ofFault;
-    const explainedBy = explanationOf(alert, cause, groupAlertId);
+    const explainedBy = explanationOf(alert, cause, groupOf(alert));
     const explained = explainedBy === alert.explainedBy ? alert : { ...alert, explainedBy };
     return { alert: explained, fault, isPart };
   });
@@ -440,7 +455,7 @@ function withCauses(
 function explanationOf(alert: Alert, cause: Alert | undefined, groupAlertId: string | null): string | null {
   if (alert.goneSeconds !== null) return alert.explainedBy;
   if (cause !== undefined && cause !== alert) return cause.id;
-  return isDown(alert.kind) || alert.kind === "node_not_back" ? groupAlertId : null;
+  return groupAlertId;
 }
 
 /**

@@ -38,7 +38,7 @@ const elsewhere = {
 };
 const changeKeys = ["severity", "after", "recovery", "nodes", "label", "elsewhere"] as const;
 /** Faults that no drained node helps against. */
-const ofNoNode = ["Agents and servers", "Cluster", "Jobs"].flatMap((part) =>
+const ofNoNode = ["Agents and servers", "Cluster", "Scheduler", "Jobs"].flatMap((part) =>
   Object.keys(faultsByPart[part] ?? {}),
 );
 

@@ -35,7 +35,8 @@ export class AlertedFaults {
       if (alert.explainedBy === null) return groups.has(alert.id) ? [] : alert;
       const group = groups.get(alert.explainedBy);
       if (group === undefined) return [];
-      return alert.kind === "node_not_back" ? { ...alert, severity: group.severity } : alert;
+      const isRaised = alert.kind === "node_not_back" || alert.kind === "node_out_of_service";
+      return isRaised ? { ...alert, severity: group.severity } : alert;
     });
     this.#byNode = Map.groupBy(listed, ({ node }) => node);
     this.#wallSeconds = wallSeconds;

@@ -104,7 +104,7 @@ export function composeView(facts: ClusterFacts, score: ClusterScore, gate: Gate
     gate: withGateQueries(gate, facts.nodes),
     score: { score: points, level, partial, reasons, components },
     counts: {
-      ...countNodes(facts.nodes, new Set(facts.recovery.drains.map(({ node }) => node))),
+      ...countNodes(facts.nodes, unscheduledNodes(facts)),
       ...(facts.justLeft.total === 0 ? {} : { justLeft: facts.justLeft.total }),
     },
     faults: clusterFaults(facts),
@@ -116,6 +116,14 @@ export function composeView(facts: ClusterFacts, score: ClusterScore, gate: Gate
     omitted: 0,
     isSettled: facts.isSettled,
   };
+}
+
+/** The drains lack the nodes that are NotReady, and those of a scheduler to which the leader has read-only access. */
+function unscheduledNodes({ recovery, alerts }: ClusterFacts): ReadonlySet<string> {
+  const removed = alerts.filter(
+    ({ kind, goneSeconds }) => kind === "node_out_of_service" && goneSeconds === null,
+  );
+  return new Set([...recovery.drains, ...removed].flatMap(({ node }) => node ?? []));
 }
 
 function countNodes(nodes: readonly NodeHealth[], drained: ReadonlySet<string>): NodeCounts {

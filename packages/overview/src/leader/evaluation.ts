@@ -106,6 +106,7 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
       handled: (alerts: readonly Alert[]) => handledAlerts(store.alertRows(alerts)),
       rules: orchestrator.rules,
       reboots,
+      schedulers: options.schedulers?.(),
       isRepairCompleted: (node: string) => leaderState.repairOf(node)?.state === "completed",
       repairOf: (node: string) => leaderState.repairOf(node),
       deadlines: options.deadlines?.(),

@@ -11,6 +11,7 @@ import { networkFaults } from "./network-faults.ts";
 import { partFaults } from "./part-faults.ts";
 import { programFaults } from "./program-faults.ts";
 import { repairFaults } from "./repair-faults.ts";
+import { schedulerFaults } from "./scheduler-faults.ts";
 
 const parts = {
   GPU: gpuFaults,
@@ -21,6 +22,7 @@ const parts = {
   Node: hostFaults,
   "Agents and servers": programFaults,
   Cluster: clusterFaults,
+  Scheduler: schedulerFaults,
   "Daemons and training": daemonFaults,
   Jobs: jobFaults,
   "Validation and repair": repairFaults,

@@ -17,7 +17,9 @@ export function isSharedFault({ kind }: { readonly kind: string }): boolean {
 
 /** True for an alert that stands for the alerts of several nodes. */
 export function isGroupAlert(alert: { readonly kind: string }): boolean {
-  return alert.kind === "nodes_down_together" || isSharedFault(alert);
+  return (
+    alert.kind === "nodes_down_together" || alert.kind === "nodes_out_of_service" || isSharedFault(alert)
+  );
 }
 
 /** The fault kind of a shared incident's members, from a subject such as `port_down:mlx5_4@rack=r3`. */

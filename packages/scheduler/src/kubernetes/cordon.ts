@@ -11,6 +11,7 @@ const fieldManager = "ringrift";
 
 export const metadataSchema = z.object({
   name: z.string(),
+  creationTimestamp: z.string().nullish(),
   deletionTimestamp: z.string().nullish(),
   uid: z.string().default(""),
   resourceVersion: z.string().default(""),

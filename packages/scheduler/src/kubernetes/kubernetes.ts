@@ -1,7 +1,7 @@
 import type { KubernetesEnv } from "@ringrift/kubernetes-client";
 import { roleStep } from "@ringrift/kubernetes-client/internal";
 import { type Drain, errorText, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
-import type { TopologyLabels } from "@ringrift/protocol/internal";
+import type { TopologyLabels, UnavailableNodes } from "@ringrift/protocol/internal";
 import { type ScheduledNode, type SchedulerAdapter, uncached } from "../adapter.ts";
 import type { SchedulerAllocations } from "../allocations/allocation-source.ts";
 import { isSameDrain, nodeChanged } from "../drain-mark.ts";
@@ -32,6 +32,8 @@ const maxAttempts = 5;
 const settleSeconds = 10;
 /** A cache is assumed to show our own change after this time. */
 const maxLagSeconds = 60;
+/** A new node that is not Ready after this time has failed to join. */
+const maxJoinSeconds = 1800;
 
 type CountWorkerJobs = (worker: SlurmWorker, freshness: Freshness) => Promise<JobCount>;
 
@@ -72,6 +74,8 @@ export function createKubernetes(
     options,
   );
   let lastChange = { version: "0", at: Number.NEGATIVE_INFINITY };
+  /** The current nodes that have been seen in service. */
+  let joined = new Set<string>();
 
   /** A list that predates our own cordon would look like an uncordon by an operator. */
   async function cordons(): Promise<readonly Drain[]> {
@@ -148,7 +152,23 @@ export function createKubernetes(
     const watched = nodes
       .watched()
       ?.map(({ name, drain, isDown }) => [name, drain === null && !isDown] as const);
-    return new Map(watched ?? (await listAvailability(env)));
+    const listed = watched ?? (await listAvailability(env));
+    joined = new Set(listed.flatMap(([name, isAvailable]) => (isAvailable || joined.has(name) ? name : [])));
+    return new Map(listed);
+  }
+
+  async function unavailable(): Promise<UnavailableNodes> {
+    const available = await availability();
+    // Without a watch, whole Nodes are listed only if they are needed.
+    const all = [...available.values()].includes(false) ? await nodes.all() : [];
+    const found = all.filter(({ name }) => available.get(name) === false);
+    return new Map(
+      found.map(({ name, down, isLeaving, joiningSince }) => {
+        const isJoining = !joined.has(name) && Date.now() / 1000 - (joiningSince ?? 0) < maxJoinSeconds;
+        if (down === undefined || isLeaving || isJoining) return [name, null];
+        return [name, down.reason === "" ? "NotReady" : `NotReady (${down.reason})`];
+      }),
+    );
   }
 
   async function allocations(): Promise<SchedulerAllocations> {
@@ -181,6 +201,7 @@ export function createKubernetes(
       const available = await availability();
       return names.filter((name) => available.get(name.toLowerCase()));
     },
+    unavailable,
     nodeNames,
     presence: (names) => readPresence(env, names),
     allocations,

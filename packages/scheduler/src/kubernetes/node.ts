@@ -12,6 +12,8 @@ const removalTaints: ReadonlySet<string> = new Set([
   "karpenter.sh/disrupted",
   "karpenter.sh/disruption",
 ]);
+/** A kubelet sets its first Ready condition when it creates the Node, by its own clock. */
+const registrationSeconds = 30;
 const gpuLabel = /^nvidia\.com\/.*\.(?:product|replicas)$/;
 
 /** The RingRift condition of a Node. Times are seconds since 1970. */
@@ -28,6 +30,8 @@ export interface KubernetesNode extends ScheduledNode, NodeVersion {
   /** Unlike `isDown`, false for a node that has no Ready condition yet. */
   readonly isNotReady: boolean;
   readonly isLeaving: boolean;
+  /** The creation time of a node whose kubelet has reported no change of readiness since. Otherwise null. */
+  readonly joiningSince: number | null;
   /** From GPU Feature Discovery. */
   readonly gpuLabels: Readonly<Record<string, string>>;
   readonly topology: TopologyLabels;
@@ -64,13 +68,16 @@ export function nodeSchemaWith(
   topologyOf: (labels: Readonly<Record<string, string>>) => TopologyLabels,
 ): z.ZodType<KubernetesNode> {
   return nodeObject.transform(({ metadata, spec, status }): KubernetesNode => {
-    const { name, uid, resourceVersion, labels, deletionTimestamp } = metadata;
+    const { name, uid, resourceVersion, labels, creationTimestamp, deletionTimestamp } = metadata;
     const [ready, own] = ["Ready", conditionType].map((type) =>
       status.conditions?.find((each) => each.type === type),
     );
     const cordon = readCordon(metadata);
     const isNotReady = ready !== undefined && ready.status !== "True";
     const reason = ready?.message.slice(0, 300) ?? "";
+    const createdAt = seconds.parse(creationTimestamp);
+    const wasRunning = ready?.reason === "NodeStatusUnknown";
+    const hasChanged = wasRunning || (ready?.lastTransitionTime ?? 0) - createdAt > registrationSeconds;
     return {
       name,
       uid,
@@ -80,6 +87,7 @@ export function nodeSchemaWith(
       ...(isNotReady &&
         !spec.unschedulable && { down: { ...cordon, state: "not ready", alert: null, by: "", reason } }),
       isNotReady,
+      joiningSince: hasChanged ? null : createdAt,
       isLeaving: deletionTimestamp != null || (spec.taints ?? []).some(({ key }) => removalTaints.has(key)),
       gpuLabels: Object.fromEntries(Object.entries(labels).filter(([key]) => gpuLabel.test(key))),
       topology: topologyOf(labels),

@@ -4,6 +4,7 @@ import type { ScheduledNode } from "../adapter.ts";
 import { readReason } from "../drain-mark.ts";
 import { unknownJobs } from "../job-count.ts";
 import { type Gres, parseGres } from "./gres.ts";
+import { isSlurmFailure } from "./own-reasons.ts";
 
 export interface SlurmNode {
   readonly name: string;
@@ -102,6 +103,13 @@ export function isLeaving(node: SlurmNode): boolean {
     hasState(node, "POWERING_DOWN", "POWERED_DOWN") &&
     (hasState(node, "CLOUD") || !hasState(node, "DOWN", "DRAIN", "FAIL"))
   );
+}
+
+/** Why Slurm took the node out of service by itself. Null if it did not, or is rebooting or powering the node. */
+export function removalReason(node: SlurmNode): string | null {
+  const isOut = hasState(node, "DRAIN", "DOWN", "FAIL", "INVALID_REG", "INVAL");
+  const isChanging = isLeaving(node) || hasPendingReboot(node) || hasState(node, "POWERING_UP");
+  return isOut && !isChanging && isSlurmFailure(node.reason) ? node.reason : null;
 }
 
 /** The job count is left unknown. */

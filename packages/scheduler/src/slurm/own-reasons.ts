@@ -20,6 +20,7 @@ const fixedReasons = [
 ];
 const fixedReason = new RegExp(`^(?:${fixedReasons.join("|")})(?: \\([^()]*[=<][^()]*\\))?$`);
 const similarReason = new RegExp(`^(?:gres/|(?:${fixedReasons.join("|")})\\b)`);
+const routineReason = /^(?:none|[Rr]eboot (?:ASAP|requested|issued|complete))$/;
 /** These continue with text that varies. */
 const openReason =
   /^(?:gres\/\S+ (?:count (?:too low|reported|changed)|type (?:\(|changed)|file count|GRES )|Reported active features \(|Failed to (?:parse dynamic_conf|set topology))/;
@@ -32,6 +33,11 @@ export function isSlurmReason(reason: string): boolean {
   const parts = reason.split(/ : |, /);
   const openFrom = parts.findIndex((part) => openReason.test(part));
   return (openFrom < 0 ? parts : parts.slice(0, openFrom)).every((part) => fixedReason.test(part));
+}
+
+/** Whether Slurm wrote this reason because of a failure, as opposed to a requested reboot or no reason at all. */
+export function isSlurmFailure(reason: string): boolean {
+  return isSlurmReason(reason) && !reason.split(/ : |, /).every((part) => routineReason.test(part));
 }
 
 /** Leaders of version 0.3.0 compare only the first words. */

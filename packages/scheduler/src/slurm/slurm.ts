@@ -18,6 +18,7 @@ import {
   isBusy,
   isLeaving,
   isUnresponsive,
+  removalReason,
   type SlurmNode,
   type SlurmNodes,
   scheduledNode,
@@ -145,6 +146,10 @@ export function createSlurm(
       const nodes = [...(await nodeList.recent(10)).values()];
       const accepting = new Set(nodes.filter(acceptsJobs).map(({ name }) => name.toLowerCase()));
       return names.filter((name) => accepting.has(name.toLowerCase()));
+    },
+    unavailable: async () => {
+      const nodes = [...(await nodeList.recent()).values()].filter((node) => !acceptsJobs(node));
+      return new Map(nodes.map((node) => [node.name, removalReason(node)]));
     },
     nodeNames: async () => [...(await nodeList.recent(2)).keys()],
     presence,

@@ -11,7 +11,7 @@ import {
   type NodeHealth,
   stopsWork,
 } from "@ringrift/protocol";
-import { isGroupAlert, jobOwnerOf } from "@ringrift/protocol/internal";
+import { isGroupAlert, isSchedulerFault, jobOwnerOf } from "@ringrift/protocol/internal";
 import { isStalled } from "./live-home.ts";
 
 const maxJobs = 3;
@@ -29,7 +29,8 @@ export function impactOf(
 ): NonNullable<LiveNeed["cost"]> {
   const ids = new Set(nodes.map(({ id }) => id));
   const isBlocking = stopsWork(fault) || fault.kind === "node_down" || isGroupAlert(fault);
-  const affected = jobs.filter((job) =>
+  // Running jobs continue on a node that only gets no new ones.
+  const affected = (isSchedulerFault(fault) ? [] : jobs).filter((job) =>
     nodes.length === 0
       ? fault.subject === `job:${job.kind}:${job.id}`
       : fault.severity === "critical" &&
@@ -43,7 +44,10 @@ export function impactOf(
   return {
     gpus: nodes.reduce(
       (total, node) =>
-        total + (isAvailable(node) || fault.severity !== "critical" ? 0 : (gpuCounts(node)?.total ?? 0)),
+        total +
+        ((isAvailable(node) && !isSchedulerFault(fault)) || fault.severity !== "critical"
+          ? 0
+          : (gpuCounts(node)?.total ?? 0)),
       0,
     ),
     jobs: hit

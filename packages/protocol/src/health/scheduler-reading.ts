@@ -1,0 +1,13 @@
+// core: pure
+
+/** The nodes on which a scheduler starts no jobs, each with the scheduler's own reason, or null if that is intended. */
+export type UnavailableNodes = ReadonlyMap<string, string | null>;
+
+/** The result of the leader's latest query of a scheduler. */
+export type SchedulerReading =
+  | { readonly state: "listed"; readonly unavailable: UnavailableNodes }
+  | { readonly state: "unresponsive"; readonly error: string }
+  /** It responds, but denies the listing. */
+  | { readonly state: "forbidden" }
+  /** The leader has no client for it. */
+  | { readonly state: "absent" };
