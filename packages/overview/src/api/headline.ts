@@ -18,6 +18,7 @@ import {
 } from "@ringrift/protocol";
 import { blocksTraining } from "../state/gate-queries.ts";
 import { isUnhandledCritical } from "./alerted-faults.ts";
+import { lostCapacity } from "./lost-capacity.ts";
 
 const maxDescribed = 3;
 const maxNamed = 10;
@@ -54,9 +55,12 @@ export function composeHeadline(facts: HeadlineFacts): StatusHeadline {
   // The rejection already explains why there is no data from these nodes.
   const areAllRefused =
     refused.length > 0 && others.length === 0 && view.counts.unknown === view.counts.total;
-  const cluster = [...(areAllRefused ? [] : [titleOf(facts, others)]), ...pause, ...handledTexts(all)].join(
-    ", ",
-  );
+  const lost = lostCapacity(view, alerts);
+  const cluster = [
+    ...(areAllRefused ? [] : [titleOf(facts, others, lost.causes)]),
+    ...pause,
+    ...handledTexts(all),
+  ].join(", ");
   const title = [...ownFaults.map(({ summary }) => summary), ...refusedTitle(refused), cluster]
     .filter((text) => text !== "")
     .map(capitalized)
@@ -71,7 +75,8 @@ export function composeHeadline(facts: HeadlineFacts): StatusHeadline {
   const lasting = all.some(({ isNew }) => isNew)
     ? listConcerns({ nodes: view.nodes.map(({ state, ...node }) => node), faults }, alerts)
     : all;
-  const severity = alerts.some(isUnhandledCritical) ? "critical" : severityOf(view, lasting);
+  const severity =
+    lost.isCritical || alerts.some(isUnhandledCritical) ? "critical" : severityOf(view, lasting);
   const tone = toneOf(severity, entries);
   return {
     severity,
@@ -86,9 +91,13 @@ export function waitingHeadline(title: string): StatusHeadline {
   return { severity: "unknown", title, text: `${title}. Retry in a few seconds.` };
 }
 
-function titleOf({ view, jobOwner }: HeadlineFacts, concerns: readonly Concern[]): string {
-  const { counts, faults, nodes } = view;
-  const { total, takeWork, unknown, justLeft = 0 } = counts;
+function titleOf(
+  { view, jobOwner }: HeadlineFacts,
+  concerns: readonly Concern[],
+  causes: readonly string[],
+): string {
+  const { counts, nodes } = view;
+  const { total, takeWork, unknown } = counts;
   const entries = concerns.filter((concern) => !concern.isNew && !isRecovering(concern));
   const recovering = concerns.filter(isRecovering).length;
   const changing = [
@@ -102,7 +111,7 @@ function titleOf({ view, jobOwner }: HeadlineFacts, concerns: readonly Concern[]
     const need = `${total === 1 ? "node" : "nodes"} ${critical === 1 ? "needs" : "need"} attention`;
     return [`${critical} of ${total} ${need}`, ...changing, ...jobs].join(", ");
   }
-  if (total === 0) return emptyTitle(faults, justLeft);
+  if (total === 0) return emptyTitle(view);
   if (unknown === total) return `No data from ${total} ${total === 1 ? "node" : "nodes"}`;
   const share = takeWork === total ? "All" : `${takeWork} of`;
   const working =
@@ -113,6 +122,7 @@ function titleOf({ view, jobOwner }: HeadlineFacts, concerns: readonly Concern[]
   return [
     ...jobs.map(capitalized),
     jobs.length === 0 ? working : `${working.charAt(0).toLowerCase()}${working.slice(1)}`,
+    ...causes,
     ...counted(unknown, "is unknown", "are unknown"),
     ...counted(nodes.filter(isShutDown).length, "is shut down", "are shut down"),
     ...changing,
@@ -162,8 +172,13 @@ function jobsTitle(entries: readonly Concern[], jobOwner: HeadlineFacts["jobOwne
 }
 
 /** The title for a cluster that currently has no nodes. */
-function emptyTitle([fault]: readonly OpenFault[], justLeft: number): string {
-  if (fault !== undefined || justLeft === 0) return fault?.summary ?? "No nodes have reported yet";
+function emptyTitle({ faults: [fault], counts: { justLeft = 0 }, nodeListRevision = 0 }: LeaderView): string {
+  if (fault !== undefined) return fault.summary;
+  // The revision counts removals.
+  if (justLeft === 0)
+    return nodeListRevision > 0
+      ? "No nodes remain: all were scaled down or forgotten"
+      : "No nodes have reported yet";
   return `${justLeft} ${justLeft === 1 ? "agent was" : "agents were"} recently stopped`;
 }
 

@@ -1,0 +1,39 @@
+// core: pure
+import type { AlertRow, Drain, LeaderView } from "@ringrift/protocol";
+
+/** Why no node is usable, as far as the scheduler's state explains it. */
+export interface LostCapacity {
+  /** For the headline: "3 drained by operators". */
+  readonly causes: readonly string[];
+  /** A fault or the scheduler took the last usable node, and nobody has acknowledged or silenced that. */
+  readonly isCritical: boolean;
+}
+
+export function lostCapacity({ counts, recovery }: LeaderView, alerts: readonly AlertRow[]): LostCapacity {
+  if (counts.takeWork > 0 || counts.total === 0) return { causes: [], isCritical: false };
+  const open = alerts.filter(({ state, quietSince }) => state !== "resolved" && quietSince === undefined);
+  const removals = open.filter(({ kind }) => kind === "node_out_of_service");
+  const removed = new Set(removals.map(({ node }) => node));
+  const drains = (recovery?.drains ?? []).filter(
+    ({ node, state }) => state === undefined && !removed.has(node),
+  );
+  const automatic = drains.filter(({ alert }) => alert !== null);
+  const faulty = new Set(open.filter(({ severity }) => severity === "critical").map(({ node }) => node));
+  // Slurm can have drained a faulty node by itself.
+  const manual = drains.filter(({ node, alert }) => alert === null && !faulty.has(node));
+  const handled = new Set(open.filter((row) => row.acknowledged ?? row.silenced).map(({ node }) => node));
+  const isAfterMaintenance = ({ since }: Drain): boolean =>
+    manual.every((drain) => (drain.since ?? 0) <= (since ?? 0));
+  const counted = (count: number, text: string): string[] => (count === 0 ? [] : [`${count} ${text}`]);
+  return {
+    causes: [
+      ...counted(manual.length, "drained by operators"),
+      ...counted(automatic.length, "drained for faults"),
+      ...counted(removed.size, "taken out of service by the scheduler"),
+    ],
+    // Once it fires, the alert of the scheduler's removals decides.
+    isCritical:
+      removals.some((row) => row.state === "pending" && row.explainedBy === null && !handled.has(row.node)) ||
+      automatic.some((drain) => !handled.has(drain.node) && isAfterMaintenance(drain)),
+  };
+}
