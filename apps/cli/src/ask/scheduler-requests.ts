@@ -5,6 +5,11 @@ import { type ClientOptions, getAnswer, postJson } from "./client.ts";
 /** The commands of a busy scheduler take seconds, and a server needs several of them. */
 const timeoutMs = 30_000;
 
+/** Outlasts the server's own timeout, so that its error names the scheduler that is not responding. */
+function patient(server: ClientOptions): ClientOptions {
+  return { ...server, timeoutMs: Math.max(server.timeoutMs, timeoutMs) };
+}
+
 /**
  * Posts `/v1/nodes/ID/ACTION` to one server with scheduler access. A second one would find the node half changed.
  *
@@ -21,7 +26,7 @@ export function schedulerRequests(
     const path = `/v1/nodes/${encodeURIComponent(node)}/${action}`;
     const only = await found;
     return await line.change(
-      (server) => postJson(path, server, body),
+      (server) => postJson(path, patient(server), body),
       only === null ? undefined : { server: only, timeoutMs },
     );
   };
@@ -31,7 +36,7 @@ export function schedulerRequests(
 async function findServer(line: CommandLine): Promise<string> {
   let why: Pick<SchedulerAccess, "problem" | "nextStep"> = noScheduler;
   const ask = async (server: ClientOptions): Promise<void> => {
-    const { schedulers } = await getAnswer("/v1/drains", drainListSchema, server);
+    const { schedulers } = await getAnswer("/v1/drains", drainListSchema, patient(server));
     if (schedulers.some(({ problem }) => problem === null)) return;
     // A job scheduler with a problem says more than none.
     [why = why] = schedulers;

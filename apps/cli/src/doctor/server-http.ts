@@ -11,6 +11,8 @@ import {
 } from "@ringrift/protocol";
 import { type ElectionStatus, readServerAddress } from "@ringrift/protocol/internal";
 
+/** Outlasts the server's own timeout, so that its error names the scheduler. */
+const schedulerTimeoutMs = 15_000;
 const maxAnswerBytes = 4 * 1024 * 1024;
 /** An answer has its time in whole seconds. So many questions within one second give it to a sixth of a second. */
 const clockAsks = 7;
@@ -80,7 +82,9 @@ export class ServerPages {
 
   /** The job schedulers that the server has found on its host; null where it does not say it, as older ones. */
   async schedulers(): Promise<readonly SchedulerAccess[] | null> {
-    const parsed = drainListSchema.safeParse(await this.#json("/v1/drains"));
+    const parsed = drainListSchema.safeParse(
+      await this.#json("/v1/drains", Math.max(this.#timeoutMs, schedulerTimeoutMs)),
+    );
     return parsed.data?.schedulers ?? null;
   }
 
@@ -113,16 +117,16 @@ export class ServerPages {
     }
   }
 
-  async #json(path: string): Promise<unknown> {
+  async #json(path: string, timeoutMs?: number): Promise<unknown> {
     try {
-      return JSON.parse(await readBody(await this.#ask(path), maxAnswerBytes));
+      return JSON.parse(await readBody(await this.#ask(path, this.#headers, timeoutMs), maxAnswerBytes));
     } catch {
       return null;
     }
   }
 
-  #ask(path: string, headers = this.#headers): ReturnType<HttpClient["ask"]> {
-    const signal = AbortSignal.timeout(this.#timeoutMs);
+  #ask(path: string, headers = this.#headers, timeoutMs = this.#timeoutMs): ReturnType<HttpClient["ask"]> {
+    const signal = AbortSignal.timeout(timeoutMs);
     return this.#http.ask(new URL(this.#base + path), { method: "GET", headers, signal });
   }
 }
