@@ -10,9 +10,12 @@ import type { Automation, AutomationAnswer, Repair } from "@ringrift/protocol/in
 import { dateTime, signed, table, wrap } from "./table.ts";
 
 export function automationScreen(automation: AutomationAnswer): string {
-  const { pause, policies, requeue, repairs } = automation;
+  const { pause, policies, requeue, repairs, obstacle } = automation;
   const isActive = policies.length > 0 || requeue?.mode === "act";
-  const unpaused = signed("ok", isActive ? "Automation is active." : "Automation is not paused.");
+  const unpaused =
+    isActive && obstacle !== undefined
+      ? warningLine(`Automation is enabled, but cannot act: ${obstacle}.`)
+      : signed("ok", isActive ? "Automation is active." : "Automation is not paused.");
   return [
     pause === null
       ? [

@@ -24,7 +24,7 @@ export function PauseBanner(): JSX.Element | null {
 export function AutomationCard(): JSX.Element | null {
   const automation = summary.value?.automation;
   if (automation === undefined) return null;
-  const { pause } = automation;
+  const { pause, obstacle } = automation;
   const policies = policyTexts(automation);
   return (
     <section class="card" aria-labelledby="automation">
@@ -36,7 +36,10 @@ export function AutomationCard(): JSX.Element | null {
       {policies.map((text) => (
         <p key={text}>{text}</p>
       ))}
-      {automationWarnings(automation).map((text) => (
+      {[
+        ...(obstacle ? [`${obstacle}, so automation cannot act.`] : []),
+        ...automationWarnings(automation),
+      ].map((text) => (
         <p key={text} class="warning">
           <Advice text={text} />
         </p>

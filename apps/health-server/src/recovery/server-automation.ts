@@ -62,7 +62,16 @@ export class ServerAutomation {
       shared === undefined &&
         "The leader has not reported its policies. These are from this server's rules file.",
     ];
-    return { pause, policies, requeue, warnings: warnings.filter((text) => typeof text === "string") };
+    const outage = overview
+      .alerts()
+      ?.find(({ kind, state }) => kind === "scheduler_unresponsive" && state !== "resolved");
+    return {
+      pause,
+      policies,
+      requeue,
+      ...(outage && { obstacle: outage.summary }),
+      warnings: warnings.filter((text) => typeof text === "string"),
+    };
   }
 
   /** Only the leader's rules file has an effect, so the leader sends its policies to the other servers. */

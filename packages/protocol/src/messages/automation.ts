@@ -25,6 +25,10 @@ export const automationSchema = z
     pause: automationPauseSchema.nullable().describe("Null unless automatic actions are paused."),
     policies: z.array(recoveryPolicySchema).describe("The actions that the leader's rules file enables."),
     requeue: requeuePolicySchema.optional(),
+    obstacle: z
+      .string()
+      .optional()
+      .describe("Present while a scheduler is not responding, so that actions fail."),
     warnings: z.array(z.string()).describe("Why the pause or the policies may not apply as shown."),
   })
   .meta({ id: "Automation" });
