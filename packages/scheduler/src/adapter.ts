@@ -30,6 +30,12 @@ export interface DrainOrder {
 /** `leaving`: the scheduler is removing the node or powering it down. */
 export type Presence = "present" | "leaving" | "deleted";
 
+/** All nodes of a scheduler. */
+export interface ServiceStates {
+  readonly inService: readonly string[];
+  readonly unavailable: UnavailableNodes;
+}
+
 /** A job scheduler. All node names are the scheduler's own. */
 export interface WorkScheduler {
   readonly scheduler: Scheduler;
@@ -64,7 +70,7 @@ export interface SchedulerAdapter extends WorkScheduler {
   /** By node name, with values of any length. Null if this server has no access. @throws SchedulerError */
   topology?(): Promise<ReadonlyMap<string, TopologyLabels> | null>;
   /** From the listing that polling shares. @throws SchedulerError */
-  unavailable?(): Promise<UnavailableNodes>;
+  serviceStates?(): Promise<ServiceStates>;
   /** A cheaper `drains` for frequent polling: only the named nodes are up to date. @throws SchedulerError */
   recheckDrains?(names: readonly string[]): Promise<readonly Drain[]>;
 }

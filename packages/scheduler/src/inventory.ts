@@ -5,6 +5,8 @@ import { isSameDrain, nodeChanged } from "./drain-mark.ts";
 import { labelValue } from "./label-value.ts";
 import { withManualRepair } from "./manual-repair.ts";
 import { matchNodes } from "./node-matches.ts";
+import { notConfigured } from "./slurm/access.ts";
+import { failedWith } from "./slurm/commands.ts";
 
 /** Polling must not list a large cluster's names every few seconds. */
 const namesMaxAgeSeconds = 60;
@@ -99,7 +101,8 @@ export class SchedulerInventory {
       this.#reads.set(ref, { adapter, at: this.#nowSeconds(), after });
       return ref;
     }
-    if (errors.length > 0) throw errors[0];
+    // Slurm can be installed and unused, so its error must not hide the outage of another scheduler.
+    if (errors.length > 0) throw errors.find((error) => !failedWith(error, notConfigured)) ?? errors[0];
     return null;
   }
 
@@ -146,15 +149,16 @@ export class SchedulerInventory {
     });
   }
 
-  /** A scheduler's `UnavailableNodes`, by node ID. @throws SchedulerError */
+  /** A scheduler's `UnavailableNodes` by node ID, including the nodes that it does not have. @throws SchedulerError */
   async unavailable(from: SchedulerReader): Promise<Map<string, string | null>> {
-    const found = new Map(await from.unavailable?.());
-    const ids = new Set(this.agentIds());
-    if ([...found.keys()].every((name) => ids.has(name))) return found;
-    const matches = matchNodes([...found.keys(), ...(await this.#namesIn(from))], ids);
-    return new Map(
-      [...matches].flatMap(([name, id]) => (found.has(name) ? [[id, found.get(name) ?? null]] : [])),
-    );
+    const { inService = [], unavailable } = (await from.serviceStates?.()) ?? {};
+    const found = new Map<string, string | null>(this.agentIds().map((id) => [id, null]));
+    for (const [name, id] of matchNodes([...inService, ...(unavailable?.keys() ?? [])], found.keys())) {
+      const reason = unavailable?.get(name);
+      if (reason === undefined) found.delete(id);
+      else found.set(id, reason);
+    }
+    return found;
   }
 
   /** Those of the nodes on which a scheduler is known to be able to start jobs. */

@@ -95,11 +95,23 @@ export class SchedulerAlerts {
     if (reading?.state === "absent") return removed(`The leader no longer has access to ${name}.`);
     if (reading?.state === "unresponsive") return removed("A rule turned the alert off.");
     if (reading?.state !== "listed" || alert.kind === "scheduler_unresponsive") return plainRecovery;
-    const nodes = this.#before.filter(({ id, explainedBy }) => id === alert.id || explainedBy === alert.id);
-    const { length } = nodes.filter(({ node }) => node !== null && reading.unavailable.has(node));
+    const nodes = isGroup(alert) ? this.#membersOf(alert) : [alert];
+    const known = new Set(this.#facts.nodes.map(({ id }) => id));
+    const { length } = nodes.filter(
+      ({ node }) => node !== null && (reading.unavailable.has(node) || !known.has(node)),
+    );
     if (length === 0) return plainRecovery;
     const subject = !isGroup(alert) ? "The node is" : length === 1 ? "1 node is" : `${length} nodes are`;
-    return removed(`${subject} still out of service in ${name}.`);
+    return removed(`${subject} not back in service in ${name}.`);
+  }
+
+  /** Including those that the outage of their node explains by now. */
+  #membersOf(group: Alert): readonly Alert[] {
+    const outages = new Set<string | null>(this.#before.flatMap(({ id, node }) => (node === null ? [] : id)));
+    return this.#before.filter(
+      (alert) =>
+        alert.explainedBy === group.id || (isSchedulerFault(alert) && outages.has(alert.explainedBy)),
+    );
   }
 
   #isKnown(alert: Alert): boolean {

@@ -1,8 +1,8 @@
 import type { KubernetesEnv } from "@ringrift/kubernetes-client";
 import { roleStep } from "@ringrift/kubernetes-client/internal";
 import { type Drain, errorText, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
-import type { TopologyLabels, UnavailableNodes } from "@ringrift/protocol/internal";
-import { type ScheduledNode, type SchedulerAdapter, uncached } from "../adapter.ts";
+import type { TopologyLabels } from "@ringrift/protocol/internal";
+import { type ScheduledNode, type SchedulerAdapter, type ServiceStates, uncached } from "../adapter.ts";
 import type { SchedulerAllocations } from "../allocations/allocation-source.ts";
 import { isSameDrain, nodeChanged } from "../drain-mark.ts";
 import { countJobs, type JobCount, sumJobs, unknownJobs } from "../job-count.ts";
@@ -157,18 +157,17 @@ export function createKubernetes(
     return new Map(listed);
   }
 
-  async function unavailable(): Promise<UnavailableNodes> {
-    const available = await availability();
+  async function serviceStates(): Promise<ServiceStates> {
+    const listed = [...(await availability())];
+    const others = listed.flatMap(([name, isAvailable]) => (isAvailable ? [] : name));
+    const unavailable = new Map<string, string | null>(others.map((name) => [name, null]));
     // Without a watch, whole Nodes are listed only if they are needed.
-    const all = [...available.values()].includes(false) ? await nodes.all() : [];
-    const found = all.filter(({ name }) => available.get(name) === false);
-    return new Map(
-      found.map(({ name, down, isLeaving, joiningSince }) => {
-        const isJoining = !joined.has(name) && Date.now() / 1000 - (joiningSince ?? 0) < maxJoinSeconds;
-        if (down === undefined || isLeaving || isJoining) return [name, null];
-        return [name, down.reason === "" ? "NotReady" : `NotReady (${down.reason})`];
-      }),
-    );
+    for (const { name, down, isLeaving, joiningSince } of others.length > 0 ? await nodes.all() : []) {
+      const isJoining = !joined.has(name) && Date.now() / 1000 - (joiningSince ?? 0) < maxJoinSeconds;
+      if (unavailable.has(name) && down !== undefined && !isLeaving && !isJoining)
+        unavailable.set(name, down.reason === "" ? "NotReady" : `NotReady (${down.reason})`);
+    }
+    return { inService: listed.flatMap(([name, isAvailable]) => (isAvailable ? name : [])), unavailable };
   }
 
   async function allocations(): Promise<SchedulerAllocations> {
@@ -201,7 +200,7 @@ export function createKubernetes(
       const available = await availability();
       return names.filter((name) => available.get(name.toLowerCase()));
     },
-    unavailable,
+    serviceStates,
     nodeNames,
     presence: (names) => readPresence(env, names),
     allocations,

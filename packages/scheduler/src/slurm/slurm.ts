@@ -147,9 +147,13 @@ export function createSlurm(
       const accepting = new Set(nodes.filter(acceptsJobs).map(({ name }) => name.toLowerCase()));
       return names.filter((name) => accepting.has(name.toLowerCase()));
     },
-    unavailable: async () => {
-      const nodes = [...(await nodeList.recent()).values()].filter((node) => !acceptsJobs(node));
-      return new Map(nodes.map((node) => [node.name, removalReason(node)]));
+    serviceStates: async () => {
+      const nodes = [...(await nodeList.recent()).values()];
+      const others = nodes.filter((node) => !acceptsJobs(node));
+      return {
+        inService: nodes.filter(acceptsJobs).map(({ name }) => name),
+        unavailable: new Map(others.map((node) => [node.name, removalReason(node)])),
+      };
     },
     nodeNames: async () => [...(await nodeList.recent(2)).keys()],
     presence,
