@@ -86,7 +86,26 @@ export const restartActions: Readonly<Record<string, Action>> = {
   ),
 };
 
+/** Only the scheduler scenarios use these. */
+export const schedulerActions: Readonly<Record<string, Action>> = {
+  removeNodes: action({ node, count, gap: fc.constantFrom(0, 0, 20, 100) }, (world, step) => {
+    for (const [index, host] of hostsFrom(world, step).entries())
+      after(index * step.gap, () => world.scheduler.remove(host, "Prolog error"));
+  }),
+  crashNode: action({ node, seconds: fc.constantFrom(40, 200) }, (world, { node, seconds }) => {
+    const host = world.host(node);
+    if (host.absence) return;
+    host.powerOff("silent", seconds);
+    after(seconds, () => world.scheduler.remove(host, "Node unexpectedly rebooted"));
+  }),
+  resumeNodes: action({ node, count }, (world, step) => {
+    for (const host of hostsFrom(world, step))
+      if (world.scheduler.drainOf(host) !== null) world.commands.scontrol(host, null);
+  }),
+};
+
 export const actions: Readonly<Record<string, Action>> = {
+  ...schedulerActions,
   ...restartActions,
   loseGpu: action({ node, component }, (world, { node, component }) =>
     world.host(node).inject(faultTypes.lostGpu, component),

@@ -9,6 +9,7 @@ Check the guarantees of docs/reference/guarantees.md on random scenarios in virt
   --runs N       number of scenarios, instead of a duration
   --seed N       seed of the first scenario, default random
   --restarts     run the scenarios with job restarts instead of the others
+  --scheduler    run the scenarios in which the scheduler removes nodes instead
   --no-shrink    print a failing scenario without minimizing it
   --replay JSON  run one scenario and print its timeline
   --plant BUG    inject a bug, and check only the guarantee that it breaks:
@@ -41,6 +42,7 @@ const { values } = parsed(() =>
       plant: text,
       "no-shrink": flag,
       restarts: flag,
+      scheduler: flag,
       help: flag,
     },
   }),
@@ -67,13 +69,14 @@ const bug =
 if (bug !== null) plant(bug);
 const { guarantees, runScenario } = await import("./run-scenario.ts");
 const { search } = await import("./search.ts");
-const { restartScenarios, scenarios } = await import("./scenario.ts");
+const { restartScenarios, scenarios, schedulerScenarios } = await import("./scenario.ts");
 const checked = Object.keys(guarantees).filter((_, index) => bug === null || bug.guarantee === index + 1);
 
 if (values.replay === undefined) {
   console.log(`Starting at seed ${seed}.`);
+  const others = values.scheduler || bug?.guarantee === 11 ? schedulerScenarios : scenarios;
   const result = await search({
-    scenarios: values.restarts || bug?.guarantee === 10 ? restartScenarios : scenarios,
+    scenarios: values.restarts || bug?.guarantee === 10 ? restartScenarios : others,
     seed,
     runs,
     seconds,

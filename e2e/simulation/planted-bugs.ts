@@ -130,6 +130,12 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     guarantee: 10,
     edits: [["recovery/src/requeue/open-requeues.ts", "if (!intent.hasNoHold) await", "await"]],
   },
+  "unreadable-scheduler-is-healthy": {
+    guarantee: 11,
+    edits: [
+      ["orchestrator/src/alerts/scheduler-alerts.ts", "wouldList: () => isKnown", "wouldList: () => true"],
+    ],
+  },
 };
 
 /** The edited files by URL. @throws if an edit no longer fits the source */

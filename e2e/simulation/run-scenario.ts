@@ -14,6 +14,7 @@ import { paging } from "./guarantees/paging.ts";
 import { quiet } from "./guarantees/quiet.ts";
 import { resolution } from "./guarantees/resolution.ts";
 import { safeReturn } from "./guarantees/safe-return.ts";
+import { schedulerMonitoring } from "./guarantees/scheduler.ts";
 import { sharedIncidents } from "./guarantees/shared-incidents.ts";
 import { status } from "./guarantees/status.ts";
 import type { Scenario } from "./scenario.ts";
@@ -32,6 +33,7 @@ export const guarantees: Readonly<Record<string, Guarantee>> = {
   "9 Shared incidents": sharedIncidents,
   "10 Job restarts": jobRestarts,
   "11 Paging": paging,
+  "12 Scheduler monitoring": schedulerMonitoring,
 };
 
 const sampleSeconds = 9;

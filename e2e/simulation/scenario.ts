@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { actions, restartActions } from "./actions.ts";
+import { actions, restartActions, schedulerActions } from "./actions.ts";
 import { type Effect, jobEffects } from "./world/environment.ts";
 import type { Setup } from "./world/world.ts";
 
@@ -75,7 +75,7 @@ function steps(
 /** The simulated scheduler does not know the jobs of `train`, so they are not combined with repairs. */
 const training = ["train", "ownerOutage"];
 const all = Object.keys(actions)
-  .filter((name) => !training.includes(name) && !(name in restartActions))
+  .filter((name) => !training.includes(name) && !(name in restartActions) && !(name in schedulerActions))
   .join(" ");
 const faults = "loseGpu loseGpu fault fault fault recover recover recover";
 /** The start of a repair, and further steps that nearly all hit the same node. */
@@ -214,3 +214,18 @@ export const restartScenarios: fc.Arbitrary<Scenario> = fc
     ...scenario,
     setup: { ...scenario.setup, requeue, hangGraceSeconds: 60 },
   }));
+
+const aroundRemovals =
+  "removeNodes removeNodes resumeNodes resumeNodes crashNode schedulerOutage schedulerOutage scontrol drain undrain";
+
+export const schedulerScenarios: fc.Arbitrary<Scenario> = fc.oneof(
+  ...[failovers, "acknowledge silence loseGpu upgradeAgents depart"].map((others) =>
+    profile(
+      fc
+        .tuple(steps("removeNodes", soon, 1, 1), steps(`${aroundRemovals} ${others}`, fc.nat(400), 6))
+        .map((parts) => parts.flat()),
+      [1, 3],
+      [700],
+    ),
+  ),
+);

@@ -6,6 +6,7 @@ import type { World } from "../world/world.ts";
 import { raceSeconds } from "./automation.ts";
 import { bounds } from "./expectations.ts";
 import type { Guarantee } from "./guarantee.ts";
+import { schedulerIncidents } from "./scheduler.ts";
 
 /** A flapping alert, the wait before its resolved notification, and the delivery. */
 const closingSeconds = bounds.flapping + 120 + bounds.delivery;
@@ -53,9 +54,11 @@ export const quiet: Guarantee = (world, { exercised, violated }) => {
 };
 
 /** How often a fault has begun, or has come back into monitoring. */
-function occurrences({ hosts }: World, node: string | null, kind: string): number {
-  const affected = hosts.filter(({ id }) => node === null || node === id);
+function occurrences(world: World, node: string | null, kind: string): number {
+  const affected = world.hosts.filter(({ id }) => node === null || node === id);
   if (affected.some(({ removedAt }) => removedAt > 0)) return Number.POSITIVE_INFINITY;
+  const ofScheduler = schedulerIncidents(world, node, kind);
+  if (ofScheduler !== undefined) return ofScheduler;
   if (/^(?:node|agent)/.test(kind)) return affected.flatMap(({ absences }) => absences).length;
   return (
     affected.flatMap(({ faults }) => faults).filter(({ type }) => type.kind === kind).length ||
@@ -99,6 +102,7 @@ function lastTrouble(world: World): number {
   return Math.max(
     ...ofHosts.map((until) => until ?? now()),
     ...ofServices,
+    ...world.scheduler.removals.map(({ until }) => until ?? now()),
     ...world.jobs.map(({ current }) => (/hung|diverged/.test(current.state) ? now() : current.at)),
     world.servers.leaderlessUntil,
     world.servers.fullUntil,
@@ -163,6 +167,10 @@ function hasCause(world: World, { node, kind, subject }: NotifiedAlert): boolean
           subject.endsWith(id) &&
           (script.completingSeconds >= 300 || world.scheduler.queue.unavailableUntil > 0),
       );
+    case "scheduler_unresponsive":
+    case "node_out_of_service":
+    case "nodes_out_of_service":
+      return schedulerIncidents(world, node, kind) !== 0;
     case "server_cannot_save":
       return world.servers.fullUntil > 0;
     case "no_leader":

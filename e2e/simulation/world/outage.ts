@@ -7,11 +7,14 @@ export type OutageMode = "refuses" | "timesOut";
 export class ServiceOutage {
   /** When the latest outage ends. */
   until = 0;
+  readonly periods: { readonly since: number; until: number }[] = [];
   #mode: OutageMode = "refuses";
 
   begin(mode: OutageMode, seconds: number): void {
+    const since = (this.mode === null ? undefined : this.periods.pop()?.since) ?? now();
     this.#mode = mode;
     this.until = Math.max(this.until, now() + seconds);
+    this.periods.push({ since, until: this.until });
   }
 
   get mode(): OutageMode | null {

@@ -2,6 +2,7 @@ import { now, sleep } from "@ringrift/health-server/test-kit";
 import type { Drain } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
 import {
+  isSlurmReason,
   markedReason,
   readReason,
   type ScheduledNode,
@@ -26,6 +27,15 @@ export interface RepairRequest {
   isCanceled: boolean;
 }
 
+/** A period in which Slurm itself kept a node out of service. */
+export interface Removal {
+  readonly host: Host;
+  readonly since: number;
+  until: number | null;
+  /** Whether the node has been in service since. */
+  isResumed: boolean;
+}
+
 /** A Slurm controller, as the scheduler adapter presents it. */
 export class SimulatedScheduler {
   readonly outage: ServiceOutage = new ServiceOutage();
@@ -40,6 +50,7 @@ export class SimulatedScheduler {
   readonly repairRequests: Map<Host, RepairRequest> = new Map();
   /** When each host last approved a reboot or started a validation. */
   readonly repairBegunAt: Map<Host, number> = new Map();
+  readonly removals: Removal[] = [];
   readonly #allHosts: readonly Host[];
   readonly #hosts: ReadonlyMap<string, Host>;
   readonly #reasons = new Map<Host, { readonly text: string; readonly since: number }>();
@@ -119,6 +130,17 @@ export class SimulatedScheduler {
     else if (host.schedulerName !== null) this.#reasons.set(host, { text, since: Math.round(now()) });
     this.#changedAt.set(host, now());
     for (const fault of host.faults) fault.isHidden = false;
+    for (const removal of this.removals.filter((each) => each.host === host)) {
+      removal.until ??= now();
+      removal.isResumed ||= text === null;
+    }
+  }
+
+  /** Slurm drains a node by itself, unless it is already drained. */
+  remove(host: Host, reason: string): void {
+    if (host.schedulerName === null || this.#reasons.has(host) || this.leaving.has(host)) return;
+    this.setDrain(host, reason);
+    this.removals.push({ host, since: now(), until: null, isResumed: false });
   }
 
   /** The adapter of one server process. */
@@ -158,6 +180,16 @@ export class SimulatedScheduler {
       access: async () => ({ scheduler: "slurm", problem: null, nextStep: null }),
       nodeNames: () => call(() => [...this.#hosts.keys()]),
       drains: () => call(() => nodes().flatMap(({ drain, down }) => drain ?? down ?? [])),
+      serviceStates: () =>
+        call(() => {
+          const out = nodes().filter(({ drain, isDown }) => drain !== null || isDown);
+          const reasonOf = (name: string): string | null => {
+            const text = this.#reasons.get(this.#hosts.get(name) as Host)?.text;
+            return text !== undefined && isSlurmReason(text) ? text : null;
+          };
+          const unavailable = new Map(out.map(({ name }) => [name, reasonOf(name)]));
+          return { inService: [...this.#hosts.keys()].filter((name) => !unavailable.has(name)), unavailable };
+        }),
       look: (name) => call(() => nodes().find((node) => node.name === name) ?? null),
       inService: (names) =>
         call(() =>

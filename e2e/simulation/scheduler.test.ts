@@ -1,0 +1,81 @@
+import { expect, test } from "vitest";
+import { runCommand } from "./run-command.ts";
+import { runScenario } from "./run-scenario.ts";
+import type { Step } from "./scenario.ts";
+import type { Setup } from "./world/world.ts";
+
+const cluster: Setup = {
+  ...{ nodes: 8, servers: 1, names: "qualified", replicationLagSeconds: 0.1, hasRebootCommand: false },
+  recovery: {},
+};
+const remove = (node: number, count: number = 1, after: number = 0): Step => ({
+  ...{ after, action: "removeNodes" },
+  ...{ node, count, gap: 0 },
+});
+const resume = (after: number, count: number = 20): Step => ({
+  after,
+  action: "resumeNodes",
+  node: 0,
+  count,
+});
+const outage = (after: number, seconds: number): Step => ({
+  ...{ after, action: "schedulerOutage" },
+  ...{ mode: "timesOut", seconds },
+});
+const crashLeader = (after: number): Step => ({ after, action: "crashLeader", how: "killed", seconds: 20 });
+const [one, many] = ["node_out_of_service", "nodes_out_of_service"];
+
+test.each<[string, Step[], string[], Partial<Setup>?]>([
+  ["a short outage and a short removal", [outage(0, 120), remove(0, 8, 130), resume(120)], []],
+  [
+    "an outage across a leader change",
+    [outage(0, 600), crashLeader(300), { after: 200, action: "resume" }],
+    ["critical scheduler_unresponsive", "recovered scheduler_unresponsive"],
+    { servers: 3 },
+  ],
+  [
+    "nodes that are removed over a minute, and resumed one by one",
+    [{ ...remove(0, 4), gap: 20 }, resume(400, 2), resume(25)],
+    [`critical ${many}`, `recovered ${many}`],
+  ],
+  [
+    "removals across a server restart during an outage",
+    [remove(0, 3), outage(300, 150), crashLeader(30)],
+    [`critical ${many}`],
+  ],
+  ["the only node", [remove(0)], [`critical ${many}`], { nodes: 1 }],
+  [
+    "more removals after an acknowledgement",
+    [remove(0, 3), { after: 250, action: "acknowledge", index: 0 }, remove(3, 4, 10)],
+    [`critical ${many}`, `critical ${many}`],
+  ],
+  [
+    "a node that stays down after its crash",
+    [{ after: 0, action: "crashNode", node: 0, seconds: 90 }],
+    ["critical node_down", "recovered node_down", `warning ${one}`],
+  ],
+  [
+    "a removal that an operator takes over",
+    [remove(0), { after: 300, action: "scontrol", node: 0, reason: "new fans" }],
+    [`warning ${one}`, `removed ${one}`],
+  ],
+  [
+    "a removal that a fault explains",
+    [{ after: 0, action: "loseGpu", node: 0, component: 0 }, remove(0, 1, 5)],
+    ["critical gpu_lost"],
+  ],
+])("the notifications for %s", async (_, steps, expected, setup = {}) => {
+  const { violation, timeline } = await runScenario({
+    setup: { ...cluster, ...setup },
+    steps,
+    tailSeconds: 450,
+  });
+  const notified = timeline.flatMap((line) => /webhook \(\w+\): (\w+ \w+)/.exec(line)?.[1] ?? []);
+  expect({ violation, notified }, timeline.join("\n")).toEqual({ violation: null, notified: expected });
+});
+
+test("the scheduler scenarios of seeds 1 to 10 keep every guarantee", async () => {
+  const output = await runCommand("--scheduler --seed 1 --runs 10");
+  expect(output).toContain("10 scenarios passed");
+  expect(output).toContain("removals of many nodes");
+});
