@@ -208,7 +208,7 @@ export const suites: readonly Suite[] = [
     name: "kubernetes",
     tier: "full",
     include: platform(
-      "kubernetes kubernetes-client kubernetes-contract kubernetes-departures kubernetes-repair chart* node-conditions usage-kubernetes",
+      "kubernetes kubernetes-alerts kubernetes-client kubernetes-contract kubernetes-departures kubernetes-repair chart* node-conditions usage-kubernetes",
     ),
     needs: ["Kubernetes", "etcd", "openssl"],
   },

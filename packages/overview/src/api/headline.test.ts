@@ -1,7 +1,10 @@
 import {
+  type AlertRow,
   createFault,
+  type Drain,
   type Fault,
   type LeaderView,
+  noRecovery,
   type OpenFault,
   type StatusHeadline,
   type ViewNode,
@@ -164,5 +167,45 @@ describe("the headline", () => {
     const { severity, text } = composeHeadline({ view: view(3, { faults }) });
     expect(severity).toBe("warning");
     expect(text).toContain(`. ${summary}. Start the missing agents`);
+  });
+});
+
+describe("without a usable node", () => {
+  const drain = (node: string, since: number, alert: string | null = null): Drain => ({
+    ...{ node, scheduler: "slurm", by: "", reason: "", since, alert, jobs: 0, jobIds: [] },
+  });
+  const removal = {
+    ...createFault("node_out_of_service", "scheduler:slurm", "taken out of service"),
+    ...{ id: "x", node: "b", state: "pending", explainedBy: null, acknowledged: null, silenced: null },
+  } as AlertRow;
+  const silenced = { ...removal, silenced: { id: "s" } } as AlertRow;
+
+  it.each([
+    [[drain("a", 1), drain("b", 2)], [], "ok", "2 drained by operators"],
+    [[drain("a", 1), drain("b", 2, "x")], [], "critical", "1 drained by operators, 1 drained for faults"],
+    [[drain("a", 3), drain("b", 2, "x")], [], "ok", "1 drained by operators, 1 drained for faults"],
+    [
+      [drain("a", 1)],
+      [removal],
+      "critical",
+      "1 drained by operators, 1 taken out of service by the scheduler",
+    ],
+    [[drain("a", 1)], [silenced], "ok", "1 drained by operators, 1 taken out of service by the scheduler"],
+  ])(
+    "states the cause, and is critical unless the last node left as planned (%#)",
+    (drains, alerts, severity, cause) => {
+      const counts = { total: 2, takeWork: 0, unknown: 0, gpus: 0, usableGpus: 0 };
+      const headline = composeHeadline({
+        view: view(2, { counts, recovery: { ...noRecovery, drains } }),
+        alerts,
+      });
+      expect(line(headline)).toBe(`${severity}: 0 of 2 nodes are usable, ${cause}`);
+    },
+  );
+
+  it("says that the cluster was scaled to zero", () => {
+    expect(line(composeHeadline({ view: view(0, { nodeListRevision: 1 }) }))).toBe(
+      "unknown: No nodes remain: all were scaled down or forgotten",
+    );
   });
 });

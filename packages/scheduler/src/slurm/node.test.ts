@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { acceptsJobs, isLeaving, parseNode, type SlurmNode, scheduledNode } from "./node.ts";
+import { acceptsJobs, isLeaving, parseNode, removalReason, type SlurmNode, scheduledNode } from "./node.ts";
 
 const parse = (state: string, text = ""): SlurmNode =>
   parseNode(`NodeName=n1 OS=Linux 6.1 #1 SMP State=${state} NextState=RESUME${text}`, "MARK") ??
@@ -44,6 +44,22 @@ it.each([
   ["IDLE+DRAIN+REBOOT_REQUESTED", true],
 ])("%s is drained, and down: %s", (state, isDown) => {
   expect(scheduledNode(parse(state))).toMatchObject({ drain: { jobs: null }, isDown });
+});
+
+it.each([
+  ["IDLE+DRAIN", "Prolog error", true],
+  ["MIXED+DRAIN", "Kill task failed (JobId=7 StepId=0)", true],
+  ["DOWN", "Node unexpectedly rebooted", true],
+  ["DOWN+DRAIN", "Reboot ASAP : reboot timed out", true],
+  ["IDLE+DRAIN", "Prolog error, ask Ann", false],
+  ["IDLE+DRAIN", "new fans : reboot timed out", false],
+  ["IDLE+DRAIN", "none", false],
+  ["DOWN+DRAIN", "Reboot ASAP : reboot issued", false],
+  ["DOWN+REBOOT_ISSUED", "Not responding", false],
+  ["DOWN+CLOUD+POWERED_DOWN", "ResumeTimeout reached", false],
+  ["IDLE", "Not responding", false],
+])("%s with the reason %j is Slurm's own removal: %s", (state, reason, expected) => {
+  expect(removalReason(parse(state, ` Reason=${reason} [root@MARK1]`))).toBe(expected ? reason : null);
 });
 
 it("no reason or comment is parsed as a field", async () => {
