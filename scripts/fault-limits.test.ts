@@ -151,6 +151,7 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
   agent_stopped: [lastReportSeconds],
   nodes_down_together: [leastAgents, togetherSeconds, sharedWindowSeconds, minShare],
   shared_fault: [minNodes, minShare, sharedWindowSeconds],
+  nodes_out_of_service: [leastAgents, minShare],
   node_not_back: [notBackSeconds],
   node_differs: [leastEqual],
   node_outdated: [newerRatio, patienceSeconds.node_outdated, patienceSeconds.node_outdated],

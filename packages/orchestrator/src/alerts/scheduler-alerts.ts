@@ -11,6 +11,7 @@ import {
 } from "@ringrift/protocol/internal";
 import type { AlertFacts } from "./alert-facts.ts";
 import { delayOf } from "./alert-step.ts";
+import { minShare } from "./failure-domains.ts";
 import { removed } from "./resolution.ts";
 import { outageFault, type Removal, removalFault, removalGroupFault } from "./scheduler-fault-text.ts";
 import { leastAgents, togetherSeconds } from "./stopped-together.ts";
@@ -140,7 +141,7 @@ export class SchedulerAlerts {
     });
     const isNoneUsable = !agents.some((node) => isAvailable(node) && !unavailable.has(node.id));
     const isMany = ({ length }: readonly Member[], tookLast: boolean): boolean =>
-      length >= Math.min(leastAgents, agents.length / 2) || (length > 0 && isNoneUsable && tookLast);
+      length >= Math.min(leastAgents, agents.length * minShare) || (length > 0 && isNoneUsable && tookLast);
     for (const group of this.#findGroups(scheduler, members, isMany)) {
       this.#groups.push(group);
       const fault = removalGroupFault(scheduler, group.subject, group.members, agents.length);
