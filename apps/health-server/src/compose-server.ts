@@ -19,7 +19,6 @@ import { addLeaderTasks } from "./leader/leader-tasks.ts";
 import { Leadership } from "./leader/leadership.ts";
 import { BaselineRequests } from "./nodes/baseline-requests.ts";
 import { HostReachability } from "./nodes/host-reachability.ts";
-import { ClosingStates } from "./notifications/closing-states.ts";
 import { ServerNotifications } from "./notifications/server-notifications.ts";
 import { manualRepairOf } from "./recovery/manual-repairs.ts";
 import { SchedulerMonitor } from "./recovery/scheduler-monitor.ts";
@@ -147,7 +146,6 @@ export async function composeServer(
       return (alert) =>
         alert.node === null ? requeues.automationOf(alert) : ofNode({ ...alert, node: alert.node });
     },
-    inServiceIn: (node) => closingStates.inServiceIn(node),
     isDrainUnknown: (node) => recovery.mayHaveDrained(node),
     schedulers: () => schedulerMonitor.readings,
     moreFaults: () => [
@@ -174,7 +172,6 @@ export async function composeServer(
     adapters: schedulerAdapters,
     manualRepairOf: (id) => manualRepairOf(overview, id),
   });
-  const closingStates: ClosingStates = new ClosingStates(overview, schedulers.inventory);
   const schedulerMonitor: SchedulerMonitor = new SchedulerMonitor({
     overview,
     inventory: schedulers.inventory,
@@ -248,7 +245,6 @@ export async function composeServer(
   addLeaderTasks(leader, {
     ...clock,
     ...features,
-    closingStates,
     mesh,
     overview,
     inventory: schedulers.inventory,

@@ -58,7 +58,7 @@ function wrongResolution(world: World, { node, kind, subject, resolution }: Reso
   return resolution === "repaired" && host.agent.validatedBoot === "" ? "no validation has passed" : null;
 }
 
-/** The leader's listing is up to 15 s old, and a delivery takes a few more. */
+/** The leader's listing is up to 22 s old, and a delivery takes a few more. */
 const listingSeconds = 30;
 
 function checkSchedulerState(

@@ -4,7 +4,12 @@ import type { StoredJob } from "@ringrift/job-tracker/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import type { Retirement } from "@ringrift/orchestrator";
 import type { Alert, LeaderView, OpenFault, Scheduler, ThresholdValues } from "@ringrift/protocol";
-import type { AlertAutomation, Automation, JobErrorDetail, SchedulerReading } from "@ringrift/protocol/internal";
+import type {
+  AlertAutomation,
+  Automation,
+  JobErrorDetail,
+  SchedulerReading,
+} from "@ringrift/protocol/internal";
 import type { OwnHost } from "./api/first-run/next-steps.ts";
 import type { SavedOverview } from "./state/saved-overview-schema.ts";
 
@@ -54,8 +59,6 @@ export interface OverviewOptions {
   readonly deadlines?: () => ReadonlyMap<string, number>;
   /** @internal Returns what automation does about each alert, as of this call. `unchanged` keeps the last result. */
   readonly automationOfAlerts?: () => (alert: Alert) => AlertAutomation | "unchanged" | undefined;
-  /** @internal The scheduler that can start jobs on a node whose alerts have resolved. */
-  readonly inServiceIn?: (node: string) => Scheduler | undefined;
   /** @internal Whether the scheduler may have an automatic drain that the recovery state lacks, as after a failover. */
   readonly isDrainUnknown?: (node: string) => boolean;
   /** @internal The leader's latest readings. */

@@ -2,7 +2,6 @@ import { type DecisionCleanupParts, removeObsoleteDecisions } from "../decisions
 import type { NodeDepartures } from "../departures/node-departures.ts";
 import type { BaselineRequests } from "../nodes/baseline-requests.ts";
 import { type DiscoveryParts, startTopologyDiscovery } from "../nodes/topology-discovery.ts";
-import type { ClosingStates } from "../notifications/closing-states.ts";
 import type { OwnerNotifications, OwnerParts } from "../notifications/owner-notifications.ts";
 import type { SchedulerMonitor } from "../recovery/scheduler-monitor.ts";
 import type { ServerRecovery } from "../recovery/server-recovery.ts";
@@ -16,7 +15,6 @@ type LeaderParts = DecisionCleanupParts &
   StackSamplingParts & {
     readonly overview: OwnerParts["overview"];
     readonly baselines: BaselineRequests;
-    readonly closingStates: ClosingStates;
     readonly departures: NodeDepartures;
     readonly owners: OwnerNotifications;
     readonly recovery: ServerRecovery;
@@ -39,7 +37,6 @@ export function addLeaderTasks(leader: Leadership, parts: LeaderParts): void {
     baseline_requests: [1, retrying(() => baselines.closeOne())],
     owner_failures: [10, () => ({ tick: () => parts.overview.jobTracker.lastUpdate })],
     owner_notifications: [5, () => owners],
-    closing_states: [15, (term) => parts.closingStates.start(term)],
     slurm_departures: [1, (term, task) => departures.startQueries("slurm", term, task)],
     kubernetes_departures: [1, (term, task) => departures.startQueries("kubernetes", term, task)],
     node_expiry: [1, (_, task) => ({ tick: () => departures.forgetExpired(task) })],

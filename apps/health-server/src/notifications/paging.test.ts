@@ -137,7 +137,9 @@ describe("an automatic repair", () => {
     const { server, sentTo } = await withLostGpu();
     await server.request("POST", "nodes/gpu-1/drain", { reason: "hold", confirmed: true });
     await server.tick(2, 5);
-    expect(sentTo("pager")).toEqual([expect.stringContaining("the node has a manual drain")]);
+    expect(sentTo("pager")).toEqual([
+      expect.stringContaining("an operator or the scheduler has drained (hold)"),
+    ]);
   });
 
   it("that an operator has continued keeps its alert open, and handles no further fault", async () => {

@@ -27,6 +27,12 @@ export class RecoveryServer extends ScriptedLeader {
     const agent = (id: string): UnguardedNode => (id === nodeId ? server.node : server.peer);
     const slurm = Object.assign(server.slurm, {
       reboot: async ({ name }: ScheduledNode) => agent(name).requestReboot(),
+      serviceStates: async () => {
+        const names = await server.slurm.nodeNames();
+        const inService = await server.slurm.inService(names);
+        const others = names.filter((name) => !inService.includes(name));
+        return { inService, unavailable: new Map(others.map((name) => [name, null])) };
+      },
       rebootWarnings: async () => [{ problem: "No RebootProgram.", nextStep: "Set it." }],
     });
     await server.start({

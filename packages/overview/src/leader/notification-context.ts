@@ -9,7 +9,12 @@ import {
   type Scheduler,
   schedulerNames,
 } from "@ringrift/protocol";
-import { catalogEntry, isGroupAlert, recurrenceText } from "@ringrift/protocol/internal";
+import {
+  catalogEntry,
+  isGroupAlert,
+  recurrenceText,
+  type SchedulerReading,
+} from "@ringrift/protocol/internal";
 
 type ByNode = ReadonlyMap<string | null, readonly Alert[]>;
 
@@ -51,17 +56,22 @@ export function historyLines(alerts: readonly Alert[], byNode: ByNode): readonly
 export function closingLines(
   { members = [], since, ageSeconds }: Notification,
   { drains, isKnown }: RecoveryMemory,
-  cluster: { inServiceIn(node: string): Scheduler | undefined; isAgent(node: string): boolean },
+  cluster: { readonly readings: ReadonlyMap<Scheduler, SchedulerReading>; isAgent(node: string): boolean },
 ): readonly string[] {
   const nodes = [...new Set(members.flatMap(({ node }) => node ?? []))].filter(cluster.isAgent);
   const byNode = new Map(drains.map((drain) => [drain.node, drain]));
   return linesOf(
     nodes.map((node) => ({ node })),
     ({ node }) => {
-      const [drain, scheduler] = [byNode.get(node), cluster.inServiceIn(node)];
+      const drain = byNode.get(node);
       if (drain !== undefined)
         return `The node is still out of service. ${drainsText([node], [drain], (at) => timeText(at, since + ageSeconds))}`;
-      if (scheduler !== undefined) return `The node is in service in ${schedulerNames[scheduler]}.`;
+      for (const [scheduler, reading] of cluster.readings) {
+        const reason = reading.state === "listed" ? reading.unavailable.get(node) : null;
+        if (reason === undefined) return `The node is in service in ${schedulerNames[scheduler]}.`;
+        if (reason !== null)
+          return `The node is still out of service in ${schedulerNames[scheduler]}: ${reason}.`;
+      }
       return isKnown ? "The scheduler has not confirmed that the node is in service." : "";
     },
   );

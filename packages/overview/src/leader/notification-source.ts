@@ -27,7 +27,7 @@ export interface NotificationSource {
 
 export function createNotificationSource(
   store: ClusterStore,
-  { inServiceIn }: Pick<OverviewOptions, "inServiceIn">,
+  { schedulers }: Pick<OverviewOptions, "schedulers">,
 ): NotificationSource {
   const { leaderState, operators, orchestrator } = store;
   // Cached per evaluation, because it is read for every notification and receiver.
@@ -51,7 +51,7 @@ export function createNotificationSource(
       }),
     closingLines: (notification) =>
       closingLines(notification, leaderState.recovery, {
-        inServiceIn: (node) => inServiceIn?.(node),
+        readings: schedulers?.() ?? new Map(),
         isAgent: (node) => orchestrator.getNodeHealth(node)?.role === "agent",
       }),
     currentActions: () => {

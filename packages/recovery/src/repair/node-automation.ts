@@ -129,12 +129,12 @@ function rebootVeto(
   return facts.hostsServer(node) ? serverVeto : null;
 }
 
-function drainedText({ state, alert, manualRepair, scheduler }: Drain): string {
+function drainedText({ state, alert, manualRepair, scheduler, reason }: Drain): string {
   if (state !== undefined)
     return `No automatic repair starts, because the node is ${state} in ${schedulerNames[scheduler]}.`;
   if (manualRepair !== undefined) return "An operator has started a repair.";
   return alert === null
-    ? "No automatic repair starts, because the node has a manual drain."
+    ? `Automation does not repair a node that an operator or the scheduler has drained (${reason}).`
     : "The node was drained automatically, but no automatic repair follows for this fault.";
 }
 
