@@ -33,12 +33,13 @@ export function hasRoom({ alerts }: Group): boolean {
  * operators consider done, and a recurrence does not join an earlier one. Drills are never grouped.
  *
  * @param isActive Whether an alert is firing, and neither silenced nor acknowledged.
+ * @param isRelated Whether two alerts belong together, even after the group's window.
  */
 export function groupFor(
   alert: Alert,
   groups: readonly Group[],
   isActive: (alert: Alert) => boolean,
-  sharesSlowdown: (a: Alert, b: Alert) => boolean = () => false,
+  isRelated: (a: Alert, b: Alert) => boolean = () => false,
 ): Group | undefined {
   const isFull = groups.length >= maxNotifications;
   if (isDrill(alert) && !isFull) return undefined;
@@ -54,13 +55,14 @@ export function groupFor(
       alerts.some((other) => other.severity === alert.severity && isActive(other)),
   );
   const related = isSharedFault(alert)
-    ? groupOfIncident(alert, recent)
+    ? // Continues the notification of its first members, so that a pager has one incident.
+      (alike.find(({ alerts }) =>
+        alerts.some((other) => other.explainedBy === alert.id && isActive(other)),
+      ) ?? groupOfIncident(alert, recent))
     : (recent.find(({ notification }) => notification.node === alert.node) ??
       recent.find(({ notification }) => isAlike(notification, alert)) ??
       alike.find(({ alerts }) =>
-        alerts.some(
-          (other) => (isSameSweep(alert, other) || sharesSlowdown(alert, other)) && isActive(other),
-        ),
+        alerts.some((other) => (isSameSweep(alert, other) || isRelated(alert, other)) && isActive(other)),
       ));
   const mustJoin = isFull || (alert.severity === "warning" && alike.length >= maxWarnings);
   return related ?? (mustJoin ? (alike.at(-1) ?? open.at(-1)) : undefined);
@@ -102,6 +104,15 @@ export function openGroup(alert: Alert, id: string): Group {
     members: [],
   };
   return { notification, alerts: [] };
+}
+
+/** A shared incident that has just joined the group of its members describes it from then on. */
+export function withIncidentText(notification: Notification, alerts: readonly Alert[]): Notification {
+  const incident = alerts.at(-1);
+  if (incident === undefined || !isSharedFault(incident) || isSharedFault(notification)) return notification;
+  if (alerts.some(isHang) || !alerts.some(({ explainedBy }) => explainedBy === incident.id))
+    return notification;
+  return { ...notification, ...textOf(incident), node: null };
 }
 
 /** What a notification takes from the alert that it describes. */

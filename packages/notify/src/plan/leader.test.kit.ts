@@ -9,6 +9,7 @@ import {
   withDelivered,
 } from "./due-message.ts";
 import { messageContent } from "./message-content.ts";
+import type { PeerNode } from "./spreading-faults.ts";
 import { stepNotifications } from "./step-notifications.ts";
 
 /** A leader in virtual time, with a receiver that responds at once. */
@@ -18,6 +19,7 @@ export class Leader {
   readonly messages: string[] = [];
   readonly #contents: [Notification, MessageReason][] = [];
   receivers = ["slack"];
+  nodes: readonly PeerNode[] = [];
   sharesCause = false;
   second = 0;
   dropped = 0;
@@ -72,6 +74,7 @@ export class Leader {
       alerts: kept,
       handled: () => this.handled,
       receivers: this.receivers,
+      nodes: this.nodes,
       sharesCause: () => this.sharesCause,
     };
     const step = stepNotifications(this.notifications, facts, seconds);

@@ -21,7 +21,7 @@ const port = (id: string, explainedBy: string | null = null): Alert => ({
 const hang: Alert = { ...port("hang"), node: null, kind: "job_stuck", subject: "job:slurm:7" };
 
 it.each(["warning", "critical"] as const)(
-  "a %s incident takes over the reminders of its first members",
+  "a %s incident continues the notification of its first members, and names one that stays faulty",
   (severity) => {
     const leader = new Leader();
     leader.rules = { ...leader.rules, remindSeconds: 400 };
@@ -33,13 +33,13 @@ it.each(["warning", "critical"] as const)(
     for (const id of ["a", "b"]) leader.change(id, { explainedBy: "r3" });
     leader.run(10);
     leader.change("r3", { summary: "18 of 18 nodes" });
-    leader.run(450);
-    expect(leader.listed()).toEqual(["new a", "new r3", "reminder r3"]);
+    leader.run(700);
+    expect(leader.listed()).toEqual(["new a", "grown r3,b,a", "reminder r3,a,b"]);
     expect(leader.sent.at(-1)?.title).toContain("18 of 18 nodes");
 
     leader.resolve(({ id }) => id !== "b");
     leader.change("b", { explainedBy: null });
-    leader.run(5);
+    leader.run(300);
     expect(leader.listed().slice(3)).toEqual(["grown b"]);
   },
 );

@@ -1,6 +1,6 @@
 // core: pure
 import type { Alert, Fault } from "@ringrift/protocol";
-import { isSharedFault, memberKindOf } from "@ringrift/protocol/internal";
+import { type GroupMember, isSharedFault, memberKindOf } from "@ringrift/protocol/internal";
 import type { SharesCause } from "./hang-groups.ts";
 
 /** Further incidents of one fault kind share a notification, because the failure is spreading. */
@@ -22,6 +22,24 @@ export function groupOfIncident<Group extends { readonly notification: Fault }>(
 
 function domainOf({ subject }: Fault): string {
   return subject.slice(subject.indexOf("@"));
+}
+
+/** When an incident ends in the group of its first members, those that stay faulty are notified again. */
+export function withRemainingUnsent(
+  members: readonly GroupMember[],
+  alerts: readonly Alert[],
+): readonly GroupMember[] {
+  const ended = alerts.filter(
+    (alert) =>
+      isSharedFault(alert) &&
+      alert.state === "resolved" &&
+      members.some(({ id, state }) => id === alert.id && state === "firing"),
+  );
+  if (ended.length === 0) return members;
+  const kinds = new Set(ended.map(({ subject }) => memberKindOf(subject)));
+  const remaining = alerts.filter(({ kind, goneSeconds }) => kinds.has(kind) && goneSeconds === null);
+  const ids = new Set(remaining.map(({ id }) => id));
+  return members.map((member) => (ids.has(member.id) ? { ...member, sent: [] } : member));
 }
 
 /** A shared incident blocks the jobs that any of its members blocks. */

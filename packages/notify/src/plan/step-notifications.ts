@@ -8,13 +8,15 @@ import {
   maxNotifications,
   openGroup,
   splitSuffix,
+  withIncidentText,
   withoutEscalated,
 } from "./grouping.ts";
 import { HangGroups, hasPendingCause, type SharesCause, withHangText } from "./hang-groups.ts";
 import { knownIncidents, withoutSharedIncidents } from "./incident-names.ts";
 import { Inhibition } from "./inhibition.ts";
 import { inferredMembers } from "./notification-log.ts";
-import { throughMembers } from "./shared-faults.ts";
+import { throughMembers, withRemainingUnsent } from "./shared-faults.ts";
+import { type PeerNode, SpreadingFaults } from "./spreading-faults.ts";
 import { updateGroup } from "./update-group.ts";
 import type { Deadlines } from "./withholding.ts";
 
@@ -33,6 +35,8 @@ export interface NotificationFacts {
   readonly sharesCause?: SharesCause;
   /** @internal Whether one of the alerts is a slow job with the same cause as the other. */
   readonly sharesSlowdown?: (a: Alert, b: Alert) => boolean;
+  /** @internal Without them, no notification waits for the same fault on other nodes. */
+  readonly nodes?: readonly PeerNode[];
 }
 
 export interface NotificationStep {
@@ -46,16 +50,12 @@ export interface NotificationStep {
 /** Groups the alerts and updates the notification log. It has no clock, so the next leader can continue from its result. */
 export function stepNotifications(
   before: readonly Notification[],
-  {
-    alerts,
-    handled,
-    receivers,
-    deadlines,
-    sharesCause: blocksJob = () => false,
-    sharesSlowdown,
-  }: NotificationFacts,
+  facts: NotificationFacts,
   elapsedSeconds: number,
 ): NotificationStep {
+  const { alerts, handled, receivers, sharesCause: blocksJob = () => false, nodes = [] } = facts;
+  const spreading = new SpreadingFaults(nodes, alerts);
+  const isRelated = (a: Alert, b: Alert): boolean => facts.sharesSlowdown?.(a, b) || spreading.arePeers(a, b);
   const sharesCause = throughMembers(blocksJob, alerts);
   let mutedIds: ReadonlySet<string> | undefined;
   const isMuted = ({ id }: Alert): boolean => {
@@ -73,28 +73,36 @@ export function stepNotifications(
   const grouped = new Set([...groups.values()].flatMap((group) => group.alerts));
   const hangs = new HangGroups([...grouped], sharesCause);
 
-  const join = (alert: Alert): Alert => {
+  const join = (alert: Alert, mayOpen: boolean): Alert => {
     const ofHang = groups.get(hangs.join(alert) ?? "");
     const id = groups.has(alert.id) ? alert.id + splitSuffix : alert.id;
     const related =
-      ofHang && hasRoom(ofHang) ? ofHang : groupFor(alert, [...groups.values()], isActive, sharesSlowdown);
+      ofHang && hasRoom(ofHang) ? ofHang : groupFor(alert, [...groups.values()], isActive, isRelated);
+    if (related === undefined && !mayOpen) return alert;
     const { notification, alerts: own } = related ?? groups.get(id) ?? openGroup(alert, id);
     const member = { ...alert, notification: notification.id };
     own.push(member);
     hangs.add(member);
-    groups.set(notification.id, { notification: withGroupWait(notification), alerts: own });
+    groups.set(notification.id, {
+      notification: withGroupWait(withIncidentText(notification, own)),
+      alerts: own,
+    });
     return member;
   };
-  const linked = alerts.map((alert): Alert => {
+  const waiting = new Set<Alert>();
+  const placed = alerts.map((alert): Alert => {
     if (grouped.has(alert) || !isActive(alert) || alert.severity === "info") return alert;
-    const hasLeftGroup = groups.has(alert.notification ?? "");
-    return hasLeftGroup || (alert.goneSeconds === null && !inhibition.isInhibited(alert))
-      ? join(alert)
-      : alert;
+    if (groups.has(alert.notification ?? "")) return join(alert, true);
+    if (alert.goneSeconds !== null || inhibition.isInhibited(alert)) return alert;
+    if (!spreading.awaitsPeers(alert)) return join(alert, true);
+    waiting.add(alert);
+    return alert;
   });
+  // A waiting alert joins a group as soon as there is one. Otherwise the group interval would add to its wait.
+  const linked = placed.map((alert) => (waiting.has(alert) ? join(alert, false) : alert));
 
   const stepped = [...groups].flatMap(([id, group]): Notification[] => {
-    const updated = updateGroup(group, isMuted, inhibition, deadlines);
+    const updated = updateGroup(group, isMuted, inhibition, facts.deadlines);
     const isAwaitingCause =
       updated.deliveries.length === 0 && hasPendingCause(group.alerts, alerts, sharesCause);
     const current = isAwaitingCause ? withGroupWait(updated) : updated;
@@ -117,7 +125,7 @@ function agedGroup(before: Notification, alerts: Alert[], elapsedSeconds: number
   const notification = {
     ...before,
     ...(incidents && { incidents }),
-    members: before.members ?? inferredMembers(before, alerts),
+    members: withRemainingUnsent(before.members ?? inferredMembers(before, alerts), alerts),
     ageSeconds: before.ageSeconds + Math.max(0, elapsedSeconds),
   };
   return { notification, alerts };
