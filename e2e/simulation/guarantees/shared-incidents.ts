@@ -9,6 +9,8 @@ import type { Guarantee } from "./guarantee.ts";
 const windowSeconds = 280;
 /** After this time, a node that has not recovered with the others has its own alert. */
 const followSeconds = 120;
+/** The default check interval, by which nodes can notice one failure apart, and a few seconds. */
+const togetherSeconds = 35;
 
 interface RackFailure {
   readonly identity: Fault;
@@ -17,14 +19,27 @@ interface RackFailure {
   readonly faults: readonly Fault[];
 }
 
-/** A port that fails in a whole rack is one alert, causes no reboot, and is not held against the nodes. */
+/** A port that fails in a whole rack is one alert and one PagerDuty incident, causes no reboot, and is not held against the nodes. */
 export const sharedIncidents: Guarantee = (world, { exercised, violated }) => {
   const ungrouped = new Durations();
   const counted = new Durations();
   const rebooted = new Set<Host>();
+  const pager = world.receivers.find(({ name }) => name === "pagerduty");
+  let notifications = 0;
+  function checkPages({ name, faults, identity }: RackFailure): void {
+    const incidents = pager?.open.filter(({ text }) => text.includes(identity.component)) ?? [];
+    if (incidents.length > 1) violated(`${name} has opened ${incidents.length} PagerDuty incidents.`);
+    const starts = faults.map(({ since }) => since);
+    if (Math.max(...starts) - Math.min(...starts) > togetherSeconds) return;
+    exercised("rack failures within one check interval", identity);
+    if (notifications > 1) violated(`${name} was notified ${notifications} times.`);
+  }
   return {
     onEffect: (effect) => {
       if (effect.type === "reboot") rebooted.add(world.host(effect.node));
+      if (effect.type !== "notification" || effect.payload.data.reason === "reminder") return;
+      if (effect.payload.data.alerts.some(({ summary }) => summary.includes(faultTypes.portDown.text)))
+        notifications += 1;
     },
     onSample: ({ alerts, server }) => {
       const failures = rackFailures(world);
@@ -39,6 +54,7 @@ export const sharedIncidents: Guarantee = (world, { exercised, violated }) => {
       if (alerts === null || now() - world.servers.leaderSince < bounds.delivery) return;
       const active = failures.filter(({ faults }) => faults.every(({ clearedAt }) => clearedAt === null));
       for (const { identity } of active) exercised("rack failures", identity);
+      active.filter((failure) => isOnlyTrouble(world, failure)).forEach(checkPages);
       const split = active.filter(({ hosts, identity: { subject } }) => {
         const own = alerts.filter(
           (alert) => alert.subject === subject && hosts.some(({ id }) => id === alert.node),
@@ -79,6 +95,19 @@ function rackFailures(world: World): RackFailure[] {
       return isShared ? { identity: faults[0] as Fault, name: `${port} in ${rack}`, hosts, faults } : [];
     });
   });
+}
+
+/** Other faults, muted alerts, outages and leader changes can regroup or repeat notifications. */
+function isOnlyTrouble({ hosts, operator, receivers, servers }: World, { faults }: RackFailure): boolean {
+  return (
+    hosts.every(
+      (host) =>
+        host.faults.every((fault) => faults.includes(fault)) &&
+        operator.silencedUntil(host, "port_down") === 0,
+    ) &&
+    operator.acknowledgements.length + servers.crashes.length + servers.leaderlessUntil === 0 &&
+    receivers.every(({ outage }) => outage.until === 0)
+  );
 }
 
 function hasNoOwnFault(host: Host, { faults }: RackFailure): boolean {

@@ -1,6 +1,12 @@
 // core: pure
 import type { Alert, Fault } from "@ringrift/protocol";
-import { type GroupMember, isSharedFault, memberKindOf } from "@ringrift/protocol/internal";
+import {
+  clip,
+  type GroupMember,
+  isSharedFault,
+  maxMemberTextLength,
+  memberKindOf,
+} from "@ringrift/protocol/internal";
 import type { SharesCause } from "./hang-groups.ts";
 
 /** Further incidents of one fault kind share a notification, because the failure is spreading. */
@@ -38,8 +44,15 @@ export function withRemainingUnsent(
   if (ended.length === 0) return members;
   const kinds = new Set(ended.map(({ subject }) => memberKindOf(subject)));
   const remaining = alerts.filter(({ kind, goneSeconds }) => kinds.has(kind) && goneSeconds === null);
-  const ids = new Set(remaining.map(({ id }) => id));
-  return members.map((member) => (ids.has(member.id) ? { ...member, sent: [] } : member));
+  const summaries = new Map(
+    remaining.map(({ id, summary }) => [id, `after the shared incident, ${summary}`]),
+  );
+  return members.map((member) => {
+    const summary = summaries.get(member.id);
+    return summary === undefined
+      ? member
+      : { ...member, summary: clip(summary, maxMemberTextLength), sent: [] };
+  });
 }
 
 /** A shared incident blocks the jobs that any of its members blocks. */
