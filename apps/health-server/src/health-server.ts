@@ -1,10 +1,13 @@
 import { type HealthServerConfig, learntServersWriter } from "@ringrift/config";
 import { listenOnceThere } from "@ringrift/endpoints";
 import { type ProgramContext, type Running, WatchedFiles } from "@ringrift/program";
+import { Reloads } from "@ringrift/program/internal";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "@ringrift/recovery";
 import { composeServer } from "./compose-server.ts";
+import { configFiles } from "./config-files.ts";
 import { connectServer } from "./connect-server.ts";
+import type { ServerReport } from "./servers/server-report.ts";
 import { openServerStorage } from "./storage/server-storage.ts";
 
 /** A new address or a clock step also requires a new certificate. */
@@ -29,9 +32,13 @@ export async function startHealthServer(
   const credentialFiles = new WatchedFiles(credentialPaths(config));
   const rulesFile = new WatchedFiles([config.rulesFile]);
   const storage = openServerStorage(config, context);
+  let ownReport: ServerReport | undefined;
   const server = await composeServer(config, context, {
     storage,
-    connect: (report, savedViewAt) => connectServer(config, context, storage.dataDir, report, savedViewAt),
+    connect: (report, savedViewAt) => {
+      ownReport = report;
+      return connectServer(config, context, storage.dataDir, report, savedViewAt);
+    },
     limits,
   });
   const { app, connection, tasks, rules, access } = server;
@@ -67,14 +74,18 @@ export async function startHealthServer(
     server.recheckCredentials();
     if (renewed.tls !== null) listening.renewTls(renewed.tls);
   }
-  function watch(name: string, intervalMs: number, files: WatchedFiles, reload: () => void): void {
-    tasks.every(name, intervalMs, async (task) => {
+  const reloaded = [
+    { name: "credentials", pollMs: credentialPollMs, files: credentialFiles, reload: reloadCredentials },
+    { name: "tokens", pollMs: credentialPollMs, files: access.watchedFiles, reload: () => access.reload() },
+    { name: "rules", pollMs: rulesPollMs, files: rulesFile, reload: () => rules.load() },
+  ];
+  const reloads = new Reloads(reloaded, configFiles(config, {}), (faults) =>
+    ownReport?.setRejectedReloads(faults),
+  );
+  for (const { name, pollMs, files, reload } of reloaded)
+    tasks.every(`${name}_reload`, pollMs, async (task) => {
       if (!(await files.poll(reload, log))) task.reportFailure();
     });
-  }
-  watch("credentials_reload", credentialPollMs, credentialFiles, reloadCredentials);
-  watch("tokens_reload", credentialPollMs, access.watchedFiles, () => access.reload());
-  watch("rules_reload", rulesPollMs, rulesFile, () => rules.load());
 
   await server.start(() => addressProblem);
   void saveServerList(mesh.servers());
@@ -89,13 +100,7 @@ export async function startHealthServer(
       await server.stop(() => listening.close());
       log.info("health-server stopped");
     },
-    reload: async () => {
-      credentialFiles.markRead();
-      reloadCredentials();
-      rulesFile.markRead();
-      rules.load();
-      access.reload();
-    },
+    reload: () => reloads.reloadAll(),
   };
 }
 

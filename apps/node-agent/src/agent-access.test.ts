@@ -41,9 +41,9 @@ it("accepts no sessions", () => {
 });
 
 it("reads a rotated token on reload, and by itself", async () => {
-  const { policy, file, reload } = setUp(true, "apiTokenFile");
+  const { policy, file, tokens } = setUp(true, "apiTokenFile");
   writeFileSync(file, "second");
-  reload();
+  tokens.reload();
   expect(policy.apiToken()).toBe("second");
   writeFileSync(file, "third");
   await vi.waitFor(() => {

@@ -2,11 +2,12 @@ import type { NodeAgentConfig } from "@ringrift/config";
 import { type AccessPolicy, RefusalLimit, TokenFiles } from "@ringrift/endpoints/internal";
 import type { Mesh } from "@ringrift/mesh";
 import { type ProgramContext, WatchedFiles } from "@ringrift/program";
+import type { ReloadedFiles } from "@ringrift/program/internal";
 import type { AuditRecord } from "@ringrift/protocol/internal";
 
 interface AgentAccess {
   readonly policy: AccessPolicy;
-  reload(): void;
+  readonly tokens: ReloadedFiles;
   stop(): void;
 }
 
@@ -38,7 +39,7 @@ export function agentAccess(
         if (limit.admits(record)) write(record);
       },
     },
-    reload: () => files.reload(),
+    tokens: { name: "tokens", files: watched, reload: () => files.reload() },
     stop: () => {
       watched.stop();
       clearInterval(timer);

@@ -4,10 +4,11 @@ import { loadDaemonsFile } from "@ringrift/daemon-supervisor";
 import { loadCredentials } from "@ringrift/mesh";
 import { loadStages } from "@ringrift/pipeline";
 import { type ProgramContext, type Running, type StopCause, WatchedFiles } from "@ringrift/program";
-import { errorText } from "@ringrift/protocol";
+import { Reloads } from "@ringrift/program/internal";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import { createAcceptOrder } from "./accept-order.ts";
 import { openAgentMemory } from "./agent-memory.ts";
+import { configFiles } from "./config-files.ts";
 import { connectAgent } from "./connect-agent.ts";
 import { Host } from "./host.ts";
 import { createHostChecks } from "./host-checks.ts";
@@ -105,6 +106,20 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     mesh.reload(loadCredentials(trustFiles));
     serving.reloadTls();
   };
+  const { checksFile, daemonsFile, stagesFile } = config;
+  const reloadDaemons = (): unknown =>
+    daemonsFile !== null && host.daemons.reload(loadDaemonsFile(daemonsFile));
+  const reloads = new Reloads(
+    [
+      { name: "credentials", files: credentialFiles, reload: reloadCredentials },
+      serving.tokens,
+      { name: "checks", files: [checksFile], reload: () => checks.reload() },
+      { name: "daemons", files: [daemonsFile], reload: reloadDaemons },
+      { name: "stages", files: [stagesFile], reload: () => host.watchStages(loadStages(stagesFile)) },
+    ],
+    configFiles(config),
+    (faults) => report.setFaults("reloads", faults, context.clock.nowSeconds()),
+  );
   credentialFiles.start(reloadCredentials, log);
   log.info(
     { url: `http://${hostAndPort(config.host, serving.address.port)}/`, nodeId: config.nodeId },
@@ -150,25 +165,6 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     abandon: (cause) => {
       if (!outlive(cause)) host.daemons.abandon();
     },
-    reload: () =>
-      reloadEach([
-        () => credentialFiles.markRead(),
-        reloadCredentials,
-        serving.reloadTokens,
-        () => checks.reload(),
-        async () => {
-          if (config.daemonsFile !== null) await host.daemons.reload(loadDaemonsFile(config.daemonsFile));
-        },
-        () => host.watchStages(loadStages(config.stagesFile)),
-      ]),
+    reload: () => reloads.reloadAll(),
   };
-}
-
-/** Reads the files of all parts again. A bad file of one part does not keep the others back. */
-async function reloadEach(parts: readonly (() => unknown)[]): Promise<void> {
-  const results = await Promise.allSettled(parts.map(async (part) => part()));
-  const errors = results.flatMap((result): unknown[] =>
-    result.status === "rejected" ? [result.reason] : [],
-  );
-  if (errors.length > 0) throw new AggregateError(errors, errors.map(errorText).join("; "));
 }

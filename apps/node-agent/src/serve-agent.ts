@@ -11,6 +11,7 @@ import { readTrainerModule } from "@ringrift/job-watch";
 import { MetricsPage, ProcessMetrics, ReadingsExporter } from "@ringrift/metrics";
 import { addReadingRoutes, type Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
+import type { ReloadedFiles } from "@ringrift/program/internal";
 import { createFault, HealthCheckResult } from "@ringrift/protocol";
 import { agentAccess } from "./agent-access.ts";
 import type { AgentMemory } from "./agent-memory.ts";
@@ -34,7 +35,7 @@ interface ServingParts {
 export interface Serving {
   readonly address: OwnEndpointOptions;
   readonly beat: LoopWatchdog;
-  reloadTokens(): void;
+  readonly tokens: ReloadedFiles;
   /** Reads the certificate again. */
   reloadTls(): void;
   stop(): Promise<void>;
@@ -105,7 +106,7 @@ export async function serveAgent(
   return {
     address: { host: config.host, port: listening.port, servers },
     beat,
-    reloadTokens: access.reload,
+    tokens: access.tokens,
     reloadTls: () => {
       const tls = loadAgentTls(config);
       if (tls !== null) listening.renewTls(tls);

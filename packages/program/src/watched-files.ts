@@ -15,7 +15,10 @@ type Contents = readonly (string | null)[];
  * Make it before the program first reads the files, so that no change is missed.
  */
 export class WatchedFiles {
-  readonly #paths: readonly string[];
+  /** @internal */
+  readonly paths: readonly string[];
+  /** @internal Called after each reload that a change has caused, with its error if it failed. */
+  onResult: (error?: unknown) => void = () => undefined;
   #seen: Contents = [];
   #taken: Contents = [];
   #isLooking = false;
@@ -24,13 +27,13 @@ export class WatchedFiles {
 
   /** @param paths A null is a file that is not configured. */
   constructor(paths: readonly (string | null)[]) {
-    this.#paths = paths.filter((path) => path !== null);
+    this.paths = paths.filter((path) => path !== null);
     this.markRead();
   }
 
   /** For a program that reads the files now: their present content is then no change. */
   markRead(): void {
-    this.#taken = this.#paths.map(contentNow);
+    this.#taken = this.paths.map(contentNow);
     this.#seen = this.#taken;
   }
 
@@ -41,7 +44,7 @@ export class WatchedFiles {
    * empty is refused.
    */
   start(reload: () => void, log: Pick<Logger, "info" | "error">, intervalMs: number = lookEveryMs): void {
-    if (this.#paths.length === 0) return;
+    if (this.paths.length === 0) return;
     this.#isStopped = false;
     this.#timer = setInterval(() => this.poll(reload, log), intervalMs).unref();
   }
@@ -57,23 +60,25 @@ export class WatchedFiles {
     if (this.#isLooking) return true;
     this.#isLooking = true;
     const contents: (string | null)[] = [];
-    for (const path of this.#paths) contents.push(await content(path));
+    for (const path of this.paths) contents.push(await content(path));
     this.#isLooking = false;
     // What differs from the last look may still be written.
     const isSettled = isDeepStrictEqual(contents, this.#seen);
     this.#seen = contents;
-    const files = this.#paths.filter((_, index) => contents[index] !== this.#taken[index]);
+    const files = this.paths.filter((_, index) => contents[index] !== this.#taken[index]);
     if (!isSettled || files.length === 0 || this.#isStopped) return true;
     this.#taken = contents;
     try {
       // A write to a full disk leaves an empty file, which would be a valid file without rules.
-      const empty = files.find((path) => contents[this.#paths.indexOf(path)] === "");
+      const empty = files.find((path) => contents[this.paths.indexOf(path)] === "");
       if (empty !== undefined) throw new Error(`The file ${empty} is empty.`);
       reload();
       log.info({ files }, "reloaded the changed files");
+      this.onResult();
       return true;
     } catch (error) {
       log.error({ files, err: error }, "reload failed, keeping the previous configuration");
+      this.onResult(error);
       return false;
     }
   }

@@ -38,7 +38,7 @@ export interface ServerReportOptions {
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
 }
 
-/** A server's own node report. It covers credentials, storage and the listen address, but no host checks. */
+/** A server's own node report. It covers credentials, storage, reloads and the listen address, but no host checks. */
 export class ServerReport {
   readonly #options: ServerReportOptions;
   readonly #condition: NodeCondition;
@@ -58,6 +58,10 @@ export class ServerReport {
   /** Makes the next update check the credentials, after a reload. */
   recheckCredentials(): void {
     this.#checkedAt = Number.NEGATIVE_INFINITY;
+  }
+
+  setRejectedReloads(faults: readonly Fault[]): void {
+    this.#condition.setFaults("reloads", faults, this.#options.clock.nowSeconds());
   }
 
   /** Updates the faults from the server's current state. */

@@ -74,6 +74,17 @@ it("sends nodes that are too few for an incident together, once the last one fir
   expect(leader.listed()).toEqual(["new a,b"]);
 });
 
+it("sends a file that the servers reject at their own polls once", () => {
+  const leader = cluster();
+  const rejected = (node: string): Alert => fault(node, { kind: "reload_rejected", severity: "warning" });
+  suspect(leader, "reload_rejected");
+  leader.fire(rejected("a"));
+  leader.run(29);
+  leader.fire(rejected("b"));
+  leader.run(400);
+  expect(leader.listed()).toEqual(["new a,b"]);
+});
+
 it("sends a waiting alert with another fault of its node", () => {
   const leader = cluster();
   suspect(leader);

@@ -4,7 +4,7 @@ import { domainLabels, isShareable, sharedWindowSeconds } from "@ringrift/protoc
 
 export type PeerNode = Pick<NodeHealth, "id" | "labels" | "faults">;
 
-/** The longest default interval of the checks for these faults. Each node has its own offset in it. */
+/** The longest default interval of the checks and file polls that find these faults. Each node has its own offset in it. */
 const checkIntervalSeconds = 30;
 /** Also covers failures that are a few seconds apart, and the report. */
 const firstSignSeconds = checkIntervalSeconds + 10;
@@ -26,7 +26,8 @@ export class SpreadingFaults {
   /** Whether the alert should open no notification yet, because other nodes may be about to alert on the same fault. */
   awaitsPeers(alert: Alert): boolean {
     const { kind, severity, ageSeconds } = alert;
-    if (!isShareable(kind)) return false;
+    // Configuration management distributes one file to many hosts.
+    if (!isShareable(kind) && kind !== "reload_rejected") return false;
     const delaySeconds = alertDelaySeconds(alert) ?? 0;
     const maxWait = maxWaitSeconds[severity === "critical" ? severity : "warning"];
     if (this.#nodes.length < 2 || ageSeconds >= delaySeconds + maxWait) return false;

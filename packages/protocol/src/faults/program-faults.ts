@@ -109,6 +109,20 @@ export const programFaults = faultsOfPart({
     ],
     jobEffect: "none",
   },
+  reload_rejected: {
+    title: "Reload rejected",
+    severity: "warning",
+    meaning:
+      "A server or agent rejected a changed file, such as its rules, checks, daemons, tokens, keys or certificates. It keeps its previous settings, but usually cannot start again with this file.",
+    howToTell:
+      "`ringrift config check` on the host lists every mistake. The alert names only the first one, without the values from the file.",
+    remedy: [
+      advise.task("Fix or restore the file, and validate it on the host with `ringrift config check`."),
+      advise.task("Then reload the service (SIGHUP). Do not restart it before the alert has resolved."),
+    ],
+    jobEffect: "none",
+    alertAfterSeconds: 30,
+  },
   drill: {
     title: "Drill",
     severity: "critical",
