@@ -92,7 +92,7 @@ function expectHarmless(shown: Interfaces, kind: FaultKind, state: NodeState): v
     expect(everything).not.toMatch(/Reboot the node|Reset (the|all)|ringrift (repair|bundle -o)/);
   }
   if (state === "held" && drainAdvice === "drain") {
-    expect(everything).toContain("held for inspection");
+    expect(everything).toContain("inspection required");
     expect(everything).not.toMatch(/Reboot the node|Reset (the|all)|ringrift (repair|bundle)/);
   }
 }

@@ -148,6 +148,7 @@ export async function composeServer(
     },
     isDrainUnknown: (node) => recovery.mayHaveDrained(node),
     schedulers: () => schedulerMonitor.readings,
+    mayDrain: (kind, node) => recovery.mayDrain(kind, node),
     moreFaults: () => [
       ...notifications.faults(),
       ...leader.faults(),

@@ -2,10 +2,19 @@ import { now } from "@ringrift/health-server/test-kit";
 import type { Fault } from "../world/faults.ts";
 import type { Host } from "../world/host.ts";
 import type { RepairRequest } from "../world/scheduler.ts";
+import type { Setup } from "../world/world.ts";
 import type { Guarantee, Sample } from "./guarantee.ts";
 
 /** Neither a scheduler nor a report can take back a request that is already on its way. */
 export const raceSeconds = 1;
+
+/** The recovery policy that applies to a fault of this host. */
+export function policyOf({ scope, recovery }: Setup, { type }: Fault, { id, rack }: Host): string {
+  const policy = recovery[type.kind] ?? "advise";
+  if (scope === undefined || policy === "advise") return policy;
+  if (scope === "nodes: gpu-b*" ? id.startsWith("gpu-b") : scope.includes(`rack=${rack}`)) return policy;
+  return scope.includes("elsewhere: act") ? "act" : "advise";
+}
 
 /** Drains, reboots and tests hit only a node whose own fault is configured for them, or whose repair was requested, and never a busy one. */
 export const automation: Guarantee = (world, { exercised, violated }) => {
@@ -14,15 +23,11 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
   const causes = new Map<Host, readonly Fault[]>();
   const rebooted = new Set<Fault>();
   const usedRequests = new Set<unknown>();
-  function policyOf({ type }: Fault, { id, rack }: Host): string {
-    const {
-      scope,
-      recovery: { [type.kind]: policy = "advise" },
-    } = setup;
-    if (scope === undefined || policy === "advise") return policy;
-    if (scope === "nodes: gpu-b*" ? id.startsWith("gpu-b") : scope.includes(`rack=${rack}`)) return policy;
-    exercised("faults outside a policy's scope", id);
-    return scope.includes("elsewhere: act") ? "act" : "advise";
+  function allowed(fault: Fault, host: Host): string {
+    const policy = policyOf(setup, fault, host);
+    if (policy !== (setup.recovery[fault.type.kind] ?? "advise"))
+      exercised("faults outside a policy's scope", host.id);
+    return policy;
   }
   const isSilenced = (host: Host): boolean => operator.silencedUntil(host) > now();
   const isBusy = ({ jobs, strayProcesses }: Host): boolean => jobs + strayProcesses > 0;
@@ -36,10 +41,15 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
 
   function checkDrain(host: Host): string | false {
     const faults = host.faults.filter(
-      (fault) => policyOf(fault, host) !== "advise" && now() - (fault.clearedAt ?? now()) < raceSeconds,
+      (fault) => allowed(fault, host) !== "advise" && now() - (fault.clearedAt ?? now()) < raceSeconds,
     );
     causes.set(host, faults);
-    return faults.length === 0 && "it has no fault that allows this";
+    // An operator's undrain releases the node from every earlier fault.
+    const hasHidden = host.faults.some(
+      (fault) =>
+        fault.isHidden && allowed(fault, host) !== "advise" && fault.since >= scheduler.changedAt(host),
+    );
+    return faults.length === 0 && !hasHidden && "it has no fault that allows this";
   }
 
   function checkReboot(host: Host): string | false {
@@ -53,7 +63,7 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
   }
 
   function checkAutomaticReboot(host: Host): string | false {
-    const faults = causes.get(host)?.filter((fault) => policyOf(fault, host) === "repair") ?? [];
+    const faults = causes.get(host)?.filter((fault) => allowed(fault, host) === "repair") ?? [];
     const isRepeated = faults.every((fault) => rebooted.has(fault));
     for (const fault of faults) rebooted.add(fault);
     if (faults.length === 0) return "it had no fault that allows this";
@@ -72,8 +82,7 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
       if (operator.isPaused && !shown?.pause) violated("The pause is not shown.");
     for (const host of world.hosts)
       for (const fault of host.activeFaults)
-        if (policyOf(fault, host) !== "advise" && operator.isPaused)
-          exercised("faults during a pause", fault);
+        if (allowed(fault, host) !== "advise" && operator.isPaused) exercised("faults during a pause", fault);
   }
 
   const checks: Readonly<Record<string, (host: Host) => string | false>> = {

@@ -3,6 +3,10 @@ import { catalogEntry } from "@ringrift/protocol/internal";
 import { type Fault, outage } from "../world/faults.ts";
 import type { Host } from "../world/host.ts";
 import type { World } from "../world/world.ts";
+import { policyOf, raceSeconds } from "./automation.ts";
+
+/** A leader notices an undrain after at most this time. */
+const pollSeconds = 12;
 
 /** The time bounds of docs/reference/guarantees.md, in seconds. */
 export const bounds = {
@@ -52,9 +56,30 @@ export function problemsOf(world: World): Problem[] {
   return [...ofFaults, ...shutdownProblem(world, members)];
 }
 
-/** A reboot has hidden the fault while the node had an automatic drain. */
-export function isHeld({ scheduler }: World, host: Host, { isHidden, reportedAt }: Fault): boolean {
-  return isHidden && reportedAt > host.removedAt && scheduler.hasManagedDrain(host);
+/** A reboot has hidden the fault, and the node has or awaits an automatic drain. */
+export function isHeld(world: World, host: Host, fault: Fault): boolean {
+  const { scheduler } = world;
+  const { isHidden, reportedAt, drainedAt = Number.NEGATIVE_INFINITY } = fault;
+  const isCause = scheduler.changedAt(host) - drainedAt < raceSeconds;
+  return (
+    ((isHidden || isCause) && reportedAt > host.removedAt && scheduler.hasManagedDrain(host)) ||
+    awaitsDrain(world, host, fault)
+  );
+}
+
+/** A reboot has hidden the fault before its policy drained the node, and no operator has drained or undrained it. */
+export function awaitsDrain({ scheduler, servers, setup }: World, host: Host, fault: Fault): boolean {
+  const changedAt = scheduler.changedAt(host);
+  const undrainSeenAt =
+    changedAt && Math.max(changedAt, scheduler.outage.until, servers.leaderSince) + pollSeconds;
+  return (
+    fault.isHidden &&
+    fault.reportedAt > host.removedAt &&
+    host.schedulerName !== null &&
+    policyOf(setup, fault, host) !== "advise" &&
+    scheduler.drainOf(host) === null &&
+    undrainSeenAt < fault.since
+  );
 }
 
 /** A repair reports the outage of a node that it has rebooted as its own failure. */

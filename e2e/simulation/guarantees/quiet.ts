@@ -3,7 +3,7 @@ import type { NotifiedAlert, WebhookPayload } from "../world/environment.ts";
 import { type Absence, type Host, shutdownSeconds } from "../world/host.ts";
 import { alertText } from "../world/receivers.ts";
 import type { World } from "../world/world.ts";
-import { raceSeconds } from "./automation.ts";
+import { policyOf, raceSeconds } from "./automation.ts";
 import { bounds } from "./expectations.ts";
 import type { Guarantee } from "./guarantee.ts";
 import { schedulerIncidents } from "./scheduler.ts";
@@ -92,6 +92,9 @@ function lastTrouble(world: World): number {
     ...host.absences.map(({ until }) => (host.faults.length > 0 ? until : 0)),
     host.failsUnderLoad ||
     (world.scheduler.drainOf(host) !== null && host.faults.some(({ type }) => type.reboot === "hides")) ||
+    host.faults.some(
+      (fault) => fault.type.reboot === "hides" && policyOf(world.setup, fault, host) !== "advise",
+    ) ||
     world.scheduler.drainOf(host)?.alert != null ||
     (world.scheduler.isInRepair(host) && wasRepairDisturbed(world, host))
       ? null

@@ -88,6 +88,8 @@ export interface Fault {
   clearedAt: number | null;
   /** A reboot has hidden it, and no operator has released the node. */
   isHidden: boolean;
+  /** When the automation drained the node after a reboot had hidden it. */
+  drainedAt?: number;
   /** When a server last received it; 0 if none has. */
   reportedAt: number;
   /** When a leader had last seen it as critical for longer than its alert delay; 0 if none has. */

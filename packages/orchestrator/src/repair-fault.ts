@@ -60,16 +60,16 @@ export function withStallDelay(fault: OpenFault, repair: Repair | undefined): Op
   return { ...fault, alertAfterSeconds: Math.max(fault.alertAfterSeconds ?? 0, repairStallSeconds + 30) };
 }
 
-/** The fault that keeps a node drained after a reboot or expiry has hidden these faults. */
+/** The fault that drains a node, or keeps it drained, after a reboot or expiry has hidden these faults. */
 export function inspectionFaults(node: string, hidden: readonly OpenFault[]): readonly OpenFault[] {
   const [first] = hidden;
   if (first === undefined) return [];
   const steps = hidden.flatMap(remedyOf).filter(({ type }) => type === "service" || type === "task");
   const work = [...new Map(steps.map((step) => [step.text, step])).values()].slice(0, maxInspectionSteps);
   const fault = withNodeName(
-    createFault("inspection_required", "node", `held for inspection: ${first.summary}`, {
+    createFault("inspection_required", "node", `inspection required: ${first.summary}`, {
       remedy: [
-        advise.note("A reboot or expiry only cleared the evidence, so the node remains drained."),
+        advise.note("A reboot or expiry only cleared the evidence, so the node must not run jobs."),
         ...(work.length > 0 ? work : [advise.service("Have the hardware inspected.")]),
         advise.undrain(),
       ],

@@ -63,6 +63,8 @@ export interface OverviewOptions {
   readonly isDrainUnknown?: (node: string) => boolean;
   /** @internal The leader's latest readings. */
   readonly schedulers?: () => ReadonlyMap<Scheduler, SchedulerReading>;
+  /** @internal Whether a policy drains the node for this fault kind. */
+  readonly mayDrain?: (kind: string, node: string) => boolean;
   /** Additional cluster faults that this process detects. */
   readonly moreFaults?: () => readonly OpenFault[];
 }

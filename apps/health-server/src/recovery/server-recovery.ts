@@ -99,9 +99,16 @@ export class ServerRecovery {
 
   /** Without a listing, any node of a scheduler that is in use may be drained. */
   mayHaveDrained(node: string): boolean {
+    return this.#drains?.hasListedDrain(node) ?? this.#usesScheduler();
+  }
+
+  mayDrain(kind: string, node: string): boolean {
+    return this.#usesScheduler() && this.#options.mayDrain(kind, node);
+  }
+
+  #usesScheduler(): boolean {
     const { overview, schedulers } = this.#parts;
-    const isInUse = schedulers.inventory.schedulers.length > 0 && overview.recovery().isKnown;
-    return this.#drains?.hasListedDrain(node) ?? isInUse;
+    return schedulers.inventory.schedulers.length > 0 && overview.recovery().isKnown;
   }
 
   /** Returns what draining and repair do about each alert of a node, as of this call. */
@@ -131,6 +138,8 @@ export class ServerRecovery {
     const drains = new LeaderRecovery({
       ...this.#optionsOf(term, task),
       pollSeconds: this.#parts.pollSeconds,
+      // A node that is not drained has this fault only if the policy of a hidden fault drains it.
+      mayDrain: (kind, node) => kind === "inspection_required" || this.#options.mayDrain(kind, node),
     });
     drains.lead(true);
     this.#drains = drains;

@@ -17,6 +17,8 @@ export interface RebootFacts {
   readonly wasOrdered: (node: AlertNode, boot: string) => boolean;
   /** Whether the node has, or may have, an automatic drain. */
   readonly mayBeDrained: (node: string) => boolean;
+  /** Whether a policy has yet to drain the alert's node for it. */
+  readonly awaitsDrain?: (alert: Alert) => boolean;
 }
 
 export function hasRebooted({ boot }: Alert, { bootId }: AlertNode): boolean {
@@ -51,10 +53,10 @@ export function markHidden(
   return { ...alert, isHidden: !isVisible };
 }
 
-/** True for an alert that stays open, and keeps its node drained, until an operator undrains the node. */
+/** True for an alert that stays open, and drains its node or keeps it drained, until an operator undrains the node. */
 export function isHeld(alert: Alert, node: AlertNode, reboots: RebootFacts | undefined): boolean {
   if (alert.isHidden !== true || alert.goneSeconds !== null || node.state === "retired") return false;
-  return blocksUndrain(alert) && reboots?.mayBeDrained(node.id) === true;
+  return blocksUndrain(alert) && (reboots?.mayBeDrained(node.id) || reboots?.awaitsDrain?.(alert)) === true;
 }
 
 /** True while it is too early to tell a reboot from a network outage. */

@@ -59,6 +59,8 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
     awaitsBootId: (node) => orchestrator.awaitsBootId(node),
     wasOrdered: (node, boot) => leaderState.wasRebootOrdered(node, boot),
     mayBeDrained: (node) => leaderState.isDrainedAutomatically(node) || !!options.isDrainUnknown?.(node),
+    awaitsDrain: (alert) =>
+      leaderState.isUndrainedSince(alert) && !!options.mayDrain?.(alert.kind, alert.node ?? ""),
   };
   if (options.saved != null) updates.restore(options.saved);
   // A pause that continues after a restart is not an event.

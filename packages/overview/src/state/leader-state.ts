@@ -54,6 +54,8 @@ export class LeaderState {
   /** The drained nodes. */
   recovery: RecoveryMemory = noRecovery;
   owners: OwnerState | undefined;
+  /** The nodes with a hidden fault whose automatic drain is still to come. */
+  #awaitingDrain: ReadonlySet<string | null> = new Set();
   // Indexes, because each evaluation looks up every node.
   readonly #repairs = memoize((all?: readonly Repair[]) => new Map(all?.map((each) => [each.node, each])));
   readonly #inMaintenance = memoize((drains: readonly Drain[]) => {
@@ -70,10 +72,21 @@ export class LeaderState {
     return this.#inMaintenance(this.recovery.drains).has(node);
   }
 
-  /** The alerts whose faults a reboot has hidden, and that keep the node drained. */
+  /** The alerts whose faults a reboot has hidden, and that drain the node or keep it drained. */
   heldAlertsOf(node: string): readonly Alert[] {
     const hidden = this.#hidden(this.alerts).get(node);
-    return hidden !== undefined && this.isDrainedAutomatically(node) ? hidden : [];
+    if (hidden === undefined) return [];
+    return this.#awaitingDrain.has(node) || this.isDrainedAutomatically(node) ? hidden : [];
+  }
+
+  /** Whether the alert's node can be drained, and has been neither drained nor undrained since the fault began. */
+  isUndrainedSince({ node, since }: Alert): boolean {
+    const { drains, past, undrained } = this.recovery;
+    return (
+      !drains.some((drain) => drain.node === node && drain.state === undefined) &&
+      !past.some((each) => each.node === node && (each.backAt ?? -1) >= since) &&
+      !undrained.some((each) => each.node === node && each.why === "unscheduled")
+    );
   }
 
   isDrainedAutomatically(node: string): boolean {
@@ -126,6 +139,10 @@ export class LeaderState {
   /** Adopts the state in the leader's view. Older versions omit some fields. */
   adopt({ view, at }: DatedView): void {
     this.alerts = view.alerts;
+    const holds = view.alerts.filter(
+      (each) => each.kind === "inspection_required" && each.goneSeconds === null,
+    );
+    this.#awaitingDrain = new Set(holds.map(({ node }) => node));
     this.notifications = view.notifications;
     this.stopped = new Map(
       view.nodes.flatMap(({ id, stoppedSeconds }) => (stoppedSeconds === null ? [] : [[id, stoppedSeconds]])),
@@ -160,6 +177,10 @@ export class LeaderState {
     const stops = stepStoppedNodes(this.stopped, facts.nodes, facts.isSettled, elapsed, drained);
     const stepped = stepNotifications(this.notifications, { ...facts, alerts }, elapsed);
     this.alerts = stepped.alerts;
+    const hidden = [...this.#hidden(this.alerts).values()].flat();
+    this.#awaitingDrain = new Set(
+      hidden.filter((alert) => facts.reboots?.awaitsDrain?.(alert)).map(({ node }) => node),
+    );
     this.notifications = stepped.notifications;
     this.droppedNotifications += stepped.dropped;
     this.stopped = stops.stopped;

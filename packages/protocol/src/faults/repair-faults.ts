@@ -37,7 +37,7 @@ export const repairFaults = faultsOfPart({
     title: "Inspection required",
     severity: "warning",
     meaning:
-      "An automatically drained node had a fault that needs an inspection or fsck. A reboot, or the expiry of the logged error, cleared only the evidence, so the node remains drained, even if it passes a validation.",
+      "A node had a fault that needs an inspection or fsck. A reboot, or the expiry of the logged error, cleared only the evidence. The node remains drained, even if it passes a validation. If it rebooted before its automatic drain, it is drained as soon as the safety limits allow.",
     howToTell: "`ringrift alerts` lists the original fault and its recommended action.",
     remedy: [advise.service("Fix the original fault."), advise.undrain()],
     jobEffect: "none",

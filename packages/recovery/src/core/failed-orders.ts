@@ -6,10 +6,12 @@ export interface HeldOrder {
   readonly reason: string | null;
   /** False once it may be tried again. */
   readonly waits: boolean;
+  /** No scheduler has this node. */
+  readonly isUnscheduled?: true;
 }
 
 /** An order that the job scheduler did not carry out. */
-export interface FailedOrder {
+export interface FailedOrder extends Pick<HeldOrder, "isUnscheduled"> {
   /** Why, in a sentence. */
   readonly reason: string;
   readonly retryAt: number;
@@ -31,10 +33,12 @@ const toldFrom = 4;
 export function nextFailure(
   before: FailedOrder | undefined,
   {
+    code,
     message,
     retryAfterSeconds,
     isForbidden: isRefused,
   }: {
+    readonly code?: string;
     readonly isForbidden: boolean;
     readonly message: string;
     readonly retryAfterSeconds: number | undefined;
@@ -44,7 +48,8 @@ export function nextFailure(
   const count = (before?.count ?? 0) + 1;
   const growing = Math.min(longestSeconds, firstSeconds * 2 ** (count - 1));
   const seconds = isRefused ? refusedSeconds : Math.min(refusedSeconds, retryAfterSeconds ?? growing);
-  return { reason: message, retryAt: now + seconds, count, isRefused };
+  const failure = { reason: message, retryAt: now + seconds, count, isRefused };
+  return code === "NODE_NOT_SCHEDULED" ? { ...failure, isUnscheduled: true } : failure;
 }
 
 /** @param failed The last order for each node, where it failed. */
@@ -52,10 +57,12 @@ export function holdOrders(
   failed: ReadonlyMap<string, FailedOrder>,
   now: number,
 ): { readonly refusal: string | null; readonly failed: ReadonlyMap<string, HeldOrder> } {
-  const held = [...failed].map(([node, { reason, retryAt, count, isRefused }]): [string, HeldOrder] => [
-    node,
-    { reason: isRefused || count >= toldFrom ? reason : null, waits: now < retryAt },
-  ]);
+  const held = [...failed].map(
+    ([node, { reason, retryAt, count, isRefused, ...rest }]): [string, HeldOrder] => [
+      node,
+      { ...rest, reason: isRefused || count >= toldFrom ? reason : null, waits: now < retryAt },
+    ],
+  );
   const refusal = [...failed.values()].find(({ isRefused, retryAt }) => isRefused && now < retryAt);
   return { refusal: refusal?.reason ?? null, failed: new Map(held) };
 }

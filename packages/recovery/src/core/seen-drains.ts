@@ -12,6 +12,7 @@ import { clip, maxTextLength } from "@ringrift/protocol/internal";
 import { isInspectionHold, isWell, type RecoveryNode } from "./node-signs.ts";
 import { keepOwn } from "./own-drain.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
+import type { RecoveryAlert } from "./shared-faults.ts";
 
 const mostDrainsKept = 20;
 const mostPast = 1000;
@@ -28,6 +29,7 @@ export function compareDrains(
   nodes: Nodes,
   now: number,
   { memorySeconds }: RecoveryLimits,
+  alerts: () => readonly RecoveryAlert[] = () => [],
 ): { readonly past: readonly PastRecovery[]; readonly events: readonly EventOccurrence[] } {
   const past = new Map(before.past.map((each) => [each.node, each]));
   // That a node is down is told by its own events.
@@ -46,12 +48,19 @@ export function compareDrains(
     const node = nodes.get(drain.node);
     return listed.has(drain.node) || node === undefined ? [] : [undrained(drain, node, past, now)];
   });
+  for (const drain of before.drains)
+    if (!listed.has(drain.node) && needsResume(drain) && nodes.get(drain.node)?.faults.some(isInspectionHold))
+      change(past, drain.node, { backAt: now, byPerson: false });
+  // A reboot can hide a fault while its alert is still open.
+  const hasFault = (id: string): boolean =>
+    (nodes.get(id)?.faults.length ?? 0) > 0 ||
+    alerts().some(({ node, state }) => node === id && state !== "resolved");
   const kept = [...past.values()]
     .map((each) => ({ ...each, drainedAt: each.drainedAt.filter((at) => now - at < memorySeconds) }))
     // After a drain of a person, only a fault that was there before needs to be told from a new one.
     .filter(
       ({ node, drainedAt, sharedDrainAt }) =>
-        drainedAt.length > 0 || sharedDrainAt !== undefined || (nodes.get(node)?.faults.length ?? 0) > 0,
+        drainedAt.length > 0 || sharedDrainAt !== undefined || hasFault(node),
     );
   return { past: kept.slice(-mostPast), events: [...begun, ...ended] };
 }
@@ -74,6 +83,11 @@ export function drainsWhileSettling(
     .filter(({ node }) => !keptNodes.has(node))
     .map((drain) => keepOwn(drain, known.get(drain.node)));
   return [...kept, ...others.filter(({ alert }) => alert === null)];
+}
+
+/** Only an operator returns such a node to service, so that ends its inspection hold like an undrain. */
+function needsResume({ state, reason }: Drain): boolean {
+  return state === "down" && reason.includes("Node unexpectedly rebooted");
 }
 
 /** Renewed, so that the oldest are the first. */

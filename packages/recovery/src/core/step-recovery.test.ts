@@ -397,3 +397,39 @@ describe("a node that is rebooted or down", () => {
     expect(step({ nodes, alerts, failed }).order).toMatchObject({ type: "drain", node: "c" });
   });
 });
+
+describe("a node whose fault a reboot hid before its drain", () => {
+  const hold: OpenFault = {
+    ...createFault("inspection_required", "node", "inspection required"),
+    ageSeconds: 40,
+  };
+  const held: Case = {
+    nodes: [{ ...well("a"), state: "degraded", faults: [hold] }, ...others(19)],
+    alerts: () => [{ id: alertId, node: "a", kind: hold.kind, subject: "node", state: "pending" }],
+    mayAct: () => true,
+  };
+  const down = (reason: string): Drain[] => [drainOf("a", { alert: null, state: "down", reason })];
+
+  it("is drained immediately, within the safety limits", () => {
+    expect(step(held).order).toEqual({ type: "drain", node: "a", alert: alertId, reason: hold.summary });
+    expect(whyNot({ ...held, isPaused: true })).toBe("paused");
+    expect(whyNot({ ...held, leadsForSeconds: 60 })).toBe("new_leader");
+  });
+
+  it("is neither drained nor advised on after an operator's undrain or resume", () => {
+    for (const drains of [[drainOf("a")], down("Node unexpectedly rebooted")])
+      expect(whyNot({ ...held, memory: { drains } })).toBeUndefined();
+  });
+
+  it("is drained if Slurm returns it to service by itself", () => {
+    expect(step({ ...held, memory: { drains: down("Not responding") } }).order).toMatchObject({
+      type: "drain",
+    });
+  });
+
+  it("keeps the time of a manual undrain while its alert is open", () => {
+    const past = [{ node: "a", drainedAt: [], backAt: now - 10, byPerson: false }];
+    expect(step({ nodes: [well("a")], memory: { past } }).memory.past).toEqual(past);
+    expect(step({ nodes: [well("a")], memory: { past }, alerts: () => [] }).memory.past).toEqual([]);
+  });
+});

@@ -13,7 +13,7 @@ import {
 import { asRepairDrain, bootTag, drainCommand, isManagedDrain, shellWord } from "@ringrift/protocol/internal";
 import { type Brake, brakeOf } from "./brakes.ts";
 import type { HeldOrder } from "./failed-orders.ts";
-import { isProven, isWell, mayHaveCleared, type RecoveryNode } from "./node-signs.ts";
+import { isInspectionHold, isProven, isWell, mayHaveCleared, type RecoveryNode } from "./node-signs.ts";
 import { keepOwn } from "./own-drain.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 import { mayReturn } from "./return-gate.ts";
@@ -87,7 +87,7 @@ export function stepRecovery(
   const { past: seen, events } =
     drains === null
       ? { past: before.memory.past, events: [] }
-      : compareDrains(before.memory, drains, byId, now, limits);
+      : compareDrains(before.memory, drains, byId, now, limits, facts.alerts);
   // What ran on them may have ended since. Where nothing ran, nothing can have begun.
   const listed =
     drains ??
@@ -201,7 +201,7 @@ function judgeNodes(
     const faults = node.faults.filter(
       (fault) =>
         fault.severity !== "info" &&
-        isProven(fault, limits) &&
+        (isInspectionHold(fault) ? !wasReleased(node, fault, facts) : isProven(fault, limits)) &&
         !mayHaveCleared(fault, node) &&
         shared.isOwn(node.id, fault),
     );
@@ -225,11 +225,32 @@ function judgeNodes(
       (each) => each.node === node.id && each.state !== "resolved" && isSameFault(each, fault),
     );
     if (alert === undefined) return [];
-    const why = failed?.get(node.id)?.reason ?? null;
-    const advice =
-      why === null ? null : { node: node.id, why: "refused", reason: `Not drained. ${why}`, command };
+    const advice = failedDrainAdvice(node.id, failed?.get(node.id), command);
     return [{ order: drainOrder(node, alert.id, fault, mayRepair(fault)), advice }];
   });
+}
+
+function failedDrainAdvice(
+  node: string,
+  failed: HeldOrder | undefined,
+  command: string | null,
+): Advice | null {
+  if (failed?.reason == null) return null;
+  return {
+    node,
+    why: failed.isUnscheduled ? "unscheduled" : "refused",
+    reason: `Not drained. ${failed.reason}`,
+    command,
+  };
+}
+
+/** The fault of a hold outlasts the undrain that ends it by one evaluation. */
+function wasReleased(
+  { id }: RecoveryNode,
+  { ageSeconds }: OpenFault,
+  { past, now }: Pick<RecoveryFacts, "now"> & Pick<RecoveryMemory, "past">,
+): boolean {
+  return past.some(({ node, backAt }) => node === id && backAt !== null && now - backAt <= ageSeconds);
 }
 
 function drainOrder(
