@@ -9,7 +9,7 @@ const checkIntervalSeconds = 30;
 /** Also covers failures that are a few seconds apart, and the report. */
 const firstSignSeconds = checkIntervalSeconds + 10;
 /** After the alert delay. With the group wait, a critical alert is still delivered within 90 s. */
-const maxWaitSeconds = { critical: 45, warning: 90 } as const;
+const maxWaitSeconds = { critical: 45, warning: 120 } as const;
 
 /** Relates, during one step, the alerts of faults that can hit many nodes at once. It indexes the nodes on demand. */
 export class SpreadingFaults {
