@@ -30,7 +30,7 @@ export function rejectedReloadFault({ name, paths, message, blocksStart }: Rejec
       ? "The process cannot start again until this is fixed."
       : "A restart would apply the file as it is.",
   ];
-  return createFault("reload_rejected", `file:${name}`, `The ${name} in ${files} were rejected`, {
+  return createFault("reload_rejected", `file:${name}`, `Failed to reload the ${name} from ${files}`, {
     evidence: evidence.join(" "),
   });
 }

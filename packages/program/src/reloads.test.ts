@@ -42,7 +42,7 @@ it("a rejected change is a warning until the next successful reload", async () =
     {
       kind: "reload_rejected",
       severity: "warning",
-      summary: `The rules in ${rules} were rejected`,
+      summary: `Failed to reload the rules from ${rules}`,
       evidence: `${rules}:1:1: is unknown. The previous rules stay in effect. The process cannot start again until this is fixed.`,
     },
   ]);
