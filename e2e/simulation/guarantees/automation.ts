@@ -7,6 +7,8 @@ import type { Guarantee, Sample } from "./guarantee.ts";
 
 /** Neither a scheduler nor a report can take back a request that is already on its way. */
 export const raceSeconds = 1;
+/** A leader notices a drain or undrain after at most this time. */
+export const pollSeconds = 12;
 
 /** The recovery policy that applies to a fault of this host. */
 export function policyOf({ scope, recovery }: Setup, { type }: Fault, { id, rack }: Host): string {
@@ -21,6 +23,8 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
   const { scheduler, operator, setup } = world;
   /** The faults at each host's latest automatic drain. */
   const causes = new Map<Host, readonly Fault[]>();
+  /** When each host last had a drain that the leader must have listed. */
+  const knownDrainedAt = new Map<Host, number>();
   const rebooted = new Set<Fault>();
   const usedRequests = new Set<unknown>();
   function allowed(fault: Fault, host: Host): string {
@@ -44,10 +48,12 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
       (fault) => allowed(fault, host) !== "advise" && now() - (fault.clearedAt ?? now()) < raceSeconds,
     );
     causes.set(host, faults);
-    // An operator's undrain releases the node from every earlier fault.
+    // The end of a drain releases the node from every earlier fault.
     const hasHidden = host.faults.some(
       (fault) =>
-        fault.isHidden && allowed(fault, host) !== "advise" && fault.since >= scheduler.changedAt(host),
+        fault.type.reboot === "hides" &&
+        allowed(fault, host) !== "advise" &&
+        fault.since > (knownDrainedAt.get(host) ?? 0),
     );
     return faults.length === 0 && !hasHidden && "it has no fault that allows this";
   }
@@ -103,6 +109,10 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
     },
     onSample: (sample) => {
       checkPauseShown(sample);
+      const listsSince = Math.max(scheduler.outage.until, world.servers.leaderSince);
+      for (const host of world.hosts.filter((each) => each.isMember && scheduler.drainOf(each) !== null))
+        if (now() - Math.max(listsSince, scheduler.changedAt(host)) > pollSeconds)
+          knownDrainedAt.set(host, now());
       for (const [host, faults] of causes) {
         if (scheduler.drainOf(host)?.repairBoot === undefined || faults.some((fault) => rebooted.has(fault)))
           continue;

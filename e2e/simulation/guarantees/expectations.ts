@@ -3,10 +3,7 @@ import { catalogEntry } from "@ringrift/protocol/internal";
 import { type Fault, outage } from "../world/faults.ts";
 import type { Host } from "../world/host.ts";
 import type { World } from "../world/world.ts";
-import { policyOf, raceSeconds } from "./automation.ts";
-
-/** A leader notices an undrain after at most this time. */
-const pollSeconds = 12;
+import { policyOf, pollSeconds, raceSeconds } from "./automation.ts";
 
 /** The time bounds of docs/reference/guarantees.md, in seconds. */
 export const bounds = {
