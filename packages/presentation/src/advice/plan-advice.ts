@@ -140,7 +140,11 @@ function manualSteps(remedy: Remedy, target: Target): AdviceStep[] {
   // A held node has already been rebooted, so its evidence is gone.
   const hold = needsInspection(fault) ? commonFault(nodes, "inspection_required") : undefined;
   if (hold !== undefined || fault.kind === "inspection_required")
-    return fill(remedyOf(hold ?? fault).filter((step) => !isDrain(step) && !isRestart(step)));
+    return [
+      // It may have crashed before its drain.
+      ...drainStep(advise.drain(), { ...target, nodes: nodes.filter(({ exposure }) => exposure) }),
+      ...fill(remedyOf(hold ?? fault).filter((step) => !isDrain(step) && !isRestart(step))),
+    ];
   const ownDrain = remedy.find(isDrain);
   const rest = remedy.filter((step) => !isDrain(step));
   const disrupts =

@@ -48,7 +48,7 @@ export function nodeAutomation(
   const drain = facts.memory.drains.find((each) => each.node === node.id);
   if (isCovered && (drain === undefined || drain.alert === repair.alert))
     return ofRepair(alert, node, repair, facts);
-  if (node.link === "alive" && !node.faults.some((fault) => isSameFault(alert, fault))) return "unchanged";
+  if (isClearing(alert, node)) return "unchanged";
   if (drain !== undefined && !awaitsItsRepair(drain, facts.memory)) return notHandling(drainedText(drain));
   if (facts.isPaused)
     return notHandling("Automation is paused, so the node is not drained or repaired automatically.");
@@ -73,6 +73,11 @@ function awaitsItsRepair(
     (repair) => repair.node === node && (repair.alert === alert || isOpen(repair)),
   );
   return repairBoot !== undefined && manualRepair === undefined && !hasBegun;
+}
+
+/** The alert is about to resolve. A hidden fault is not listed either, but still drains its node. */
+function isClearing(alert: Alert, { link, faults }: RecoveryNode): boolean {
+  return link === "alive" && !alert.isHidden && !faults.some((fault) => isSameFault(alert, fault));
 }
 
 function ofPlan(
