@@ -98,8 +98,7 @@ function stepsFor(target: Target): AdviceStep[] {
     const isPlanned = alerts.length > 0 && alerts.every((alert) => alert?.automation?.isHandling);
     if (isPlanned)
       return [filledStep(advise.note("An automatic repair will follow."), target), waitStep(true)];
-    const failure = isRepairable(fault) ? failureAfterReboot(target) : undefined;
-    return manualSteps(failure ? remedyOf(failure) : remedy, target);
+    return manualSteps(remedy, target);
   }
   const progress = repairProgress(repairing, target);
   const others = nodes.filter((node) => !isCovered(node));
@@ -123,14 +122,6 @@ function waitStep(includesDrain: boolean): AdviceStep {
     text: `No manual ${includesDrain ? "drain or " : ""}reboot is needed.`,
     command: null,
   };
-}
-
-/** The failure of a repair that has already rebooted these nodes, so that another reboot is no remedy. */
-function failureAfterReboot({ nodes, cluster }: Target): Fault | undefined {
-  const isRebooted = ({ id }: NodeState): boolean =>
-    cluster.repairs?.some(({ node, rebootAt }) => node === id && rebootAt !== undefined) === true;
-  const failure = commonFault(nodes, "repair_failed");
-  return failure && nodes.every(isRebooted) ? failure : undefined;
 }
 
 function manualSteps(remedy: Remedy, target: Target): AdviceStep[] {
