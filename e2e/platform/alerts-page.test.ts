@@ -233,7 +233,14 @@ describe("the page of messages", () => {
     const password = "p@ss: 100%/?";
     const mail = await startMailSink(password);
     const target = `smtp://ringrift:old@${mail.address}?from=gpu@example.org&to=ops%2Bgpu@example.org`;
-    const settings = { type: "email", quiet: "23:30-05:00", remindSeconds: 7200, timeZone: "Asia/Tokyo" };
+    const settings = {
+      type: "email",
+      quiet: "23:30-05:00",
+      remindSeconds: 7200,
+      timeZone: "Asia/Tokyo",
+      waitForAutomation: true,
+      deadlineSeconds: 900,
+    };
     await fetch(`${url}/v1/receivers`, {
       method: "POST",
       headers,

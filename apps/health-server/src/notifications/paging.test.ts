@@ -59,6 +59,7 @@ describe("an automatic repair", () => {
       expect.stringMatching(/automatic repair .*To stop it.*ringrift drain gpu-1.*\$ null$/s),
     ]);
     expect(server.overview.live(null).needs).toMatchObject([{ automation: { isHandling: true } }]);
+    expect(server.overview.live(null).headline.title).toContain("1 handled by automation");
     await repairUntil(server, 4);
     expect(server.overview.alerts()).toMatchObject([{ state: "firing", automation: { isHandling: true } }]);
     await repairUntil(server, 5);

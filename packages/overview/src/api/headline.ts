@@ -184,10 +184,14 @@ function emptyTitle({ faults: [fault], counts: { justLeft = 0 }, nodeListRevisio
 
 /** "2 acknowledged": these need no further attention, but are still shown. */
 function handledTexts(concerns: readonly Concern[]): string[] {
-  return (["acknowledged", "silenced"] as const).flatMap((word) => {
+  const automated = concerns.filter(
+    ({ alert, handled, isNew }) => !isNew && !handled && alert?.automation?.isHandling,
+  );
+  const byOperators = (["acknowledged", "silenced"] as const).flatMap((word) => {
     const count = concerns.filter(({ handled }) => handled !== null && handlingOf(handled) === word).length;
     return count === 0 ? [] : [`${count} ${word}`];
   });
+  return [...counted(automated.length, "handled by automation", "handled by automation"), ...byOperators];
 }
 
 function handlingOf({ acknowledged }: AlertRow): "acknowledged" | "silenced" {
