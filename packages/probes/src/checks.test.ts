@@ -42,7 +42,7 @@ describe("a check's own file", () => {
 describe("all checks together", () => {
   it("find every kind of fault of a host", () => {
     const parts = Object.entries(faultsByPart).filter(
-      ([part]) => !/Agents|Cluster|Daemons|Jobs|Validation/.test(part),
+      ([part]) => !/Agents|Cluster|Scheduler|Daemons|Jobs|Validation/.test(part),
     );
     const found: readonly string[] = checks.flatMap(({ faults }) => faults);
     const others = parts.flatMap(([, faults]) => Object.keys(faults)).filter((kind) => !found.includes(kind));
