@@ -12,8 +12,9 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { GpuList, JobDetail, NodeDetail, StatusDocument } from "@ringrift/protocol";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { AlertList, GpuList, JobDetail, NodeDetail, StatusDocument } from "@ringrift/protocol";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { openPage, startBrowser } from "../harness/browser/browser.ts";
 import { killLeftovers, type Program, startCommand, waitFor } from "../harness/cluster/program.ts";
 import { dashboardQueries } from "../harness/services/dashboard-queries.ts";
 import { type Prometheus, startPrometheus } from "../harness/services/prometheus.ts";
@@ -146,6 +147,17 @@ describe("the demo", () => {
   });
 
   it("repairs a node automatically, without any tool of this machine", async () => {
+    const isHandled = async (): Promise<boolean> =>
+      (await read<AlertList>("alerts")).alerts.some(
+        ({ state, automation }) => state === "firing" && automation?.isHandling,
+      );
+    await expect.poll(isHandled, { timeout: 320_000, interval: 1000 }).toBe(true);
+    const browser = await startBrowser();
+    onTestFinished(() => browser.close());
+    for (const path of ["", "alerts"]) {
+      const { page } = await openPage(browser, `http://127.0.0.1:8890/#/${path}`);
+      await page.getByRole("heading", { name: /fell off the bus.*Automation is handling this/ }).waitFor();
+    }
     await expect.poll(demo.output, { timeout: 320_000, interval: 1000 }).toContain("jobs restarted");
     const { repair, drain, node: repaired } = await read<NodeDetail>("nodes/gpu-10");
     expect(repair).toMatchObject({ state: "completed", steps: Array(6).fill({ state: "done" }) });

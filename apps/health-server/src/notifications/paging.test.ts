@@ -1,4 +1,4 @@
-import { createFault, type OpenFault } from "@ringrift/protocol";
+import { alertCountText, createFault, type OpenFault } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { interceptHttp } from "../../sim/index.ts";
 import { RecoveryServer, repairUntil } from "../recovery/server-recovery.test.kit.ts";
@@ -60,6 +60,7 @@ describe("an automatic repair", () => {
     ]);
     expect(server.overview.live(null).needs).toMatchObject([{ automation: { isHandling: true } }]);
     expect(server.overview.live(null).headline.title).toContain("1 handled by automation");
+    expect(alertCountText(server.overview.alerts() ?? []).text).toBe("Automation is handling it.");
     await repairUntil(server, 4);
     expect(server.overview.alerts()).toMatchObject([{ state: "firing", automation: { isHandling: true } }]);
     await repairUntil(server, 5);

@@ -30,6 +30,9 @@ export function alertCountText(alerts: readonly AlertRow[]): {
   const sentences = (["acknowledged", "silenced", "recovering"] as const)
     .filter((of) => count(of) > 0)
     .map((of) => `${count(of)}${needed === 0 ? "" : " more"} ${count(of) === 1 ? "is" : "are"} ${of}.`);
+  const automated = others.get("needed")?.filter(({ automation }) => automation?.isHandling).length ?? 0;
+  if (automated > 0)
+    sentences.unshift(`Automation is handling ${needed === 1 ? "it" : `${automated} of them`}.`);
   return {
     title: needed === 0 ? none : `${needed} ${needed === 1 ? "alert needs" : "alerts need"} attention`,
     text: sentences.join(" "),

@@ -115,7 +115,8 @@ function ofRepair(
     repair.rebootAt === undefined || needsInspection(alert) ? rebootVeto(alert, node, false, facts) : null;
   if (veto !== null) return notHandling(`The node was drained automatically. ${veto}`);
   const progress =
-    `Current step: ${repairStepLabels[step].toLowerCase()}. ${step === "drain" ? "" : detail}`.trim();
+    (step !== "drain" && detail.replace(/[^.…]$/, "$&.")) ||
+    `Current step: ${repairStepLabels[step].toLowerCase()}.`;
   return handling(`An automatic repair is in progress. ${progress} ${stopText(node)}`);
 }
 

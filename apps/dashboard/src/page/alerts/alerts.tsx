@@ -6,7 +6,7 @@ import { useAnswer } from "../ask.ts";
 import { Loading, Problem } from "../form.tsx";
 import { useTitle } from "../frame/tab.ts";
 import { Hero } from "../hero.tsx";
-import { Age, NeedBody, NodesButton, toneOf } from "../home/needs.tsx";
+import { Age, AutomationTag, NeedBody, NodesButton, toneOf } from "../home/needs.tsx";
 import { Untold } from "../home/untold.tsx";
 import { rowKey } from "../open-row.ts";
 import { Sign } from "../sign.tsx";
@@ -90,7 +90,10 @@ function Card({ card }: { card: LiveNeed }): JSX.Element {
         {nodes === undefined ? <Where node={node} subject={fault.subject} /> : <NodesButton need={card} />}
         <Age need={card} />
       </p>
-      <h2>{fault.summary}</h2>
+      <h2>
+        {fault.summary}
+        <AutomationTag need={card} />
+      </h2>
       <NeedBody need={card} />
     </article>
   );

@@ -71,12 +71,7 @@ function Need({
         )}
         {isBrief ? nodes && `${counted(nodes.length, "node")}: ` : <NodesButton need={need} />}
         {jobOfSubject(fault.subject ?? "") === null ? fault.summary : capitalized(fault.summary)}
-        {need.automation?.isHandling && (
-          <>
-            {" "}
-            <span class="tag">Automation is handling this</span>
-          </>
-        )}
+        <AutomationTag need={need} />
       </h2>
       <Age need={need} />
     </>
@@ -94,6 +89,15 @@ function Need({
       {body}
     </article>
   );
+}
+
+export function AutomationTag({ need }: { need: LiveNeed }): JSX.Element | null {
+  return need.automation?.isHandling ? (
+    <>
+      {" "}
+      <span class="tag">Automation is handling this</span>
+    </>
+  ) : null;
 }
 
 /** For a fault of several nodes: it shows their names in the body. */

@@ -70,12 +70,10 @@ export function ReceiverForm({ kind, all, before }: Props): JSX.Element {
         {(!keepsList || type === "alertmanager") && (
           <Select
             name="deadline"
-            label="Alerts that automation is handling"
+            label="Wait for automation"
             of={["", "1800", "3600", "14400"]}
             chosen={String(before?.deadlineSeconds ?? "")}
-            text={(seconds) =>
-              seconds === "" ? "Send immediately" : `Wait up to ${durationText(Number(seconds))}`
-            }
+            text={(seconds) => (seconds === "" ? "Never" : `Up to ${durationText(Number(seconds))}`)}
           />
         )}
         {own === undefined && (
