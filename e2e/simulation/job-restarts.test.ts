@@ -100,7 +100,7 @@ test("a requeued job is not reported as ended during a slow epilog", async () =>
   const notified = timeline.flatMap((line) => /(?:to user0:|webhook \(\w+\):) (\w+)/.exec(line)?.[1] ?? []);
   expect({ violation, notified }, timeline.join("\n")).toEqual({
     violation: null,
-    notified: ["critical", "STUCK", "restarted", "REQUEUED"],
+    notified: ["critical", "STUCK", "REQUEUED", "restarted"],
   });
 });
 
