@@ -46,7 +46,7 @@ export function withExclusionsOf(job: QueuedJob | null, intent: RequeueIntent): 
   };
 }
 
-export function isStalled(intent: RequeueIntent, now: number): boolean {
+function isStalled(intent: RequeueIntent, now: number): boolean {
   return isOpen(intent) && now - intent.at >= stallSeconds;
 }
 

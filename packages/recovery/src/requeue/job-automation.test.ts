@@ -37,7 +37,8 @@ it.each<[string, Partial<JobAutomationFacts>, boolean, RegExp]>([
   ["a pause", { ...watched(scheduled), isPaused: true }, false, /paused/],
   ["an unconfirmed hang", { hang: "suspected" }, false, /instrumentation/],
   ["a job whose processes do not exit", requeued("held", 300), false, /stalled/],
-  ["a requeue without a response", requeued("planned", 300), false, /stalled/],
+  ["a requeue without a response", requeued("planned", 80), false, /overdue/],
+  ["an unconfirmed requeue during a pause", { ...requeued("planned", 5), isPaused: true }, false, /paused/],
 ])("tells whether automation is handling %s", (_, change, isHandling, text) => {
   expect(jobAutomation(alert, { ...facts, ...change })).toEqual({
     isHandling,

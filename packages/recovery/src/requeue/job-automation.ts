@@ -3,7 +3,7 @@ import type { Alert } from "@ringrift/protocol";
 import { firingSeconds, type RequeueIntent, type RequeuePolicy } from "@ringrift/protocol/internal";
 import { type AutomationVerdict, handling, notHandling, overdueSeconds } from "../core/alert-automation.ts";
 import { notice } from "./decide-requeue.ts";
-import { intentRecord, isStalled } from "./intent-steps.ts";
+import { intentRecord } from "./intent-steps.ts";
 import type { WatchedJob } from "./watched-jobs.ts";
 
 export interface JobAutomationFacts {
@@ -22,19 +22,13 @@ export interface JobAutomationFacts {
 
 /** The leader retries within seconds. */
 const briefObstacles: readonly string[] = ["unsaved", "slow_scheduler"];
+const paused = notHandling(notice("waiting", { reason: "paused" }).text);
 const overdue = notHandling("The automatic restart is overdue. Check whether Slurm is responding.");
 
 /** What the automatic restart does about the alert of a hung Slurm job. */
 export function jobAutomation(alert: Alert, facts: JobAutomationFacts): AutomationVerdict {
-  const { intent, hang, watched, wallSeconds } = facts;
-  if (intent !== undefined) {
-    const text =
-      intentRecord(intent, wallSeconds)?.text ??
-      "The requeue has been requested, but Slurm has not confirmed it.";
-    return isStalled(intent, wallSeconds)
-      ? notHandling(`The automatic restart has stalled. ${text}`)
-      : handling(text);
-  }
+  const { intent, hang, watched } = facts;
+  if (intent !== undefined) return ofIntent(intent, facts);
   if (facts.mode !== "act") return undefined;
   if (hang === "over") return "unchanged";
   if (hang === "suspected")
@@ -52,7 +46,7 @@ export function jobAutomation(alert: Alert, facts: JobAutomationFacts): Automati
     !briefObstacles.includes(decision.reason)
   )
     return notHandling(decision.text);
-  if (facts.isPaused) return notHandling(notice("waiting", { reason: "paused" }).text);
+  if (facts.isPaused) return paused;
   if (decision === undefined)
     return seconds < overdueSeconds
       ? handling("Checking whether the job can be restarted automatically.")
@@ -62,4 +56,15 @@ export function jobAutomation(alert: Alert, facts: JobAutomationFacts): Automati
   return handling(
     `The job will be restarted automatically within ${minutes} min, unless it resumes. To stop all automation: ringrift automation pause`,
   );
+}
+
+/** A restart that Slurm has accepted continues during a pause. */
+function ofIntent(intent: RequeueIntent, { isPaused, wallSeconds }: JobAutomationFacts): AutomationVerdict {
+  const record = intentRecord(intent, wallSeconds);
+  if (record !== null)
+    return record.state === "stalled"
+      ? notHandling(`The automatic restart has stalled. ${record.text}`)
+      : handling(record.text);
+  if (wallSeconds - intent.at >= overdueSeconds) return overdue;
+  return isPaused ? paused : handling("The job is being requeued.");
 }
