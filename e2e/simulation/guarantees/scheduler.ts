@@ -23,7 +23,8 @@ export const schedulerMonitoring: Guarantee = (world, verdicts) => ({
     const ofReceivers = receivers.map(({ outage }) => outage.until);
     if (now() - Math.max(...ends, ...ofReceivers, servers.leaderSince) < closingSeconds) return;
     const open = sample.alerts?.find(
-      ({ state, summary }) => state === "firing" && schedulerText.test(summary),
+      ({ state, quietSince, summary }) =>
+        state === "firing" && quietSince === undefined && schedulerText.test(summary),
     );
     if (open !== undefined) verdicts.violated(`"${open.summary}" is still firing.`);
     if (hosts.every((host) => scheduler.drainOf(host)?.alert === null))
