@@ -178,6 +178,7 @@ function isUndisturbed(world: World, { kind, node }: NotifiedAlert): boolean {
     return (
       isEligible &&
       changedAt + scheduler.queue.unavailableUntil === 0 &&
+      scheduler.queue.latencySeconds < 2 &&
       now() < attempt.startedAt + world.deadlineSeconds
     );
   }
