@@ -20,7 +20,8 @@ export interface JobAutomationFacts {
   readonly wallSeconds: number;
 }
 
-/** The leader retries within seconds. */
+const retrySeconds = 60;
+/** These get one retry. */
 const briefObstacles: readonly string[] = ["unsaved", "slow_scheduler"];
 const paused = notHandling(notice("waiting", { reason: "paused" }).text);
 const overdue = notHandling("The automatic restart is overdue. Check whether Slurm is responding.");
@@ -51,7 +52,8 @@ export function jobAutomation(alert: Alert, facts: JobAutomationFacts): Automati
     return seconds < overdueSeconds
       ? handling("Checking whether the job can be restarted automatically.")
       : overdue;
-  if (seconds >= facts.graceSeconds + overdueSeconds) return overdue;
+  const isRetrying = typeof decision === "object" && decision.state === "waiting";
+  if (seconds >= facts.graceSeconds + overdueSeconds + (isRetrying ? retrySeconds : 0)) return overdue;
   const minutes = Math.max(1, Math.ceil((facts.graceSeconds - seconds) / 60));
   return handling(
     `The job will be restarted automatically within ${minutes} min, unless it resumes. To stop all automation: ringrift automation pause`,
