@@ -21,8 +21,9 @@ import { Notifier, type Outgoing, type ReceiverState } from "./notifier.ts";
 import type { OwnerStore } from "./owners/owner-sender.ts";
 import type { MessageReason } from "./plan/due-message.ts";
 import { messageContent } from "./plan/message-content.ts";
+import { isWithheld } from "./plan/notification-log.ts";
 import { stepOutage } from "./plan/outage.ts";
-import { escalationLines, withheldAlerts } from "./plan/withholding.ts";
+import { withEscalation, withheldAlerts } from "./plan/withholding.ts";
 import type { AlertList, ListedAlert, ReceiverType } from "./receiver.ts";
 import { ReceiverNews } from "./receiver-news.ts";
 import { hiddenTarget, titleOf } from "./settings.ts";
@@ -371,20 +372,20 @@ export class AlertMessages extends HealthCheckBase {
   ): Message {
     const { cluster, pageUrl, alerts, wallSeconds } = this.#options;
     const content = messageContent(notification, how.receiver ?? "", reason, alerts().toldAlerts());
-    const advice = alerts().adviseOn(content);
     const { deadlineSeconds } = this.settingsOf(how.receiver ?? "") ?? {};
-    const reasons =
-      deadlineSeconds === undefined ? [] : escalationLines(content.members ?? [], deadlineSeconds);
-    const isNew = (line: string): boolean => !advice.effects.some((effect) => effect.endsWith(line));
-    return composeMessage(content, reason, {
-      ...advice,
-      effects: [...reasons.filter(isNew), ...advice.effects],
+    const advice = alerts().adviseOn(content);
+    const message = composeMessage(content, reason, {
+      ...(deadlineSeconds === undefined ? advice : withEscalation(advice, content, deadlineSeconds)),
       closingLines: reason === "over" ? alerts().closingLines?.(content) : undefined,
       cluster,
       pageUrl,
       wallSeconds: wallSeconds(),
       ...how,
     });
+    // Operators acknowledge by this ID, so it must not be that of a withheld alert.
+    const first = notification.members?.find(({ id }) => id === notification.id);
+    const id = first && isWithheld(first, how.receiver ?? "") ? content.members?.[0]?.id : undefined;
+    return id === undefined ? message : { ...message, source: { ...message.source, id } };
   }
 
   /** All alerts, for receivers that keep a list. Without a leader, every server repeats them. */

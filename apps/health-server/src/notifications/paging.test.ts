@@ -119,6 +119,7 @@ describe("an automatic repair", () => {
     expect(sentTo("pager")).toEqual([]);
     await server.tick(30, 5);
     expect(sentTo("pager")).toEqual([expect.stringContaining("within its deadline of 30 min")]);
+    expect(sentTo("pager")[0]).toMatch(/Find out what automation is waiting for.*\$ ringrift node gpu-1$/s);
     expect(sentTo("alertmanager").join()).not.toContain("GpuLost");
   });
 
@@ -182,6 +183,7 @@ describe("an automatic repair", () => {
     await server.tick(2, 10);
     expect(sentTo("pager")).toEqual([expect.stringMatching(/^CRITICAL gpu-2: .*Limit reached/s)]);
     expect(sentTo("pager")[0]).not.toContain("gpu-1");
+    expect(server.overview.notifications().map(({ node }) => node)).toEqual(["gpu-1", "gpu-2"]);
   });
 });
 

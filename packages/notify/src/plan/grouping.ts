@@ -34,19 +34,24 @@ export function hasRoom({ alerts }: Group): boolean {
  *
  * @param isActive Whether an alert is firing, and neither silenced nor acknowledged.
  * @param isRelated Whether two alerts belong together, even after the group's window.
+ * @param mayShare Whether two alerts can be in one group at all.
  */
 export function groupFor(
   alert: Alert,
   groups: readonly Group[],
   isActive: (alert: Alert) => boolean,
   isRelated: (a: Alert, b: Alert) => boolean = () => false,
+  mayShare: (a: Alert, b: Alert) => boolean = () => true,
 ): Group | undefined {
   const isFull = groups.length >= maxNotifications;
   if (isDrill(alert) && !isFull) return undefined;
   const open = groups.filter(
     (group) => !group.notification.isOver && !isDrill(group.notification) && hasRoom(group),
   );
-  const alike = open.filter(({ notification }) => notification.severity === alert.severity);
+  const alike = open.filter(
+    ({ notification, alerts }) =>
+      notification.severity === alert.severity && alerts.every((other) => mayShare(alert, other)),
+  );
   const recent = alike.filter(
     ({ notification: { node, ageSeconds, grownAt }, alerts }) =>
       (isSharedFault(alert) || (alert.node !== null && node !== null)) &&

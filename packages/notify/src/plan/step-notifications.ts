@@ -18,7 +18,7 @@ import { inferredMembers } from "./notification-log.ts";
 import { throughMembers, withRemainingUnsent } from "./shared-faults.ts";
 import { type PeerNode, SpreadingFaults } from "./spreading-faults.ts";
 import { updateGroup } from "./update-group.ts";
-import type { Deadlines } from "./withholding.ts";
+import { type Deadlines, isSameIncident } from "./withholding.ts";
 
 /** The resolved notification waits this long, because the fault may return. */
 export const settleSeconds = 120;
@@ -56,6 +56,7 @@ export function stepNotifications(
   const { alerts, handled, receivers, sharesCause: blocksJob = () => false, nodes = [] } = facts;
   const spreading = new SpreadingFaults(nodes, alerts);
   const isRelated = (a: Alert, b: Alert): boolean => facts.sharesSlowdown?.(a, b) || spreading.arePeers(a, b);
+  const mayShare = (a: Alert, b: Alert): boolean => !facts.deadlines?.size || isSameIncident(a, b);
   const sharesCause = throughMembers(blocksJob, alerts);
   let mutedIds: ReadonlySet<string> | undefined;
   const isMuted = ({ id }: Alert): boolean => {
@@ -77,7 +78,9 @@ export function stepNotifications(
     const ofHang = groups.get(hangs.join(alert) ?? "");
     const id = groups.has(alert.id) ? alert.id + splitSuffix : alert.id;
     const related =
-      ofHang && hasRoom(ofHang) ? ofHang : groupFor(alert, [...groups.values()], isActive, isRelated);
+      ofHang && hasRoom(ofHang)
+        ? ofHang
+        : groupFor(alert, [...groups.values()], isActive, isRelated, mayShare);
     if (related === undefined && !mayOpen) return alert;
     const { notification, alerts: own } = related ?? groups.get(id) ?? openGroup(alert, id);
     const member = { ...alert, notification: notification.id };

@@ -1,6 +1,6 @@
 // core: pure
 import { type Alert, durationText, type Notification } from "@ringrift/protocol";
-import { firingSeconds, type GroupMember } from "@ringrift/protocol/internal";
+import { firingSeconds, type GroupMember, isShareable, shellWord } from "@ringrift/protocol/internal";
 import { isWithheld, wasSent } from "./notification-log.ts";
 
 /** By name, the deadline in seconds of each receiver that waits for automation. */
@@ -23,14 +23,30 @@ export function withWithholding(member: GroupMember, alert: Alert, deadlines: De
   return deadlines.size === 0 ? rest : { ...rest, withheldFrom };
 }
 
-/** Why a receiver with this deadline gets the alerts. */
-export function escalationLines(members: readonly GroupMember[], deadlineSeconds: number): readonly string[] {
-  const reasons = members.flatMap(({ state, escalation, withheldFrom }) => {
-    if (state !== "firing") return [];
-    const missed = `Automation has not resolved the alert within its deadline of ${durationText(deadlineSeconds)}.`;
-    return escalation ?? (withheldFrom === undefined ? [] : missed);
-  });
-  return [...new Set(reasons)];
+interface Advice {
+  readonly effects: readonly string[];
+  readonly action?: string;
+  readonly command: string | null;
+}
+
+/** Adds why a receiver with this deadline gets the alerts. After the deadline, waiting is no longer the next step. */
+export function withEscalation(
+  advice: Advice,
+  { members = [], node }: Notification,
+  deadlineSeconds: number,
+): Advice {
+  const firing = members.filter(({ state }) => state === "firing");
+  const reasons = [...new Set(firing.flatMap(({ escalation }) => escalation ?? []))];
+  const unstated = reasons.filter((line) => !advice.effects.some((effect) => effect.endsWith(line)));
+  const effects = [...unstated, ...advice.effects];
+  const overdue = firing.filter(({ withheldFrom }) => withheldFrom !== undefined);
+  if (overdue.length === 0) return { ...advice, effects };
+  const missed = `Automation has not resolved the alert within its deadline of ${durationText(deadlineSeconds)}.`;
+  const next = {
+    action: "Find out what automation is waiting for.",
+    command: node === null ? "ringrift alerts" : `ringrift node ${shellWord(node)}`,
+  };
+  return { ...(overdue.length === firing.length ? next : advice), effects: [missed, ...effects] };
 }
 
 /** The IDs of the alerts that a waiting receiver does not get. It has a resolved alert before that leaves the log. */
@@ -47,4 +63,10 @@ export function withheldAlerts(
     return member === undefined ? state === "resolved" : isWithheld(member, receiver);
   });
   return new Set(withheld.map(({ id }) => id));
+}
+
+/** A node that automation is handling gets its own notification. Otherwise its page could join an acknowledged incident. */
+export function isSameIncident(a: Alert, b: Alert): boolean {
+  const areOfTwoNodes = a.node !== b.node && a.node !== null && b.node !== null;
+  return !areOfTwoNodes || !(a.automation?.isHandling || b.automation?.isHandling) || isShareable(a.kind);
 }
