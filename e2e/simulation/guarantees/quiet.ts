@@ -19,6 +19,9 @@ export const quiet: Guarantee = (world, { exercised, violated }) => {
   const sent = new Set<string>();
   function checkRepeats({ data }: WebhookPayload): void {
     const news = data.alerts.map((alert) => `${alert.id} ${alert.state} ${alert.severity} ${alert.summary}`);
+    // An announced action that does not start is corrected, once.
+    if (data.lines[0]?.startsWith("Automation will not resolve"))
+      news.push(`${data.alerts.map(({ id }) => id)} declined`);
     if (news.every((each) => sent.has(each))) violated(`"${data.title}" was sent twice.`);
     for (const each of news) sent.add(each);
     for (const { id, node, kind } of data.alerts) {

@@ -254,7 +254,10 @@ function opening(notification: Notification, reason: MessageReason, receiver?: s
 function updateText(notification: Notification, receiver = ""): string {
   if (rankOf(notification) > rankOf(deliveryTo(notification, receiver) ?? notification))
     return "The severity has increased.";
-  const count = membersOf(notification).filter((member) => !wasSent(member, receiver)).length;
+  const unsent = membersOf(notification).filter((member) => !wasSent(member, receiver));
+  const count = unsent.length;
+  if (count > 0 && unsent.every(({ escalation }) => escalation))
+    return `Automation will not resolve ${count === 1 ? "this alert" : "these alerts"}.`;
   return `${count.toLocaleString("en")} ${count === 1 ? "alert is" : "alerts are"} new or worse since the last notification.`;
 }
 

@@ -168,6 +168,35 @@ describe("an automatic repair", () => {
     expect([server.slurm.isDrained("gpu-1"), sentTo("pager")]).toEqual([true, []]);
   });
 
+  it("that was announced but does not start is corrected for every receiver, once", async () => {
+    const { server, sentTo } = await withLostGpu(repairs, 100);
+    await server.request("POST", "automation/pause");
+    await server.tick(10, 9);
+    await server.request("POST", "automation/resume");
+    await server.tick(10, 3);
+    await server.request("POST", "automation/pause");
+    await server.tick(10, 9);
+    expect(sentTo("chat")).toEqual([
+      expect.stringContaining("An automatic repair will start"),
+      expect.stringMatching(/Automation will not resolve this alert.*Drain the node.*Automation is paused/s),
+    ]);
+    expect(sentTo("pager")).toHaveLength(1);
+  });
+
+  it("gives the true reason when a fault keeps returning after it", async () => {
+    const { server, sentTo } = await withLostGpu();
+    for (const _ of [1, 2]) {
+      server.node.orders.length = server.slurm.calls.length = server.node.reboots = 0;
+      await repairUntil(server, 5);
+      await server.tick(10, 3);
+      loseGpu(server.node);
+      await server.tick(2, 10);
+    }
+    await server.tick(10, 8);
+    expect(sentTo("pager").join()).toMatch(/not rebooted, because|allows only one reboot/);
+    expect(sentTo("pager").join()).not.toMatch(/predates|overdue/);
+  });
+
   it("pages within 90 s if the scheduler does not respond", async () => {
     const { server, sentTo } = await setUp();
     vi.spyOn(server.slurm, "drains").mockRejectedValue(new Error("Unreachable."));

@@ -10,17 +10,24 @@ const noLongerHandled = "Automation is no longer enabled for this alert.";
 
 /** Decides which receivers wait for automation. A resolved alert stays withheld, so they get no closing notification. */
 export function withWithholding(member: GroupMember, alert: Alert, deadlines: Deadlines): GroupMember {
-  if (alert.state === "resolved" || member.escalation !== undefined) return member;
-  const { withheldFrom: before, ...rest } = member;
+  if (alert.state === "resolved") return member;
+  const { withheldFrom: before, isPlanned, ...rest } = member;
   const { automation } = alert;
-  if (!automation?.isHandling)
-    return before === undefined && (automation === undefined || deadlines.size === 0)
-      ? member
-      : { ...rest, escalation: automation?.text ?? noLongerHandled };
+  if (!automation?.isHandling) {
+    const isRelevant = before ?? isPlanned ?? member.escalation ?? (automation && deadlines.size > 0);
+    const escalation = automation?.text ?? member.escalation ?? noLongerHandled;
+    // The receivers were promised an action, and no other alert reports that it does not start.
+    return isRelevant ? { ...rest, escalation, ...(isPlanned && { sent: [] }) } : member;
+  }
+  if (member.escalation !== undefined) return member;
   const withheldFrom = [...deadlines].flatMap(([name, seconds]) =>
     firingSeconds(alert) < seconds && !wasSent(member, name) ? name : [],
   );
-  return deadlines.size === 0 ? rest : { ...rest, withheldFrom };
+  return {
+    ...rest,
+    ...(deadlines.size > 0 && { withheldFrom }),
+    ...(automation.isPlanned && { isPlanned: true }),
+  };
 }
 
 interface Advice {

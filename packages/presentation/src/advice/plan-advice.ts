@@ -96,8 +96,7 @@ function stepsFor(target: Target): AdviceStep[] {
   if (repairing.length === 0) {
     // A manual drain would prevent the repair.
     const isPlanned = alerts.length > 0 && alerts.every((alert) => alert?.automation?.isHandling);
-    if (isPlanned)
-      return [filledStep(advise.note("An automatic repair will follow."), target), waitStep(true)];
+    if (isPlanned) return [{ type: "wait", text: "Wait for the automatic repair.", command: null }];
     return manualSteps(remedy, target);
   }
   const progress = repairProgress(repairing, target);
@@ -106,22 +105,17 @@ function stepsFor(target: Target): AdviceStep[] {
   // Until the repair has drained a node, an operator should still do so.
   const exposed = nodes.filter(({ drain, repair }) => drain === undefined && repair && isDraining(repair));
   const paused = nodes.filter(({ repair }) => repair?.isPaused);
+  const wait: AdviceStep = {
+    type: "wait",
+    text: `No manual ${exposed.length === 0 ? "drain or " : ""}reboot is needed.`,
+    command: null,
+  };
   const drain = drainStep(advise.drain(), { ...target, nodes: exposed });
   return [
     ...drain,
     progress,
-    ...(paused.length === nodes.length
-      ? repairStep({ ...target, nodes: paused })
-      : [waitStep(exposed.length === 0)]),
+    ...(paused.length === nodes.length ? repairStep({ ...target, nodes: paused }) : [wait]),
   ];
-}
-
-function waitStep(includesDrain: boolean): AdviceStep {
-  return {
-    type: "wait",
-    text: `No manual ${includesDrain ? "drain or " : ""}reboot is needed.`,
-    command: null,
-  };
 }
 
 function manualSteps(remedy: Remedy, target: Target): AdviceStep[] {

@@ -23,6 +23,7 @@ export const alertAutomationSchema = z
     isHandling: z
       .boolean()
       .describe("True while an automatic repair or job restart is expected to resolve the alert."),
+    isPlanned: z.boolean().optional().describe("True until the announced repair or restart has started."),
     text: z
       .string()
       .max(1000)

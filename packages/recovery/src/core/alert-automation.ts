@@ -14,3 +14,7 @@ export function handling(text: string): AlertAutomation {
 export function notHandling(text: string): AlertAutomation {
   return { isHandling: false, text };
 }
+
+export function planned(text: string): AlertAutomation {
+  return { isHandling: true, isPlanned: true, text };
+}

@@ -9,7 +9,13 @@ import {
   repairStepLabels,
   shellWord,
 } from "@ringrift/protocol/internal";
-import { type AutomationVerdict, handling, notHandling, overdueSeconds } from "../core/alert-automation.ts";
+import {
+  type AutomationVerdict,
+  handling,
+  notHandling,
+  overdueSeconds,
+  planned,
+} from "../core/alert-automation.ts";
 import { brakeOf } from "../core/brakes.ts";
 import type { RecoveryNode } from "../core/node-signs.ts";
 import type { RecoveryLimits } from "../core/recovery-limits.ts";
@@ -96,8 +102,9 @@ function ofPlan(
     return notHandling(
       `The node will be drained automatically${when}. ${veto} To prevent the drain: ringrift automation pause`,
     );
-  return handling(
-    `An automatic repair will start${when}. It drains the node, waits for its jobs, then reboots and validates it. ${stopText(node)}`,
+  const sooner = minutes > 0 ? ` To start it now: ringrift repair ${shellWord(node.id)}.` : "";
+  return planned(
+    `An automatic repair will start${when}. It drains the node, waits for its jobs, then reboots and validates it.${sooner} ${stopText(node)}`,
   );
 }
 
@@ -132,6 +139,11 @@ function rebootVeto(
   const drains = facts.memory.past.find((each) => each.node === node.id)?.drainedAt.length ?? 0;
   if (drains + Number(isNewDrain) >= facts.limits.lastReturn)
     return `It is not rebooted, because this is drain ${drains + Number(isNewDrain)} in 28 days. Have its hardware inspected.`;
+  if (
+    isNewDrain &&
+    facts.memory.repairs?.some((each) => each.alert === alert.id && each.rebootAt !== undefined)
+  )
+    return "It is not rebooted, because the fault returned soon after its repair. Have its hardware inspected.";
   return facts.hostsServer(node) ? serverVeto : null;
 }
 
@@ -153,7 +165,9 @@ function drainObstacle(alert: Alert, node: RecoveryNode, facts: NodeAutomationFa
     ({ node: id, why }) => id === node.id && !transientBrakes.includes(why),
   );
   const afterWait = { ...memory, now: facts.now, leadsForSeconds: limits.newLeaderSeconds };
-  const brake = known ?? brakeOf(node, alert, { ...afterWait, nodes: facts.nodes() }, limits);
+  // A fault that has returned is younger than its alert.
+  const fault = node.faults.find((each) => isSameFault(alert, each)) ?? alert;
+  const brake = known ?? brakeOf(node, fault, { ...afterWait, nodes: facts.nodes() }, limits);
   if (brake !== null) return brake.reason;
   const confirmationSeconds = (alert.signs ?? 1) > 1 ? 0 : limits.faultSeconds;
   const dueSeconds = Math.min(

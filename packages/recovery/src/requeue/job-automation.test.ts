@@ -41,7 +41,7 @@ it.each<[string, Partial<JobAutomationFacts>, boolean, RegExp]>([
   ["a requeue without a response", requeued("planned", 80), false, /overdue/],
   ["an unconfirmed requeue during a pause", { ...requeued("planned", 5), isPaused: true }, false, /paused/],
 ])("tells whether automation is handling %s", (_, change, isHandling, text) => {
-  expect(jobAutomation(alert, { ...facts, ...change })).toEqual({
+  expect(jobAutomation(alert, { ...facts, ...change })).toMatchObject({
     isHandling,
     text: expect.stringMatching(text),
   });

@@ -1,7 +1,13 @@
 // core: pure
 import type { Alert } from "@ringrift/protocol";
 import { firingSeconds, type RequeueIntent, type RequeuePolicy } from "@ringrift/protocol/internal";
-import { type AutomationVerdict, handling, notHandling, overdueSeconds } from "../core/alert-automation.ts";
+import {
+  type AutomationVerdict,
+  handling,
+  notHandling,
+  overdueSeconds,
+  planned,
+} from "../core/alert-automation.ts";
 import { notice } from "./decide-requeue.ts";
 import { intentRecord } from "./intent-steps.ts";
 import type { WatchedJob } from "./watched-jobs.ts";
@@ -55,7 +61,7 @@ export function jobAutomation(alert: Alert, facts: JobAutomationFacts): Automati
   const isRetrying = typeof decision === "object" && decision.state === "waiting";
   if (seconds >= facts.graceSeconds + overdueSeconds + (isRetrying ? retrySeconds : 0)) return overdue;
   const minutes = Math.max(1, Math.ceil((facts.graceSeconds - seconds) / 60));
-  return handling(
+  return planned(
     `The job will be restarted automatically within ${minutes} min, unless it resumes. To stop all automation: ringrift automation pause`,
   );
 }
@@ -68,5 +74,5 @@ function ofIntent(intent: RequeueIntent, { isPaused, wallSeconds }: JobAutomatio
       ? notHandling(`The automatic restart has stalled. ${record.text}`)
       : handling(record.text);
   if (wallSeconds - intent.at >= overdueSeconds) return overdue;
-  return isPaused ? paused : handling("The job is being requeued.");
+  return isPaused ? paused : planned("The job is being requeued.");
 }
