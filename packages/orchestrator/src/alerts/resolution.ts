@@ -1,6 +1,6 @@
 // core: pure
 import { type Alert, type FaultKind, faultCatalog, isSameFault, type OpenFault } from "@ringrift/protocol";
-import { isJobEnd, plainRecovery, type Resolution } from "@ringrift/protocol/internal";
+import { isJobEnd, needsInspection, plainRecovery, type Resolution } from "@ringrift/protocol/internal";
 import { isUncleanAbsence } from "../node-boots.ts";
 import type { AlertFacts } from "./alert-facts.ts";
 import { hasRebooted, isConfirmed } from "./reboots.ts";
@@ -92,11 +92,15 @@ function nodeDoubt(alert: Alert, node: AlertNode, facts: AlertFacts): string | n
   if (alert.isHidden)
     return `${hasRebooted(alert, node) ? "A reboot only cleared the evidence" : "The error may only have expired"}. Unless the cause was fixed, the advice still applies: ${alert.action}`;
   if (alert.kind === "inspection_required")
-    return "The drain has ended, or the original fault is reported again.";
+    return node.faults.some(needsInspection)
+      ? "The original fault is reported again."
+      : "The hold has ended, and the node is no longer kept drained for it.";
   if (alert.kind === "repair_failed")
     return facts.isRepairCompleted?.(node.id)
       ? null
-      : "The repair was canceled, or the node needs an inspection.";
+      : node.faults.some(({ kind }) => kind === "inspection_required")
+        ? "The node needs an inspection, which another alert reports."
+        : "The repair was canceled or replaced without a passed validation.";
   if (!isResponding(node))
     return `The node is still not reporting: ${node.faults[0]?.summary ?? "its agent is disconnected"}.`;
   return missingSource(alert, node, facts);
