@@ -37,7 +37,7 @@ export function automationLines(alerts: readonly Alert[]): readonly string[] {
 /** Whether the faults have recurred, and which critical faults preceded an outage. */
 export function historyLines(alerts: readonly Alert[], byNode: ByNode): readonly string[] {
   const isOutage = ({ kind }: Alert): boolean =>
-    catalogEntry(kind)?.explains === "node" && kind !== "repair_failed";
+    kind === "node_out_of_service" || (catalogEntry(kind)?.explains === "node" && kind !== "repair_failed");
   const lastFaults = (outage: Alert): string => {
     const faults = (isOutage(outage) ? (byNode.get(outage.node) ?? []) : [])
       .filter((alert) => alert.severity === "critical" && !isOutage(alert) && !isDrill(alert))

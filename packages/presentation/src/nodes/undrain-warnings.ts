@@ -1,6 +1,6 @@
 // core: pure
 import { type AlertRow, type Drain, durationText, type StatusNode } from "@ringrift/protocol";
-import { needsInspection } from "@ringrift/protocol/internal";
+import { isSchedulerFault, needsInspection } from "@ringrift/protocol/internal";
 
 type NodeAlert = Pick<AlertRow, "node" | "kind" | "subject" | "severity" | "summary" | "state"> &
   Partial<Pick<AlertRow, "resolvedAt" | "resolution" | "needsInspection">>;
@@ -27,6 +27,8 @@ export function undrainWarnings(ids: readonly string[], facts: UndrainFacts): re
     const { link, faults: reported = [] } = nodes.get(id) ?? {};
     // Only alerts keep the faults of an offline node, and only reports are current without a leader.
     const faults = [...open.filter(({ node }) => node === id), ...reported]
+      // The undrain is what resolves these.
+      .filter((fault) => !isSchedulerFault(fault))
       .filter(
         ({ kind, severity }) => (severity === "critical" && kind !== "drill") || unfixedKinds.includes(kind),
       )
