@@ -139,12 +139,13 @@ function rebootVeto(
   const drains = facts.memory.past.find((each) => each.node === node.id)?.drainedAt.length ?? 0;
   if (drains + Number(isNewDrain) >= facts.limits.lastReturn)
     return `It is not rebooted, because this is drain ${drains + Number(isNewDrain)} in 28 days. Have its hardware inspected.`;
-  if (
-    isNewDrain &&
-    facts.memory.repairs?.some((each) => each.alert === alert.id && each.rebootAt !== undefined)
-  )
+  if (isNewDrain && hasUsedReboot(alert, facts.memory))
     return "It is not rebooted, because the fault returned soon after its repair. Have its hardware inspected.";
   return facts.hostsServer(node) ? serverVeto : null;
+}
+
+function hasUsedReboot({ id }: Alert, { repairs = [] }: RecoveryMemory): boolean {
+  return repairs.some(({ alert, rebootAt }) => alert === id && rebootAt !== undefined);
 }
 
 function drainedText({ state, alert, manualRepair, scheduler, reason }: Drain): string {
@@ -171,7 +172,7 @@ function drainObstacle(alert: Alert, node: RecoveryNode, facts: NodeAutomationFa
   if (brake !== null) return brake.reason;
   const confirmationSeconds = (alert.signs ?? 1) > 1 ? 0 : limits.faultSeconds;
   const dueSeconds = Math.min(
-    firingSeconds(alert) - confirmationSeconds,
+    (hasUsedReboot(alert, memory) ? fault.ageSeconds : firingSeconds(alert)) - confirmationSeconds,
     leadsForSeconds - limits.newLeaderSeconds,
   );
   return dueSeconds < overdueSeconds
