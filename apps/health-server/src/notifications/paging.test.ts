@@ -1,6 +1,6 @@
 import { alertCountText, createFault, type OpenFault } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { interceptHttp } from "../../sim/index.ts";
+import { interceptHttp, now } from "../../sim/index.ts";
 import { RecoveryServer, repairUntil } from "../recovery/server-recovery.test.kit.ts";
 
 const repairs = "gpu_lost: { recovery: repair }";
@@ -222,6 +222,24 @@ it.each([
 ])("with %s, the pager gets the alert immediately, with the reason", async (policy, reason) => {
   const { sentTo } = await withLostGpu(policy);
   expect(sentTo("pager")).toEqual([expect.stringMatching(reason)]);
+});
+
+it("pages immediately for a fault that needs an inspection, although its policy is repair", async () => {
+  const { server, sentTo } = await setUp("hardware_error: { recovery: repair }");
+  const fault = createFault("hardware_error", "node", "Uncorrectable memory error");
+  server.node.report({ faults: [{ ...fault, ageSeconds: 60 }] });
+  await server.tick(2, 5);
+  expect(sentTo("pager")).toEqual([expect.stringContaining("needs an inspection")]);
+});
+
+it("pages immediately for a node's third drain in 28 days, while its job is still running", async () => {
+  const { server, sentTo } = await setUp();
+  const past = [{ node: "gpu-1", drainedAt: [now() - 90_000, now() - 9000], backAt: null, byPerson: false }];
+  server.overview.setRecovery({ ...server.overview.recovery(), past }, []);
+  server.slurm.jobs.set("gpu-1", ["7"]);
+  loseGpu(server.node);
+  await server.tick(2, 10);
+  expect(sentTo("pager")).toEqual([expect.stringContaining("this is drain 3 in 28 days")]);
 });
 
 it("says that a fault has recurred, and rewords the advice for a recurrence", async () => {
