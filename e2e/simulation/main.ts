@@ -74,7 +74,7 @@ const checked = Object.keys(guarantees).filter((_, index) => bug === null || bug
 
 if (values.replay === undefined) {
   console.log(`Starting at seed ${seed}.`);
-  const others = values.scheduler || bug?.guarantee === 11 ? schedulerScenarios : scenarios;
+  const others = values.scheduler || bug?.guarantee === 12 ? schedulerScenarios : scenarios;
   const result = await search({
     scenarios: values.restarts || bug?.guarantee === 10 ? restartScenarios : others,
     seed,

@@ -130,8 +130,14 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     guarantee: 10,
     edits: [["recovery/src/requeue/open-requeues.ts", "if (!intent.hasNoHold) await", "await"]],
   },
-  "unreadable-scheduler-is-healthy": {
+  "withheld-after-decline": {
     guarantee: 11,
+    edits: [
+      ["notify/src/plan/withholding.ts", "if (!automation?.isHandling) {", "if (automation === undefined) {"],
+    ],
+  },
+  "unreadable-scheduler-is-healthy": {
+    guarantee: 12,
     edits: [
       ["orchestrator/src/alerts/scheduler-alerts.ts", "wouldList: () => isKnown", "wouldList: () => true"],
     ],
