@@ -36,6 +36,16 @@ export interface ServiceStates {
   readonly unavailable: UnavailableNodes;
 }
 
+/** A scheduler setting that can prevent automatic job restarts. */
+export interface RestartWarning {
+  /** `MinJobAge` or `rl_enable`. */
+  readonly setting: string;
+  /** One sentence that names the setting, for operators and job owners. */
+  readonly problem: string;
+  /** For operators. */
+  readonly nextStep: string;
+}
+
 /** A job scheduler. All node names are the scheduler's own. */
 export interface WorkScheduler {
   readonly scheduler: Scheduler;
@@ -57,6 +67,8 @@ export interface WorkScheduler {
   undrain(node: ScheduledNode): Promise<void>;
   /** Settings that would break `reboot`. @throws SchedulerError */
   rebootWarnings?(): Promise<NonNullable<SchedulerAccess["rebootWarnings"]>>;
+  /** Settings that can prevent automatic job restarts. Never cached. @throws SchedulerError */
+  restartWarnings?(): Promise<readonly RestartWarning[]>;
   /** Reboots a drained node, which remains drained. @throws SchedulerError */
   reboot?(node: ScheduledNode): Promise<void>;
 }

@@ -27,6 +27,7 @@ import { allocationsOf } from "./node-allocations.ts";
 import { NodeList } from "./node-list.ts";
 import { rebootWarnings } from "./reboot-settings.ts";
 import { createJobControl } from "./requeue/job-control.ts";
+import { restartWarnings } from "./restart-settings.ts";
 import { readTopology } from "./topology.ts";
 
 /** A resumed node must register again, which takes a second or two. */
@@ -167,6 +168,8 @@ export function createSlurm(
     },
     undrain,
     rebootWarnings: async () => rebootWarnings(await runSlurm(call, "scontrol", "show", "config")),
+    restartWarnings: async () =>
+      restartWarnings(await runSlurm(call, "scontrol", "show", "config"), process.getuid?.() ?? 0),
     // A reason would replace our mark, and ASAP or a next state would return the node before its validation.
     reboot: ({ name }) => change("reboot", name),
   };
