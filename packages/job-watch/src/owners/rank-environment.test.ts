@@ -9,6 +9,11 @@ it.each([
   ["LOCAL_RANK=1 OMPI_COMM_WORLD_RANK=9 OMPI_COMM_WORLD_LOCAL_RANK=1", { rank: 9, world: null }],
   ["SLURM_PROCID=0 SLURM_NTASKS=4 MASTER_ADDR=a MASTER_PORT=1", { rank: 0, world: 4 }],
   ["LOCAL_RANK=1 NODE_RANK=1 WORLD_SIZE=16", { rank: null, world: null }],
+  [
+    "RANK=1 TORCHELASTIC_MAX_RESTARTS=3 TORCHELASTIC_RESTART_COUNT=2",
+    { rank: 1, world: null, hasRetries: true },
+  ],
+  ["RANK=1 TORCHELASTIC_MAX_RESTARTS=3 TORCHELASTIC_RESTART_COUNT=3", { rank: 1, world: null }],
 ])("reads %s", (text, place) => {
   expect(parseRankEnvironment(text.replaceAll(" ", "\0"))).toEqual(place);
 });

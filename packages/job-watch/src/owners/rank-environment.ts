@@ -9,6 +9,8 @@ export interface RankNumber {
   readonly meeting?: string;
   /** Its own launcher has started all ranks of the run. */
   readonly isWhole?: boolean;
+  /** Its launcher, such as `torchrun --max-restarts`, has restarts left. */
+  readonly hasRetries?: boolean;
 }
 
 /** Reads a `/proc/PID/environ`, of which the end may be missing. */
@@ -23,9 +25,12 @@ export function parseRankEnvironment(text: string): RankNumber {
   const [address, port] = [isTask ? read("MASTER_ADDR") : undefined, numberOf("MASTER_PORT")];
   const world = numberOf(names[1]) || null;
   const isWhole = world !== null && world === (numberOf("LOCAL_WORLD_SIZE") ?? 1);
+  const hasRetries =
+    (numberOf("TORCHELASTIC_MAX_RESTARTS") ?? 0) > (numberOf("TORCHELASTIC_RESTART_COUNT") ?? 0);
   return {
     rank: numberOf(names[0]),
     world,
+    ...(hasRetries && { hasRetries }),
     ...(isWhole && { isWhole }),
     ...(address === undefined || port === null
       ? {}

@@ -195,6 +195,8 @@ export function toNodeRank(known: KnownRank): NodeRank {
     rank,
     ...(known.pod && { pod: known.pod.name.slice(known.pod.name.indexOf("/") + 1) }),
     gpu: gpus[0] ?? null,
+    ...(gpus.length > 1 && { otherGpus: gpus.slice(1, 65) }),
+    ...(known.hasRetries && { hasRetries: true }),
     process,
     processAt,
     ...(end ? { end } : {}),

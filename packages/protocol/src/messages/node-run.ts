@@ -158,6 +158,10 @@ const nodeRank = z.object({
   startedAt: time.optional(),
   /** Its pod without the namespace, where the job is one of pods. */
   pod: text.optional(),
+  /** The bus IDs of its further GPUs. */
+  otherGpus: z.array(text).max(64).optional(),
+  /** Its launcher restarts the ranks if one fails. */
+  hasRetries: z.boolean().optional(),
   /** It has imported ringrift.py, and has not begun a loop yet. */
   isStarting: z.boolean().optional(),
   /** Outside its loop, it waits for its loader to begin the next one. */
