@@ -112,6 +112,9 @@ export class JobQueue {
           job.eligibleAt = Math.max(job.eligibleAt, now() + postponeSeconds);
         }),
       resume: ({ id }) => update("resume", id, (job) => Object.assign(job, { eligibleAt: now() })),
+      reserve: async () => "occupied",
+      attach: async () => {},
+      endReservation: async () => {},
       release: ({ id }) => update("resume", id, (job) => Object.assign(job, { hold: null })),
     };
   }

@@ -12,7 +12,7 @@ export type {
 export { type ConnectionOptions, findSchedulers, SchedulerConnection } from "./connection.ts";
 export { markedReason, nodeChanged, readReason } from "./drain-mark.ts";
 export { type NodeRef, SchedulerInventory, type SchedulerReader } from "./inventory.ts";
-export type { JobControl, QueuedJob, RequeueConflict } from "./job-control.ts";
+export { type JobControl, type QueuedJob, type RequeueConflict, reservationSeconds } from "./job-control.ts";
 export type { Condition } from "./kubernetes/node.ts";
 export type { NodeApi, NodeEvent, NodeRequests } from "./kubernetes/node-conditions.ts";
 export { drainFingerprint, isForeignDrain, manualReason } from "./manual-repair.ts";

@@ -1,3 +1,6 @@
+/** A reservation then expires by itself. It is as long as a postponement. */
+export const reservationSeconds = 600;
+
 /** One job or array task, as Slurm reports it. Times are Unix timestamps. */
 export interface QueuedJob {
   /** The numeric ID, as agents report it. */
@@ -26,6 +29,11 @@ export interface QueuedJob {
   readonly eligibleAt?: number;
   /** Null unless it has failed or ended. */
   readonly endedAt: number | null;
+  /** Slurm's name for its final state, such as `TIMEOUT`. */
+  readonly finalState?: string;
+  /** Missing if it is unlimited. */
+  readonly timeLimitSeconds?: number;
+  readonly reservation?: string;
   readonly isBatch: boolean;
   /** False with `--no-requeue`. */
   readonly isRequeueable: boolean;
@@ -56,6 +64,14 @@ export interface ExclusionChange {
 }
 
 /**
+ * Why a job's nodes were not reserved.
+ *
+ * - `occupied`: another job runs on one of them.
+ * - `no_replacement`: a node is unusable, no other is idle, and the reservation could not help the job start.
+ */
+export type ReservationRefusal = "occupied" | "no_replacement";
+
+/**
  * Requeues single jobs. Nothing is cached.
  *
  * Every method throws `SchedulerError`. The code `JOB_CHANGE_REJECTED` means that the scheduler refused a change. After
@@ -81,6 +97,12 @@ export interface JobControl {
    * @param after A job that must end before this one starts.
    */
   resume(job: QueuedJob, after?: string): Promise<void>;
+  /** Reserves the job's usable nodes for its owner, and idle replacements for the others. Null on success. */
+  reserve(job: QueuedJob, name: string, faulty: string | null): Promise<ReservationRefusal | null>;
+  /** Lets a requeued job use the reservation. Its end neither kills nor holds the job. */
+  attach(job: QueuedJob, name: string): Promise<void>;
+  /** It does nothing if the reservation does not exist. */
+  endReservation(name: string): Promise<void>;
   /** Only for the holds that version 0.3.0 placed. */
   release(job: QueuedJob): Promise<void>;
 }

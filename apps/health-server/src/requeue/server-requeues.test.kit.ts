@@ -16,6 +16,7 @@ export class RequeueScene {
   readonly server: RecoveryServer;
   /** The changes that Slurm has received. */
   readonly commands: string[] = [];
+  readonly reservations: Set<string> = new Set();
   queued: QueuedJob;
   conflict: RequeueConflict | null = null;
   faults: OpenFault[] = [];
@@ -41,6 +42,13 @@ export class RequeueScene {
       });
     },
     resume: async (_, after) => this.#apply(after ? `resume after ${after}` : "resume", {}),
+    reserve: async (_, name, faulty) => {
+      this.commands.push(faulty === null ? "reserve" : `reserve without ${faulty}`);
+      this.reservations.add(name);
+      return null;
+    },
+    attach: async (_, reservation) => this.#apply("attach", { reservation }),
+    endReservation: async (name) => void this.reservations.delete(name),
     release: async () => this.#apply("release", { state: "pending", hasRequeueHold: false }),
   };
 

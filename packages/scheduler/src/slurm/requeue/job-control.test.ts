@@ -326,8 +326,55 @@ it.each<[Row, boolean]>([
   [{ NodeList: "n[1-2]" }, false],
 ])("finds a spare node for %j: %s", async (fields, hasSpare) => {
   queue = [{ ...own, Partition: "gpu", ...fields }];
-  responses = { "--partition=gpu ": "n1 ib,rack1,gpu:h100:8(S:0-1)\nn2 (null),gpu:a100:8\n" };
+  responses = {
+    "--partition=gpu ": "n1 mix 1/7/0/8 ib,rack1,gpu:h100:8(S:0-1)\nn2 down* 0/0/8/8 (null),gpu:a100:8\n",
+  };
   expect(await control.conflict(await read(), "n1", 100)).toEqual(
     hasSpare ? null : { kind: "no_spare_node" },
   );
+});
+
+it.each([
+  ["UNLIMITED", undefined],
+  ["5:00", 300],
+  ["10:00:00", 36_000],
+  ["2-01:00:30", 176_430],
+])("reads the time limit %s as %s seconds", async (TimeLimit, seconds) => {
+  queue = [{ ...own, TimeLimit }];
+  expect((await read()).timeLimitSeconds).toBe(seconds);
+});
+
+it.each([
+  ["RUNNING", "alloc 8, mix- 8, idle 0", null, "22.05", "n1,n2"],
+  ["RUNNING", "alloc 8, alloc 8, plnd 0", "n2", "22.05", "n1,n3"],
+  ["RUNNING", "alloc 8, drng 8, idle 0", null, "22.05", "n1,n3"],
+  ["RUNNING", "alloc 8, alloc 8, alloc 8", "n2", "24.11", "n1"],
+  ["RUNNING", "alloc 8, alloc 8, idle* 0", "n2", "22.05", "no_replacement"],
+  ["RUNNING", "drng 8, drng 8, resv 0", null, "24.11", "no_replacement"],
+  ["RUNNING", "alloc 8, alloc 9, idle 0", null, "24.11", "occupied"],
+  ["FAILED", "idle 0, alloc 8, idle 0", "n2", "22.05", "n1,n3"],
+  ["FAILED", "mix 1, drain 0, idle 0", null, "24.11", "occupied"],
+])(
+  "for a %s job on nodes that are %s, with a fault on %s, %s reserves %s",
+  async (State, states, faulty, version, expected) => {
+    queue = [{ ...own, State, Partition: "gpu", NodeList: "n[1-2]", NumCPUs: "16" }];
+    const nodes = states.split(", ").map((text, index) => `n${index + 1} ${text}/0/0/8 (null),gpu:8\n`);
+    responses = { "--partition=gpu ": nodes.join(""), "--version": `slurm ${version}.5` };
+    const refusal = await control.reserve(await read(), "r", faulty);
+    const created = commands.filter((line) => line.includes("create"));
+    expect([refusal ?? [], created].flat()).toEqual([
+      expected.startsWith("n1")
+        ? `scontrol create reservation ReservationName=r StartTime=now Duration=10 Nodes=${expected} Users=1000 Flags=IGNORE_JOBS,FLEX,NO_HOLD_JOBS_AFTER`
+        : expected,
+    ]);
+  },
+);
+
+it.each([
+  ["Requested reservation is in use", ["scontrol update ReservationName=r EndTime=now"]],
+  ["Requested reservation is invalid", []],
+])("ends a reservation whose deletion fails with: %s", async (text, updates) => {
+  responses = { delete: new output.CommandFailure(text) };
+  await control.endReservation("r");
+  expect(commands).toEqual(["scontrol delete ReservationName=r", ...updates]);
 });

@@ -9,11 +9,12 @@ import { ownSuccessor } from "./own-successor.ts";
 import { queueRows, readExclusions, readRow, unknownField } from "./queue-rows.ts";
 import { jobFields, nodesOf, queuedJob } from "./queued-job.ts";
 import { mayBeRelated, type RelationRow, relatedJob, relationFields } from "./related-jobs.ts";
-import { hasSpareNode } from "./spare-node.ts";
+import { createReservations } from "./reservations.ts";
+import { readPlacement, spareNodes } from "./spare-node.ts";
 
 /** Responses of slurmctld. scontrol prints transport errors in the same form, so any other text is no proof. */
 const rejection =
-  /invalid (?:job|user|node name|account|qos|partition|feature|generic resource)|access.* denied|already (?:finished|complet)|pending execution|operation (?:is presently disabled|not supported)|only batch jobs|configuration is not available|violates accounting/i;
+  /invalid (?:job|user|node name|account|qos|partition|feature|generic resource)|requested reservation|access.* denied|already (?:finished|complet)|pending execution|operation (?:is presently disabled|not supported)|only batch jobs|configuration is not available|violates accounting/i;
 const maxJobId = 2 ** 31 - 1;
 /** An attempt that is launched in the second in which its node ended the previous one fails at once. */
 const restartDelaySeconds = 2;
@@ -45,7 +46,9 @@ export function createJobControl(call: SlurmCall): JobControl {
     exclude: string | null,
     since: number,
   ): Promise<RequeueConflict | null> {
-    if (exclude !== null && !(await hasSpareNode(call, job, exclude))) return { kind: "no_spare_node" };
+    const placement = exclude === null ? null : await readPlacement(call, job);
+    if (placement !== null && spareNodes(placement, job, exclude ?? "").length === 0)
+      return { kind: "no_spare_node" };
     const own = await readRow(call, relationFields, job.id);
     if (own === null) return null;
     const others: RelationRow[] = [];
@@ -76,7 +79,8 @@ export function createJobControl(call: SlurmCall): JobControl {
     return terms.join() === list ? [] : [`ExcNodeList=${terms.join()}`];
   }
 
-  async function update(job: QueuedJob, startMs: number, fields: readonly string[]): Promise<void> {
+  /** Without `startMs`, the start time is kept. */
+  async function update(job: QueuedJob, startMs: number | null, fields: readonly string[]): Promise<void> {
     // Since 23.02, Slurm would reject the update, and then ignore all of the job's exclusions.
     const deleted = hasExclusionField ? await findDeletedNode(call, job) : undefined;
     if (deleted !== undefined)
@@ -88,7 +92,8 @@ export function createJobControl(call: SlurmCall): JobControl {
       );
     // Only a user can have chosen a later start than ours.
     const isDeferred = (job.eligibleAt ?? 0) > Date.now() / 1000 + postponeSeconds + clockSkewSeconds;
-    const start = isDeferred ? [] : [`StartTime=${new Date(startMs).toISOString().slice(0, 19)}`];
+    const start =
+      isDeferred || startMs === null ? [] : [`StartTime=${new Date(startMs).toISOString().slice(0, 19)}`];
     if (start.length + fields.length > 0)
       await change("update", `JobId=${targetOf(job)}`, ...start, ...fields);
   }
@@ -110,6 +115,8 @@ export function createJobControl(call: SlurmCall): JobControl {
       await sleep(Math.max(0, Math.min(startMs - Date.now(), restartDelaySeconds * 1000)));
       await update(job, startMs, after === undefined ? [] : [`Dependency=afterany:${after}`]);
     },
+    ...createReservations(call),
+    attach: async (job, name) => await update(job, null, [`ReservationName=${name}`]),
     release: async (job) => await change("release", targetOf(job)),
   };
 }

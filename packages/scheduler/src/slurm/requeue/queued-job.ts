@@ -14,6 +14,8 @@ export const jobFields = [
   "EligibleTime",
   "StartTime",
   "EndTime",
+  "TimeLimit",
+  "Reservation",
   "BatchFlag",
   "Requeue",
   "NodeList",
@@ -31,6 +33,7 @@ export const finalStates: RegExp =
 export function queuedJob(row: JobRow, excluded: string): QueuedJob {
   const state = stateOf(row);
   const hasRequeueHold = state === "held" || (state === "completing" && requeueHold.test(row.Reason));
+  const timeLimitSeconds = durationOf(row.TimeLimit);
   return {
     id: row.JobID,
     target: /^\d+(?:_\d+)?$/.test(row.JobArrayID) ? row.JobArrayID : null,
@@ -47,6 +50,9 @@ export function queuedJob(row: JobRow, excluded: string): QueuedJob {
     startedAt: hasRequeueHold || state === "pending" ? null : timeOf(row.StartTime),
     eligibleAt: timeOf(row.EligibleTime) ?? 0,
     endedAt: finalStates.test(row.State) ? timeOf(row.EndTime) : null,
+    ...(finalStates.test(row.State) && { finalState: row.State }),
+    ...(timeLimitSeconds !== null && { timeLimitSeconds }),
+    ...(row.Reservation !== "" && { reservation: row.Reservation }),
     // Slurm increments the flag when it retries a launch.
     isBatch: Number(row.BatchFlag) > 0,
     isRequeueable: row.Requeue === "1",
@@ -67,6 +73,15 @@ function stateOf({ State, Reason }: JobRow): QueuedJob["state"] {
 
 function timeOf(text: string): number | null {
   return /^\d+$/.test(text) ? Number(text) : null;
+}
+
+/** Reads `[[DAYS-]HOURS:]MINUTES:SECONDS`. */
+function durationOf(text: string): number | null {
+  const [found, days = 0, hours = 0, minutes, seconds] =
+    /^(?:(?:(\d+)-)?(\d+):)?(\d+):(\d+)$/.exec(text) ?? [];
+  return found === undefined
+    ? null
+    : ((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds);
 }
 
 export function nodesOf(list: string): readonly string[] {
