@@ -2,6 +2,7 @@
 
 export { faultRole } from "@ringrift/diagnosis/internal";
 export type { EndedAttempt } from "./core/attempt.ts";
+export { fatalFault } from "./core/fatal-fault.ts";
 export { currentDecisions, endedJobAdviceState } from "./core/restart-status.ts";
 export { withCauses } from "./history/event-causes.ts";
 export {

@@ -1,6 +1,6 @@
 import { composeJobs, jobKey, type RunningJob, runningJobs } from "@ringrift/jobs";
 import { isHung, type JobSpeeds, jobsAtRisk, liveParts } from "@ringrift/jobs/internal";
-import type { JobList, JobOwner, JobRow, NodeHealth, NodeRun } from "@ringrift/protocol";
+import type { JobList, JobOwner, JobRow, NodeHealth, NodeRun, OpenFault } from "@ringrift/protocol";
 import { type EndedAttempt, isOpen, type JobFacts, type TrackedJob } from "./core/attempt.ts";
 import { withOutcome, withRestartCount } from "./core/job-row.ts";
 import { stepAttempts, untracked } from "./core/step-attempts.ts";
@@ -22,6 +22,7 @@ type Judged = ReadonlyMap<string, RunningJob>;
 export class JobSnapshot {
   readonly sources: SnapshotSources;
   #nodesByJobId: Map<string, Set<NodeHealth>> | undefined;
+  #faults: ReadonlyMap<string, readonly OpenFault[]> | undefined;
 
   constructor(sources: SnapshotSources) {
     this.sources = sources;
@@ -58,7 +59,16 @@ export class JobSnapshot {
     const key = jobKey(owner, "");
     const running = (judged ?? speeds.addTo(runningJobs(this.#nodesOf(owner), now), now)).get(key);
     const parts = this.#partsOf(owner);
-    return { owner, records, parts, running, requeue: requeueOf(owner), now, aheadSeconds };
+    return {
+      owner,
+      records,
+      parts,
+      running,
+      faultsOf: this.faultsOf,
+      requeue: requeueOf(owner),
+      now,
+      aheadSeconds,
+    };
   }
 
   /** The attempts that have failed since this time, newest first. Call it regularly: older ones appear after a scan. */
@@ -77,6 +87,11 @@ export class JobSnapshot {
       })
       .sort((a, b) => b.record.job.endedAt - a.record.job.endedAt);
   }
+
+  readonly faultsOf = (node: string): readonly OpenFault[] => {
+    this.#faults ??= new Map(this.sources.nodes.map(({ id, faults }) => [id, faults]));
+    return this.#faults.get(node) ?? [];
+  };
 
   /** Whether the record's attempt is still listed as running. */
   readonly isOpen = (record: StoredJob): boolean =>

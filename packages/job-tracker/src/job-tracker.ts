@@ -68,12 +68,12 @@ export class JobTracker {
   /** The faults of all jobs. An agent knows too little of a job to find any. */
   evaluate(nodes: readonly NodeHealth[]): readonly OpenFault[] {
     const { isServer, nowSeconds, wallSeconds } = this.#options;
-    const jobs = isServer ? this.snapshot(nodes).atRisk() : [];
+    const snapshot = this.snapshot(nodes);
+    const jobs = isServer ? snapshot.atRisk() : [];
     this.hung = jobs.filter(({ judged }) => isHung(judged));
     this.slow = jobs.filter(({ slowdown }) => slowdown?.cause);
-    const faults = new Map(jobs.length === 0 ? [] : nodes.map((node) => [node.id, node.faults]));
     const loops = [...this.#crashLoops.values()].slice(0, maxCrashLoops);
-    const found = jobFaults(jobs, (node) => faults.get(node) ?? [], nowSeconds());
+    const found = jobFaults(jobs, snapshot.faultsOf, nowSeconds());
     return [...found, ...loops.map((last) => crashLoopFault(last, wallSeconds()))];
   }
 

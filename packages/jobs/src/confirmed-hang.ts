@@ -11,10 +11,11 @@ export function isObservedHang({ judged, run }: RunningJob): boolean {
 }
 
 /** Why restarting a stuck job could destroy work or repeat an error. Null for a plain hang. */
-export function hangDoubt({ run: { ranks } }: RunningJob, now: number): Doubt | null {
+export function hangDoubt({ run: { ranks }, judged }: RunningJob, now: number): Doubt | null {
   if (ranks.some(({ isHeard }) => !isHeard)) return "stale";
   if (ranks.some(({ process }) => process === "stopped")) return "rank_stopped";
-  if (ranks.some(({ progress }) => typeof progress?.loss === "string")) return "invalid_loss";
+  if ([judged, ...ranks.map(({ progress }) => progress)].some((each) => typeof each?.loss === "string"))
+    return "invalid_loss";
   // One allocation can hold several runs. The ranks of one run stall a few seconds apart.
   if (ranks.some((rank) => rank.process !== "ended" && isProgressing(rank, now + 30))) return "progressing";
   if (ranks.some(isLost)) return "rank_failed";

@@ -1,7 +1,7 @@
 // core: pure
 import type { RunningJob } from "@ringrift/jobs";
 import type { LivePart } from "@ringrift/jobs/internal";
-import type { JobOwner, PastJob } from "@ringrift/protocol";
+import type { JobOwner, OpenFault, PastJob } from "@ringrift/protocol";
 import type { RequeueIntent, RequeuePolicy, RequeueRecord } from "@ringrift/protocol/internal";
 import type { StoredJob } from "../history/job-records.ts";
 import type { HangVerdict } from "./hang-verdict.ts";
@@ -51,6 +51,7 @@ export interface JobFacts {
   readonly records: readonly StoredJob[];
   readonly parts: readonly LivePart[];
   readonly running: RunningJob | undefined;
+  readonly faultsOf: (node: string) => readonly OpenFault[];
   readonly requeue: {
     readonly mode: RequeuePolicy["mode"] | undefined;
     readonly records: readonly RequeueRecord[];

@@ -7,6 +7,7 @@ export function jobFacts(fields: Partial<JobFacts> = {}): JobFacts {
     owner: { kind: "slurm", id: "5", name: "train", user: "alice" },
     requeue: { mode: "off", records: [], intents: [] },
     ...{ records: [], parts: [], running: undefined, now: 300, aheadSeconds: 0 },
+    faultsOf: () => [],
     ...fields,
   };
 }

@@ -4,6 +4,7 @@ import { isAboutAttempt, isRequeued, type JobAdviceState } from "@ringrift/prese
 import { failureWindowSeconds, isSameTime, type RequeueRecord } from "@ringrift/protocol/internal";
 import type { StoredJob } from "../history/job-records.ts";
 import type { JobFacts, Restart } from "./attempt.ts";
+import { fatalFault } from "./fatal-fault.ts";
 
 /** A failure's notification waits at most this long for the decision. */
 const decisionSeconds = 180;
@@ -47,6 +48,7 @@ function isRelaunch(record: StoredJob, next: LaterLaunch): boolean {
 export function currentDecisions({
   requeue,
   running,
+  faultsOf,
   now,
   aheadSeconds,
 }: JobFacts): readonly RequeueRecord[] {
@@ -54,6 +56,9 @@ export function currentDecisions({
     if (state !== "scheduled" && state !== "waiting") return true;
     if (requeue.mode !== "act") return false;
     if (running === undefined) return state === "waiting" && now + aheadSeconds - at < failureWindowSeconds;
-    return running.judged.motion === "stuck" && isSameTime((running.judged.since ?? 0) + aheadSeconds, since);
+    const { judged } = running;
+    const stoppedAt =
+      fatalFault(running, faultsOf, now)?.since ?? (judged.motion === "stuck" ? judged.since : null);
+    return stoppedAt !== null && isSameTime(stoppedAt + aheadSeconds, since);
   });
 }
