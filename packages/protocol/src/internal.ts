@@ -143,8 +143,10 @@ export {
   type SchedulerEnd,
 } from "./messages/job-outcome.ts";
 export {
+  defaultRestartLimit,
   failureWindowSeconds,
   firstVersionWithRequeue,
+  firstVersionWithReservations,
   isSameTime,
   type RequeueIntent,
   type RequeuePolicy,

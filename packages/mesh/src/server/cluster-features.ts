@@ -5,6 +5,7 @@ import {
   firstVersionWithOwners,
   firstVersionWithPause,
   firstVersionWithRequeue,
+  firstVersionWithReservations,
   firstVersionWithUsage,
 } from "@ringrift/protocol/internal";
 
@@ -26,6 +27,7 @@ export type ClusterFeature =
   | "manualRepair"
   | "pause"
   | "requeue"
+  | "requeueReservations"
   | "owners"
   | "deadlines"
   | "usage";
@@ -42,6 +44,10 @@ export const clusterFeatures: Readonly<Record<ClusterFeature, Feature>> = {
   manualRepair: { title: "Manual repair", minProtocol: firstVersionWithPause },
   pause: { title: "The automation pause", minProtocol: firstVersionWithPause },
   requeue: { title: "Restarting jobs", minProtocol: firstVersionWithRequeue },
+  requeueReservations: {
+    title: "Reserving the nodes of restarted jobs",
+    minProtocol: firstVersionWithReservations,
+  },
   owners: { title: "Notifying job owners", minProtocol: firstVersionWithOwners },
   deadlines: { title: "Waiting for automation", minProtocol: firstVersionWithDeadlines },
   usage: { title: "Uninterrupted usage accounting", minProtocol: firstVersionWithUsage },

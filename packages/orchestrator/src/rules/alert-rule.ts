@@ -77,6 +77,10 @@ export interface AlertRules {
   readonly receivers: readonly ReceiverSettings[];
   /** @internal Whether interrupted Slurm jobs are restarted. The default is `off`. */
   readonly requeue?: "off" | "advise" | "act";
+  /** @internal The most restarts that a job's owner can allow. */
+  readonly requeueLimit?: number;
+  /** @internal Whether a restart reserves the job's healthy nodes. */
+  readonly requeueReservations?: boolean;
 }
 
 export const noRules: AlertRules = { faults: new Map(), rules: [], receivers: [] };

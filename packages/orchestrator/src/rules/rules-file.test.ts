@@ -97,7 +97,7 @@ rules:
 rule: {}
 `),
   ).toEqual([
-    "rules.yaml:13:1: rule is unknown; expected one of faults, rules, receivers, requeue. Did you mean rules?",
+    "rules.yaml:13:1: rule is unknown; expected one of faults, rules, receivers, requeue, requeueLimit, requeueReservations. Did you mean rules?",
     "rules.yaml:2:3: faults.gpu_slow is not a known fault kind. Did you mean gpu_slowed? See `ringrift manual runbooks`",
     'rules.yaml:3:15: faults.swap_low.severity is "wrning"; expected info (no alert), warning or critical. Did you mean warning?',
     'rules.yaml:3:33: faults.swap_low.after is "soon"; expected a duration such as 30m, 1h30m or 3d, up to 1d',
@@ -130,6 +130,12 @@ it("accepts a no-break space within block text", () => {
   ]);
 });
 
-it("rejects a requeue policy other than off, advise or act", () => {
-  expect(mistakesIn("requeue: true\n").join()).toContain("expected off, advise or act");
+it.each([
+  ["requeue: true", "expected off, advise or act"],
+  ["requeueLimit: 0", "expected an integer from 1 to 1000"],
+  ["requeueLimit: 1001", "expected an integer from 1 to 1000"],
+  ["requeueLimit: [5]", "expected an integer from 1 to 1000"],
+  ["requeueReservations: yes", "expected true or false"],
+])("rejects %s", (line, expected) => {
+  expect(mistakesIn(`${line}\n`).join()).toContain(expected);
 });

@@ -19,9 +19,10 @@ import {
 } from "./alert-rule.ts";
 import { type CompleteReceiver, readReceivers } from "./file-receivers.ts";
 import { readCondition, readingLabels } from "./read-condition.ts";
+import { readRequeue, requeueKeys } from "./read-requeue.ts";
 import { placeholdersOf } from "./rule-fault.ts";
 import { RulesError } from "./rules-error.ts";
-import { type YamlEntry, YamlPlaces } from "./yaml-places.ts";
+import { said, type YamlEntry, YamlPlaces } from "./yaml-places.ts";
 
 /** Without a leader nobody judges, so these are what they are. */
 const unchangeable: ReadonlySet<string> = new Set([
@@ -72,7 +73,7 @@ export function parseRulesFile(
   const places = new YamlPlaces(text, file);
   const parts = new Map(
     places
-      .entries(places.root, ["faults", "rules", "receivers", "requeue"])
+      .entries(places.root, ["faults", "rules", "receivers", ...requeueKeys])
       .map((entry) => [entry.key, entry]),
   );
   const faults = entriesOf(places, parts.get("faults")).map(
@@ -84,17 +85,10 @@ export function parseRulesFile(
     places.mistake(excess, `is rule number ${maxRules + 1}; the limit is ${maxRules}`);
   const rules = entries.flatMap((entry) => readRule(places, entry) ?? []);
   const receivers = readReceivers(places, entriesOf(places, parts.get("receivers")), complete);
-  const requeue = readRequeue(places, parts.get("requeue"));
+  const requeue = readRequeue(places, parts);
   if (places.mistakes.length > 0) throw new RulesError([...places.mistakes, ...places.warnings]);
   for (const warning of places.warnings) warn?.(warning);
-  return { faults: new Map(faults), rules, receivers, ...(requeue && { requeue }) };
-}
-
-function readRequeue(places: YamlPlaces, entry: YamlEntry | undefined): AlertRules["requeue"] {
-  const mode = (["off", "advise", "act"] as const).find((each) => each === entry?.text);
-  if (entry !== undefined && mode === undefined)
-    places.mistake(entry, `${said(entry)}; expected off, advise or act`);
-  return mode;
+  return { faults: new Map(faults), rules, receivers, ...requeue };
 }
 
 function entriesOf(places: YamlPlaces, part: YamlEntry | undefined): readonly YamlEntry[] {
@@ -259,10 +253,6 @@ function fieldsOf<Key extends string>(
 function textOf(places: YamlPlaces, entry: YamlEntry): string {
   if (entry.text === null || entry.text === "") places.mistake(entry, "must be a string");
   return entry.text ?? "";
-}
-
-function said({ text }: YamlEntry): string {
-  return text === null ? "is a list or mapping" : `is "${text}"`;
 }
 
 function didYouMean(typed: string, known: readonly string[]): string {

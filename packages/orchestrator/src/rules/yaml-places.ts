@@ -71,3 +71,7 @@ function entryAt(path: readonly string[], value: unknown): YamlEntry {
   const text = value ?? "";
   return { key: path.at(-1) ?? "", path, value, text: typeof text === "string" ? text : null };
 }
+
+export function said({ text }: YamlEntry): string {
+  return text === null ? "is a list or mapping" : `is "${text}"`;
+}

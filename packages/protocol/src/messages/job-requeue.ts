@@ -6,6 +6,12 @@ import { jobOwnerSchema } from "./node-job.ts";
 /** The first mesh protocol version whose servers finish a restart that another leader began. */
 export const firstVersionWithRequeue = 7;
 
+/** The first one whose servers attach a job to its reservation, and end that. */
+export const firstVersionWithReservations = 8;
+
+/** Both a job's and the cluster's limit, unless the owner and the operator choose others. */
+export const defaultRestartLimit = 3;
+
 /** Slurm forgets a failed job after 5 minutes by default, and its owner may resubmit it. */
 export const failureWindowSeconds = 120;
 /** Reports shift a job's times by their latency. Two hangs are at least a minute apart. */
@@ -19,8 +25,16 @@ export const requeuePolicySchema = z
   .object({
     mode: z.enum(["off", "advise", "act"]).catch("off"),
     problem: z.string().optional().describe("Why the leader cannot restart jobs."),
+    limit: z.int().optional().describe("The most restarts that a job's owner can allow. The default is 3."),
+    reservations: z
+      .boolean()
+      .optional()
+      .describe(
+        "Whether a restart reserves the job's healthy nodes. False if that is enabled, but a server is too old.",
+      ),
+    warnings: z.array(z.string()).optional().describe("Slurm settings that can prevent restarts."),
   })
-  .meta({ id: "RequeuePolicy", description: "The `requeue` setting in the leader's rules file." });
+  .meta({ id: "RequeuePolicy", description: "The `requeue` settings in the leader's rules file." });
 export interface RequeuePolicy extends Shape<typeof requeuePolicySchema> {}
 
 const interruptedAttempt = z.object({
@@ -38,6 +52,10 @@ const interruptedAttempt = z.object({
     .optional()
     .describe("The entries of the job's exclusion list that this restart or an earlier one added."),
   checkpointAt: z.number().nullable(),
+  runSeconds: z
+    .number()
+    .optional()
+    .describe("After a requeue, the total run time of the job's automatically restarted attempts."),
   at: z.number(),
 });
 
@@ -92,6 +110,10 @@ export const requeueIntentSchema = interruptedAttempt.extend({
   after: z.string().optional(),
   /** Slurm rejected the exclusion. */
   keepsNode: z.boolean().optional(),
+  /** The name of the reservation that the restart may have created. */
+  reservation: z.string().optional(),
+  /** Why the job's nodes are not reserved, although the cluster enables that. */
+  unreserved: z.string().optional(),
 });
 /** A restart in the replicated state, from which any leader can finish it. */
 export interface RequeueIntent extends Shape<typeof requeueIntentSchema> {}
