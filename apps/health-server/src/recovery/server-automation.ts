@@ -59,6 +59,9 @@ export class ServerAutomation {
       requeue.mode === "act" &&
         overview.ownerState()?.since == null &&
         "No owner receiver is configured, so job owners are not notified of restarts.",
+      requeue.reservations === false &&
+        "Reserving the nodes of restarted jobs requires all servers to be upgraded. Jobs are restarted without a reservation.",
+      ...(requeue.warnings ?? []).map((text) => `${text} See \`ringrift doctor\`.`),
       shared === undefined &&
         "The leader has not reported its policies. These are from this server's rules file.",
     ];

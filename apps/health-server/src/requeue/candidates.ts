@@ -1,11 +1,21 @@
 // core: pure
 
-import { faultRole, type StoredJob } from "@ringrift/job-tracker/internal";
+import { fatalFault, faultRole, type StoredJob } from "@ringrift/job-tracker/internal";
 import type { RunningJob } from "@ringrift/jobs";
-import { causingFault, describeHang, hangDoubt, isLost } from "@ringrift/jobs/internal";
+import {
+  causingFault,
+  describeHang,
+  hangDoubt,
+  isHung,
+  isLost,
+  isObservedHang,
+} from "@ringrift/jobs/internal";
 import type { AlertRow, NodeHealth, OpenFault } from "@ringrift/protocol";
 import { hangText, isGroupAlert, jobOwnerOf, memberKindOf } from "@ringrift/protocol/internal";
 import type { Candidate, ObservedAttempt } from "@ringrift/recovery/internal";
+
+/** By then, the agents have linked any fault to the failure. */
+const confirmationSeconds = 75;
 
 export interface ClusterFacts {
   readonly faultsOf: (node: string) => readonly OpenFault[];
@@ -71,7 +81,27 @@ export function startCandidate(job: RunningJob, aheadSeconds: number): Candidate
   return { ...attempt, kind: "start", since: attempt.startedAt, cause: "", faultyNode: null, obstacle: null };
 }
 
-export function hangCandidate(job: RunningJob, cluster: ClusterFacts): Candidate {
+/** Null unless the job is hung, or a fatal fault has stopped it. */
+export function runningCandidate(job: RunningJob, cluster: ClusterFacts): Candidate | null {
+  const { faultsOf, now, aheadSeconds } = cluster;
+  const fatal = fatalFault(job, faultsOf, now);
+  if (fatal === null) return isHung(job.judged) ? hangCandidate(job, cluster) : null;
+  const doubt = hangDoubt(job, now);
+  const ownDoubt = doubt === "rank_failed" ? null : doubt;
+  return {
+    ...runningAttempt(job, aheadSeconds),
+    kind: "hang",
+    fatal: fatal.certainty,
+    since: fatal.since + aheadSeconds,
+    cause: `${fatal.node}: ${fatal.fault.summary}`,
+    faultyNode: fatal.node,
+    obstacle: hasSharedFault(job.nodes, cluster) ? "shared_fault" : ownDoubt,
+  };
+}
+
+/** Null for ranks that report over HTTP, which any client can claim. */
+function hangCandidate(job: RunningJob, cluster: ClusterFacts): Candidate | null {
+  if (job.run.ranks.some(({ pid }) => pid === 0)) return null;
   const { now, aheadSeconds } = cluster;
   const since = job.judged.since ?? now;
   const nodeFaults = (node: string): readonly OpenFault[] => cluster.faultsOf(node).filter(canInterrupt);
@@ -83,22 +113,38 @@ export function hangCandidate(job: RunningJob, cluster: ClusterFacts): Candidate
   const isCause = found !== null && (hit.length > 0 || !found.fault.subject.startsWith("gpu:"));
   const doubt = hangDoubt(job, now);
   const ownDoubt = doubt === "rank_failed" && hit.some(isLost) ? null : doubt;
+  const obstacle = hasSharedFault(job.nodes, cluster) ? "shared_fault" : ownDoubt;
   const hang = describeHang(job, now, aheadSeconds);
+  const isConfirmed = isObservedHang(job);
   return {
     ...runningAttempt(job, aheadSeconds),
     kind: "hang",
     since: since + aheadSeconds,
     cause: isCause
       ? `${found.node}: ${found.fault.summary}`
-      : `The job was stuck${hang ? `: ${hangText(hang)}` : ""}`,
+      : `The job ${isConfirmed ? "was" : "may be"} stuck${hang ? `: ${hangText(hang)}` : ""}`,
     faultyNode: found?.node ?? null,
-    obstacle: hasSharedFault(job.nodes, cluster) ? "shared_fault" : ownDoubt,
+    obstacle: isConfirmed ? obstacle : "suspected",
   };
 }
 
-export function failureCandidate({ job, interruption }: StoredJob, cluster: ClusterFacts): Candidate | null {
-  if (interruption === undefined) return null;
-  const { since, faultyNode, appends, uid } = interruption;
+/** Whether the failure may have been an interruption, although no agent confirmed one. */
+function isUnconfirmed({ job, stoppedAs }: StoredJob, { now, aheadSeconds }: ClusterFacts): boolean {
+  const verdict = job.diagnosis?.verdict;
+  const isExplained = verdict === "scheduler" || (verdict === "job" && job.hungSince === undefined);
+  return !isExplained && stoppedAs === undefined && now + aheadSeconds - job.endedAt >= confirmationSeconds;
+}
+
+export function failureCandidate(record: StoredJob, cluster: ClusterFacts): Candidate | null {
+  const { job, interruption } = record;
+  if (interruption === undefined && !isUnconfirmed(record, cluster)) return null;
+  const {
+    since = job.hungSince ?? job.endedAt,
+    faultyNode = null,
+    appends = false,
+    uid,
+  } = interruption ?? {};
+  const obstacle = hasSharedFault(job.nodes, cluster) ? "shared_fault" : null;
   return {
     kind: "failure",
     job: jobOwnerOf(job),
@@ -110,7 +156,7 @@ export function failureCandidate({ job, interruption }: StoredJob, cluster: Clus
     faultyNode,
     appends,
     uid,
-    cause: `${faultyNode === null ? "" : `${faultyNode}: `}${job.diagnosis?.summary}`,
-    obstacle: hasSharedFault(job.nodes, cluster) ? "shared_fault" : null,
+    cause: `${faultyNode === null ? "" : `${faultyNode}: `}${job.diagnosis?.summary ?? job.why}`,
+    obstacle: interruption === undefined ? "unconfirmed" : obstacle,
   };
 }

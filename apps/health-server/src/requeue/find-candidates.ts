@@ -1,11 +1,9 @@
-import type { EndedAttempt, JobSnapshot } from "@ringrift/job-tracker/internal";
-import { isObservedHang } from "@ringrift/jobs/internal";
+import { type EndedAttempt, faultRole, type JobSnapshot } from "@ringrift/job-tracker/internal";
+import type { RunningJob } from "@ringrift/jobs";
 import type { Overview } from "@ringrift/overview";
-import type { Candidate } from "@ringrift/recovery/internal";
-import { failureCandidate, hangCandidate, incidentNodes, startCandidate } from "./candidates.ts";
+import { type Candidate, failureAgeSeconds } from "@ringrift/recovery/internal";
+import { failureCandidate, incidentNodes, runningCandidate, startCandidate } from "./candidates.ts";
 
-/** A batch script and an epilog can run for this long after the ranks have failed. */
-const failureAgeSeconds = 600;
 /** By the lower age, the agents have queried Slurm and found the job's output. */
 const startAgeSeconds = { least: 60, most: 1800 } as const;
 
@@ -20,22 +18,34 @@ export function findStarts(jobs: JobSnapshot): readonly Candidate[] {
 /** If the script has launched its ranks again, their outcome decides. */
 export function findFailures(jobs: JobSnapshot): readonly EndedAttempt[] {
   const since = jobs.sources.now + jobs.sources.aheadSeconds - failureAgeSeconds;
-  return jobs.failures(since).filter(({ record, isLatest }) => isLatest && record.interruption);
+  return jobs.failures(since).filter(({ record, isLatest }) => isLatest && record.job.kind === "slurm");
 }
 
-/** The failed and the hung jobs. */
+function findJobsOnFaultyHardware(jobs: JobSnapshot): Iterable<RunningJob> {
+  const faulty = jobs.sources.nodes.filter(({ faults }) =>
+    faults.some((fault) => faultRole(fault) === "hardware"),
+  );
+  const runs = new Set(faulty.flatMap(({ runs }) => runs));
+  return runs.size === 0 ? [] : jobs.running((run) => runs.has(run)).values();
+}
+
+/** The failed and the hung jobs, and those that a fatal fault has stopped. A later entry for a job takes precedence. */
 export function findInterruptions(
   jobs: JobSnapshot,
   overview: Pick<Overview, "hungJobs" | "alerts">,
 ): Candidate[] {
-  const hung = overview.hungJobs().filter((job) => job.owner.kind === "slurm" && isObservedHang(job));
+  const running = [...overview.hungJobs(), ...findJobsOnFaultyHardware(jobs)].filter(
+    ({ owner }) => owner.kind === "slurm",
+  );
   const failures = findFailures(jobs);
-  if (hung.length + failures.length === 0) return [];
-  const faults = new Map(jobs.sources.nodes.map((node) => [node.id, node.faults]));
-  const inIncident = incidentNodes(overview.alerts() ?? []);
-  const cluster = { ...jobs.sources, inIncident, faultsOf: (node: string) => faults.get(node) ?? [] };
+  if (running.length + failures.length === 0) return [];
+  const cluster = {
+    ...jobs.sources,
+    inIncident: incidentNodes(overview.alerts() ?? []),
+    faultsOf: jobs.faultsOf,
+  };
   return [
     ...failures.flatMap(({ record }) => failureCandidate(record, cluster) ?? []),
-    ...hung.map((job) => hangCandidate(job, cluster)),
+    ...running.flatMap((job) => runningCandidate(job, cluster) ?? []),
   ];
 }

@@ -47,7 +47,7 @@ export function addRequeueRoute(
     if (facts?.queued.state !== "running") return unknown("Slurm does not list the job as running.");
     const isInstrumented = job.run.ranks.some(({ progress, isStarting }) => progress !== null || isStarting);
     const obstacle = clusterObstacle(policy, overview.operatorDecisions().pause !== undefined, [], 0);
-    return describeCoverage({ ...attempt, isInstrumented }, facts, { mode: policy.mode, obstacle });
+    return describeCoverage({ ...attempt, isInstrumented }, facts, { ...policy, obstacle });
   }
 
   routeAdder(app, "cluster")("GET /v1/jobs/:id/requeue", {

@@ -134,6 +134,20 @@ describe("a hung job", () => {
     expect((await scene.page()).records[0]?.cause).toMatch(rank.gpu === "a" ? "GPU lost" : "was stuck");
   });
 
+  it("is restarted as often as its owner and the operator allow, while it saves checkpoints", async () => {
+    const scene = await RequeueScene.create("act\nrequeueLimit: 5");
+    scene.change({ comment: "ringrift:requeue=20" });
+    expect(JSON.stringify(await scene.pass(20).then(() => scene.page()))).toContain(
+      "0 of 5, the cluster's limit",
+    );
+    for (let attempt = 0; attempt < 6; attempt += 1) {
+      scene.relaunch();
+      scene.checkpointAt = now() + 5;
+      await scene.pass(520, 40);
+    }
+    expect(await scene.decisions()).toBe(`${"released, ".repeat(5)}refused job_limit`);
+  });
+
   it.each([
     ["ringrift:requeue=3", false, "released, released, refused no_checkpoint"],
     ["ringrift:requeue=9", true, "released, released, released, refused job_limit"],
@@ -223,7 +237,10 @@ describe("a hung job", () => {
 
 describe("a failed job", () => {
   it.each<[string, Change, string]>([
-    ["it was canceled or completed", job({ state: "ended" }), ""],
+    ["it was canceled", job({ state: "ended", finalState: "CANCELLED" }), ""],
+    ["its script hid the exit code", job({ state: "ended", finalState: "COMPLETED" }), "refused exit_hidden"],
+    ["it reached its time limit", job({ state: "ended", finalState: "TIMEOUT" }), "refused ended"],
+    ["it completed without consent", job({ state: "ended", finalState: "COMPLETED", comment: "" }), ""],
     ["its script is still running", job({ state: "running" }), ""],
     [
       "its script has launched the ranks again",
@@ -277,13 +294,6 @@ describe("a failed job", () => {
     scene.slurm.read = () => new Promise((resolve) => setTimeout(resolve, 8000, scene.queued));
     await scene.pass(40, 4);
     expect([await scene.decisions(), downloads.mock.calls]).toEqual(["waiting slow_scheduler", []]);
-  });
-
-  it("is left alone if only its log blames the node", async () => {
-    const scene = await failedScene({ faults: [], logs: [[{ rule: "gpu_ecc", line: 1, rank: 0 }]] });
-    await scene.pass(60);
-    expect((await scene.server.overview.pastJobs()).jobs[0]?.diagnosis?.verdict).toBe("node");
-    expect(scene.commands).toEqual([]);
   });
 });
 

@@ -5,12 +5,14 @@ import { isRequeued, restartOf } from "@ringrift/presentation/internal";
 import { type Alert, errorText, jobOfSubject } from "@ringrift/protocol";
 import {
   type AuditRecord,
+  defaultRestartLimit,
   type RequeuePolicy,
   SchedulerError,
   singleLine,
 } from "@ringrift/protocol/internal";
 import {
   type AutomationVerdict,
+  allowedRestarts,
   type Candidate,
   type JobFacts,
   jobAutomation,
@@ -18,22 +20,22 @@ import {
   type ObservedAttempt,
   OpenRequeues,
   type RequeueLinks,
+  ReservationCleanup,
 } from "@ringrift/recovery/internal";
 import type { JobControl, SchedulerReader } from "@ringrift/scheduler/internal";
 import { propose } from "../decisions/proposals.ts";
 import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import type { RecoveryParts } from "../recovery/server-recovery.ts";
-import { missingUpgrade } from "../servers/missing-upgrade.ts";
 import type { Task } from "../tasks/task-runner.ts";
 import { isFitForJobs } from "./candidates.ts";
 import { findFailures, findInterruptions, findStarts } from "./find-candidates.ts";
+import { findSlurm, noSlurm, PolicySource } from "./policy-source.ts";
 import { addRequeueRoute } from "./requeue-route.ts";
 
 const startScanSeconds = 30;
 const graceSeconds = 300;
-const accessSeconds = { granted: 600, denied: 20 } as const;
 const maxHangEvents = 20_000;
-const noSlurm = "This server has no access to Slurm.";
+const maxConsented = 50_000;
 
 interface RequeueParts
   extends Pick<RecoveryParts, "mesh" | "leader" | "rules" | "context" | "schedulers" | "limits"> {
@@ -47,7 +49,9 @@ export class ServerRequeues {
   readonly #parts: RequeueParts;
   readonly #records: Overview["jobTracker"]["requeues"];
   readonly #links: Omit<RequeueLinks, "automation" | "assertLeader" | "candidates" | "onError">;
-  #access: { readonly problem: string | undefined; readonly until: number } | undefined;
+  readonly #policy: PolicySource;
+  /** The restart count of the consenting jobs that this server has read, least recent first. */
+  readonly #consented = new Map<string, number>();
   #lastError = "";
   /** Of the current term. */
   #decisions: LeaderRequeues | undefined;
@@ -55,13 +59,15 @@ export class ServerRequeues {
   constructor(parts: RequeueParts) {
     const { overview, context } = parts;
     this.#parts = parts;
+    this.#policy = new PolicySource(parts);
     this.#records = overview.jobTracker.requeues;
     this.#links = {
       ...context.clock,
       graceSeconds: parts.limits?.hangGraceSeconds ?? graceSeconds,
       slurm: () => this.#slurm().jobControl,
-      policy: () => this.#policy(),
+      policy: () => this.#policy.current(),
       readJob: (attempt) => this.#readJob(attempt),
+      consentedAttempt: (job) => this.#consented.get(job),
       isDrained: (node) =>
         parts.schedulers.inventory.read(node, [this.#slurm().scheduler]).then(
           (found) => Boolean(found?.drain),
@@ -99,13 +105,15 @@ export class ServerRequeues {
     if (job?.kind !== "slurm" || (alert.kind !== "job_stuck" && alert.kind !== "job_may_be_stuck"))
       return undefined;
     const hung = overview.jobTracker.hung.find(({ owner }) => owner.kind === job.kind && owner.id === job.id);
-    const isConfirmed = alert.kind === "job_stuck" && (hung === undefined || isObservedHang(hung));
+    const watched = this.#decisions?.watchedJob(job.id);
+    const isObserved = alert.kind === "job_stuck" && (hung === undefined || isObservedHang(hung));
+    const isConfirmed = isObserved || watched?.candidate.fatal !== undefined;
     return jobAutomation(alert, {
-      mode: this.#mode(),
+      mode: this.#policy.mode(),
       isPaused: overview.operatorDecisions().pause !== undefined,
       intent: restartOf(alert, this.#links.intents()),
       hang: !isConfirmed ? "suspected" : hung === undefined ? "over" : "confirmed",
-      watched: this.#decisions?.watchedJob(job.id),
+      watched,
       graceSeconds: this.#links.graceSeconds,
       leadsForSeconds: leader.term?.ageSeconds() ?? 0,
       nowSeconds: this.#links.nowSeconds(),
@@ -116,7 +124,7 @@ export class ServerRequeues {
   start({ automation, assertMayAct, onEnd }: LeaderTerm, task: Task): LeaderWork {
     const { overview, context } = this.#parts;
     const { jobTracker } = overview;
-    const isActive = (): boolean => this.#mode() !== "off" && overview.isSettled();
+    const isActive = (): boolean => this.#policy.mode() !== "off" && overview.isSettled();
     let starts = { found: [] as readonly Candidate[], at: Number.NEGATIVE_INFINITY };
     const candidates = (): readonly Candidate[] => {
       const [jobs, at] = [jobTracker.snapshot(), context.clock.nowSeconds()];
@@ -132,52 +140,37 @@ export class ServerRequeues {
       onError: (job, error) => this.#onError(task, `Automatic restart of job ${job}`, error),
     };
     const [decisions, open] = [new LeaderRequeues(links), new OpenRequeues(links)];
+    const reservations = new ReservationCleanup(links);
     this.#decisions = decisions;
     onEnd(() => (this.#decisions = undefined));
     const tick = async (): Promise<void> => {
-      if (this.#mode() !== "off") await this.#checkAccess();
-      const requeue = this.#policy();
-      if (JSON.stringify(requeue) !== JSON.stringify(overview.recovery().requeue))
-        overview.setRecovery({ ...overview.recovery(), requeue }, []);
+      const requeue = await this.#publishPolicy();
       // First, so that an unreadable history leaves no job waiting.
       if (overview.areDecisionsCurrent()) await open.advance();
+      if (overview.areDecisionsCurrent()) await reservations.tick();
       if (requeue.mode !== "off" || links.intents().length > 0) await this.#records.update();
       if (requeue.mode !== "off") await jobTracker.update();
       const failures = isActive() ? findFailures(jobTracker.snapshot()) : [];
       await decisions.tick();
       for (const attempt of failures)
-        if (decisions.hasDeclined(attempt.record.job.id)) jobTracker.decline(attempt);
+        if (attempt.record.interruption && decisions.hasDeclined(attempt.record.job.id))
+          jobTracker.decline(attempt);
       if (overview.areDecisionsCurrent()) await open.report();
     };
     return { tick: () => tick().catch((error) => this.#onError(task, "Automatic restarts", error)) };
   }
 
-  #mode(): RequeuePolicy["mode"] {
-    return this.#parts.rules().requeue ?? "off";
-  }
-
-  #policy(): RequeuePolicy {
-    const mode = this.#mode();
-    const upgrade = mode === "act" ? missingUpgrade(this.#parts.mesh, "requeue") : null;
-    const access = mode === "off" ? undefined : this.#access?.problem;
-    const problem = upgrade === null ? access : `${upgrade.message} ${upgrade.nextStep}`;
-    return problem === undefined ? { mode } : { mode, problem };
-  }
-
-  async #checkAccess(): Promise<void> {
-    const now = this.#links.nowSeconds();
-    if (this.#access !== undefined && now < this.#access.until) return;
-    const access = await this.#findSlurm()?.access();
-    const problem = access == null ? noSlurm : (access.problem ?? undefined);
-    this.#access = { problem, until: now + accessSeconds[problem === undefined ? "granted" : "denied"] };
-  }
-
-  #findSlurm(): SchedulerReader | undefined {
-    return this.#parts.schedulers.inventory.schedulers.find(({ jobControl }) => jobControl);
+  async #publishPolicy(): Promise<RequeuePolicy> {
+    const { overview } = this.#parts;
+    if (this.#policy.mode() !== "off") await this.#policy.check();
+    const requeue = this.#policy.current();
+    if (JSON.stringify(requeue) !== JSON.stringify(overview.recovery().requeue))
+      overview.setRecovery({ ...overview.recovery(), requeue }, []);
+    return requeue;
   }
 
   #slurm(): { readonly scheduler: SchedulerReader; readonly jobControl: JobControl } {
-    const scheduler = this.#findSlurm();
+    const scheduler = findSlurm(this.#parts);
     if (scheduler?.jobControl === undefined) throw new SchedulerError(noSlurm, { code: "SCHEDULER_FAILED" });
     return { scheduler, jobControl: scheduler.jobControl };
   }
@@ -186,7 +179,16 @@ export class ServerRequeues {
     const { scheduler, jobControl } = this.#slurm();
     const { inventory } = this.#parts.schedulers;
     const queued = await jobControl.read(job.id);
-    if (queued === null) return null;
+    if (queued === null) {
+      // The site may have lowered MinJobAge.
+      if (this.#consented.has(job.id)) this.#policy.expire();
+      return null;
+    }
+    this.#consented.delete(job.id);
+    if (allowedRestarts(queued.comment) !== 0 && queued.finalState !== "CANCELLED")
+      this.#consented.set(job.id, queued.restarts);
+    if (this.#consented.size > maxConsented)
+      this.#consented.delete(this.#consented.keys().next().value ?? "");
     const known = [
       ...this.#records.of(job.id).filter(isRequeued),
       ...this.#links.intents().filter((intent) => intent.job.id === job.id && intent.stage !== "planned"),
@@ -203,12 +205,13 @@ export class ServerRequeues {
         (a, b) => a.attempt - b.attempt,
       ),
       isHistoryComplete: this.#records.incomplete() === undefined,
+      limit: this.#parts.overview.recovery().requeue?.limit ?? defaultRestartLimit,
     };
   }
 
-  async #isDiagnosisSaved({ kind, job, startedAt }: Candidate): Promise<boolean> {
+  async #isDiagnosisSaved({ kind, fatal, job, startedAt }: Candidate): Promise<boolean> {
     if (!this.#parts.canSaveHistory()) return false;
-    if (kind !== "hang") return true;
+    if (kind !== "hang" || fatal !== undefined) return true;
     const events = await this.#parts.overview.events.query({
       names: hangEvents,
       since: startedAt,

@@ -23,7 +23,9 @@ const requeueTexts = {
 
 /** One line for each enabled policy. */
 export function policyTexts({ policies, requeue }: Automation): readonly string[] {
-  return [...policies.map(policyText), ...requeueTexts[requeue?.mode ?? "off"]];
+  const { mode = "off", limit, reservations } = requeue ?? {};
+  const options = `${limit ? `, at most ${limit} per job` : ""}${reservations ? ", with node reservations" : ""}`;
+  return [...policies.map(policyText), ...requeueTexts[mode].map((text) => text + options)];
 }
 
 export function automationWarnings({ warnings, requeue }: Automation): readonly string[] {

@@ -5,15 +5,16 @@ import { allowedRestarts } from "./consent.ts";
 it.each([
   ["ringrift:requeue", 3],
   ["team=nlp,ringrift:requeue=2 run 7", 2],
-  ["ringrift:requeue=100", 3],
+  ["ringrift:requeue=20", 20],
+  ["ringrift:requeue=100", 50],
   ["ringrift:requeue=3;ringrift:requeue=0", 0],
   ["no-ringrift:requeue=3", 0],
   ["Requeue=1", 0],
   ["ringrift:requeue=-1", null],
   ["ringrift:requeue=", null],
   ["ringrift:requeue = 0", null],
-])("reads %j as %s restarts", (comment, restarts) => {
-  expect(allowedRestarts(comment)).toBe(restarts);
+])("reads %j as %s restarts under a limit of 50", (comment, restarts) => {
+  expect(allowedRestarts(comment, 50)).toBe(restarts);
 });
 
 it("takes consent only from the request, whatever else the comment contains", async () => {

@@ -24,6 +24,15 @@ const lastDecisionSeconds = 20;
 const clockSkewSeconds = 30;
 /** Each node records a failure on its own schedule, and any of them can change the decision. */
 const recordSeconds = 40;
+/** A batch script, an epilog or a crashed node can keep a job active for this long after its ranks have failed. */
+export const failureAgeSeconds = 1800;
+/** These obstacles of a running job do not pass. */
+const lastingObstacles: readonly Candidate["obstacle"][] = [
+  "rank_failed",
+  "invalid_loss",
+  "finished",
+  "suspected",
+];
 
 /** A job that may need a decision. `start`: it is healthy, and only its consent is checked. */
 export interface Candidate extends ObservedAttempt {
@@ -34,6 +43,8 @@ export interface Candidate extends ObservedAttempt {
   readonly endedAt?: number;
   readonly cause: string;
   readonly faultyNode: string | null;
+  /** Set if a fatal GPU fault has stopped the running job. `certain`: it cannot resume, so it gets no grace period. */
+  readonly fatal?: "certain" | "likely";
   /** What the agents' reports say against a restart. It also resets the grace period. */
   readonly obstacle: Obstacle["reason"] | null;
 }
@@ -70,17 +81,41 @@ export function clusterObstacle(
 export function decideRequeue(candidate: Candidate, facts: DecisionFacts, now: number): Decision {
   const { queued } = facts;
   if (facts.mode === "off" || !isCurrentAttempt(candidate, queued)) return "ignore";
-  const hasConsent = allowedRestarts(queued.comment) !== 0;
-  if (candidate.kind === "failure" && hasConsent && isActive(queued)) return "ending";
-  if (queued.state !== (candidate.kind === "failure" ? "failed" : "running")) return "ignore";
-  if (!hasConsent) return facts.isAnnounced ? notice("refused", { reason: "no_consent" }) : "ignore";
-  const isPartial = candidate.kind === "failure" && candidate.nodes.length < queued.nodes.length;
-  if (isPartial && now - Math.max(queued.endedAt ?? 0, facts.activeAt) < recordSeconds) return "ending";
+  const isFailure = candidate.kind === "failure";
+  if (allowedRestarts(queued.comment) === 0) {
+    const isInterrupted = queued.state === (isFailure ? "failed" : "running");
+    return isInterrupted && facts.isAnnounced ? notice("refused", { reason: "no_consent" }) : "ignore";
+  }
+  const early = isFailure ? decideFinalState(candidate, facts, now) : queued.state !== "running" && "ignore";
+  if (early) return early;
   const [obstacle] = jobObstacles(candidate, facts);
   if (candidate.kind === "start")
     return obstacle === undefined || queued.restarts > 0 ? "ignore" : notice("not_covered", obstacle);
   const refusal = obstacle ?? interruptionObstacle(candidate, facts, now);
   return refusal === null ? decideTime(candidate, facts) : notice("refused", refusal);
+}
+
+/** Null once Slurm shows the consenting job as failed, and its interruption is confirmed. */
+function decideFinalState(
+  candidate: Candidate,
+  { queued, activeAt }: DecisionFacts,
+  now: number,
+): Decision | null {
+  const { endedAt = now, nodes, obstacle } = candidate;
+  const { state, finalState } = queued;
+  if (isActive(queued)) {
+    const isLast = now - endedAt >= failureAgeSeconds - failureWindowSeconds;
+    return isLast ? notice("refused", { reason: "script_continues" }) : "ending";
+  }
+  if (state !== "failed" && (finalState === undefined || finalState === "CANCELLED")) return "ignore";
+  const isPartial = nodes.length < queued.nodes.length;
+  if (isPartial && now - Math.max(queued.endedAt ?? 0, activeAt) < recordSeconds) return "ending";
+  if (obstacle === "unconfirmed") return notice("refused", { reason: obstacle });
+  if (state === "failed") return null;
+  return notice("refused", {
+    reason: finalState === "COMPLETED" ? "exit_hidden" : "ended",
+    detail: finalState,
+  });
 }
 
 export function isActive({ state }: QueuedJob): boolean {
@@ -101,8 +136,7 @@ function interruptionObstacle(candidate: Candidate, facts: DecisionFacts, now: n
   const { kind, obstacle } = candidate;
   const { queued, activeAt } = facts;
   const exclude = excludedNode(candidate, facts);
-  if (obstacle === "rank_failed" || obstacle === "invalid_loss" || obstacle === "finished")
-    return { reason: obstacle };
+  if (obstacle !== null && lastingObstacles.includes(obstacle)) return { reason: obstacle };
   if (lacksNewCheckpoint(candidate, facts)) return { reason: "no_checkpoint" };
   if (exclude !== null && queued.requiredNodes.includes(exclude))
     return { reason: "required_node", detail: exclude };
@@ -111,9 +145,9 @@ function interruptionObstacle(candidate: Candidate, facts: DecisionFacts, now: n
   return obstacle === null ? (facts.clusterObstacle ?? { reason: "too_late" }) : { reason: obstacle };
 }
 
-function decideTime({ kind, obstacle }: Candidate, facts: DecisionFacts): Decision {
+function decideTime({ kind, obstacle, fatal }: Candidate, facts: DecisionFacts): Decision {
   const { mode, graceSeconds } = facts;
-  const isDue = kind === "failure" || graceSeconds <= 0;
+  const isDue = kind === "failure" || fatal === "certain" || graceSeconds <= 0;
   if (mode === "advise") return isDue && obstacle === null ? "restart" : "ignore";
   const delay = obstacle === null ? facts.clusterObstacle : { reason: obstacle };
   if (delay !== null) {
@@ -155,6 +189,12 @@ export function conflictNotice(
     return notice("refused", { reason: conflict.kind, detail: excludedNode(candidate, facts) ?? "" });
   const waiting = notice("waiting", { reason: "faulty_spare", detail: stillFaulty.join(" or ") });
   return candidate.kind === "hang" ? { ...waiting, advice: [withdrawalAdvice(facts)] } : waiting;
+}
+
+/** For a consenting job that has failed, and that Slurm no longer lists. */
+export function purgedNotice({ obstacle, endedAt = 0 }: Candidate, now: number): Notice {
+  if (obstacle === "unconfirmed") return notice("refused", { reason: obstacle });
+  return notice("refused", { reason: now - endedAt > failureWindowSeconds ? "too_late" : "purged" });
 }
 
 export const advisedNotice: Notice = {

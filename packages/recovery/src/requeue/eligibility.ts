@@ -1,9 +1,9 @@
 // core: pure
 import type { JobAdvice, JobOwner } from "@ringrift/protocol";
-import type { RequeueCoverage, RequeuePolicy, RequeueRecord } from "@ringrift/protocol/internal";
+import type { RequeueRecord } from "@ringrift/protocol/internal";
 import type { QueuedJob } from "@ringrift/scheduler/internal";
 import { allowedRestarts } from "./consent.ts";
-import { type Obstacle, obstacleAdvice, obstacleText } from "./obstacles.ts";
+import type { Obstacle } from "./obstacles.ts";
 
 const maxRestartsPerCheckpoint = 2;
 
@@ -27,9 +27,16 @@ export interface JobFacts {
   /** The job's earlier automatic restarts, oldest first. */
   readonly restarts: readonly Pick<
     RequeueRecord,
-    "attempt" | "since" | "checkpointAt" | "exclude" | "exclusions"
+    "attempt" | "startedAt" | "since" | "checkpointAt" | "exclude" | "exclusions" | "runSeconds"
   >[];
   readonly isHistoryComplete: boolean;
+  /** The most restarts that the operator allows a job. */
+  readonly limit: number;
+}
+
+/** Whether the records include the job's latest restart, if it has one. */
+export function knowsLastRestart({ queued, restarts, isHistoryComplete }: JobFacts): boolean {
+  return isHistoryComplete || (restarts.at(-1)?.attempt ?? -1) === queued.restarts - 1;
 }
 
 /** Without a complete history, every requeue in Slurm may have been ours. */
@@ -38,8 +45,9 @@ export function usedRestarts({ queued, restarts, isHistoryComplete }: JobFacts):
 }
 
 /** The entries of the job's exclusion list that its restarts added. In doubt, an entry is the owner's. */
-export function ownExclusions({ queued, restarts, isHistoryComplete }: JobFacts): readonly string[] {
-  if (!isHistoryComplete && restarts.at(-1)?.attempt !== queued.restarts - 1) return [];
+export function ownExclusions(facts: JobFacts): readonly string[] {
+  const { queued, restarts } = facts;
+  if (!knowsLastRestart(facts)) return [];
   // Version 0.3.0 recorded no list, and never removed an entry.
   const lastList = restarts.findLastIndex(({ exclusions }) => exclusions !== undefined);
   const added = restarts
@@ -51,7 +59,7 @@ export function ownExclusions({ queued, restarts, isHistoryComplete }: JobFacts)
 /** What rules out a restart of this attempt, whatever interrupts it. */
 export function jobObstacles(attempt: ObservedAttempt, facts: JobFacts): readonly Obstacle[] {
   const { queued, names } = facts;
-  const limit = allowedRestarts(queued.comment);
+  const limit = allowedRestarts(queued.comment, facts.limit);
   const allocated = new Set(queued.nodes);
   const isVerified =
     attempt.uid === queued.uid && attempt.nodes.every((id) => allocated.has(names.get(id) ?? ""));
@@ -90,48 +98,5 @@ export function withdrawalAdvice({ queued: { target }, missingNodes: [missing] }
   return {
     text: "To prevent restarts, clear the job's comment.",
     command: `scontrol update job=${target} Comment=`,
-  };
-}
-
-export function describeCoverage(
-  attempt: ObservedAttempt & { readonly isInstrumented: boolean },
-  facts: JobFacts,
-  cluster: { readonly mode: RequeuePolicy["mode"]; readonly obstacle: Obstacle | null },
-): RequeueCoverage {
-  const { queued } = facts;
-  const [missing] = facts.missingNodes;
-  const obstacles: Obstacle[] = [...jobObstacles(attempt, facts)];
-  if (obstacles.length === 0 && lacksNewCheckpoint(attempt, facts))
-    obstacles.push({ reason: "no_checkpoint" });
-  if (cluster.obstacle !== null) obstacles.push(cluster.obstacle);
-  const reasons = [
-    ...(cluster.mode === "advise" ? ["this cluster only advises restarts"] : []),
-    ...obstacles.map(obstacleText),
-  ];
-  const consent: JobAdvice = {
-    text: "If the job resumes from its checkpoints, add `#SBATCH --comment=ringrift:requeue=3`.",
-    command:
-      obstacles.length === 1 && missing === undefined
-        ? `scontrol update job=${queued.target} Comment=ringrift:requeue=3`
-        : null,
-  };
-  if (reasons.length > 0)
-    return {
-      state: "not_covered",
-      text: `Not covered: ${reasons.join("; ")}.`,
-      advice: obstacles.flatMap((each) => (each.reason === "no_consent" ? consent : obstacleAdvice(each))),
-    };
-  const instrument = {
-    text: "To cover hangs too, instrument the script.",
-    command: "ringrift manual training",
-  };
-  const caveat =
-    missing === undefined
-      ? ""
-      : ` Its node lists name ${missing}, which Slurm no longer lists, so a restart may take 2 minutes longer and return to a faulty node.`;
-  return {
-    state: "covered",
-    text: `Covered: the job is restarted after a ${attempt.isInstrumented ? "hang or a " : ""}node fault. Restarts used: ${usedRestarts(facts)} of ${allowedRestarts(queued.comment)}.${caveat}`,
-    advice: [...(attempt.isInstrumented ? [] : [instrument]), withdrawalAdvice(facts)],
   };
 }

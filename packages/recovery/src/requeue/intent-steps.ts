@@ -2,6 +2,7 @@
 import { createFault, jobText, type OpenFault } from "@ringrift/protocol";
 import { advise, type RequeueIntent, type RequeueRecord, shellWord } from "@ringrift/protocol/internal";
 import type { QueuedJob } from "@ringrift/scheduler/internal";
+import { unreservedTexts } from "./plan-reservation.ts";
 
 export const stallSeconds = 300;
 
@@ -34,11 +35,13 @@ export function finalStage(job: QueuedJob): "released" | "abandoned" {
   return job.hasRequeueHold || job.hasOtherHold || job.state === "completing" ? "abandoned" : "released";
 }
 
-/** Keeps only the changes that the job's exclusion list confirms. */
-export function withExclusionsOf(job: QueuedJob | null, intent: RequeueIntent): RequeueIntent {
+/** Keeps only the changes that the job's exclusion list and reservation confirm. */
+export function withConfirmedChanges(job: QueuedJob | null, intent: RequeueIntent): RequeueIntent {
   const isListed = (node: string): boolean => job?.excludedNodes.includes(node) === true;
-  const { exclude, exclusions, readmit } = intent;
+  const { exclude, exclusions, readmit, reservation } = intent;
   return {
+    ...(reservation !== undefined &&
+      job?.reservation !== reservation && { unreserved: unreservedTexts.detached }),
     ...intent,
     ...(exclude !== null && !isListed(exclude) && { keepsNode: true }),
     ...(exclusions && { exclusions: exclusions.filter(isListed) }),
@@ -63,7 +66,7 @@ export function intentRecord(intent: RequeueIntent, now: number): RequeueRecord 
     released: exclude === null ? "" : exclusion,
     abandoned: ", and then canceled, held or changed in Slurm",
   }[state];
-  const { isUnconfirmed, readmit = [], isDelayed, after, duplicate } = intent;
+  const { isUnconfirmed, readmit = [], isDelayed, after, duplicate, runSeconds } = intent;
   const text = [
     `Requeued (restart ${intent.number} of ${intent.limit})${ending}.`,
     isUnconfirmed && "Slurm's response was lost, so someone else may have requeued it.",
@@ -71,6 +74,7 @@ export function intentRecord(intent: RequeueIntent, now: number): RequeueRecord 
       !intent.hasNoHold &&
       "If Slurm refuses to release it, cancel it and submit it again.",
     state === "released" && readmit.length > 0 && `It no longer excludes ${readmit.join(", ")}.`,
+    state === "released" && reservationText(intent),
     state === "released" &&
       isDelayed &&
       "Slurm did not accept changes to the job, which delays its start by up to 10 minutes.",
@@ -90,12 +94,18 @@ export function intentRecord(intent: RequeueIntent, now: number): RequeueRecord 
     exclude: excluded,
     ...(exclusions && { exclusions }),
     checkpointAt,
+    ...(runSeconds !== undefined && { runSeconds }),
     at: now,
     state,
     reason: "",
     text,
     advice: [],
   };
+}
+
+function reservationText({ reservation, unreserved }: RequeueIntent): string | false {
+  if (unreserved !== undefined) return `Its nodes were not reserved: ${unreserved}.`;
+  return reservation !== undefined && "Its healthy nodes were reserved for it.";
 }
 
 export function stalledFaults(intents: readonly RequeueIntent[], now: number): readonly OpenFault[] {

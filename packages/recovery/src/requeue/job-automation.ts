@@ -17,7 +17,7 @@ export interface JobAutomationFacts {
   readonly isPaused: boolean;
   /** The job's restart for this alert, once it has begun. */
   readonly intent: RequeueIntent | undefined;
-  /** `suspected`: it is not confirmed by instrumentation. `over`: the job has resumed or exited, or its nodes are unreachable. */
+  /** `suspected`: neither instrumentation nor a fatal GPU fault confirms it. `over`: the job has resumed or exited, or its nodes are unreachable. */
   readonly hang: "confirmed" | "suspected" | "over";
   readonly watched: WatchedJob | undefined;
   readonly graceSeconds: number;
@@ -39,7 +39,9 @@ export function jobAutomation(alert: Alert, facts: JobAutomationFacts): Automati
   if (facts.mode !== "act") return undefined;
   if (hang === "over") return "unchanged";
   if (hang === "suspected")
-    return notHandling("Not restarted: only a hang that instrumentation confirms is restarted.");
+    return notHandling(
+      "Not restarted while it runs: only instrumentation or a fatal GPU fault confirms a hang.",
+    );
   const { decision, steadySince } = watched?.candidate.kind === "hang" ? watched : {};
   const seconds =
     steadySince === undefined
@@ -59,8 +61,9 @@ export function jobAutomation(alert: Alert, facts: JobAutomationFacts): Automati
       ? handling("Checking whether the job can be restarted automatically.")
       : overdue;
   const isRetrying = typeof decision === "object" && decision.state === "waiting";
-  if (seconds >= facts.graceSeconds + overdueSeconds + (isRetrying ? retrySeconds : 0)) return overdue;
-  const minutes = Math.max(1, Math.ceil((facts.graceSeconds - seconds) / 60));
+  const graceSeconds = watched?.candidate.fatal === "certain" ? 0 : facts.graceSeconds;
+  if (seconds >= graceSeconds + overdueSeconds + (isRetrying ? retrySeconds : 0)) return overdue;
+  const minutes = Math.max(1, Math.ceil((graceSeconds - seconds) / 60));
   return planned(
     `The job will be restarted automatically within ${minutes} min, unless it resumes. To stop all automation: ringrift automation pause`,
   );

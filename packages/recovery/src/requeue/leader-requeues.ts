@@ -14,13 +14,23 @@ import {
   isActive,
   type Notice,
   notice,
+  purgedNotice,
 } from "./decide-requeue.ts";
 import { type JobFacts, ownExclusions, usedRestarts } from "./eligibility.ts";
 import { isOpen, nextStep } from "./intent-steps.ts";
 import type { Obstacle } from "./obstacles.ts";
-import { auditSummary, isRejected } from "./open-requeues.ts";
-import type { RequeueLinks } from "./requeue-links.ts";
-import { dueJobs, isPending, type WatchedJob, watchJob, withDecision } from "./watched-jobs.ts";
+import { auditSummary } from "./open-requeues.ts";
+import { planReservation } from "./plan-reservation.ts";
+import { isRejected, type RequeueLinks } from "./requeue-links.ts";
+import { reserve, withdraw } from "./reservations.ts";
+import {
+  dueJobs,
+  isInformational,
+  isPending,
+  type WatchedJob,
+  watchJob,
+  withDecision,
+} from "./watched-jobs.ts";
 
 const jobsPerTick = 3;
 const retrySeconds = 10;
@@ -45,14 +55,14 @@ export class LeaderRequeues {
       ({ candidate }) => !this.#isHandled(candidate),
     );
     for (const watched of due.slice(0, jobsPerTick)) {
-      const { job, kind } = watched.candidate;
+      const { job } = watched.candidate;
       try {
         this.#watched.set(job.id, await this.#examine(watched));
       } catch (error) {
         this.#watched.set(job.id, { ...watched, readAt: links.nowSeconds() + retrySeconds });
         return links.onError(job.id, error);
       }
-      if (kind === "start") return;
+      if (isInformational(watched.candidate)) return;
     }
   }
 
@@ -84,11 +94,12 @@ export class LeaderRequeues {
     );
   }
 
-  #isHandled({ job, startedAt, endedAt = Number.POSITIVE_INFINITY }: Candidate): boolean {
+  #isHandled({ job, startedAt, endedAt = Number.POSITIVE_INFINITY, obstacle }: Candidate): boolean {
     const links = this.#links;
+    const isRefused = ({ state, reason }: RequeueRecord): boolean =>
+      state === "refused" && (reason !== "unconfirmed" || obstacle === reason);
     const isSettled = (record: RequeueRecord): boolean =>
-      isRequeued(record) ||
-      (record.at >= endedAt && (record.state === "refused" || record.state === "advised"));
+      isRequeued(record) || (record.at >= endedAt && (isRefused(record) || record.state === "advised"));
     return (
       links
         .intents()
@@ -102,7 +113,8 @@ export class LeaderRequeues {
     const { candidate } = before;
     const readAt = links.nowSeconds();
     const facts = await links.readJob(candidate);
-    if (facts === null) return withDecision(before, "ignore", links.graceSeconds, links.nowSeconds());
+    if (facts === null)
+      return withDecision(before, this.#decidePurged(candidate), links.graceSeconds, links.nowSeconds());
     let watched = isActive(facts.queued) ? { ...before, activeAt: links.wallSeconds() } : before;
     // The grace period begins with the announcement, also for a job that becomes eligible during its hang.
     const isNew = links.policy().mode === "act" && (watched.decision === undefined || !isPending(watched));
@@ -110,8 +122,17 @@ export class LeaderRequeues {
       watched = { ...watched, steadySince: links.nowSeconds() };
     const first = this.#decide(watched, facts);
     const decision = first === "restart" ? await this.#restart(watched, facts, readAt) : first;
-    if (typeof decision === "object") this.#record(candidate, facts, decision);
+    if (typeof decision === "object")
+      this.#record(candidate, facts.queued.restarts, excludedNode(candidate, facts), decision);
     return withDecision(watched, decision, links.graceSeconds, links.nowSeconds());
+  }
+
+  #decidePurged(candidate: Candidate): Decision {
+    const attempt = candidate.kind === "failure" ? this.#links.consentedAttempt(candidate.job.id) : undefined;
+    if (attempt === undefined) return "ignore";
+    const refusal = purgedNotice(candidate, this.#links.wallSeconds());
+    this.#record(candidate, attempt, null, refusal);
+    return refusal;
   }
 
   #clusterObstacle(own?: RequeueIntent): Obstacle | null {
@@ -122,7 +143,7 @@ export class LeaderRequeues {
 
   #decide({ candidate, steadySince, activeAt }: WatchedJob, facts: JobFacts, own?: RequeueIntent): Decision {
     const links = this.#links;
-    const state = this.#lastRecord(candidate, facts)?.state;
+    const state = this.#lastRecord(candidate, facts.queued.restarts)?.state;
     return decideRequeue(
       candidate,
       {
@@ -141,13 +162,13 @@ export class LeaderRequeues {
     const links = this.#links;
     const { candidate } = watched;
     const { queued } = facts;
-    const { mode } = links.policy();
-    const attempt = this.#describe(candidate, facts);
+    const { mode, reservations = false } = links.policy();
+    const attempt = describeAttempt(candidate, queued.restarts, excludedNode(candidate, facts));
     // These checks come first, because the search for a conflict downloads the whole queue.
     if (mode === "act") {
       if (links.nowSeconds() - readAt > freshSeconds) return notice("waiting", { reason: "slow_scheduler" });
       if (!(await links.isDiagnosisSaved(candidate))) return notice("waiting", { reason: "unsaved" });
-    } else if (this.#lastRecord(candidate, facts)?.state === "advised") return advisedNotice;
+    } else if (this.#lastRecord(candidate, queued.restarts)?.state === "advised") return advisedNotice;
     const nodes = await this.#planExclusions(candidate, facts);
     const excludedNodes = queued.excludedNodes.filter((node) => !nodes.readmit?.includes(node));
     const conflict = await links
@@ -161,11 +182,12 @@ export class LeaderRequeues {
     const intent: RequeueIntent = {
       ...attempt,
       ...nodes,
+      ...planReservation(facts, reservations, links.wallSeconds()),
       at: links.wallSeconds(),
       uid: queued.uid,
       submittedAt: queued.submittedAt,
       number: usedRestarts(facts) + 1,
-      limit: allowedRestarts(queued.comment) ?? 0,
+      limit: allowedRestarts(queued.comment, facts.limit) ?? 0,
       stage: "planned",
       hasNoHold: true,
     };
@@ -176,7 +198,10 @@ export class LeaderRequeues {
       if (!(error instanceof RingRiftError) || error.code !== "DECISIONS_FULL") throw error;
       return notice("refused", { reason: "unavailable", detail: "Their replicated state is full." });
     }
-    return await this.#requeue(watched, intent);
+    return await this.#requeue(
+      watched,
+      await reserve(links, intent, { ...queued, excludedNodes }, attempt.exclude),
+    );
   }
 
   /** An exclusion uses up a spare node, and makes Slurm reject every update of the job once its node is deleted. */
@@ -205,7 +230,7 @@ export class LeaderRequeues {
     links.assertLeader();
     const isFresh = links.nowSeconds() - readAt <= freshSeconds;
     if (facts === null || !isFresh || !this.#isStillDue(watched, facts, intent)) {
-      await links.propose("end_requeue", intent);
+      await withdraw(links, intent);
       return isFresh ? "restart" : notice("waiting", { reason: "slow_scheduler" });
     }
     try {
@@ -214,14 +239,12 @@ export class LeaderRequeues {
       if (!isRejected(error)) throw error;
       links.onError(intent.job.id, error);
       links.audit(auditSummary(intent), "failed");
-      await links.propose("end_requeue", intent);
+      await withdraw(links, intent);
       return notice("refused", { reason: "rejected", detail: error.message });
     }
     // Slurm also reports success if it skipped the job, because it had just ended or been requeued.
     const isOwn = nextStep(intent, await links.slurm().read(intent.job.id)) === "held";
-    await (isOwn
-      ? links.propose("requeue", { ...intent, stage: "held" })
-      : links.propose("end_requeue", intent));
+    await (isOwn ? links.propose("requeue", { ...intent, stage: "held" }) : withdraw(links, intent));
     return "restart";
   }
 
@@ -239,31 +262,34 @@ export class LeaderRequeues {
     );
   }
 
-  #lastRecord({ job, since }: Candidate, { queued }: JobFacts): RequeueRecord | undefined {
+  #lastRecord({ job, since }: Candidate, attempt: number): RequeueRecord | undefined {
     return this.#links
       .records(job.id)
-      .find((each) => each.attempt === queued.restarts && isSameTime(each.since, since));
+      .find((each) => each.attempt === attempt && isSameTime(each.since, since));
   }
 
-  #record(candidate: Candidate, facts: JobFacts, decision: Notice): void {
+  #record(candidate: Candidate, attempt: number, exclude: string | null, decision: Notice): void {
     const links = this.#links;
-    const last = this.#lastRecord(candidate, facts);
+    const last = this.#lastRecord(candidate, attempt);
     if (last?.state === decision.state && last.reason === decision.reason) return;
     if (candidate.kind === "start" && links.records(candidate.job.id).length > 0) return;
     links.assertLeader();
-    links.record({ ...this.#describe(candidate, facts), ...decision, at: links.wallSeconds() });
+    links.record({ ...describeAttempt(candidate, attempt, exclude), ...decision, at: links.wallSeconds() });
   }
+}
 
-  #describe(candidate: Candidate, facts: JobFacts): Omit<RequeueRecord, keyof Notice | "at"> {
-    const { job, startedAt, since, cause, checkpointAt } = candidate;
-    return {
-      job: { ...job, name: job.name.slice(0, 60) },
-      attempt: facts.queued.restarts,
-      startedAt: Math.floor(startedAt),
-      since: Math.ceil(since),
-      cause: cause.slice(0, 200),
-      exclude: excludedNode(candidate, facts),
-      checkpointAt: checkpointAt && Math.floor(checkpointAt),
-    };
-  }
+function describeAttempt(
+  { job, startedAt, since, cause, checkpointAt }: Candidate,
+  attempt: number,
+  exclude: string | null,
+): Omit<RequeueRecord, keyof Notice | "at"> {
+  return {
+    job: { ...job, name: job.name.slice(0, 60) },
+    attempt,
+    startedAt: Math.floor(startedAt),
+    since: Math.ceil(since),
+    cause: cause.slice(0, 200),
+    exclude,
+    checkpointAt: checkpointAt && Math.floor(checkpointAt),
+  };
 }

@@ -6,10 +6,10 @@ const explanations = {
   no_consent: ["its comment does not allow it"],
   invalid_consent: [
     "the request in its comment is malformed",
-    "Use the comment `ringrift:requeue=N`, with N from 1 to 3.",
+    "Use the comment `ringrift:requeue=N`, where N is the number of restarts.",
   ],
   interactive: ["Slurm cannot requeue interactive jobs", "Submit it with sbatch."],
-  heterogeneous: ["heterogeneous jobs are not supported"],
+  heterogeneous: ["heterogeneous jobs are not supported", "Submit it as a job with one component."],
   no_requeue: ["requeueing is disabled for it in Slurm", "Submit it with `#SBATCH --requeue`."],
   unverified: [
     "its processes cannot be matched to the Slurm job",
@@ -23,21 +23,63 @@ const explanations = {
     "its owner or an administrator has placed a hold on it",
     "To allow restarts, lift the hold with `scontrol release`.",
   ],
-  job_limit: ["it has reached its restart limit of %"],
-  no_checkpoint: ["it was restarted twice without saving a newer checkpoint"],
-  required_node: ["its `--nodelist` requires the faulty node %"],
-  no_spare_node: ["it cannot run without the faulty node %"],
+  job_limit: [
+    "it has reached its restart limit of %",
+    "Raise N in the comment `ringrift:requeue=N`. Only an operator can raise the cluster's limit, `requeueLimit`.",
+  ],
+  no_checkpoint: [
+    "it was restarted twice without saving a newer checkpoint",
+    "Save checkpoints more often, and mark or log them as `ringrift manual log-progress` describes.",
+  ],
+  required_node: ["its `--nodelist` requires the faulty node %", "Submit it without `--nodelist`."],
+  no_spare_node: [
+    "it cannot run without the faulty node %",
+    "Submit it again when the node is repaired, or to a partition with a spare node.",
+  ],
   faulty_spare: ["it has no spare node until % has recovered"],
-  dependent: ["job % depends on it"],
+  dependent: [
+    "job % depends on it",
+    "Unless that job continues its work, submit both again. Slurm has already evaluated the dependency.",
+  ],
   chain: [
     "it appears to have queued job %, and would queue it again",
     "Submit successors from outside the job, or at the end of its script.",
   ],
-  successor: ["job % may already be continuing its work"],
-  too_late: ["it failed more than 2 minutes ago"],
+  successor: [
+    "job % may already be continuing its work",
+    "If that job does other work, submit this one again. Give independent jobs different names and scripts.",
+  ],
+  too_late: ["it failed more than 2 minutes ago", "Submit it again."],
   rejected: ["%"],
-  rank_failed: ["a rank exited without a node fault"],
-  invalid_loss: ["its loss is NaN or infinite"],
+  exit_hidden: [
+    "its batch script exited with 0 although the training failed, so Slurm shows it as completed",
+    "Submit it again, and pass on the exit code: start the script with `set -eo pipefail`, and use `wait $!` instead of `wait`.",
+  ],
+  script_continues: [
+    "Slurm still shows it as running or completing, long after its ranks failed",
+    "Cancel it and submit it again. The batch script must exit with an error when the training fails.",
+  ],
+  ended: ["Slurm ended it as %", "Submit it again."],
+  purged: [
+    "Slurm deleted its record before it could be requeued",
+    "Submit it again, and ask an operator to raise `MinJobAge` in slurm.conf.",
+  ],
+  unconfirmed: [
+    "neither a node fault nor a hang was confirmed as the cause of its failure",
+    "Check its diagnosis before you submit it again. An error message alone never triggers a restart.",
+  ],
+  suspected: [
+    "its hang is only suspected, so it is restarted only if it fails with a collective timeout",
+    "To restart hangs sooner, shorten that timeout, or instrument the script as `ringrift manual training` describes.",
+  ],
+  rank_failed: [
+    "a rank exited without a node fault",
+    "Check that rank's error. With `srun --kill-on-bad-exit=1`, the other ranks exit too.",
+  ],
+  invalid_loss: [
+    "its loss is NaN or infinite",
+    "Resume from a checkpoint that was saved before the loss diverged.",
+  ],
   finished: ["its ranks have left the training loop, so it may have finished training"],
   rank_stopped: ["a rank is stopped"],
   stale: ["a node's reports are out of date"],

@@ -1,10 +1,12 @@
 import { isRequeued } from "@ringrift/presentation/internal";
-import { jobText, RingRiftError } from "@ringrift/protocol";
+import { jobText } from "@ringrift/protocol";
 import type { RequeueIntent } from "@ringrift/protocol/internal";
 import type { QueuedJob } from "@ringrift/scheduler/internal";
 import { clusterLimit } from "./decide-requeue.ts";
-import { finalStage, intentRecord, isOpen, nextStep, withExclusionsOf } from "./intent-steps.ts";
-import type { RequeueLinks } from "./requeue-links.ts";
+import { finalStage, intentRecord, isOpen, nextStep, withConfirmedChanges } from "./intent-steps.ts";
+import { hasOwnReservation } from "./plan-reservation.ts";
+import { isRejected, type RequeueLinks } from "./requeue-links.ts";
+import { withdraw } from "./reservations.ts";
 
 /** A request that timed out, or that a dead leader sent, has arrived once Slurm has been responding for this long. */
 const inFlightSeconds = 20;
@@ -26,10 +28,8 @@ interface Poll {
   retryAt?: number;
   /** Whether Slurm accepted the postponement. Undefined until it has been tried. */
   isPostponed?: boolean | undefined;
-}
-
-export function isRejected(error: unknown): error is RingRiftError {
-  return error instanceof RingRiftError && error.code === "JOB_CHANGE_REJECTED";
+  /** Whether Slurm accepted the reservation. Undefined until it has been tried. */
+  isAttached?: boolean;
 }
 
 export function auditSummary({ job, cause }: RequeueIntent): string {
@@ -38,10 +38,13 @@ export function auditSummary({ job, cause }: RequeueIntent): string {
 
 /** Null if the finished restart changed nothing else that lasts. */
 function updateSummary(intent: RequeueIntent): string | null {
-  const { job, stage, hasNoHold, exclude, keepsNode, readmit = [], after } = intent;
+  const { job, stage, hasNoHold, exclude, keepsNode, readmit = [], after, reservation, unreserved } = intent;
   const changes = [
     ...(exclude === null || keepsNode ? [] : [`excluding ${exclude}`]),
     ...readmit.map((node) => `no longer excluding ${node}`),
+    ...(reservation === undefined || unreserved !== undefined
+      ? []
+      : [`in the new reservation ${reservation}`]),
     ...(after === undefined ? [] : [`waiting for job ${after}`]),
   ];
   const isRelease = !hasNoHold && stage === "released";
@@ -108,7 +111,7 @@ export class OpenRequeues {
     if (step === "unchanged" && readAt - (unchangedSince ?? readAt) < inFlightSeconds)
       return unchangedSince ?? links.nowSeconds();
     if (step === "unchanged" || step === "superseded") {
-      await links.propose("end_requeue", intent);
+      await withdraw(links, intent);
       links.audit(auditSummary(intent), step === "unchanged" ? "failed" : "unknown");
     } else if (step === "held") {
       await links.propose("requeue", { ...intent, stage: step, isUnconfirmed: intent.hasNoHold === true });
@@ -142,6 +145,9 @@ export class OpenRequeues {
     };
     poll.isPostponed ??=
       (await succeeds(() => slurm.postpone(job, intent))) || (await succeeds(() => slurm.postpone(job)));
+    const { reservation, unreserved } = intent;
+    if (reservation !== undefined && unreserved === undefined && !hasOwnReservation(job))
+      poll.isAttached ??= await succeeds(() => slurm.attach(job, reservation));
     if (job.state === "completing") return;
     // A script can resubmit itself on SIGTERM, and two jobs must not write one checkpoint.
     const conflict = await slurm.conflict(job, null, intent.at).catch(tolerate);
@@ -168,6 +174,6 @@ export class OpenRequeues {
   }
 
   async #finish(intent: RequeueIntent, stage: RequeueIntent["stage"], job: QueuedJob | null): Promise<void> {
-    await this.#links.propose("requeue", { ...withExclusionsOf(job, intent), stage });
+    await this.#links.propose("requeue", { ...withConfirmedChanges(job, intent), stage });
   }
 }

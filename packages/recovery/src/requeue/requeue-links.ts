@@ -1,3 +1,4 @@
+import { RingRiftError } from "@ringrift/protocol";
 import type { AuditRecord, RequeueIntent, RequeuePolicy, RequeueRecord } from "@ringrift/protocol/internal";
 import type { JobControl } from "@ringrift/scheduler/internal";
 import type { AutomationState } from "../core/automation-hold.ts";
@@ -17,6 +18,8 @@ export interface RequeueLinks {
   candidates(): readonly Candidate[];
   /** Reads the job from Slurm. Null if it does not exist. */
   readJob(attempt: ObservedAttempt): Promise<JobFacts | null>;
+  /** The job's restart count when this server last read it, if it had consent then. */
+  consentedAttempt(job: string): number | undefined;
   /** Takes a node ID. False if that is unknown. */
   isDrained(node: string): Promise<boolean>;
   /** Takes Slurm's name for a node. False if that is unknown. */
@@ -31,4 +34,8 @@ export interface RequeueLinks {
   onError(job: string, error: unknown): void;
   nowSeconds(): number;
   wallSeconds(): number;
+}
+
+export function isRejected(error: unknown): error is RingRiftError {
+  return error instanceof RingRiftError && error.code === "JOB_CHANGE_REJECTED";
 }

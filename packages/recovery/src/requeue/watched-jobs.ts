@@ -20,14 +20,19 @@ export interface WatchedJob {
 }
 
 export function watchJob(before: WatchedJob | undefined, candidate: Candidate, now: number): WatchedJob {
-  const { kind, since, obstacle } = candidate;
-  const isSame = before?.candidate.kind === kind && isSameTime(before.candidate.since, since);
-  if (isSame && (before.candidate.obstacle === obstacle || isFinal(before))) return { ...before, candidate };
+  const { kind, since, obstacle, fatal } = candidate;
+  const last = before?.candidate.kind === kind ? before : undefined;
+  if (last !== undefined && isSameTime(last.candidate.since, since)) {
+    const isUnchanged = last.candidate.obstacle === obstacle && last.candidate.fatal === fatal;
+    // A node that comes back can still confirm the cause.
+    if (isUnchanged || (isFinal(last) && last.candidate.obstacle !== "unconfirmed"))
+      return { ...last, candidate };
+  }
   return {
     candidate,
     steadySince: now,
-    readAt: kind === "hang" && obstacle !== null ? now + obstacleSeconds : now,
-    activeAt: isSame ? before.activeAt : 0,
+    readAt: kind === "hang" && obstacle !== null && obstacle !== "suspected" ? now + obstacleSeconds : now,
+    activeAt: last?.activeAt ?? 0,
     decision: undefined,
   };
 }
@@ -56,7 +61,11 @@ export function withDecision(
     typeof decision === "object" && decision.state === "refused" && lateRefusals.includes(decision.reason);
   if (hasFailed || (candidate.kind !== "hang" && !isPending(watched)))
     return { ...watched, readAt: Number.POSITIVE_INFINITY };
-  if (candidate.kind === "failure" || decision === "restart")
+  if (
+    candidate.kind === "failure" ||
+    decision === "restart" ||
+    (candidate.fatal === "certain" && isPending(watched))
+  )
     return { ...watched, readAt: now + Math.min(pollSeconds.usual, Math.max(pollSeconds.ending, age / 10)) };
   const interval = Math.min(pollSeconds.most, Math.max(pollSeconds.usual, age / 10));
   const isScheduled = typeof decision === "object" && decision.state === "scheduled";
@@ -66,10 +75,17 @@ export function withDecision(
   };
 }
 
+/** Whether reading the job can only lead to a notice. */
+export function isInformational({ kind, obstacle }: Candidate): boolean {
+  return kind === "start" || obstacle === "unconfirmed";
+}
+
 /** The jobs to read now, most urgent first. A failed job has only 2 minutes. */
 export function dueJobs(jobs: Iterable<WatchedJob>, now: number): readonly WatchedJob[] {
   const urgency = (job: WatchedJob): number => {
-    if (job.candidate.kind !== "hang") return job.candidate.kind === "failure" ? 0 : 3;
+    const { kind, fatal } = job.candidate;
+    if (isInformational(job.candidate)) return kind === "start" ? 4 : 3;
+    if (kind === "failure" || fatal === "certain") return 0;
     return isPending(job) ? 1 : 2;
   };
   return [...jobs]

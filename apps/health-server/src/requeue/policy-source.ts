@@ -1,0 +1,61 @@
+import type { RequeuePolicy } from "@ringrift/protocol/internal";
+import type { SchedulerReader } from "@ringrift/scheduler/internal";
+import type { RecoveryParts } from "../recovery/server-recovery.ts";
+import { missingUpgrade } from "../servers/missing-upgrade.ts";
+
+const checkSeconds = { granted: 600, denied: 20, warned: 60 } as const;
+export const noSlurm = "This server has no access to Slurm.";
+
+type PolicyParts = Pick<RecoveryParts, "mesh" | "rules" | "context" | "schedulers">;
+
+export function findSlurm({ schedulers }: Pick<PolicyParts, "schedulers">): SchedulerReader | undefined {
+  return schedulers.inventory.schedulers.find(({ jobControl }) => jobControl);
+}
+
+/** Combines this server's restart settings with what Slurm and the other servers allow. */
+export class PolicySource {
+  readonly #parts: PolicyParts;
+  #problem: string | undefined;
+  #warnings: readonly string[] = [];
+  #checkAt = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: PolicyParts) {
+    this.#parts = parts;
+  }
+
+  mode(): RequeuePolicy["mode"] {
+    return this.#parts.rules().requeue ?? "off";
+  }
+
+  current(): RequeuePolicy {
+    const { mesh, rules } = this.#parts;
+    const { requeue: mode = "off", requeueLimit: limit, requeueReservations = false } = rules();
+    if (mode === "off") return { mode };
+    const upgrade = mode === "act" ? missingUpgrade(mesh, "requeue") : null;
+    const problem = upgrade === null ? this.#problem : `${upgrade.message} ${upgrade.nextStep}`;
+    return {
+      mode,
+      ...(problem !== undefined && { problem }),
+      ...(limit !== undefined && { limit }),
+      ...(requeueReservations && { reservations: missingUpgrade(mesh, "requeueReservations") === null }),
+      ...(this.#warnings.length > 0 && { warnings: this.#warnings }),
+    };
+  }
+
+  /** Reads the server's permissions and Slurm's settings, if that is due. */
+  async check(): Promise<void> {
+    const now = this.#parts.context.clock.nowSeconds();
+    if (now < this.#checkAt) return;
+    const slurm = findSlurm(this.#parts);
+    const access = await slurm?.access();
+    this.#problem = access == null ? noSlurm : (access.problem ?? undefined);
+    const found = this.#problem === undefined ? await slurm?.restartWarnings?.().catch(() => null) : null;
+    if (found !== null) this.#warnings = (found ?? []).map(({ problem }) => problem);
+    const state = found === null ? "denied" : this.#warnings.length > 0 ? "warned" : "granted";
+    this.#checkAt = now + checkSeconds[state];
+  }
+
+  expire(): void {
+    this.#checkAt = Number.NEGATIVE_INFINITY;
+  }
+}
