@@ -111,3 +111,30 @@ test("an owner is notified once when Slurm restarts a hung job whose node has lo
   const cutPower = { after: "notification", action: "cutPower", node: 0, count: 1, seconds: 500 } as const;
   return expectRestarts([hang, cutPower], { requeues: 0, starts: 1 }, 400, { hangGraceSeconds: 60 });
 });
+
+const busy = { isBusy: true, requeueReservations: true, requeueLimit: 5 };
+
+test.each<[JobScript["problem"], number, number]>([
+  ["lostGpuHang", 1, 90],
+  ["timeout", 1, 400],
+  ["survivedFault", 0, 300],
+  ["logOnly", 0, 240],
+])(
+  "on a busy cluster, an unmodified job with the problem %s gets %i restarts within %i s",
+  (problem, count, seconds) =>
+    expectRestarts([submit({ problem })], { requeues: count, starts: count }, seconds, busy),
+);
+
+test.each<Step["after"]>(["reserve", "requeue", "attach", "jobStart"])(
+  "no reservation remains if the leader crashes after the step %s",
+  (after) =>
+    expectRestarts(
+      [submit({ problem: "lostGpuHang" }), { after, action: "crashLeader", how: "silent", seconds: 60 }],
+      { requeues: 1, starts: 1 },
+      140,
+      { ...busy, servers: 3 },
+    ),
+);
+
+test("a job that hides its exit code is not restarted, and its owner learns why", () =>
+  expectRestarts([submit({ hidesExitCode: true })], { requeues: 0, starts: 0 }, 240));

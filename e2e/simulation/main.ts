@@ -9,6 +9,7 @@ Check the guarantees of docs/reference/guarantees.md on random scenarios in virt
   --runs N       number of scenarios, instead of a duration
   --seed N       seed of the first scenario, default random
   --restarts     run the scenarios with job restarts instead of the others
+  --busy         run the scenarios with unmodified jobs and reservations instead
   --scheduler    run the scenarios in which the scheduler removes nodes instead
   --no-shrink    print a failing scenario without minimizing it
   --replay JSON  run one scenario and print its timeline
@@ -42,6 +43,7 @@ const { values } = parsed(() =>
       plant: text,
       "no-shrink": flag,
       restarts: flag,
+      busy: flag,
       scheduler: flag,
       help: flag,
     },
@@ -69,14 +71,15 @@ const bug =
 if (bug !== null) plant(bug);
 const { guarantees, runScenario } = await import("./run-scenario.ts");
 const { search } = await import("./search.ts");
-const { restartScenarios, scenarios, schedulerScenarios } = await import("./scenario.ts");
+const { busyScenarios, restartScenarios, scenarios, schedulerScenarios } = await import("./scenario.ts");
 const checked = Object.keys(guarantees).filter((_, index) => bug === null || bug.guarantee === index + 1);
 
 if (values.replay === undefined) {
   console.log(`Starting at seed ${seed}.`);
   const others = values.scheduler || bug?.guarantee === 12 ? schedulerScenarios : scenarios;
+  const restarts = values.restarts || bug?.guarantee === 10 ? restartScenarios : others;
   const result = await search({
-    scenarios: values.restarts || bug?.guarantee === 10 ? restartScenarios : others,
+    scenarios: values.busy || bug?.needsBusyCluster ? busyScenarios : restarts,
     seed,
     runs,
     seconds,

@@ -7,6 +7,7 @@ type Edit = readonly [string, string, string];
 export interface PlantedBug {
   /** The number of the guarantee that it breaks. */
   readonly guarantee: number;
+  readonly needsBusyCluster?: true;
   readonly edits: readonly Edit[];
 }
 
@@ -129,6 +130,29 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   "lifted-job-hold": {
     guarantee: 10,
     edits: [["recovery/src/requeue/open-requeues.ts", "if (!intent.hasNoHold) await", "await"]],
+  },
+  "abandoned-reservation": {
+    guarantee: 10,
+    needsBusyCluster: true,
+    edits: [
+      [
+        "recovery/src/requeue/reservations.ts",
+        "await endReservation(links, intent);\n  await links",
+        "await links",
+      ],
+    ],
+  },
+  "reservation-beyond-time-limit": {
+    guarantee: 10,
+    needsBusyCluster: true,
+    edits: [
+      ["recovery/src/requeue/plan-reservation.ts", "(queued.timeLimitSeconds ?? runSeconds)", "runSeconds"],
+    ],
+  },
+  "silent-refusal": {
+    guarantee: 10,
+    needsBusyCluster: true,
+    edits: [["recovery/src/requeue/decide-requeue.ts", 'finalState === "CANCELLED"', "true"]],
   },
   "withheld-after-decline": {
     guarantee: 11,

@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
 import { actions, restartActions, schedulerActions } from "./actions.ts";
-import { type Effect, jobEffects } from "./world/environment.ts";
+import { unmodifiedProblems } from "./world/batch-job.ts";
+import { type Effect, jobEffects, reservationEffects } from "./world/environment.ts";
 import type { Setup } from "./world/world.ts";
 
 export interface Step {
@@ -213,6 +214,45 @@ export const restartScenarios: fc.Arbitrary<Scenario> = fc
   .map(([scenario, requeue]) => ({
     ...scenario,
     setup: { ...scenario.setup, requeue, hangGraceSeconds: 60 },
+  }));
+
+const busyScript = fc.record(
+  {
+    count: fc.constant(1),
+    consent: fc.constantFrom(3, 3, 20, 20, 20, 0),
+    problem: fc.constantFrom("hang", "hang", "gpuFault", "lostGpuHang", "lostGpuHang", ...unmodifiedProblems),
+    hidesExitCode: fc.constantFrom(false, false, false, false, true),
+    timeLimitSeconds: fc.constantFrom(undefined, 86_400, 200),
+  },
+  plain,
+);
+const everyStep = fc.constantFrom(...reservationEffects, ...reservationEffects, ...jobEffects);
+const onBusyCluster = (aimed: string, following: string): fc.Arbitrary<Step[]> =>
+  fc
+    .tuple(
+      steps("submit", soon, 1, 1),
+      busyScript,
+      steps(aimed, everyStep, 1),
+      steps(following, fc.oneof(soon, everyStep), 2),
+    )
+    .map(([[submit], script, ...others]) => [{ ...(submit as Step), ...script }, ...others.flat()]);
+
+/** Unmodified jobs and reservations, on a cluster with a queue. */
+export const busyScenarios: fc.Arbitrary<Scenario> = fc
+  .tuple(
+    fc.oneof(
+      profile(onBusyCluster(leaderLosses, `owner pause ${leaderLosses}`), [1, 3, 3], [450]),
+      profile(onBusyCluster("owner owner pause", "owner resume"), [1], [450, 900]),
+      profile(onBusyCluster(slurmTrouble, `owner disconnect ${slurmTrouble} ${leaderLosses}`), [1, 3], [450]),
+    ),
+    fc.record(
+      { requeueReservations: fc.constantFrom(true, true, true, false), requeueLimit: fc.constantFrom(2, 5) },
+      plain,
+    ),
+  )
+  .map(([scenario, rules]) => ({
+    ...scenario,
+    setup: { ...scenario.setup, ...rules, requeue: "act", isBusy: true, hangGraceSeconds: 60 },
   }));
 
 const aroundRemovals =

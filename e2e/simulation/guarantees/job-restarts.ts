@@ -4,11 +4,15 @@ import type { Attempt, BatchJob } from "../world/batch-job.ts";
 import type { JobEffect } from "../world/environment.ts";
 import { raceSeconds } from "./automation.ts";
 import type { Guarantee } from "./guarantee.ts";
+import { reservationChecks } from "./reservations.ts";
 
 /** Until a job without progress counts as stuck. */
 const stuckSeconds = 60;
+/** Until the reports show that a job with a lost GPU has stopped. */
+const fatalSeconds = 15;
 const restartSeconds = 60;
 const resumeSeconds = 60;
+const refusalSeconds = 180;
 const clusterLimit = { restarts: 5, seconds: 600 };
 
 interface Restart {
@@ -31,6 +35,8 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
   const { operator, servers, setup } = world;
   const { queue } = world.scheduler;
   const hangSeconds = stuckSeconds + (setup.hangGraceSeconds ?? 300);
+  const delayOf = ({ cause }: NonNullable<Attempt["interruption"]>): number =>
+    cause === "lostGpuHang" ? fatalSeconds : hangSeconds;
   const restarts: Restart[] = [];
   const resumed = new Set<Attempt>();
   /** When a server last decided to restart each job. */
@@ -57,7 +63,8 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
     if (script.consent === 0) return "the owner has not consented";
     if (script.obstacle !== null) return `its obstacle is "${script.obstacle}"`;
     if (earlier.some((each) => each.attempt === attempt)) return "this attempt was already requeued";
-    if (earlier.length >= script.consent) return "it has reached its limit";
+    if (earlier.length >= Math.min(script.consent, setup.requeueLimit ?? 3))
+      return "it has reached its limit";
     return earlier.length >= 2 && !script.savesCheckpoints && "it has no newer checkpoint";
   }
 
@@ -72,7 +79,9 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
     if (consent === 0) return "the owner has withdrawn consent";
     if (state !== "running" && state !== "failed") return `its state is ${state}`;
     if (interruption === null) return "it has neither a hang nor a node fault";
-    return state === "running" && now() - interruption.at < hangSeconds && "its grace period is not over";
+    return (
+      state === "running" && now() - interruption.at < delayOf(interruption) && "its grace period is not over"
+    );
   }
 
   function checkRequeue(job: BatchJob, sentAt: number): string | false {
@@ -100,7 +109,7 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
 
   function checkStart(job: BatchJob): string | false {
     const previous = restartsOf(job).find(({ attempt }) => attempt === job.attempts.at(-2));
-    if (previous?.attempt.interruption?.cause !== "gpuFault") return false;
+    if (previous === undefined || !/gpu/i.test(previous.attempt.interruption?.cause ?? "")) return false;
     const { attempt, at } = previous;
     // Without a leader or Slurm, the job starts after Slurm's own delay.
     const isUnattended = !resumed.has(attempt) && wasInterrupted(at - restartSeconds);
@@ -129,7 +138,7 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
     const { attempt, state } = job;
     const { interruption, host, startedAt, endedAt } = attempt;
     if (interruption === null || state === "pending") return;
-    const dueAt = endedAt ?? interruption.at + hangSeconds;
+    const dueAt = endedAt ?? interruption.at + delayOf(interruption);
     if (now() < dueAt) return;
     const obstacle =
       fixedObstacle(job) ||
@@ -143,7 +152,8 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
     const lifted = job.commands.flatMap(({ name, at }) => (/release|unsuspend/.test(name) ? at + 300 : []));
     const calm = calmSeconds(host.agent.reportingSince, operator.resumedAt, ...lifted);
     // A hang starts a new grace period after a disturbance, but a failed job has only one chance.
-    const isObserved = calm > (state === "running" ? hangSeconds + restartSeconds : now() - startedAt);
+    const isObserved =
+      calm > (state === "running" ? delayOf(interruption) + restartSeconds : now() - startedAt);
     if (isObserved && calmSeconds(dueAt) > restartSeconds && queue.latencySeconds < 1)
       violated(`Job ${job.id} is not restarted after its ${interruption.cause}.`);
   }
@@ -162,11 +172,33 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
       violated(`Job ${job.id} is recorded as released, although it was held.`);
   }
 
+  /** The owner of a covered job that has failed, and was not restarted, learns why. */
+  async function checkRefusal(job: BatchJob): Promise<void> {
+    const { attempt, script, training } = job;
+    const { endedAt, startedAt, host, interruption, number } = attempt;
+    const isCovered = setup.requeue === "act" && script.consent > 0 && script.obstacle === null;
+    const isInterrupted = interruption !== null || script.problem === "logOnly";
+    if (!isCovered || !isInterrupted || training.current.state !== "failed" || job.changedAt > 0) return;
+    if (restartsOf(job).some((each) => each.attempt === attempt)) return;
+    if (
+      calmSeconds(host.agent.reportingSince) < now() - startedAt ||
+      now() - (endedAt ?? now()) < refusalSeconds
+    )
+      return;
+    const response = await operator.request<JobRequeueAnswer>("GET", `/v1/jobs/${job.id}/requeue`);
+    const record = response?.records.find((each) => each.attempt === number);
+    exercised(`refusals ${record?.reason}`, attempt);
+    if (record?.state !== "refused")
+      violated(`The owner of job ${job.id} does not learn why it was not restarted.`);
+  }
+
+  const reservations = reservationChecks(world, { exercised, violated }, calmSeconds);
   const checks: Partial<Record<JobEffect, (job: BatchJob, sentAt: number) => string | false>> = {
     requeueRequest: () => operator.isPaused && "automation is paused",
     requeue: checkRequeue,
     resume: checkResume,
-    jobStart: checkStart,
+    jobStart: (job) => checkStart(job) || reservations.checkStart(job, restartsOf(job)),
+    reserve: (job, sentAt) => fixedObstacle(job) || reservations.checkCreation(job, restartsOf(job), sentAt),
   };
   return {
     onEffect: (effect) => {
@@ -181,9 +213,11 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
     onSample: () => {
       queue.jobs.forEach(checkCommands);
       queue.jobs.forEach(checkOverdue);
+      reservations.checkUse();
     },
     onEnd: async () => {
       for (const restart of restarts) await checkRecord(restart);
+      for (const job of queue.jobs) await checkRefusal(job);
     },
   };
 };

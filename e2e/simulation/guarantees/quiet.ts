@@ -154,13 +154,18 @@ function hasCause(world: World, { node, kind, subject }: NotifiedAlert): boolean
     case "agent_stopped":
       return hosts.some((host) => wasAway(host, "killed", 0));
     case "job_stuck":
+    case "job_may_be_stuck":
     case "job_slow":
     case "loss_invalid":
       return world.jobs.some(
         ({ id, history }) =>
           subject.endsWith(id) &&
           history.some(
-            ({ state }) => state === { job_stuck: "hung", job_slow: "slow", loss_invalid: "diverged" }[kind],
+            ({ state }) =>
+              state ===
+              { job_stuck: "hung", job_may_be_stuck: "hung", job_slow: "slow", loss_invalid: "diverged" }[
+                kind
+              ],
           ),
       );
     case "job_crash_loop":

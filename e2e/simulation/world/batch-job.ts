@@ -10,12 +10,24 @@ const problemSeconds = 30;
 const requeueDelaySeconds = 120;
 const minJobAgeSeconds = 300;
 
+/**
+ * The problems of a job without instrumentation. `survivedFault`: it keeps training on a GPU that needs a reset.
+ * `logOnly`: only its output blames a GPU. `timeout`: it hangs until its collective timeout.
+ */
+export const unmodifiedProblems = ["lostGpuHang", "survivedFault", "logOnly", "timeout"] as const;
+const collectiveTimeoutSeconds = 300;
+
 export interface JobScript {
   /** The number of restarts in the job's comment; 0 without consent. */
   readonly consent: number;
   /** Why it must not be restarted in spite of its consent. `otherUser`: the ranks only claim its ID. */
   readonly obstacle: "truncates" | "noRequeue" | "otherUser" | "successor" | null;
-  readonly problem: "hang" | "hangAndFail" | "briefHang" | "gpuFault" | "ownError" | "nan";
+  readonly problem:
+    | ("hang" | "hangAndFail" | "briefHang" | "gpuFault" | "ownError" | "nan")
+    | (typeof unmodifiedProblems)[number];
+  /** Slurm shows it as completed after its ranks have failed. */
+  readonly hidesExitCode?: boolean;
+  readonly timeLimitSeconds?: number | undefined;
   /** Every attempt has the problem, instead of only the first. */
   readonly repeats: boolean;
   readonly savesCheckpoints: boolean;
@@ -32,7 +44,10 @@ export interface Attempt {
   readonly startedAt: number;
   endedAt: number | null;
   /** What justifies a restart. */
-  interruption: { readonly cause: "hang" | "gpuFault"; readonly at: number } | null;
+  interruption: {
+    readonly cause: "hang" | "gpuFault" | "lostGpuHang" | "timeout";
+    readonly at: number;
+  } | null;
 }
 
 /** What the owner or an administrator does in Slurm. `deleteNode` deletes a node that the job excludes. */
@@ -63,6 +78,7 @@ export class BatchJob {
   isSuspended = false;
   rejectsUpdates = false;
   consent: number;
+  reservation: string | undefined;
   eligibleAt = 0;
   /** When the last requeued attempt leaves COMPLETING. */
   completingUntil = 0;
@@ -82,6 +98,10 @@ export class BatchJob {
       else agent.recordJobEnd(outcome);
       this.#onExit();
     });
+    // GPU 0 is that of `gpuFault`.
+    if (unmodifiedProblems.some((problem) => problem === script.problem))
+      this.training.gpu = 1 + (number % 3);
+    this.training.hidesExitCode = script.hidesExitCode === true;
     this.training.requeue = {
       appends: script.obstacle !== "truncates",
       uid: script.obstacle === "otherUser" ? uid + 1 : uid,
@@ -180,6 +200,11 @@ export class BatchJob {
       submittedAt: Math.floor(this.#submittedAt),
       startedAt: isQueued ? null : Math.floor(this.attempt.startedAt),
       endedAt: this.#hasEnded ? Math.floor(this.#endedAt) : null,
+      ...(this.state === "ended" && {
+        finalState: this.training.current.state === "canceled" ? "CANCELLED" : "COMPLETED",
+      }),
+      ...(this.script.timeLimitSeconds && { timeLimitSeconds: this.script.timeLimitSeconds }),
+      ...(this.reservation && { reservation: this.reservation }),
       isRequeueable: this.script.obstacle !== "noRequeue",
       comment: this.consent > 0 ? `ringrift:requeue=${this.consent}` : "",
       nodes: isQueued ? [] : [this.attempt.host.schedulerName ?? ""],
@@ -200,7 +225,8 @@ export class BatchJob {
   #interrupt(): void {
     const { attempt, training } = this;
     const { problem } = this.script;
-    if (problem === "ownError") training.become("failed");
+    if (training.gpu !== undefined) this.#interruptUnmodified(training.gpu);
+    else if (problem === "ownError") training.become("failed");
     else if (problem === "nan") training.become("diverged");
     else if (problem === "gpuFault") {
       attempt.interruption = { cause: "gpuFault", at: now() };
@@ -218,6 +244,27 @@ export class BatchJob {
     }
   }
 
+  #interruptUnmodified(gpu: number): void {
+    const { attempt, training } = this;
+    const { problem } = this.script;
+    // The job could not have started on a GPU that is lost.
+    if (attempt.host.activeFaults.length > 0) return;
+    if (problem === "survivedFault") attempt.host.inject(faultTypes.stuckGpu, gpu - 4);
+    else if (problem === "logOnly") training.failWith("gpu_ecc");
+    else if (problem === "lostGpuHang") {
+      attempt.interruption = { cause: problem, at: now() };
+      attempt.host.inject(faultTypes.lostGpu, gpu);
+      training.linkFault(faultTypes.lostGpu, gpu);
+      training.become("hung");
+    } else {
+      training.become("hung");
+      this.#later(collectiveTimeoutSeconds, () => {
+        attempt.interruption = { cause: "timeout", at: now() };
+        training.failWith("collective_timeout");
+      });
+    }
+  }
+
   /** Only if the same attempt is still running. */
   #later(seconds: number, action: () => void): void {
     const { attempt } = this;
@@ -229,7 +276,8 @@ export class BatchJob {
     attempt.endedAt = now();
     attempt.host.jobs -= 1;
     if (this.state !== "running") return;
-    this.#end(this.training.current.state === "failed" && attempt.host.isPowered ? "failed" : "ended");
+    const hasFailed = this.training.current.state === "failed" && !this.script.hidesExitCode;
+    this.#end(hasFailed && attempt.host.isPowered ? "failed" : "ended");
     if (attempt.host.isPowered) return;
     // Slurm itself requeues the jobs of a node that goes down.
     this.changedAt = now();

@@ -46,7 +46,8 @@ export const jobEffects = [
   "resume",
   "jobStart",
 ] as const;
-export type JobEffect = (typeof jobEffects)[number];
+export const reservationEffects = ["reserve", "attach", "endReservation"] as const;
+export type JobEffect = (typeof jobEffects | typeof reservationEffects)[number];
 
 /** Something that is about to happen in the world. Drains, undrains and reboots are those of the automation. */
 export type Effect =

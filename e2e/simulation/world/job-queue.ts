@@ -9,6 +9,15 @@ import type { ServiceOutage } from "./outage.ts";
 const responseSeconds = 0.03;
 const timeoutSeconds = 10;
 const postponeSeconds = 600;
+const reservationSeconds = 600;
+/** On a busy cluster, a job without a reservation waits for this long. */
+const queueSeconds = 200;
+
+export interface Reservation {
+  readonly job: BatchJob;
+  readonly host: Host;
+  readonly createdAt: number;
+}
 
 /** A server process, as Slurm's client. */
 export interface SlurmClient {
@@ -20,6 +29,8 @@ export interface SlurmClient {
 /** The batch jobs of the simulated Slurm. */
 export class JobQueue {
   readonly jobs: BatchJob[] = [];
+  readonly reservations: Map<string, Reservation> = new Map();
+  isBusy = false;
   /** Of each request, and again of its response. */
   latencySeconds: number = responseSeconds;
   /** Until then, requests time out. The controller applies the changes among them shortly afterward. */
@@ -49,10 +60,14 @@ export class JobQueue {
 
   /** Starts each queued job, on its previous node if possible. */
   schedule(): void {
+    for (const [name, { createdAt }] of this.reservations)
+      if (now() - createdAt >= reservationSeconds) this.#endReservation(name);
     for (const job of this.jobs.filter(({ canStart }) => canStart)) {
       const hosts = this.hostsFor(job);
-      const host = hosts.find((each) => each === job.attempt.host) ?? hosts[0];
-      if (host === undefined) continue;
+      const reserved = hosts.find((each) => each === this.reservations.get(job.reservation ?? "")?.host);
+      const host = reserved ?? hosts.find((each) => each === job.attempt.host) ?? hosts[0];
+      const isQueued = this.isBusy && reserved === undefined && now() < job.eligibleAt + queueSeconds;
+      if (host === undefined || isQueued) continue;
       job.start(host);
       this.#environment.record({ type: "jobStart", job: job.id, sentAt: now() });
     }
@@ -112,11 +127,36 @@ export class JobQueue {
           job.eligibleAt = Math.max(job.eligibleAt, now() + postponeSeconds);
         }),
       resume: ({ id }) => update("resume", id, (job) => Object.assign(job, { eligibleAt: now() })),
-      reserve: async () => "occupied",
-      attach: async () => {},
-      endReservation: async () => {},
+      reserve: ({ id }, name, faulty) => {
+        const sentAt = now();
+        return this.#call(client, () => {
+          const job = this.job(id) as BatchJob;
+          const hosts = this.hostsFor(job).filter(({ schedulerName }) => schedulerName !== faulty);
+          const host = hosts.find((each) => each === job.attempt.host) ?? hosts[0];
+          if (host === undefined) return "no_replacement";
+          record("reserve", id, sentAt);
+          this.reservations.set(name, { job, host, createdAt: now() });
+          return null;
+        });
+      },
+      attach: ({ id }, name) =>
+        this.reservations.has(name)
+          ? update("attach", id, (job) => Object.assign(job, { reservation: name }))
+          : send(id, () => false),
+      endReservation: (name) =>
+        this.#call(client, () => {
+          const job = this.reservations.get(name)?.job;
+          if (job !== undefined) record("endReservation", job.id);
+          this.#endReservation(name);
+        }),
       release: ({ id }) => update("resume", id, (job) => Object.assign(job, { hold: null })),
     };
+  }
+
+  #endReservation(name: string): void {
+    const job = this.reservations.get(name)?.job;
+    if (job?.reservation === name) job.reservation = undefined;
+    this.reservations.delete(name);
   }
 
   /** A request that was sent takes effect even if its client has died. */

@@ -14,17 +14,21 @@ type Exit = keyof typeof finalStates;
 
 export type JobState = "training" | "hung" | "diverged" | "slow" | "largerBatch" | Exit;
 
-/** An instrumented Slurm job with two ranks on one host. */
+/** A Slurm job with two ranks on one host. */
 export class TrainingJob {
   readonly id: string;
   readonly user: string;
   node: string;
   /** Only for a job in the simulated queue. */
   requeue: JobOutcome["requeue"];
+  /** The GPU of rank 0. Only for an unmodified job, whose progress is in its log and its GPU load. */
+  gpu: number | undefined;
+  hidesExitCode = false;
   readonly history: { readonly state: JobState; readonly at: number }[] = [{ state: "training", at: now() }];
   #startedAt = now();
   #checkpoint: JobOutcome["checkpoint"] = null;
   #faults: JobOutcome["faults"] = [];
+  #logs: JobOutcome["logs"] = [];
   #firstPid = 10;
   readonly #onEnd: (outcome: JobOutcome) => void;
 
@@ -49,12 +53,22 @@ export class TrainingJob {
     if (!this.isRunning) this.#onEnd(this.#outcome(finalStates[state as Exit]));
   }
 
-  failFrom({ kind, component, text }: FaultType, index: number): void {
+  failFrom(type: FaultType, index: number): void {
+    this.linkFault(type, index);
+    this.become("failed");
+  }
+
+  /** @param rule The log rule that its output matches. */
+  failWith(rule: string): void {
+    this.#logs = [[{ rule, line: 1, rank: 0 }]];
+    this.become("failed");
+  }
+
+  linkFault({ kind, component, text }: FaultType, index: number): void {
     const [subject, name] = component(index);
     this.#faults = [
       { kind, subject, severity: "critical", summary: `${name} ${text}`, at: now(), link: "gpu", rank: 0 },
     ];
-    this.become("failed");
   }
 
   saveCheckpoint(): void {
@@ -68,6 +82,7 @@ export class TrainingJob {
     this.#startedAt = now();
     this.#checkpoint = null;
     this.#faults = [];
+    this.#logs = [];
     this.#firstPid += 2;
   }
 
@@ -88,7 +103,26 @@ export class TrainingJob {
       startedAt: this.#startedAt,
       world: 2,
       ranks,
+      ...(this.gpu !== undefined && this.#withoutInstrumentation(ranks, this.gpu)),
       ...(this.requeue && { requeue: { ...this.requeue, target: this.id } }),
+    };
+  }
+
+  #withoutInstrumentation(ranks: readonly NodeRank[], gpu: number): Pick<NodeRun, "ranks" | "log"> {
+    const { step = 0, stepAt = null } = ranks[0]?.progress ?? {};
+    const { state, at } = this.current;
+    return {
+      ranks: ranks.map((rank, index) => ({
+        ...rank,
+        startedAt: this.#startedAt,
+        gpu: `0000:${index + 1}${gpu}:00.0`,
+        progress: null,
+        load: { kind: state !== "hung" ? "full" : index === 0 ? "idle" : "weak", at, usualWatts: 600 },
+      })),
+      log: {
+        ...{ step, stepAt, advanced: step, stepSeconds: 1, intervalSeconds: 1, loss: 2, lossAt: stepAt },
+        ...{ invalidLossSince: null, pausedUntil: null, checkpoint: this.#checkpoint },
+      },
     };
   }
 
@@ -154,11 +188,11 @@ export class TrainingJob {
         loss: null,
         checkpoint: this.#checkpoint,
         faults: this.#faults,
-        logs: [],
+        logs: this.#logs,
       },
       ...(this.requeue && { requeue: this.requeue, step: Math.floor(stepAt - this.#startedAt) }),
       failed: state === "cancelled" ? null : state !== "completed",
-      scheduler: state && { state },
+      scheduler: state && { state: state === "failed" && this.hidesExitCode ? "completed" : state },
       output: "read",
     };
   }

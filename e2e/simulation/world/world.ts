@@ -19,6 +19,10 @@ export interface Setup {
   /** Limits all policies. */
   readonly scope?: "label: rack=r0" | "nodes: gpu-b*" | "label: rack=r1, elsewhere: act" | undefined;
   readonly requeue?: "off" | "advise" | "act";
+  readonly requeueLimit?: number;
+  readonly requeueReservations?: boolean;
+  /** Other jobs are waiting, and take every node that is not reserved. */
+  readonly isBusy?: boolean;
   readonly hangGraceSeconds?: number | undefined;
   /** The pager's deadline. The default fits into a scenario. */
   readonly deadlineSeconds?: number;
@@ -59,13 +63,17 @@ export class World {
     const policies = Object.entries(setup.recovery).map(
       ([kind, policy]) => `  ${kind}: { recovery: ${policy}${setup.scope ? `, ${setup.scope}` : ""} }\n`,
     );
-    const { requeue, hangGraceSeconds } = setup;
+    const { hangGraceSeconds } = setup;
+    const restartRules = (["requeue", "requeueLimit", "requeueReservations"] as const).flatMap((key) =>
+      setup[key] ? `${key}: ${setup[key]}\n` : [],
+    );
     const limits = hangGraceSeconds === undefined ? undefined : { ...recoveryLimits, hangGraceSeconds };
     this.deadlineSeconds = setup.deadlineSeconds ?? 900;
-    const rules = `${receiverRules(this.deadlineSeconds)}${requeue ? `requeue: ${requeue}\n` : ""}faults:\n${policies.join("")}`;
+    const rules = `${receiverRules(this.deadlineSeconds)}${restartRules.join("")}faults:\n${policies.join("")}`;
     this.setup = setup;
     this.hosts = Array.from({ length: setup.nodes }, (_, index) => createHost(index, setup, environment));
     this.scheduler = new SimulatedScheduler(this.hosts, environment);
+    this.scheduler.queue.isBusy = setup.isBusy === true;
     this.receivers = receiverNames.map((name) => new SimulatedReceiver(name, environment));
     this.ownerReceiver = new SimulatedReceiver("owners", environment);
     this.pager = new SimulatedReceiver("pager", environment);
