@@ -2,6 +2,8 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { errorText, slurmPath } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
 import { CommandFailure, commandOutput } from "./command-output.ts";
+import { type RateLimit, rateLimitText } from "./rate-limit.ts";
+import type { RequestBudget } from "./request-budget.ts";
 
 const defaultTimeoutMs = 10_000;
 const maxRecordBytes = 16 * 1024 * 1024;
@@ -18,6 +20,9 @@ export interface SlurmCall {
   readonly failsOn?: RegExp;
   /** A command prefix, for example to enter the host's mount namespace. */
   readonly launcher?: readonly string[];
+  readonly budget?: RequestBudget;
+  /** The command waits for the budget. Its timeout starts afterward. */
+  readonly isBackground?: boolean;
 }
 
 /** Returns the output of a Slurm command. @throws SchedulerError */
@@ -38,7 +43,9 @@ export async function* slurmRecords(
   commandLine: readonly string[],
   separator: string | null,
 ): AsyncGenerator<string> {
-  const { timeoutMs = defaultTimeoutMs, launcher = [], failsOn } = call;
+  const { timeoutMs = defaultTimeoutMs, launcher = [], failsOn, budget } = call;
+  if (call.isBackground) await budget?.admit(commandLine);
+  else budget?.spend(commandLine);
   const timeout = AbortSignal.timeout(timeoutMs);
   const signal = call.signal === undefined ? timeout : AbortSignal.any([timeout, call.signal]);
   const [command = "", ...args] = [...launcher, ...commandLine];
@@ -57,6 +64,7 @@ export async function* slurmRecords(
     yield rest.toString();
   } catch (error) {
     const reason = timeout.aborted ? `timed out after ${timeoutMs / 1000} s` : errorText(error);
+    if (timeout.aborted && budget?.limit) throw throttled(commandLine[0] ?? "", reason, budget.limit, error);
     throw failure(commandLine[0] ?? "", reason.replace(/\.$/, ""), error);
   }
 }
@@ -81,6 +89,19 @@ function isTransient(cause: unknown): boolean {
 function environmentOf({ env, timeFormat = "standard" }: SlurmCall): NodeJS.ProcessEnv {
   const kept = Object.entries(env).filter(([name]) => !personalFilter.test(name));
   return { ...Object.fromEntries(kept), PATH: slurmPath(env.PATH), TZ: "UTC", SLURM_TIME_FORMAT: timeFormat };
+}
+
+/** A throttled command retries silently, so it cannot be distinguished from one that a controller keeps waiting. */
+function throttled(command: string, reason: string, limit: RateLimit, cause: unknown): SchedulerError {
+  return new SchedulerError(
+    `Slurm may be throttling this user (${rateLimitText(limit)}): ${command} ${reason}.`,
+    {
+      code: "SCHEDULER_FAILED",
+      nextStep:
+        'If the slurmctld log shows "RPC rate limit exceeded", raise rl_refill_rate. Otherwise, check the controller with `scontrol ping`.',
+      cause,
+    },
+  );
 }
 
 function failure(command: string, reason: string, cause: unknown): SchedulerError {

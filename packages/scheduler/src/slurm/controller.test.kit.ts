@@ -13,6 +13,7 @@ interface Job {
 export class Controller {
   now = 1000;
   version = 24;
+  config = "PrivateData = none";
   /** The duration of a query for all jobs. */
   bulkSeconds = 0;
   readonly nodes = {
@@ -54,11 +55,18 @@ export class Controller {
 
   async #respond(line: string): Promise<string> {
     if (line.endsWith("--version")) return `slurm ${this.version}.11.5`;
-    if (line.endsWith("show config")) return "PrivateData = none";
+    if (line.endsWith("show config")) return this.config;
     if (line.includes("--only-job-state")) {
       if (this.version < 23) throw new output.CommandFailure("unrecognized option '--only-job-state'");
       await this.#record("states");
       return Array.from(this.jobs, ([id, { state }]) => `${id} ${state}\n`).join("");
+    }
+    const shared = /--jobs=(\d+) --states=all/.exec(line)?.[1];
+    if (shared !== undefined) {
+      await this.#record(`row ${shared}`);
+      const job = this.jobs.get(Number(shared));
+      if (job === undefined || job.isHidden) throw new output.CommandFailure("Invalid job id specified");
+      return `${shared} ${job.state}\n`;
     }
     // Everything is in a hidden partition.
     if (line.includes("--all"))

@@ -5,6 +5,7 @@ import { jobsByNode, type SlurmJob } from "./job-records.ts";
 import { isBusy, type SlurmNode } from "./node.ts";
 import { areJobsHidden } from "./privacy.ts";
 import { readJobStates, readJobs, readMajorVersion } from "./queries.ts";
+import { singleQueriesWithin } from "./rate-limit.ts";
 
 const maxSingleQueries = 100;
 
@@ -22,6 +23,7 @@ export async function readFreshJobs(call: SlurmCall, node: SlurmNode): Promise<J
 async function readSome(call: SlurmCall, ids: readonly string[] | null): Promise<readonly SlurmJob[]> {
   if (ids?.length === 0) return [];
   const version = await readMajorVersion(call);
-  if (ids === null || ids.length > maxSingleQueries) return await readJobs(call, version);
+  if (ids === null || ids.length > singleQueriesWithin(call.budget?.limit, maxSingleQueries))
+    return await readJobs(call, version);
   return (await queryEach(ids, 4, (id) => readJobs(call, version, id))).flat();
 }

@@ -6,6 +6,7 @@ import { jobsByNode, type SlurmJob } from "./job-records.ts";
 import { hasJobActivity, type SlurmNodes } from "./node.ts";
 import { areJobsHidden } from "./privacy.ts";
 import { readGres, readJobStates, readJobs, readMajorVersion } from "./queries.ts";
+import { singleQueriesWithin } from "./rate-limit.ts";
 
 /** Above this number of jobs, one bulk query replaces the individual ones. */
 const maxSingleQueries = { first: 10, later: 100 } as const;
@@ -144,7 +145,7 @@ export class JobTracker {
     if (missing().length > this.#maxSingleQueries())
       for (const entry of await this.#bulk(() => readGres(this.#call, missing()))) gres.set(...entry);
     // This includes jobs that another job's name or comment has made ambiguous in the bulk output.
-    const rest = missing().slice(0, maxSingleQueries.later);
+    const rest = missing().slice(0, singleQueriesWithin(this.#call.budget?.limit, maxSingleQueries.later));
     for (const entry of (await queryEach(rest, concurrency, (job) => readGres(this.#call, [job]))).flat())
       gres.set(...entry);
     const readAt = nowSeconds();
@@ -166,6 +167,7 @@ export class JobTracker {
   }
 
   #maxSingleQueries(): number {
-    return maxSingleQueries[this.#latest === null ? "first" : "later"];
+    const unlimited = maxSingleQueries[this.#latest === null ? "first" : "later"];
+    return singleQueriesWithin(this.#call.budget?.limit, unlimited);
   }
 }

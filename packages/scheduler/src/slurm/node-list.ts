@@ -38,7 +38,9 @@ export class NodeList {
 
   /** The named nodes are up to date, and the others recent. */
   async recheck(names: readonly string[]): Promise<SlurmNodes> {
-    if (names.length > maxRechecked || this.#options.intervalSeconds === 0) return await this.read();
+    // A listing costs as many requests as the query for one node.
+    const maxNames = this.#call.budget?.limit ? 1 : maxRechecked;
+    if (names.length > maxNames || this.#options.intervalSeconds === 0) return await this.read();
     if (this.#summaries.size > maxSummaries) this.#summaries.clear();
     await Promise.all(
       names.map(async (name) => {

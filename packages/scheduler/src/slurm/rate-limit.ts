@@ -36,3 +36,32 @@ export function requestsPerSecond({ bucketSize, refillRate, refillPeriodSeconds 
 export function rateLimitText({ bucketSize, refillRate, refillPeriodSeconds }: RateLimit): string {
   return `rl_enable: bursts of ${bucketSize} requests, then ${refillRate} every ${refillPeriodSeconds} s`;
 }
+
+/** An estimate of the tokens in Slurm's bucket. */
+export interface Tokens {
+  readonly count: number;
+  readonly at: number;
+}
+
+/** The rest is left to the other servers and the agents, which can have the same UID. */
+const ownShare = 0.75;
+
+export function tokensAt({ count, at }: Tokens, limit: RateLimit, now: number): number {
+  return Math.min(limit.bucketSize, count + (now - at) * ownShare * requestsPerSecond(limit));
+}
+
+/** The tokens that background queries leave in the bucket. */
+export function reserveOf({ bucketSize }: RateLimit): number {
+  return Math.floor((bucketSize * 2) / 3);
+}
+
+/** Measured with sdiag on Slurm 24.11: queries of jobs and nodes, which all have `--local`, send a second request. */
+export function requestsOf(commandLine: readonly string[]): number {
+  if (commandLine.includes("--version") || commandLine[0] === "sacctmgr") return 0;
+  return commandLine.includes("--local") ? 2 : 1;
+}
+
+/** How many jobs may be queried one by one instead of in bulk. At 4 requests each, they use 40% of a 10 s poll's tokens. */
+export function singleQueriesWithin(limit: RateLimit | null | undefined, unlimited: number): number {
+  return limit == null ? unlimited : Math.min(unlimited, Math.ceil(requestsPerSecond(limit)));
+}

@@ -26,6 +26,7 @@ import {
 import { allocationsOf } from "./node-allocations.ts";
 import { NodeList } from "./node-list.ts";
 import { rebootWarnings } from "./reboot-settings.ts";
+import { RequestBudget } from "./request-budget.ts";
 import { createJobControl } from "./requeue/job-control.ts";
 import { restartWarnings } from "./restart-settings.ts";
 import { readTopology } from "./topology.ts";
@@ -42,11 +43,18 @@ export type SlurmAdapter = Required<Omit<SchedulerAdapter, "isReadOnly">>;
 
 /** Slurm through its commands, as the user of this process. */
 export function createSlurm(
-  call: SlurmCall,
+  base: SlurmCall,
   options: TrackerOptions = { ...uncached, readsAllocations: false },
 ): SlurmAdapter {
+  const readConfig = (): Promise<string> => runSlurm(base, "scontrol", "show", "config");
+  // Without polling, nothing runs in the background.
+  const call =
+    options.intervalSeconds === 0
+      ? base
+      : { ...base, budget: new RequestBudget(readConfig, options.nowSeconds) };
+  const background = { ...call, isBackground: true };
   const nodeList = new NodeList(call, options);
-  const tracker = new JobTracker(call, options);
+  const tracker = new JobTracker(background, options);
 
   async function drainsAmong(nodes: SlurmNodes): Promise<readonly Drain[]> {
     const listed = [...nodes.values()].filter((node) => hasState(node, ...outOfService));
@@ -69,9 +77,11 @@ export function createSlurm(
     const found = scheduledNode(node);
     if (found.drain === null && !found.isDown) return found;
     // A busy node is never empty, so its count authorizes nothing.
-    const query =
-      isBusy(node) && tracker.isIncremental() ? tracker.refresh(nodes) : readFreshJobs(call, node);
-    const jobs = (await unlessSlow(query, freshJobsWaitMs)) ?? null;
+    const isPolled = isBusy(node) && tracker.isIncremental();
+    const query = isPolled ? tracker.refresh(nodes) : readFreshJobs(call, node);
+    // Under a rate limit, the tracker can be waiting for tokens.
+    const jobs =
+      (await unlessSlow(query, isPolled && call.budget?.limit ? undefined : freshJobsWaitMs)) ?? null;
     // The job query can take seconds.
     const now = (await nodeList.read()).get(node.name);
     return now === undefined ? null : withJobs(now, jobs);
@@ -159,7 +169,7 @@ export function createSlurm(
     nodeNames: async () => [...(await nodeList.recent(2)).keys()],
     presence,
     allocations,
-    topology: () => readTopology(call),
+    topology: () => readTopology(background),
     jobControl: createJobControl(call),
     look,
     drain: ({ name, resumesAfter }, order) => {
