@@ -25,8 +25,9 @@ test.each([
 test.each([
   ["rl_enable", []],
   ["rl_refill_period=60", []],
-  ["rl_enable,rl_refill_period=2", []],
-  ["rl_enable,rl_refill_period=3", ["rl_enable"]],
+  ["rl_enable,rl_refill_rate=1", ["rl_enable"]],
+  ["rl_enable,rl_bucket_size=60,rl_refill_rate=1", []],
+  ["rl_enable,rl_bucket_size=60,rl_refill_rate=1,rl_refill_period=2", ["rl_enable"]],
   ["rl_enable,rl_bucket_size=1,rl_refill_rate=50,rl_refill_period=2", ["rl_enable"]],
   ["rl_enable,rl_refill_rate=30,rl_refill_period=10", ["rl_enable"]],
   ["rl_enable,rl_bucket_size=100,rl_refill_rate=30,rl_refill_period=10", []],

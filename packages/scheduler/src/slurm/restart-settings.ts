@@ -4,7 +4,8 @@ import { parseRateLimit, type RateLimit, rateLimitText, requestsPerSecond } from
 
 /** A failed job is decided within this time of its end. */
 const decisionSeconds = 120;
-const requestsPerRestart = 20;
+/** A restart runs about 15 commands, most of which send 2 requests. */
+const requestsPerRestart = 30;
 /** A throttled command retries after 1, 3 and 6 s, and a restart needs its job reads within 5 s. */
 const maxRefillSeconds = 3;
 
@@ -32,5 +33,6 @@ export function restartWarnings(config: string, uid: number): readonly RestartWa
 
 function isTooLow(limit: RateLimit): boolean {
   const waitsForRefill = limit.bucketSize < 2 * requestsPerRestart;
-  return requestsPerSecond(limit) < 1 || (waitsForRefill && limit.refillPeriodSeconds > maxRefillSeconds);
+  if (!waitsForRefill) return requestsPerSecond(limit) < 1;
+  return requestsPerSecond(limit) < 2 || limit.refillPeriodSeconds > maxRefillSeconds;
 }
