@@ -34,3 +34,13 @@ it("does not speak for a server that did not answer", () => {
   const [found] = drainFindings([{ id: "coord-1", schedulers: [] }, null]);
   expect(found?.text).toMatch(/^coord-1 has no access to Slurm or Kubernetes/);
 });
+
+it("warns once about a setting that prevents restarts, although every server reports it", () => {
+  const restartWarnings = [
+    { setting: "MinJobAge", problem: "MinJobAge is too short.", nextStep: "Raise it." },
+  ];
+  const found = drainFindings(["a", "b"].map((id) => ({ id, schedulers: [{ ...slurm, restartWarnings }] })));
+  expect(found.filter(({ state }) => state !== "ok")).toEqual([
+    { check: "restarts", state: "warning", text: "MinJobAge is too short.", nextStep: "Raise it." },
+  ]);
+});

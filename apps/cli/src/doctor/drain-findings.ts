@@ -21,11 +21,12 @@ export function drainFindings(all: readonly (DrainingServer | null)[]): readonly
   if (servers.length === all.length && servers.every(({ schedulers }) => schedulers.length === 0))
     return [finding(check, "ok", "Draining is unavailable: no server has access to Slurm or Kubernetes.")];
   const warnings = servers.flatMap(({ schedulers }) =>
-    schedulers.flatMap(({ rebootWarnings = [] }) => rebootWarnings),
+    schedulers.flatMap(({ rebootWarnings = [], restartWarnings = [] }) => [
+      ...rebootWarnings.map(({ problem, nextStep }) => finding("repair", "warning", problem, nextStep)),
+      ...restartWarnings.map(({ problem, nextStep }) => finding("restarts", "warning", problem, nextStep)),
+    ]),
   );
-  const distinct = new Map(
-    warnings.map(({ problem, nextStep }) => [problem, finding("repair", "warning", problem, nextStep)]),
-  );
+  const distinct = new Map(warnings.map((warning) => [warning.text, warning]));
   return [...accessFindings(servers), ...distinct.values()];
 }
 

@@ -20,6 +20,7 @@ import type { SilenceOutcome } from "./planned-work.ts";
 
 export interface DrainRouteParts extends ManualDrainParts {
   readonly isRepairEnabled: () => boolean;
+  readonly isRequeueEnabled: () => boolean;
   /** Stops a running validation. @throws RingRiftError if the node must not be undrained yet */
   readonly beforeUndrain: (node: string) => Promise<void>;
   readonly afterUndrain: (node: string) => Promise<SilenceOutcome>;
@@ -133,11 +134,15 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
 
 async function accessTo(
   scheduler: SchedulerReader,
-  { isRepairEnabled }: DrainRouteParts,
+  { isRepairEnabled, isRequeueEnabled }: DrainRouteParts,
 ): Promise<SchedulerAccess | null> {
   const access = await scheduler.access();
-  if (access?.problem !== null || !isRepairEnabled()) return access;
-  return { ...access, rebootWarnings: await scheduler.rebootWarnings?.() };
+  if (access?.problem !== null) return access;
+  return {
+    ...access,
+    ...(isRepairEnabled() && { rebootWarnings: await scheduler.rebootWarnings?.() }),
+    ...(isRequeueEnabled() && { restartWarnings: await scheduler.restartWarnings?.() }),
+  };
 }
 
 /** @throws RingRiftError `MANY_DRAINED` if more than 10% of all nodes would be drained */

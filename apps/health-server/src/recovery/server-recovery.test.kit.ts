@@ -34,6 +34,7 @@ export class RecoveryServer extends ScriptedLeader {
         return { inService, unavailable: new Map(others.map((name) => [name, null])) };
       },
       rebootWarnings: async () => [{ problem: "No RebootProgram.", nextStep: "Set it." }],
+      restartWarnings: async () => [{ setting: "MinJobAge", problem: "Too short.", nextStep: "Raise it." }],
     });
     await server.start({
       rules: "",

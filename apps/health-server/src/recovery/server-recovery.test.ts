@@ -145,6 +145,15 @@ it.each([
   expect(JSON.stringify(await server.request("GET", "drains")).includes("rebootWarnings")).toBe(warns);
 });
 
+it.each([
+  ["act", true],
+  ["advise", true],
+  ["off", false],
+])("with requeue: %s, warns about Slurm's restart settings: %s", async (mode, warns) => {
+  const server = await serverWithFault(`swap_low: info\nrequeue: "${mode}"`);
+  expect(JSON.stringify(await server.request("GET", "drains")).includes("MinJobAge")).toBe(warns);
+});
+
 it.each<[string, Change, boolean?]>([["nothing changes", () => undefined, true], ...deposed])(
   "publishes node conditions only as the current leader: %s",
   async (_, change, publishes = false) => {

@@ -229,6 +229,7 @@ export class ServerRecovery {
       ...this.#manual,
       wallSeconds: context.clock.wallSeconds,
       isRepairEnabled: () => [...rules().faults.values()].some(({ mayRepair }) => mayRepair),
+      isRequeueEnabled: () => (rules().requeue ?? "off") !== "off",
       afterUndrain: (node) => this.#plannedWork.end(node),
       beforeUndrain: (node) => stopTestsForUndrain(this.#links, node),
     });

@@ -16,6 +16,12 @@ const schedulerAccessSchema = z
       .array(z.object({ problem: z.string(), nextStep: z.string(), preventsReboot: z.boolean().optional() }))
       .optional()
       .describe("Scheduler settings that affect automatic repairs. Absent unless repairs are enabled."),
+    restartWarnings: z
+      .array(z.object({ setting: z.string(), problem: z.string(), nextStep: z.string() }))
+      .optional()
+      .describe(
+        "Scheduler settings that can prevent automatic job restarts. Absent while `requeue` is `off`.",
+      ),
   })
   .meta({ id: "SchedulerAccess" });
 /** Whether a server can drain nodes in a job scheduler. */
