@@ -7,6 +7,7 @@ import { LagRecord } from "@ringrift/metrics";
 import { createOverview, type Overview } from "@ringrift/overview";
 import { type ProgramContext, RegularWork } from "@ringrift/program";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { shareJobQueries } from "@ringrift/scheduler/internal/job-ends";
 import { type AgentMaintenance, createAgentMaintenance } from "./agent-maintenance.ts";
 import type { AgentMemory } from "./agent-memory.ts";
 import type { Host } from "./host.ts";
@@ -70,6 +71,7 @@ export function connectAgent(
     },
     log: (level, message, fields) => log[level](fields ?? {}, message),
   });
+  shareJobQueries(mesh.queryJob?.bind(mesh));
   host.on("event", (event) => events.record(event, wallSeconds(), mesh.status().epoch));
   const maintenance = createAgentMaintenance(config, clock, memory, host);
   const overview = createOverview({

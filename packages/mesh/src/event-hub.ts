@@ -10,7 +10,7 @@ import {
   type NodeRole,
   type StatusRetirement,
 } from "@ringrift/protocol";
-import type { AuditMessage, UsageMessage } from "@ringrift/protocol/internal";
+import type { AuditMessage, JobQuery, JobReply, UsageMessage } from "@ringrift/protocol/internal";
 import { type AgreedView, noAgreedValue } from "./agreed.ts";
 import type { MassFailureView, MemberView, MeshEvent, MeshQuorum } from "./mesh.ts";
 
@@ -90,6 +90,10 @@ export class EventHub {
 
   history(nodeId: string, role: NodeRole, message: HistoryMessage): void {
     this.#emit({ type: "history", nodeId, role, message });
+  }
+
+  jobQuery(nodeId: string, query: JobQuery, respond: (reply: JobReply) => void): void {
+    this.#emit({ type: "job_query", nodeId, query, respond });
   }
 
   usage(nodeId: string, message: UsageMessage): void {

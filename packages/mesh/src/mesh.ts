@@ -22,7 +22,14 @@ import type {
   StatusProof,
   StatusRetirement,
 } from "@ringrift/protocol";
-import type { AuditMessage, Departures, NodeTable, UsageMessage } from "@ringrift/protocol/internal";
+import type {
+  AuditMessage,
+  Departures,
+  JobQuery,
+  JobReply,
+  NodeTable,
+  UsageMessage,
+} from "@ringrift/protocol/internal";
 import type { AgreedView } from "./agreed.ts";
 import type { Elector, ElectorView } from "./elector.ts";
 
@@ -270,6 +277,13 @@ export type MeshEvent =
     }
   /** On a server: a message about the usage ledger. */
   | { readonly type: "usage"; readonly nodeId: string; readonly message: UsageMessage }
+  /** On a server: an agent requests a Slurm job. Call `respond` once. */
+  | {
+      readonly type: "job_query";
+      readonly nodeId: string;
+      readonly query: JobQuery;
+      readonly respond: (reply: JobReply) => void;
+    }
   /** On a server: the leader, which is another one, decided this. */
   | { readonly type: "view"; readonly view: LeaderView }
   /** On an agent: the pipeline may run again, or may no more. */
@@ -381,6 +395,8 @@ export interface Mesh {
    *   10 s at the latest.
    */
   ask(agent: string, question: AgentQuestion): Promise<AgentAnswer>;
+  /** On an agent: reads a Slurm job through a server. Never rejects, and settles within 60 s. */
+  queryJob?(query: JobQuery): Promise<JobReply>;
   /**
    * Call this right before a privileged act. @throws MeshError `NOT_LEADER` unless this node holds
    * the lease.

@@ -142,6 +142,7 @@ export {
   type OutputStatus,
   type SchedulerEnd,
 } from "./messages/job-outcome.ts";
+export { firstVersionWithJobQueries, type JobQuery, type JobReply } from "./messages/job-query.ts";
 export {
   defaultRestartLimit,
   failureWindowSeconds,

@@ -1,5 +1,5 @@
 import type { Drain, Scheduler, SchedulerAccess } from "@ringrift/protocol";
-import type { TopologyLabels, UnavailableNodes } from "@ringrift/protocol/internal";
+import type { JobQuery, JobReply, TopologyLabels, UnavailableNodes } from "@ringrift/protocol/internal";
 import type { AllocationSource } from "./allocations/allocation-source.ts";
 import type { JobControl } from "./job-control.ts";
 
@@ -79,6 +79,8 @@ export interface SchedulerAdapter extends WorkScheduler {
   readonly isReadOnly?: boolean;
   readonly jobControl?: JobControl;
   readonly allocations?: AllocationSource;
+  /** Reads a job for an agent. Requests for the same job share one query. Never rejects. */
+  queryJob?(query: JobQuery): Promise<JobReply>;
   /** By node name, with values of any length. Null if this server has no access. @throws SchedulerError */
   topology?(): Promise<ReadonlyMap<string, TopologyLabels> | null>;
   /** From the listing that polling shares. @throws SchedulerError */

@@ -6,6 +6,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { uncached } from "./adapter.ts";
 import { type ConnectionOptions, SchedulerConnection } from "./connection.ts";
 import { ApiServer } from "./kubernetes/api-server.test.kit.ts";
+import { Controller } from "./slurm/controller.test.kit.ts";
 
 const connect = (options: Partial<ConnectionOptions>): SchedulerConnection =>
   new SchedulerConnection({
@@ -56,4 +57,14 @@ it("without allocations, still counts the jobs in a worker pod through its node'
   ]);
   expect((await connection.inventory.read("N1.example"))?.drain).toMatchObject({ jobs: 1, jobIds: ["42"] });
   expect(agentJobs).toHaveBeenCalledWith("N1.example");
+});
+
+it("reads a job only for an agent whose node is in the server's Slurm cluster", async () => {
+  const controller = new Controller();
+  controller.start(7);
+  const connection = connect({ adapters: [controller.slurm], agentIds: () => ["N1.example", "other"] });
+  const query = { job: "7", topic: "end" };
+  expect(await connection.queryJob("N1.example", query)).toEqual(["RUNNING"]);
+  expect(await connection.queryJob("other", query)).toBe("unavailable");
+  expect(await connect({ adapters: [] }).queryJob("N1.example", query)).toBe("unavailable");
 });

@@ -1,11 +1,12 @@
 import { hasKubernetes } from "@ringrift/kubernetes-client";
-import type { ClusterAllocations } from "@ringrift/protocol/internal";
+import type { ClusterAllocations, JobQuery, JobReply } from "@ringrift/protocol/internal";
 import type { PollOptions, SchedulerAdapter, WorkScheduler } from "./adapter.ts";
 import { AllocationReader } from "./allocations/allocation-reader.ts";
 import { type InventoryOptions, SchedulerInventory } from "./inventory.ts";
 import { createKubernetes, type KubernetesAdapter } from "./kubernetes/kubernetes.ts";
 import type { NodeApi } from "./kubernetes/node-conditions.ts";
 import type { PodRules } from "./kubernetes/pod.ts";
+import { matchNodes } from "./node-matches.ts";
 import { hasSlurm, hasSlurmSync } from "./slurm/installation.ts";
 import { createSlurm } from "./slurm/slurm.ts";
 import { countWorkerJobs } from "./worker-jobs.ts";
@@ -32,6 +33,8 @@ export class SchedulerConnection {
   readonly #adapters: SchedulerAdapter[] = [];
   readonly #allocations = new AllocationReader();
   readonly #closed = new AbortController();
+  /** The agents that match a list of node names. */
+  readonly #agentsAmong = new WeakMap<readonly string[], ReadonlySet<string>>();
   #slurm: SchedulerAdapter | undefined;
 
   /** Call `detectSlurm` before the first use. */
@@ -74,6 +77,17 @@ export class SchedulerConnection {
       agentIds: agentIds(),
       onFailure,
     });
+  }
+
+  /** Reads a Slurm job for an agent, unless its node may be in another Slurm cluster, with other job IDs. Never rejects. */
+  async queryJob(nodeId: string, query: JobQuery): Promise<JobReply> {
+    const slurm = this.#adapters.find(({ queryJob }) => queryJob);
+    if (slurm?.queryJob === undefined) return "unavailable";
+    const names = await this.inventory.names(slurm);
+    const agents =
+      this.#agentsAmong.get(names) ?? new Set(matchNodes(names, this.#options.agentIds()).values());
+    this.#agentsAmong.set(names, agents);
+    return agents.has(nodeId) || names.includes(nodeId) ? await slurm.queryJob(query) : "unavailable";
   }
 
   /** Ends the watches. */

@@ -23,7 +23,7 @@ export async function checkSlurmJobs(
       finding(
         check,
         "warning",
-        `PrivateData=jobs hides jobs from the agent's user (UID ${uid}), so verdicts lack Slurm's timeouts, OOM kills and exit codes.`,
+        `PrivateData=jobs hides jobs from the agent's user (UID ${uid}). Unless the servers can read them, verdicts lack Slurm's timeouts, OOM kills and exit codes.`,
         "Make that user a Slurm operator, or run the agent as root. See `ringrift manual job-failures`.",
       ),
     ];

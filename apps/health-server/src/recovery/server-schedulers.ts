@@ -7,7 +7,7 @@ import { agentIds } from "../decisions/proposals.ts";
 interface SchedulerParts
   extends Pick<ConnectionOptions, "adapters">,
     Required<Pick<ConnectionOptions, "manualRepairOf">> {
-  readonly mesh: Pick<Mesh, "ask">;
+  readonly mesh: Pick<Mesh, "ask" | "onEvent">;
   readonly overview: Pick<Overview, "orchestrator">;
   readonly reservedIds: () => readonly string[];
   readonly nowSeconds: () => number;
@@ -31,12 +31,15 @@ export async function connectSchedulers(
     agentJobs: (id) => slurmJobsOn(parts, id),
   });
   await connection.detectSlurm();
+  parts.mesh.onEvent((event) => {
+    if (event.type === "job_query") void connection.queryJob(event.nodeId, event.query).then(event.respond);
+  });
   return connection;
 }
 
 /** A report lists only jobs with GPU processes, so it can show that a node is busy, but never that it is empty. */
 export async function slurmJobsOn(
-  { mesh, overview }: Pick<SchedulerParts, "mesh" | "overview">,
+  { mesh, overview }: Pick<SchedulerParts, "overview"> & { readonly mesh: Pick<Mesh, "ask"> },
   id: string,
 ): Promise<readonly string[] | null> {
   const response = await mesh

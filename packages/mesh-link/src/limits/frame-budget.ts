@@ -146,6 +146,8 @@ export function kindOf(frame: Frame): FrameKind | null {
       return "clock";
     case "ask":
     case "answer":
+    case "job_query":
+    case "job_reply":
       return "question";
     default:
       return null;

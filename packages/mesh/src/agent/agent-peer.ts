@@ -33,13 +33,19 @@ import {
   type ServerList,
   type StatusFrame,
 } from "@ringrift/protocol";
-import { type AuditMessage, firstVersionWithAudit } from "@ringrift/protocol/internal";
+import {
+  type AuditMessage,
+  firstVersionWithAudit,
+  type JobQuery,
+  type JobReply,
+} from "@ringrift/protocol/internal";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
 import { EventHub } from "../event-hub.ts";
 import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshQuorum, MeshStatus } from "../mesh.ts";
 import { AgentLinks } from "./agent-links.ts";
 import { Answers } from "./answers.ts";
 import { ClusterView, type KnownMember, type ServerMessage } from "./cluster-view.ts";
+import { JobQueries } from "./job-queries.ts";
 import { KnownServers } from "./known-servers.ts";
 import { OwnReports } from "./own-reports.ts";
 import { ServersFile } from "./servers-file.ts";
@@ -67,6 +73,7 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
   readonly #clocks = new ServerClocks();
   readonly #links: AgentLinks;
   readonly #answers: Answers;
+  readonly #jobQueries = new JobQueries();
   readonly #reports: OwnReports;
   /**
    * Time between two ticks. An agent decides nothing, so it wakes only as often as its pings need.
@@ -150,6 +157,7 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
       this.#clock.now,
       (lagMs) => {
         this.#links.tick();
+        this.#jobQueries.tick(this.#clock.now());
         if (connectDue()) this.#links.connect();
         const [isPingDue, heartbeat] = [pingDue(), heartbeatDue()];
         if (heartbeat) this.#sendHeartbeats();
@@ -222,6 +230,12 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
   sendAudit(message: AuditMessage): readonly string[] {
     const link = this.#links.all().find(({ peer }) => peer.version >= firstVersionWithAudit);
     return link?.send({ type: "audit", message }) ? [link.peer.nodeId] : [];
+  }
+
+  queryJob(query: JobQuery): Promise<JobReply> {
+    const now = this.#clock.now();
+    const links = this.#links.all().filter(({ peer }) => !this.#known.isStranger(peerKey(peer)));
+    return this.#jobQueries.send(query, links, this.#clusterView.latest(now)?.status.leaderId ?? null, now);
   }
 
   publishView(): void {}
@@ -301,6 +315,8 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
       this.#hub.accept(frame.order);
     } else if (frame.type === "ask") {
       void this.#answers.receive(link, frame);
+    } else if (frame.type === "job_reply") {
+      this.#jobQueries.settle(link, frame.id, frame.reply);
     } else if (frame.type === "want_report") {
       this.#sendFullReport(link);
     } else if (frame.type === "history") {

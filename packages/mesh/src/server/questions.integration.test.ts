@@ -215,3 +215,12 @@ describe("a server's questions, on a clock that the test moves", () => {
     expect(new Set(await Promise.all(made))).toEqual(new Set(["NO_ANSWER"]));
   });
 });
+
+it("an agent's job query reaches the server, and its reply returns", async () => {
+  const { server, agent } = await pair();
+  await eventually("the agent is linked", () => agent.mesh.status().links.length > 0);
+  server.mesh.onEvent(
+    (event) => event.type === "job_query" && event.respond([event.nodeId, event.query.job]),
+  );
+  expect(await agent.mesh.queryJob?.({ job: "7", topic: "end" })).toEqual(["agent-1", "7"]);
+});

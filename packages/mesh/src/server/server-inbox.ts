@@ -152,6 +152,11 @@ export class ServerInbox {
       case "clock_query":
         link.send({ type: "clock_reply", askedAt: frame.askedAt, wallMs: this.#options.wallMs() });
         break;
+      case "job_query":
+        this.#options.hub.jobQuery(link.peer.nodeId, frame.query, (reply) =>
+          link.send({ type: "job_reply", id: frame.id, reply }),
+        );
+        break;
       case "history":
         this.#options.hub.history(link.peer.nodeId, link.peer.role, frame.message);
         break;

@@ -49,6 +49,8 @@ const frames: readonly Frame[] = [
   },
   { type: "answer", id: 4, ok: false, code: "DAEMON_UNKNOWN", message: "None.", nextStep: null },
   { type: "clock_query", askedAt: 1234.5 },
+  { type: "job_query", id: 1, query: { job: "7", topic: "end" } },
+  { type: "job_reply", id: 1, reply: ["FAILED", "1800000000", "1:0"] },
   { type: "accept", order: "5f0c" },
   { type: "newer_start", shown: 7, newest: 1_700_000_000_000 },
   { type: "clock_reply", askedAt: 1234.5, wallMs: 1_700_000_000_000 },

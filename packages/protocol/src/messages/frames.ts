@@ -4,6 +4,7 @@ import type { Shape } from "../shape.ts";
 import { agentAnswerSchema, agentQuestionSchema } from "./agent-question.ts";
 import { auditMessageSchema } from "./audit-message.ts";
 import { historyMessageSchema } from "./history-message.ts";
+import { jobQuerySchema, jobReplySchema } from "./job-query.ts";
 import { gateDecisionSchema } from "./leader-view.ts";
 import { nodeReportSchema } from "./node-report.ts";
 import { nodeListRevisionSchema } from "./node-table.ts";
@@ -366,6 +367,9 @@ export const frameSchemas = {
     answer.extend({ ok: z.literal(true), answer: agentAnswerSchema }),
     answer.extend(sentError.shape),
   ]),
+  /** From version 8 on, from an agent. The reply has the same `id`. */
+  job_query: z.object({ type: z.literal("job_query"), id: count, query: jobQuerySchema }),
+  job_reply: z.object({ type: z.literal("job_reply"), id: count, reply: jobReplySchema }),
   /** An agent asks a server for its time. `askedAt` is on the agent's clock. */
   clock_query: z.object({ type: z.literal("clock_query"), askedAt: z.number() }),
   /** The answer, given at once; `wallMs` is the server's time in milliseconds since 1970. */

@@ -3,7 +3,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { createSlurmEndReader, readRequeueTarget, readSlurmIdentity } from "./slurm-queries.ts";
+import {
+  createSlurmEndReader,
+  readRequeueTarget,
+  readSlurmIdentity,
+  shareJobQueries,
+} from "./slurm-queries.ts";
 
 const { signal } = new AbortController();
 const fail = (message: string): string => `echo 'slurm_load_jobs error: ${message}' >&2; exit 1`;
@@ -96,4 +101,46 @@ it.each([
   ["an unknown job", "", undefined],
 ])("finds the requeue target of %s", async (_, output, target) => {
   expect(await readRequeueTarget(slurm(`echo '${output}'`).env, "7", signal)).toBe(target);
+});
+
+function serverReplies(reply: readonly string[] | "busy" | "unavailable", uid = 990): void {
+  const getuid = vi.spyOn(process, "getuid").mockReturnValue(uid);
+  shareJobQueries(async () => reply);
+  onTestFinished(() => {
+    getuid.mockRestore();
+    shareJobQueries(undefined);
+  });
+}
+
+it.each([
+  [["PENDING", "N/A", "0:0"], 990, "requeued", ""],
+  [[], 990, "none", ""],
+  ["busy", 990, "ending", ""],
+  ["busy", 0, "running", "--jobs=7\n"],
+  ["unavailable", 990, "running", "--jobs=7\n"],
+] as const)(
+  "after the server's reply %j, UID %i reads %s with the queries %j",
+  async (reply, uid, end, queries) => {
+    const { env, calls } = slurm("case $5 in --local) echo 7 RUNNING NONE 0:0;; esac");
+    serverReplies(reply, uid);
+    expect([await createSlurmEndReader(env)("7", signal), calls()]).toEqual([end, queries]);
+  },
+);
+
+it("takes the requeue target from the server", async () => {
+  const { env, calls } = slurm("");
+  serverReplies(["7_2", "1", "1"]);
+  expect([await readRequeueTarget(env, "7", signal), calls()]).toEqual(["7_2", ""]);
+});
+
+it.each([
+  ["R", ""],
+  ["PD", "--jobs=7\n"],
+])("a shared identity in state %s is confirmed with the queries %j", async (state, queries) => {
+  const { env, calls } = slurm("echo 7 1000 R 7");
+  serverReplies(["1000", state, "7"]);
+  expect([await readSlurmIdentity(env, "7"), calls()]).toEqual([
+    { uid: 1000, isActive: true, arrayId: null },
+    queries,
+  ]);
 });

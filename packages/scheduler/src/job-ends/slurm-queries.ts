@@ -1,3 +1,4 @@
+import type { JobQuery, JobReply } from "@ringrift/protocol/internal";
 import { notConfigured } from "../slurm/access.ts";
 import { failedWith, isOutage, runSlurm, type SlurmCall } from "../slurm/commands.ts";
 import { areJobsHidden } from "../slurm/privacy.ts";
@@ -6,8 +7,27 @@ import { endColumns, parseSlurmEnd } from "./slurm-end.ts";
 import { identityColumns, parseSlurmIdentity, type SlurmIdentity } from "./slurm-identity.ts";
 import { parseRequeueTarget, type RequeueTarget, requeueColumns } from "./slurm-requeue.ts";
 
-const timeoutMs = 5000;
+/** A throttled command retries with a growing delay. Killing it would waste its place. */
+const timeoutMs = 30_000;
 const privacyMaxAgeMs = 600_000;
+
+/**
+ * Slurm prints names and comments unescaped, so no column may contain user text. Agents and servers of different versions
+ * share these rows: other columns need a new topic.
+ */
+const topics = { end: endColumns, identity: identityColumns, requeue: requeueColumns } as const;
+type Topic = keyof typeof topics;
+
+export function isTopic(name: string): name is Topic {
+  return Object.hasOwn(topics, name);
+}
+
+let queryServer: ((query: JobQuery) => Promise<JobReply>) | undefined;
+
+/** Sends this process's job queries to a server, which queries Slurm once for all nodes of a job. */
+export function shareJobQueries(send: typeof queryServer): void {
+  queryServer = send;
+}
 
 /** The reader never throws. */
 export function createSlurmEndReader(
@@ -17,7 +37,7 @@ export function createSlurmEndReader(
 
   async function read(call: SlurmCall, id: string): Promise<JobEnd | UnknownEnd> {
     try {
-      return parseSlurmEnd(await readColumns(call, id, endColumns));
+      return parseSlurmEnd(await readShared(call, id, "end"));
     } catch (error) {
       if (!failedWith(error, /invalid job id/i)) throw error;
     }
@@ -36,27 +56,40 @@ export async function readRequeueTarget(
   id: string,
   signal: AbortSignal,
 ): Promise<RequeueTarget> {
-  return parseRequeueTarget(
-    await readColumns({ env, signal, timeoutMs }, id, requeueColumns).catch(() => []),
-  );
+  return parseRequeueTarget(await readShared({ env, signal, timeoutMs }, id, "requeue").catch(() => []));
 }
 
 /** Never throws. */
 export async function readSlurmIdentity(env: NodeJS.ProcessEnv, id: string): Promise<SlurmIdentity> {
   try {
-    return parseSlurmIdentity(await readColumns({ env, timeoutMs }, id, identityColumns));
+    // A refusal is permanent, and a shared row can predate the job's start.
+    return parseSlurmIdentity(await readShared({ env, timeoutMs }, id, "identity", showsActiveJob));
   } catch (error) {
     if (failedWith(error, /invalid job id/i)) return "unlisted";
     return failedWith(error, notConfigured) ? "no_slurm" : "unavailable";
   }
 }
 
-/**
- * Empty if the job is not listed.
- *
- * @param columns Must not contain user text. Slurm prints names and comments unescaped, so they can imitate any field.
- */
-async function readColumns(call: SlurmCall, id: string, columns: string): Promise<readonly string[]> {
+function showsActiveJob(row: readonly string[]): boolean {
+  const identity = parseSlurmIdentity(row);
+  return typeof identity === "object" && identity.isActive;
+}
+
+async function readShared(
+  call: SlurmCall,
+  id: string,
+  topic: Topic,
+  accepts: (row: readonly string[]) => boolean = () => true,
+): Promise<readonly string[]> {
+  const reply = (await queryServer?.({ job: id, topic })) ?? "unavailable";
+  if (typeof reply === "object" && accepts(reply)) return reply;
+  // Only root is certain not to use up the server's rate limit.
+  if (reply === "busy" && process.getuid?.() !== 0) throw new Error("The server is busy.");
+  return await readColumns(call, id, topic);
+}
+
+/** Empty if the job is not listed. */
+export async function readColumns(call: SlurmCall, id: string, topic: Topic): Promise<readonly string[]> {
   // Slurm 26.05 names cgroups by this second kind of ID.
   const isSluid = /^s[0-9A-Z]{13}$/.test(id);
   // For anything but a single ID, squeue downloads the whole queue.
@@ -65,7 +98,9 @@ async function readColumns(call: SlurmCall, id: string, columns: string): Promis
     "--noheader",
     `--jobs=${id}`,
     "--states=all",
-    `--Format=${isSluid ? "Sluid" : "JobID"}:24,${columns}`,
+    `--Format=${isSluid ? "Sluid" : "JobID"}:24,${topics[topic]}`,
+    // Otherwise squeue first requests the federation.
+    "--local",
   ];
   const output = await runSlurm({ ...call, timeFormat: "%s" }, "squeue", ...args);
   // The ID of an array's last task selects all tasks.

@@ -29,6 +29,7 @@ import { rebootWarnings } from "./reboot-settings.ts";
 import { RequestBudget } from "./request-budget.ts";
 import { createJobControl } from "./requeue/job-control.ts";
 import { restartWarnings } from "./restart-settings.ts";
+import { createSharedJobs } from "./shared-jobs.ts";
 import { readTopology } from "./topology.ts";
 
 /** A resumed node must register again, which takes a second or two. */
@@ -171,6 +172,7 @@ export function createSlurm(
     allocations,
     topology: () => readTopology(background),
     jobControl: createJobControl(call),
+    queryJob: createSharedJobs(background, options.nowSeconds),
     look,
     drain: ({ name, resumesAfter }, order) => {
       const timer = resumesAfter === "timer" ? ["resumeafter=-1"] : [];
