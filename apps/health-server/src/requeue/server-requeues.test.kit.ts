@@ -68,7 +68,7 @@ export class RequeueScene {
       ...{ nodes: ["gpu-1"], requiredNodes: [], excludedNodes: [] },
       state: "running",
     };
-    Object.assign(server.slurm, { jobControl: this.slurm });
+    Object.assign(server.slurm, { jobControl: this.slurm, restartWarnings: async () => [] });
   }
 
   static async create(mode: string = "act"): Promise<RequeueScene> {

@@ -36,6 +36,12 @@ it("leaves an unknown topic and a failed query to the agent", async () => {
   expect(await controller.slurm.queryJob(query)).toBe("unavailable");
 });
 
+it("is busy if its query times out", async () => {
+  const controller = new Controller();
+  controller.onQuery = () => Promise.reject(new CommandFailure("Socket timed out on send/recv operation"));
+  expect(await controller.slurm.queryJob(query)).toBe("busy");
+});
+
 it("is busy while 32 queries are pending, and only then", async () => {
   const { slurm } = new Controller();
   const replies = await Promise.all(

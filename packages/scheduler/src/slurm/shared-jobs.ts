@@ -1,6 +1,6 @@
 import type { JobQuery, JobReply } from "@ringrift/protocol/internal";
 import { isTopic, readColumns } from "../job-ends/slurm-queries.ts";
-import { failedWith, type SlurmCall } from "./commands.ts";
+import { failedWith, isOutage, type SlurmCall } from "./commands.ts";
 import { areJobsHidden } from "./privacy.ts";
 import { unknownJob } from "./queries.ts";
 import { singleQueriesWithin } from "./rate-limit.ts";
@@ -27,6 +27,8 @@ export function createSharedJobs(
     try {
       return await readColumns(call, job, topic);
     } catch (error) {
+      // If Slurm is overloaded, one query per node would make that worse.
+      if (isOutage(error) && !failedWith(error, /unable to contact/i)) return "busy";
       return failedWith(error, unknownJob) && !(await areJobsHidden(call)) ? [] : "unavailable";
     }
   }
