@@ -33,7 +33,7 @@ export interface RankReading extends RankNumber {
   readonly isInteractive?: boolean;
   readonly containerId?: string;
   /** Whether its Slurm job appends to its output. Missing if the environment is unreadable or not that job's. */
-  readonly appendsOutput?: boolean;
+  readonly appendsOutput?: boolean | undefined;
   /** Whether it is where the ranks meet; only read while its start lasts. */
   readonly hasJoined?: boolean | null;
   /** Only measured while a rank of its run makes no step. */
@@ -162,8 +162,9 @@ const killed = rankEnds.unreported;
 export const killedForMemory: string = rankEnds.outOfMemory;
 
 export function rememberedRank(rank: KnownRank): RememberedRank {
-  const { pid, startTicks, owner, startedAt, gpus, uid } = rank;
-  return { pid, startTicks, rank: rank.rank, owner, startedAt, gpus, ...(uid !== undefined && { uid }) };
+  const { pid, startTicks, owner, startedAt, gpus, uid, appendsOutput } = rank;
+  const safety = { ...(uid !== undefined && { uid }), ...(appendsOutput !== undefined && { appendsOutput }) };
+  return { pid, startTicks, rank: rank.rank, owner, startedAt, gpus, ...safety };
 }
 
 /** A rank of which an earlier start of the agent knew. It may have ended since. */

@@ -213,6 +213,7 @@ export const rememberedRankSchema = nodeRank.pick({ pid: true, rank: true }).ext
   startTicks: z.number(),
   owner: jobOwnerSchema,
   uid: z.number().optional(),
+  appendsOutput: z.boolean().optional(),
   startedAt: maybeNumber,
   gpus: z.array(text).max(64),
   /** If its output is followed: where it begins in each file, and the checkpoints that were seen in it. */
