@@ -77,6 +77,7 @@ describe("the restart status of a failure", () => {
     ["its requeue is recorded", act({ records: [decision("released")] }), "requeued by us"],
     ["an earlier attempt was requeued", act({ records: [decision("released", -100)] }), "undecided"],
     ["Slurm has requeued it", { records: [record(10, 200, {}, { isRequeued: true })] }, "requeued"],
+    ["a crashed node's last report lists its ranks", { ...act(), ...running([10]), parts: [] }, "undecided"],
     ["its script runs again", { ...act(), ...running([250]) }, "relaunched"],
     [
       "another program follows it",

@@ -62,9 +62,11 @@ function claimId(unclaimed: Set<Earlier>, { job }: StoredJob): string | undefine
 type LiveLaunch = LaterLaunch & Pick<LiveAttempt, "lastStartAt"> & { readonly hasRanks: boolean };
 
 /** Ranks that are alive outweigh the last report of an unreachable node, and the slower GPU check. */
-function liveLaunch({ parts, running, aheadSeconds }: JobFacts): LiveLaunch | undefined {
+function liveLaunch({ parts, running, records, aheadSeconds }: JobFacts): LiveLaunch | undefined {
   const alive = running?.run.ranks.filter(({ process, isHeard }) => process !== "ended" && isHeard) ?? [];
-  if (parts.length + alive.length === 0) return undefined;
+  // The last report of a crashed node stays current for a while after the attempt has ended on the others.
+  const recordedUntil = (records.at(-1)?.lastSeenAt ?? Number.NEGATIVE_INFINITY) - aheadSeconds;
+  if (parts.length === 0 && alive.every(({ startedAt = 0 }) => startedAt < recordedUntil)) return undefined;
   const starts = (alive.length > 0 ? alive : parts).flatMap(
     ({ startedAt = running?.run.startedAt }) => startedAt ?? [],
   );
