@@ -133,7 +133,7 @@ function withoutRevised(ofNode: readonly AttemptPart[]): readonly AttemptPart[] 
   return kept.map((part) => withReboot(part, ofNode));
 }
 
-/** After a reboot, only the leader knows when the node went down and how far the job had got. */
+/** After a reboot, only the leader knows whether and when the node crashed, and what it had last reported. */
 function withReboot(part: AttemptPart, ofNode: readonly AttemptPart[]): AttemptPart {
   if (part.confirmedLoss === "rebooted") return { ...part, nodeLoss: "restarted", failed: true };
   if (part.nodeLoss !== "restarted") return part;
@@ -144,8 +144,9 @@ function withReboot(part: AttemptPart, ofNode: readonly AttemptPart[]): AttemptP
     )
     .sort((a, b) => b.endedAt - a.endedAt);
   if (down === undefined) return part;
-  const { step, loss, checkpoint, firstExitAt, endedAt, lastSeenAt, command, log } = down;
-  return { ...part, step, loss, checkpoint, firstExitAt, endedAt, lastSeenAt, command, ...(log && { log }) };
+  const { step, loss, checkpoint, firstExitAt, endedAt, lastSeenAt, command, log, requeue } = down;
+  const reported = { step, loss, checkpoint, command, ...(log && { log }), ...(requeue && { requeue }) };
+  return { ...part, ...reported, firstExitAt, endedAt, lastSeenAt, confirmedLoss: "rebooted" };
 }
 
 /** @param later Started no earlier than `earlier`, on the same node. */

@@ -1,6 +1,7 @@
 // core: pure
 import type { NodeHealth, NodeRun } from "@ringrift/protocol";
 import { type JobOutcome, jobOwnerOf } from "@ringrift/protocol/internal";
+import { requeueSafety } from "./runs/job-requeue.ts";
 
 /** Records for the jobs of a node that is down, which its agent cannot send. Its own record later replaces them. */
 export function lostParts(
@@ -30,6 +31,7 @@ export function lostParts(
       world: run.world,
       ...(run.meeting !== undefined && { meeting: run.meeting }),
       rankIds: run.ranks.flatMap(({ rank }) => rank ?? []),
+      ...(run.requeue && { requeue: requeueSafety([run]) }),
       scheduler: null,
       nodeLoss: "down",
       faults: [],

@@ -1,22 +1,42 @@
 // core: pure
 import type { JobHang, JobOutcome } from "@ringrift/protocol/internal";
-import { faultRole } from "./fault-role.ts";
-import { collectEvidence, findCause } from "./job-cause.ts";
+import { faultRole, faultWindowSeconds } from "./fault-role.ts";
+import { collectEvidence, findCause, type JobEvidence, peerTimeoutSeconds } from "./job-cause.ts";
 
 /** A failure that a restart can overcome. */
 export interface Interruption {
   readonly since: number;
-  /** Null for a hang that no node fault explains. */
+  /** The one node to avoid, if a fault names it. After a crash, Slurm decides when the node returns to service. */
   readonly faultyNode: string | null;
 }
 
-/** Null unless an agent observed the deciding node fault, or the attempt ended in a confirmed hang. A verdict can rest on log text alone. */
+/** Null unless the deciding node fault, crash or hang was observed. A verdict can rest on log text alone. */
 export function findInterruption(parts: readonly JobOutcome[], hang?: JobHang): Interruption | null {
   if (parts.some(({ loss }) => typeof loss === "string")) return null;
-  const { fault, node, isLocal, isHang, verdict } = findCause(collectEvidence(parts, hang));
+  const evidence = collectEvidence(parts, hang);
+  const { fault, node, isLocal, isHang, isNodeLoss, verdict } = findCause(evidence);
   const since = hang?.since ?? Math.min(...parts.map(({ firstExitAt }) => firstExitAt));
   const role = fault && faultRole(fault);
   if (role === "hardware" || role === "network" || isLocal) return { since, faultyNode: node };
+  if (isNodeLoss && followsCrash(parts, evidence)) return { since, faultyNode: null };
   const isOwnError = !isHang && (verdict === "job" || verdict === "scheduler");
   return hang?.isConfirmed && !isOwnError ? { since, faultyNode: null } : null;
+}
+
+/**
+ * Only the leader can tell a crash from a planned reboot or an agent outage.
+ *
+ * @param parts With their real exit times, which the evidence of a hang lacks.
+ */
+function followsCrash(parts: readonly JobOutcome[], { log, lead }: JobEvidence): boolean {
+  if (lead?.role === "cause" && log.verdict !== "network" && log.verdict !== "node") return false;
+  const exits = parts.filter(({ nodeLoss }) => nodeLoss === undefined).map(({ firstExitAt }) => firstExitAt);
+  const firstExit = Math.min(...exits);
+  // Ranks can outlive their agent, so the peers must have failed when the node fell silent.
+  return parts.some(
+    ({ confirmedLoss, endedAt }) =>
+      confirmedLoss !== undefined &&
+      firstExit >= endedAt - faultWindowSeconds &&
+      firstExit <= endedAt + peerTimeoutSeconds,
+  );
 }

@@ -30,6 +30,7 @@ export interface Cause {
   readonly isLocal?: boolean;
   /** Nothing but the hang explains the failure. */
   readonly isHang?: boolean;
+  readonly isNodeLoss?: boolean;
 }
 
 /** The evidence from all nodes of one attempt. */
@@ -44,7 +45,7 @@ export interface JobEvidence {
 }
 
 /** The peers of a dead node give up after PyTorch's longest default timeout, 30 minutes. */
-const peerTimeoutSeconds = 2100;
+export const peerTimeoutSeconds = 2100;
 const moreMemory = "Request more memory, or reduce the batch size or the number of data loader workers.";
 
 export function collectEvidence(outcomes: readonly JobOutcome[], hang?: JobHang): JobEvidence {
@@ -282,6 +283,7 @@ function lostNode(evidence: JobEvidence): Cause | null {
     rank: null,
     node: lost.length === 1 ? (part?.nodeId ?? null) : null,
     faultyNodes: lost.map(({ nodeId }) => nodeId),
+    isNodeLoss: true,
     action: null,
   };
 }
