@@ -13,3 +13,4 @@ export { canFailLaterJobs } from "./job/fault-fit.ts";
 export { faultRole, faultWindowSeconds, isFresh, kernelDelaySeconds } from "./job/fault-role.ts";
 export { findInterruption, type Interruption } from "./job/interruption.ts";
 export { decidingFault, diagnoseJob } from "./job/job-diagnosis.ts";
+export { endedByTimeout } from "./job/sole-error.ts";

@@ -1,5 +1,5 @@
 import { jobKey, type RunningJob } from "@ringrift/jobs";
-import { describeHang, hangEvents, hasResumed, readHang } from "@ringrift/jobs/internal";
+import { describeHang, hangEvents, hasResumed, isTentative, readHang } from "@ringrift/jobs/internal";
 import type { JobHang } from "@ringrift/protocol/internal";
 import { clockSlackSeconds, startedAfter } from "./core/attempt.ts";
 import type { JobSnapshot } from "./job-snapshot.ts";
@@ -53,9 +53,11 @@ export class HangEvents {
     const hang = describeHang(job, now, wallSeconds() - now);
     // A rank that exits or disappears during a hang has not caused it.
     const isIdentified = hang?.stalled?.state === "running" || hang?.stalled?.state === "io_wait";
-    if (hang === null || (before !== undefined && !isIdentified)) return;
+    if (hang === null) return;
+    const isStronger = before !== undefined && isTentative(before) && !isTentative(hang);
+    if (before !== undefined && !isIdentified && !isStronger) return;
     this.#open.set(key, { hang, hungAt: now, seenAt: now });
-    emit({ name: "JOB_HUNG", data: hang });
+    emit({ name: isTentative(hang) ? "JOB_MAY_BE_STUCK" : "JOB_HUNG", data: hang });
   }
 
   #close(snapshot: JobSnapshot): void {

@@ -7,7 +7,7 @@ import type { RunningJob } from "./running-jobs.ts";
 import { reportedStep } from "./runs/logged-progress.ts";
 import { isLost, type PlacedRank } from "./runs/placed-rank.ts";
 
-export const hangEvents: readonly string[] = ["JOB_HUNG", "JOB_RESUMED"];
+export const hangEvents: readonly string[] = ["JOB_HUNG", "JOB_MAY_BE_STUCK", "JOB_RESUMED"];
 /** The leader can diagnose a hang from a report that is this old. */
 const reportSeconds = 45;
 const clockSkewSeconds = 5;
@@ -19,15 +19,22 @@ export interface RecordedHang extends JobHang {
 /** Null for any other event. */
 export function readHang({ name, data }: RecordedEvent): RecordedHang | null {
   const event = hangEvents.includes(name) ? readOccurrence(name, data) : null;
-  if (event?.name !== "JOB_HUNG" && event?.name !== "JOB_RESUMED") return null;
+  if (event?.name !== "JOB_HUNG" && event?.name !== "JOB_MAY_BE_STUCK" && event?.name !== "JOB_RESUMED")
+    return null;
   return { ...event.data, hasResumed: event.name === "JOB_RESUMED" };
 }
 
-/** The diagnosis of a hung job. Null if low GPU power is the only evidence. */
+/** Whether low GPU power is the only evidence. A job that is canceled or times out in this state has not failed. */
+export function isTentative({ isSuspected, stalled }: JobHang): boolean {
+  return isSuspected === true && stalled === null;
+}
+
+/** The diagnosis of a hung job. Null if a tentative hang is in doubt. */
 export function describeHang(job: RunningJob, now: number, aheadSeconds: number): JobHang | null {
   const { owner, nodes, run, judged } = job;
   const { heldUpBy, since, motion } = judged;
-  if (owner.kind === "unknown" || (motion !== "stuck" && heldUpBy === null)) return null;
+  const isPlain = hangDoubt(job, now) === null;
+  if (owner.kind === "unknown" || (motion !== "stuck" && heldUpBy === null && !isPlain)) return null;
   const rank = run.ranks.find(
     ({ node, pid, rank }) => node === heldUpBy?.node && pid === heldUpBy.pid && rank === heldUpBy.rank,
   );
@@ -39,7 +46,8 @@ export function describeHang(job: RunningJob, now: number, aheadSeconds: number)
     since: (since ?? now) + aheadSeconds,
     detectedAt: now + aheadSeconds,
     step: rank?.progress?.step ?? reportedStep(judged),
-    ...(isObservedHang(job) && hangDoubt(job, now) === null && { isConfirmed: true }),
+    ...(isObservedHang(job) && isPlain && { isConfirmed: true }),
+    ...(motion === "may_be_stuck" && isPlain && { isSuspected: true }),
     stalled: heldUpBy && {
       rank: heldUpBy.rank,
       pid: heldUpBy.pid,
@@ -94,5 +102,5 @@ export function finalHang(parts: readonly JobOutcome[], hangs: readonly Recorded
   const open = hangs
     .filter((hang) => hang.detectedAt > resumedAt && !isPast(hang, stepOn(hang.nodeId)))
     .sort((a, b) => a.detectedAt - b.detectedAt);
-  return open.find(({ stalled }) => stalled !== null) ?? open[0];
+  return open.find(({ stalled }) => stalled !== null) ?? open.find((hang) => !isTentative(hang)) ?? open[0];
 }

@@ -18,6 +18,7 @@ export {
   hangEvents,
   hasResumed,
   isHangOf,
+  isTentative,
   type RecordedHang,
   readHang,
 } from "./hangs.ts";

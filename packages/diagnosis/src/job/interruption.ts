@@ -2,6 +2,7 @@
 import type { JobHang, JobOutcome } from "@ringrift/protocol/internal";
 import { faultRole, faultWindowSeconds } from "./fault-role.ts";
 import { collectEvidence, findCause, type JobEvidence, peerTimeoutSeconds } from "./job-cause.ts";
+import { endedByTimeout } from "./sole-error.ts";
 
 /** A failure that a restart can overcome. */
 export interface Interruption {
@@ -19,6 +20,7 @@ export function findInterruption(parts: readonly JobOutcome[], hang?: JobHang): 
   const role = fault && faultRole(fault);
   if (role === "hardware" || role === "network" || isLocal) return { since, faultyNode: node };
   if (isNodeLoss && followsCrash(parts, evidence)) return { since, faultyNode: null };
+  if (isHang && hang?.isSuspected && endedByTimeout(parts, hang)) return { since, faultyNode: null };
   const isOwnError = !isHang && (verdict === "job" || verdict === "scheduler");
   return hang?.isConfirmed && !isOwnError ? { since, faultyNode: null } : null;
 }

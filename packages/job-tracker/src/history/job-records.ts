@@ -1,6 +1,7 @@
 // core: pure
 import {
   diagnoseJob,
+  endedByTimeout,
   findInterruption,
   hasInvalidLoss,
   type Interruption,
@@ -26,6 +27,7 @@ import {
   hasFailed,
   isDistributed,
   isHangOf,
+  isTentative,
   type RecordedAttempt,
   type RecordedHang,
   readHang,
@@ -162,7 +164,8 @@ function describeAttempt(parts: readonly JobOutcome[], lastHang: JobHang | undef
 function toRecord(attempt: readonly AttemptPart[], hangsOfJob: readonly ListedHang[]): JobRecord<StoredJob> {
   const parts = finalParts(attempt);
   const hangs = hangsOfJob.filter((hang) => isHangOf(parts, hang));
-  const hang = finalHang(parts, hangs);
+  const open = finalHang(parts, hangs);
+  const hang = open && isTentative(open) && !endedByTimeout(parts, open) ? undefined : open;
   const job = describeAttempt(parts, hang);
   const interruption = job.kind === "slurm" && job.failed && findInterruption(parts, hang);
   const isRequeued = parts.some(

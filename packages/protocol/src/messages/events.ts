@@ -148,6 +148,8 @@ export const eventSchemas = {
   JOB_OUTCOME: jobOutcomeSchema,
   /** Recorded again if the stalled rank is identified later. */
   JOB_HUNG: jobHangSchema,
+  /** Low GPU power is the only evidence of a hang. It counts only if a collective then times out. */
+  JOB_MAY_BE_STUCK: jobHangSchema,
   /** The same processes continued after this hang. */
   JOB_RESUMED: jobHangSchema,
   /** A decision or step concerning the automatic restart of a Slurm job. */

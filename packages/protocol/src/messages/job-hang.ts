@@ -17,6 +17,8 @@ export const jobHangSchema = z.object({
   step: z.number().nullable(),
   /** The job's steps proved it, all nodes were reporting, and no rank was stopped or had exited. */
   isConfirmed: z.boolean().optional(),
+  /** The same, except that only the job's GPUs showed it. */
+  isSuspected: z.boolean().optional(),
   stalled: z
     .object({
       rank: z.number().nullable(),

@@ -123,6 +123,8 @@ export function occurrenceText(
       return `${jobText(data.job)}: ${[data.cause, data.text].filter(Boolean).join(". ")}`;
     case "JOB_HUNG":
       return `${jobText(data.job)} is stuck: ${hangText(data)}`;
+    case "JOB_MAY_BE_STUCK":
+      return `${jobText(data.job)} may be stuck: its GPUs are busy at low power`;
     case "JOB_RESUMED":
       return `${jobText(data.job)} resumed after a hang`;
     case "CIRCUIT_OPENED":
