@@ -4,7 +4,7 @@ import { type RecordedEvent, readOccurrence } from "@ringrift/protocol";
 import type { JobHang, JobOutcome } from "@ringrift/protocol/internal";
 import { hangDoubt, isObservedHang } from "./confirmed-hang.ts";
 import type { RunningJob } from "./running-jobs.ts";
-import { reportedStep } from "./runs/logged-progress.ts";
+import { reportedStep, stoppedAt } from "./runs/logged-progress.ts";
 import { isLost, type PlacedRank } from "./runs/placed-rank.ts";
 
 export const hangEvents: readonly string[] = ["JOB_HUNG", "JOB_MAY_BE_STUCK", "JOB_RESUMED"];
@@ -43,7 +43,7 @@ export function describeHang(job: RunningJob, now: number, aheadSeconds: number)
     job: owner,
     nodeId: rank?.node ?? nodes[0] ?? "",
     ...(run.meeting !== undefined && { meeting: run.meeting }),
-    since: (since ?? now) + aheadSeconds,
+    since: stoppedAt(run, since ?? now, now) + aheadSeconds,
     detectedAt: now + aheadSeconds,
     step: rank?.progress?.step ?? reportedStep(judged),
     ...(isObservedHang(job) && isPlain && { isConfirmed: true }),

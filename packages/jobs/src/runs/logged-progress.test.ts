@@ -52,6 +52,16 @@ it("overrides the GPUs' signs of a hang only with a later step", () => {
   expect(describeHang(hung, now, 0)?.step).toBeNull();
 });
 
+it.each<[string, Partial<LogProgress>, number]>([
+  ["its last logged step, if the GPUs showed it late", { stepAt: now - 300 }, 300],
+  ["a checkpoint after that step", { stepAt: now - 300, checkpoint: { step: 900, at: now - 280 } }, 280],
+  ["the GPUs, if the next line was not yet overdue", { stepAt: now - 300, intervalSeconds: 60 }, 200],
+  ["the GPUs, if the log had long been silent", { stepAt: now - 900 }, 200],
+])("dates a hang by %s", (_, log, secondsAgo) => {
+  const hung = jobWith([log], { ranks: ranksWith("full", "idle") });
+  expect(describeHang(hung, now, 0)?.since).toBe(now - secondsAgo);
+});
+
 it("warns of an invalid loss, and names the checkpoint before it", () => {
   const [validCheckpoint, checkpoint] = [
     { step: 500, at: now - 400 },

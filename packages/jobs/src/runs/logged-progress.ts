@@ -7,6 +7,8 @@ import type { Motion } from "./run-work.ts";
 const delaySeconds = 60;
 /** However rarely a job logs, an older step does not show that it is still training. */
 const maxEvidenceSeconds = 600;
+/** Early in a job, a waiting GPU is recognized only once its usual power has been learned, which takes 3 minutes. */
+const maxGpuLagSeconds = 240;
 
 /** The log that represents the job. Undefined if a rank reports its own steps, which take precedence. */
 export function leadingLog({ logs = [], ranks, isOneRun }: JobRun, now: number): PlacedLog | undefined {
@@ -35,6 +37,15 @@ export function motionWithLog(inferred: Motion, log: PlacedLog | undefined, now:
   if (log?.stepAt == null || !isAdvancing(log, now) || now - log.stepAt > maxEvidenceSeconds) return inferred;
   const isNewer = now - log.stepAt <= delaySeconds || log.stepAt > (inferred.since ?? 0) + delaySeconds;
   return isNewer ? { motion: "moving" } : inferred;
+}
+
+/** When progress stopped: at the last logged step, if the next was already overdue when the GPUs showed the hang. */
+export function stoppedAt(run: JobRun, gpusSince: number, now: number): number {
+  const log = leadingLog(run, now);
+  if (log?.stepAt == null || log.intervalSeconds === null) return gpusSince;
+  const loggedAt = Math.max(log.stepAt, log.checkpoint?.at ?? 0);
+  const lagSeconds = gpusSince - loggedAt;
+  return lagSeconds > 2 * log.intervalSeconds && lagSeconds <= maxGpuLagSeconds ? loggedAt : gpusSince;
 }
 
 type LoggedProgress = Pick<
