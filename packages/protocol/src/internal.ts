@@ -92,6 +92,7 @@ export { catalogEntry } from "./faults/fault-catalog.ts";
 export { operatorStep, ownerStep } from "./faults/job-step.ts";
 export { asRecurred, drainAdviceOf, parseJobStep } from "./faults/legacy-advice.ts";
 export { blocksVoting, gpuIndexOf, xidOf } from "./faults/legacy-summary.ts";
+export { isNvlinkXid } from "./faults/nvlink-xid.ts";
 export { adviceOf, type FaultAdvice, remedyOf } from "./faults/remedy.ts";
 export { advise, isRestart, type Remedy, type RemedyStep, remedyText } from "./faults/remedy-step.ts";
 export { directReportText, procedureOf } from "./faults/runbook.ts";

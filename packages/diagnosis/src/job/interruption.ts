@@ -1,5 +1,5 @@
 // core: pure
-import type { JobHang, JobOutcome } from "@ringrift/protocol/internal";
+import { isNvlinkXid, type JobHang, type JobOutcome } from "@ringrift/protocol/internal";
 import { faultRole, faultWindowSeconds } from "./fault-role.ts";
 import { collectEvidence, findCause, type JobEvidence, peerTimeoutSeconds } from "./job-cause.ts";
 import { endedByTimeout } from "./sole-error.ts";
@@ -18,7 +18,8 @@ export function findInterruption(parts: readonly JobOutcome[], hang?: JobHang): 
   const { fault, node, isLocal, isHang, isNodeLoss, verdict } = findCause(evidence);
   const since = hang?.since ?? Math.min(...parts.map(({ firstExitAt }) => firstExitAt));
   const role = fault && faultRole(fault);
-  if (role === "hardware" || role === "network" || isLocal) return { since, faultyNode: node };
+  if (role === "hardware" || role === "network" || isLocal || (fault && isNvlinkXid(fault)))
+    return { since, faultyNode: node };
   if (isNodeLoss && followsCrash(parts, evidence)) return { since, faultyNode: null };
   if (isHang && hang?.isSuspected && endedByTimeout(parts, hang)) return { since, faultyNode: null };
   const isOwnError = !isHang && (verdict === "job" || verdict === "scheduler");

@@ -13,6 +13,7 @@ import { evictionCauses } from "./evictions.ts";
 import { hasInvalidLoss } from "./failure.ts";
 import { fitsFailure } from "./fault-fit.ts";
 import { faultRole, faultWindowSeconds, isFatal, isFresh } from "./fault-role.ts";
+import { nvlinkFailure } from "./nvlink-failure.ts";
 
 export interface Cause {
   readonly verdict: Verdict;
@@ -88,6 +89,7 @@ export function findCause(evidence: JobEvidence): Cause {
     lostNode(evidence) ??
     schedulerStop(evidence) ??
     corroboratedFault(evidence) ??
+    nvlinkFailure(evidence) ??
     logCause(evidence);
   const invalid = evidence.parts.find(hasInvalidLoss);
   const isIncidental =

@@ -54,6 +54,12 @@ describe("a GPU fault", () => {
     expect(link({ faults: [fault("gpu_lost", "gpu:gpu-7")] })).toEqual([]);
   });
 
+  it("keeps its Xid", () => {
+    expect(link({ faults: [{ ...fault("gpu_error", "gpu:gpu-1"), xid: 145 }] })).toMatchObject([
+      { xid: 145 },
+    ]);
+  });
+
   it("that the kernel logged after the exit belongs to the next job", () => {
     const faults = [fault("gpu_needs_reset", "gpu:gpu-1", -40)];
     expect(link({ faults })).toHaveLength(1);

@@ -45,14 +45,16 @@ export function linkFaults(
   const window = { from, lastLogged: last + kernelDelaySeconds, lastFound: last + faultWindowSeconds };
   const killed = oomKills.flatMap((kill) => linkKill(kill, group, childPids, window) ?? []);
   const others = faults.toSorted(byUrgency).flatMap((fault): LinkedFault[] => {
-    const { kind, subject, severity, summary } = fault;
+    const { kind, subject, severity, summary, xid } = fault;
     const at = Math.round(now - fault.ageSeconds);
     const role = faultRole(fault);
     if (role === null || role === "oom" || at > window.lastFound) return [];
     const link = subject.startsWith("gpu:")
       ? linkGpuFault(fault, at, group, gpuErrors, window)
       : linkNodeFault(fault, at, node, window);
-    return link === null ? [] : [{ kind, subject, severity, summary, ...link }];
+    return link === null
+      ? []
+      : [{ kind, subject, severity, summary, ...(xid !== undefined && { xid }), ...link }];
   });
   const priority = (fault: LinkedFault): number =>
     fault.link !== "node" ? 0 : fault.at >= from ? 1 : faultRole(fault) === "storage" ? 2 : 3;

@@ -206,6 +206,13 @@ describe("the remedy of a saved fault", () => {
     expect(stepsOf(reportedGpuFault(kept, createGpuRoster()))).toBe(steps);
   });
 
+  it("of a cleanup has the Xid that caused it", () => {
+    const xids = ["45, caused by previous Xid 145", "45, Ch 00000002"].map(
+      (text) => reportedGpuFault(xidFault(text), createGpuRoster()).xid,
+    );
+    expect(xids).toEqual([145, 45]);
+  });
+
   it("includes what its kernel message names", () => {
     const kept = keep(hostFault("EDAC MC0: 1 UE memory read error on DIMM_A1 (channel:0)"));
     expect(reportedHostFault(kept).remedy?.slice(0, 2)).toEqual([

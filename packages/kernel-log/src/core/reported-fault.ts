@@ -7,7 +7,14 @@ import { hostRemedy } from "./host-remedy.ts";
 import { storageName } from "./host-rules/file-systems.ts";
 import type { KeptFault } from "./kernel-memory.ts";
 import type { SuspectGpu } from "./program-failures.ts";
-import { fellOffTheBus, recoveryChange, type XidEntry, xidEntry } from "./xid-catalog.ts";
+import {
+  causeOfCleanup,
+  fellOffTheBus,
+  recoveryChange,
+  workRemoved,
+  type XidEntry,
+  xidEntry,
+} from "./xid-catalog.ts";
 import { xidRemedy } from "./xid-remedy.ts";
 
 const busId = /^[0-9a-f]{4,8}:[0-9a-f]{2}:[0-9a-f]{2}/;
@@ -64,7 +71,9 @@ export function reportedGpuFault(kept: KeptFault, roster: GpuRoster): Fault {
   const name = `GPU ${roster.nameOf(kept.subject)}`;
   const kind = kindOf(Number(code), entry, kept);
   const summary = kept.summary?.replace("GPU %", name) ?? gpuSummary(name, Number(code), entry, kept);
-  return createFault(kind, `gpu:${kept.subject}`, summary, { ...parts, xid: Number(code) });
+  // A cleanup stands for the error that caused it, as in its summary.
+  const cause = Number(code) === workRemoved ? causeOfCleanup(kept.reason) : null;
+  return createFault(kind, `gpu:${kept.subject}`, summary, { ...parts, xid: cause?.code ?? Number(code) });
 }
 
 /** Lets the servers tell an expiry from a recovery. The notice outlasts an election or a short network outage. */

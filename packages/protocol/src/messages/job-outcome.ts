@@ -47,6 +47,7 @@ const schedulerEnd = z.object({
 export interface SchedulerEnd extends Shape<typeof schedulerEnd> {}
 
 const linkedFault = faultSchema.pick({ kind: true, subject: true, severity: true, summary: true }).extend({
+  xid: faultSchema.shape.xid,
   /** When it began. */
   at: z.number(),
   /** What ties it to the job. `node`: it affects every job on the node. */
