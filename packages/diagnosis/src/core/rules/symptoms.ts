@@ -16,7 +16,8 @@ export const symptomRules: readonly Rule[] = [
     // The GPU that reads from a dead peer reports it.
     namesNoRank: true,
     summary: "NVLink error, from a faulty link or from a peer that died",
-    action: "Check the kernel log for Xid 74, and the other ranks' logs for an earlier failure.",
+    action:
+      "Check the kernel log for Xid 74 or 144 to 150, and the other ranks' logs for an earlier failure.",
   },
   {
     ...symptom,
