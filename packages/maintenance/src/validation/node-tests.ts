@@ -1,13 +1,14 @@
 import { createHash } from "node:crypto";
 import { lookup } from "node:dns/promises";
 import { byteText, hostTrees, isDcgmRunner, type ProcessEntry } from "@ringrift/probe-kit/internal";
-import { durationText, errorText } from "@ringrift/protocol";
+import { durationText, errorText, type Fault } from "@ringrift/protocol";
+import { isNvlinkXid } from "@ringrift/protocol/internal";
 import type { DcgmConfig, MaintenanceConfig, NcclConfig, SiteTestConfig } from "../config/config-schema.ts";
 import { hostCommand, needsChroot } from "../host/host-command.ts";
 import { judgeDcgm } from "./core/dcgm-verdict.ts";
 import { judgeNccl } from "./core/nccl-verdict.ts";
 import { judgeSiteTest } from "./core/site-verdict.ts";
-import { type TestedGpu, untested, type Verdict } from "./core/verdict.ts";
+import { failed, type TestedGpu, untested, type Verdict } from "./core/verdict.ts";
 import { maxOutputBytes, runTestProcess, type TestRun } from "./test-process.ts";
 
 export interface NodeTest {
@@ -36,10 +37,11 @@ export function nodeTests(
   { dcgm, nccl, tests }: MaintenanceConfig,
   gpus: readonly TestedGpu[],
   hostRoot: string,
+  faults: readonly Fault[],
 ): readonly NodeTest[] {
   return [
     ...(dcgm.enabled ? [dcgmTest(dcgm, gpus, hostRoot)] : []),
-    ...(nccl.enabled ? [ncclTest(nccl, gpus)] : []),
+    ...(nccl.enabled ? [ncclTest(nccl, gpus, faults.find(isNvlinkXid))] : []),
     ...tests.map(siteTest),
   ];
 }
@@ -128,7 +130,7 @@ async function resolved(address: string): Promise<string> {
   return `${found.family === 6 ? `[${found.address}]` : found.address}${port}`;
 }
 
-function ncclTest(config: NcclConfig, gpus: readonly TestedGpu[]): NodeTest {
+function ncclTest(config: NcclConfig, gpus: readonly TestedGpu[], nvlinkFault: Fault | undefined): NodeTest {
   const { args, env, timeoutSeconds } = config;
   // Later options override these. Older builds reject -T, so the timeout is enforced from outside.
   const defaults = ["-b", "1G", "-e", "1G", "-f", "2", "-g", String(gpus.length), "-c", "1"];
@@ -146,7 +148,13 @@ function ncclTest(config: NcclConfig, gpus: readonly TestedGpu[]): NodeTest {
     timeoutSeconds,
     run: (command, signal) =>
       runTestProcess({ argv: [...command, ...defaults, ...args], env, timeoutSeconds }, signal),
-    judge: (run) => explainMig(judgeNccl(run, gpus, { ...config, parameters }), gpus),
+    judge: (run) =>
+      run.end === "timed_out" && nvlinkFault !== undefined
+        ? failed(
+            `The all-reduce hung for ${durationText(timeoutSeconds)}. Before the test: ${nvlinkFault.summary}.`,
+            "Reboot the node, then validate again.",
+          )
+        : explainMig(judgeNccl(run, gpus, { ...config, parameters }), gpus),
   };
 }
 

@@ -1,5 +1,5 @@
 import { hostTrees } from "@ringrift/probe-kit/internal";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { errorText, type Fault, RingRiftError } from "@ringrift/protocol";
 import type { ValidationProgress, ValidationResult } from "@ringrift/protocol/internal";
 import type { MaintenanceConfig } from "../config/config-schema.ts";
 import { loadMaintenanceConfig } from "../config/maintenance-config.ts";
@@ -65,12 +65,14 @@ async function validate(
   const problems: HealthVerdict[] = [];
   const finished: FinishedTest[] = [];
   const notes: string[] = [];
+  const faults: Fault[] = [];
   const result = (): ValidationResult => validationResult(finished, gpus, worstProblem(problems), notes);
 
   async function checkHealth(found: GpuSurvey, phase: Phase, signal: AbortSignal): Promise<void> {
     const presence: HealthVerdict | undefined = judgePresence(found, gpus);
     if (presence?.outcome === "failed") return void problems.unshift(presence);
     const health = await readHealth(found, signal);
+    faults.push(...health.faults, ...health.agentFaults);
     notes.push(...healthNotes(health, phase));
     // A warning that was already there is reported as such, unless something worse has followed.
     for (const problem of [judgeHealth(health, gpus, phase), presence])
@@ -80,12 +82,11 @@ async function validate(
   const [abort, done] = [new AbortController(), new AbortController()];
   const signal = AbortSignal.any([outer, abort.signal]);
   const stop = (reason: unknown): void => abort.abort(reason);
-  const tests = nodeTests(config, gpus, hostRoot);
 
-  async function run(test: NodeTest): Promise<Finding> {
+  async function run(test: NodeTest, total: number): Promise<Finding> {
     if (signal.aborted) return untested("Not run.", "");
     if (test.coversGpus && gpus.length === 0) return noGpus;
-    onProgress({ test: test.name, completed: finished.length, total: tests.length });
+    onProgress({ test: test.name, completed: finished.length, total });
     const { survivors = [], ...verdict } = await runNodeTest(test, hostRoot, signal);
     if (survivors.length === 0) return verdict;
     const message = `Process ${survivors.join(", ")} of the ${test.name} test cannot be killed.`;
@@ -105,9 +106,10 @@ async function validate(
     await surveyIdleHost();
     const onJob = (job: string): void => stop(busy(`Aborted. ${job}`));
     const guarding = guardAgainstJobs(host, survey, onJob, done.signal).catch(stop);
+    const tests = nodeTests(config, gpus, hostRoot, faults);
     for (const test of tests) {
       const startedAt = performance.now();
-      const verdict = await run(test);
+      const verdict = await run(test, tests.length);
       const seconds = Math.round((performance.now() - startedAt) / 100) / 10;
       finished.push({ ...verdict, name: test.name, coversGpus: test.coversGpus, seconds });
     }
