@@ -1,7 +1,7 @@
 import { jobKey } from "@ringrift/jobs";
-import { lostParts, requeuedRuns, silentNodeSeconds } from "@ringrift/jobs/internal";
+import { liveParts, lostParts, requeuedRuns, silentNodeSeconds } from "@ringrift/jobs/internal";
 import { type EventOccurrence, type NodeHealth, type NodeReport, readOccurrence } from "@ringrift/protocol";
-import { bootTag, type JobOutcome } from "@ringrift/protocol/internal";
+import { bootTag, type JobOutcome, type SchedulerReading } from "@ringrift/protocol/internal";
 import type { TrackerOptions } from "./tracker-options.ts";
 
 const intervalSeconds = 10;
@@ -19,6 +19,8 @@ export class LostJobs {
   /** The node whose report is being applied, as it was in its previous boot. */
   #beforeBoot: NodeHealth | null = null;
   #confirmed: ReadonlySet<string> = new Set();
+  /** The jobs that were last given up with Slurm's confirmation, by node. */
+  #ended: ReadonlyMap<string, readonly string[]> = new Map();
   #queue: Promise<void> = Promise.resolve();
   #queued = 0;
   #dueAt = 0;
@@ -44,21 +46,31 @@ export class LostJobs {
     if (name === "NODE_FORGOTTEN") this.#confirm(data.nodeId, "gone");
   }
 
-  /** Gives up the jobs of nodes that stay down, or whose jobs Slurm has restarted elsewhere. */
+  /** Gives up the jobs of nodes that stay down, or whose jobs have ended or restarted elsewhere. */
   tick(): void {
     const now = this.#options.nowSeconds();
     if (now < this.#dueAt) return;
     this.#dueAt = now + intervalSeconds;
-    const gone = goneNodes(this.#options.orchestrator.getNodes());
+    const nodes = this.#options.orchestrator.getNodes();
+    const gone = goneNodes(nodes);
     for (const node of gone) if (!this.#confirmed.has(node)) this.#confirm(node, "gone");
     this.#confirmed = new Set(gone);
+    const ended = endedJobs(nodes, this.#options.slurmReading?.());
+    for (const [node, jobs] of ended)
+      if (jobs.some((job) => !this.#ended.get(node)?.includes(job))) this.#confirm(node, "gone", [], jobs);
+    this.#ended = ended;
   }
 
   #partsOf(node: NodeHealth | null): readonly JobOutcome[] {
     return node === null ? [] : lostParts(node, this.#options.nowSeconds(), this.#options.wallSeconds());
   }
 
-  #confirm(node: string, confirmedLoss: Loss, lastKnown: readonly JobOutcome[] = []): void {
+  #confirm(
+    node: string,
+    confirmedLoss: Loss,
+    lastKnown: readonly JobOutcome[] = [],
+    only?: readonly string[],
+  ): void {
     if (this.#queued >= maxQueued) return;
     this.#queued += 1;
     const at = this.#options.wallSeconds();
@@ -67,8 +79,12 @@ export class LostJobs {
       this.#queued -= 1;
       // The latest record of each job.
       const parts = new Map([...lastKnown, ...recorded].map((part) => [jobKey(part.job, node), part]));
-      for (const part of parts.values())
-        if (part.confirmedLoss !== confirmedLoss && part.confirmedLoss !== "rebooted")
+      for (const [key, part] of parts)
+        if (
+          (only?.includes(key) ?? true) &&
+          part.confirmedLoss !== confirmedLoss &&
+          part.confirmedLoss !== "rebooted"
+        )
           this.#options.emit({ name: "JOB_OUTCOME", data: { ...part, confirmedLoss } });
     });
   }
@@ -101,4 +117,23 @@ function goneNodes(nodes: readonly NodeHealth[]): readonly string[] {
   return down
     .filter((node) => downSeconds(node) > silentNodeSeconds || node.runs.some((run) => requeued.has(run)))
     .map(({ id }) => id);
+}
+
+/**
+ * For each node that neither the servers nor Slurm can reach, the jobs that have ended on their other nodes. Slurm
+ * usually forgets such a job before its node has rebooted.
+ */
+function endedJobs(
+  nodes: readonly NodeHealth[],
+  slurm: SchedulerReading | undefined,
+): ReadonlyMap<string, readonly string[]> {
+  const lost = nodes.filter(
+    ({ id, link }) => link === "down" && slurm?.state === "listed" && slurm.unresponsive?.has(id),
+  );
+  const live = new Set(
+    liveParts(lost.length === 0 ? [] : nodes).map(({ owner, node }) => jobKey(owner, node)),
+  );
+  return new Map(
+    lost.map(({ id, runs }) => [id, runs.map((run) => jobKey(run, id)).filter((key) => !live.has(key))]),
+  );
 }

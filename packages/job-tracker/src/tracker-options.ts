@@ -1,6 +1,6 @@
 import type { HealthCheckOrchestrator } from "@ringrift/orchestrator";
 import type { EventOccurrence, NodeHealth } from "@ringrift/protocol";
-import type { RequeueIntent, RequeuePolicy } from "@ringrift/protocol/internal";
+import type { RequeueIntent, RequeuePolicy, SchedulerReading } from "@ringrift/protocol/internal";
 import type { JobHistorySources } from "./history/job-history.ts";
 
 export interface TrackerOptions extends JobHistorySources {
@@ -8,6 +8,7 @@ export interface TrackerOptions extends JobHistorySources {
   readonly orchestrator: HealthCheckOrchestrator;
   readonly speedWindowSeconds: number;
   nodes(): readonly NodeHealth[];
+  slurmReading?(): SchedulerReading | undefined;
   requeueMode(): RequeuePolicy["mode"] | undefined;
   requeueIntents(): readonly RequeueIntent[];
   emit(event: EventOccurrence): void;

@@ -8,9 +8,13 @@ import { createHost, type Host, start } from "./overview.test.kit.ts";
 const peerLost = logged("peer_lost");
 const interruption = { since: start + 20, faultyNode: null, ...safety };
 let host: Host;
+let unresponsive: ReadonlySet<string>;
 
 beforeEach(async () => {
-  host = createHost();
+  unresponsive = new Set();
+  host = createHost({
+    schedulers: () => new Map([["slurm", { state: "listed", unavailable: new Map(), unresponsive }]]),
+  });
   for (const node of ["a", "b"]) report(host, node, 0);
   await tick(host, 0);
 });
@@ -43,6 +47,21 @@ it.each([
   expect(recordOf(host)?.interruption).toEqual(interruption);
   recall(640);
   expect(recordOf(host)).toMatchObject({ interruption, job: { diagnosis: { verdict: "node", node: "b" } } });
+});
+
+it("confirms the loss once Slurm cannot reach the node either, and the job has ended on the others", async () => {
+  const losses = (): unknown[] => host.overview.events.newest.flatMap(({ data }) => data.confirmedLoss ?? []);
+  await setLink({ link: "down" }, 20);
+  unresponsive = new Set(["b"]);
+  await tick(host, 40);
+  expect(losses()).toEqual([]);
+  unresponsive = new Set();
+  end(host, "a", 50, peerLost);
+  await tick(host, 60);
+  expect(losses()).toEqual([]);
+  unresponsive = new Set(["b"]);
+  for (const second of [80, 100]) await tick(host, second);
+  expect([losses(), recordOf(host)?.interruption]).toEqual([["gone"], interruption]);
 });
 
 it.each<[string, Partial<MemberView>, string]>([

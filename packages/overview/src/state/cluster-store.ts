@@ -103,6 +103,7 @@ export class ClusterStore {
       index: options.jobIndex,
       speedWindowSeconds: thresholds.JOB_SPEED_WINDOW_SECONDS,
       nodes: () => this.ownNodes(),
+      slurmReading: () => options.schedulers?.().get("slurm"),
       requeueMode: () => leaderState.recovery.requeue?.mode,
       requeueIntents: () => operators.decisions.requeues ?? [],
     });

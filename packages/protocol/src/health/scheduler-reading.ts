@@ -5,7 +5,12 @@ export type UnavailableNodes = ReadonlyMap<string, string | null>;
 
 /** The result of the leader's latest query of a scheduler. */
 export type SchedulerReading =
-  | { readonly state: "listed"; readonly unavailable: UnavailableNodes }
+  /** `unresponsive`: the nodes that the scheduler cannot reach. */
+  | {
+      readonly state: "listed";
+      readonly unavailable: UnavailableNodes;
+      readonly unresponsive?: ReadonlySet<string>;
+    }
   | { readonly state: "unresponsive"; readonly error: string }
   /** It responds, but denies the listing. */
   | { readonly state: "forbidden" }
