@@ -32,6 +32,8 @@ export type Presence = "present" | "leaving" | "deleted";
 
 /** All nodes of a scheduler. */
 export interface ServiceStates {
+  /** The nodes that the scheduler cannot reach. */
+  readonly unresponsive?: readonly string[];
   readonly inService: readonly string[];
   readonly unavailable: UnavailableNodes;
 }

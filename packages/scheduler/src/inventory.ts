@@ -161,6 +161,13 @@ export class SchedulerInventory {
     return found;
   }
 
+  /** The IDs of the nodes that a scheduler cannot reach. @throws SchedulerError */
+  async unresponsive(from: SchedulerReader): Promise<ReadonlySet<string>> {
+    const { inService = [], unavailable, unresponsive = [] } = (await from.serviceStates?.()) ?? {};
+    const ids = matchNodes([...inService, ...(unavailable?.keys() ?? [])], this.agentIds());
+    return new Set(unresponsive.flatMap((name) => ids.get(name) ?? []));
+  }
+
   /** Those of the nodes on which a scheduler is known to be able to start jobs. */
   async inService(
     ids: readonly string[],

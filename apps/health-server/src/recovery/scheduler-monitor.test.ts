@@ -27,6 +27,7 @@ async function readingOf(given: Given): Promise<SchedulerReading | undefined> {
     inventory: {
       allSchedulers: isInstalled ? [{ scheduler: "slurm" } as SchedulerReader] : [],
       unavailable: async () => (error ? Promise.reject(error) : new Map([["n1", "Kill task failed"]])),
+      unresponsive: async () => new Set(["n1"]),
     },
     isInUse: () => isInUse,
     pollSeconds: 10,
@@ -65,4 +66,8 @@ it.each([
   expect(await readingOf({ drains: [{ node: "n1", alert }] })).toMatchObject({
     unavailable: new Map([["n1", reason]]),
   });
+});
+
+it("a reading of Slurm names the nodes that it cannot reach", async () => {
+  expect(await readingOf({})).toMatchObject({ unresponsive: new Set(["n1"]) });
 });

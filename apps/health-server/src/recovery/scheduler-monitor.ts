@@ -16,7 +16,7 @@ const detectionSeconds = 600;
 
 interface MonitorParts {
   readonly overview: Pick<ClusterReader, "alerts" | "isSettled" | "recovery">;
-  readonly inventory: Pick<SchedulerInventory, "allSchedulers" | "unavailable">;
+  readonly inventory: Pick<SchedulerInventory, "allSchedulers" | "unavailable" | "unresponsive">;
   /** Whether the scheduler has listed one of our nodes. */
   readonly isInUse: (scheduler: Scheduler) => boolean;
   readonly pollSeconds: number;
@@ -67,7 +67,8 @@ export class SchedulerMonitor {
       // Slurm can replace the reason of our own drain with one of its own.
       for (const drain of overview.recovery().drains)
         if (isManagedDrain(drain) && unavailable.has(drain.node)) unavailable.set(drain.node, null);
-      return { state: "listed", unavailable };
+      if (scheduler !== "slurm") return { state: "listed", unavailable };
+      return { state: "listed", unavailable, unresponsive: await inventory.unresponsive(reader) };
     } catch (error) {
       const isForbidden = error instanceof SchedulerError && error.isForbidden;
       return isForbidden ? { state: "forbidden" } : { state: "unresponsive", error: errorText(error) };

@@ -165,6 +165,9 @@ export function createSlurm(
       return {
         inService: nodes.filter(acceptsJobs).map(({ name }) => name),
         unavailable: new Map(others.map((node) => [node.name, removalReason(node)])),
+        unresponsive: others
+          .filter((node) => isUnresponsive(node) && !hasPendingReboot(node))
+          .map(({ name }) => name),
       };
     },
     nodeNames: async () => [...(await nodeList.recent(2)).keys()],
