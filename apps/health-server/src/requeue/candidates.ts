@@ -145,6 +145,7 @@ export function failureCandidate(record: StoredJob, cluster: ClusterFacts): Cand
     uid,
   } = interruption ?? {};
   const obstacle = hasSharedFault(job.nodes, cluster) ? "shared_fault" : null;
+  const node = faultyNode ?? (job.diagnosis?.verdict === "node" ? job.diagnosis.node : null);
   return {
     kind: "failure",
     job: jobOwnerOf(job),
@@ -156,7 +157,7 @@ export function failureCandidate(record: StoredJob, cluster: ClusterFacts): Cand
     faultyNode,
     appends,
     uid,
-    cause: `${faultyNode === null ? "" : `${faultyNode}: `}${job.diagnosis?.summary ?? job.why}`,
+    cause: `${node === null ? "" : `${node}: `}${job.diagnosis?.summary ?? job.why}`,
     obstacle: interruption === undefined ? "unconfirmed" : obstacle,
   };
 }

@@ -12,7 +12,13 @@ export function findStarts(jobs: JobSnapshot): readonly Candidate[] {
   const { now, aheadSeconds } = jobs.sources;
   const isNew = (age: number): boolean => age >= startAgeSeconds.least && age <= startAgeSeconds.most;
   const found = jobs.running(({ kind, startedAt }) => kind === "slurm" && isNew(now - (startedAt ?? now)));
-  return [...found.values()].map((job) => startCandidate(job, aheadSeconds));
+  // The ranks of a crashed node are no evidence of how the job was submitted.
+  return [...found.values()]
+    .filter(
+      ({ run }) =>
+        run.ranks.every(({ isHeard }) => isHeard) && run.ranks.some(({ process }) => process !== "ended"),
+    )
+    .map((job) => startCandidate(job, aheadSeconds));
 }
 
 /** If the script has launched its ranks again, their outcome decides. */

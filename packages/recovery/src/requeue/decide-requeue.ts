@@ -192,9 +192,11 @@ export function conflictNotice(
 }
 
 /** For a consenting job that has failed, and that Slurm no longer lists. */
-export function purgedNotice({ obstacle, endedAt = 0 }: Candidate, now: number): Notice {
+export function purgedNotice({ obstacle, endedAt = 0 }: Candidate, activeAt: number, now: number): Notice {
   if (obstacle === "unconfirmed") return notice("refused", { reason: obstacle });
-  return notice("refused", { reason: now - endedAt > failureWindowSeconds ? "too_late" : "purged" });
+  return notice("refused", {
+    reason: now - Math.max(endedAt, activeAt) > failureWindowSeconds ? "too_late" : "purged",
+  });
 }
 
 export const advisedNotice: Notice = {

@@ -114,7 +114,7 @@ export class LeaderRequeues {
     const readAt = links.nowSeconds();
     const facts = await links.readJob(candidate);
     if (facts === null)
-      return withDecision(before, this.#decidePurged(candidate), links.graceSeconds, links.nowSeconds());
+      return withDecision(before, this.#decidePurged(before), links.graceSeconds, links.nowSeconds());
     let watched = isActive(facts.queued) ? { ...before, activeAt: links.wallSeconds() } : before;
     // The grace period begins with the announcement, also for a job that becomes eligible during its hang.
     const isNew = links.policy().mode === "act" && (watched.decision === undefined || !isPending(watched));
@@ -127,10 +127,10 @@ export class LeaderRequeues {
     return withDecision(watched, decision, links.graceSeconds, links.nowSeconds());
   }
 
-  #decidePurged(candidate: Candidate): Decision {
+  #decidePurged({ candidate, activeAt }: WatchedJob): Decision {
     const attempt = candidate.kind === "failure" ? this.#links.consentedAttempt(candidate.job.id) : undefined;
     if (attempt === undefined) return "ignore";
-    const refusal = purgedNotice(candidate, this.#links.wallSeconds());
+    const refusal = purgedNotice(candidate, activeAt, this.#links.wallSeconds());
     this.#record(candidate, attempt, null, refusal);
     return refusal;
   }

@@ -4,7 +4,8 @@ import type { Candidate, Decision } from "./decide-requeue.ts";
 
 /** While a job shuts down, its ranks exit one by one. That is not worth a notice. */
 const obstacleSeconds = 60;
-const pollSeconds = { ending: 4, usual: 60, most: 300 } as const;
+/** `completing`: Slurm can purge a job seconds after it has left COMPLETING, because MinJobAge counts from its end. */
+const pollSeconds = { ending: 4, completing: 6, usual: 60, most: 300 } as const;
 /** These appear only when a restart is due. Retrying would announce it again and again. */
 const lateRefusals = ["rejected", "unavailable", "no_spare_node", "dependent", "chain", "successor"];
 
@@ -61,6 +62,11 @@ export function withDecision(
     typeof decision === "object" && decision.state === "refused" && lateRefusals.includes(decision.reason);
   if (hasFailed || (candidate.kind !== "hang" && !isPending(watched)))
     return { ...watched, readAt: Number.POSITIVE_INFINITY };
+  if (decision === "ending")
+    return {
+      ...watched,
+      readAt: now + (age < pollSeconds.usual ? pollSeconds.ending : pollSeconds.completing),
+    };
   if (
     candidate.kind === "failure" ||
     decision === "restart" ||
@@ -85,7 +91,9 @@ export function dueJobs(jobs: Iterable<WatchedJob>, now: number): readonly Watch
   const urgency = (job: WatchedJob): number => {
     const { kind, fatal } = job.candidate;
     if (isInformational(job.candidate)) return kind === "start" ? 4 : 3;
-    if (kind === "failure" || fatal === "certain") return 0;
+    // Jobs that stay in COMPLETING must not keep hung ones from being read.
+    const isLingering = job.decision === "ending" && now - job.steadySince >= pollSeconds.usual;
+    if ((kind === "failure" && !isLingering) || fatal === "certain") return 0;
     return isPending(job) ? 1 : 2;
   };
   return [...jobs]
