@@ -13,6 +13,7 @@ interface Aftermath {
   /** Null if the job logs no steps. */
   readonly log?: ((at: number) => Partial<LogProgress>) | null;
   readonly isInstrumented?: boolean;
+  readonly meeting?: string;
 }
 
 const load =
@@ -33,6 +34,7 @@ async function faultyScene(aftermath: Aftermath): Promise<RequeueScene> {
   const steps = { step: 9, stepAt: at, advanced: 9, stepSeconds: 1, intervalSeconds: 1, loss: 2, lossAt: at };
   scene.run = {
     world: 2,
+    meeting: aftermath.meeting,
     ranks: [
       { ...plain, gpu: "a", ...hit?.(at) },
       { ...plain, pid: 101, rank: 1, gpu: "b", ...peer?.(at) },
@@ -58,6 +60,7 @@ describe("after a fault of one of its GPUs, a running job", () => {
       { log: () => ({ intervalSeconds: 600 }), peer: load("weak") },
     ],
     ["it is too new for a usual power, but its log stops", 30, { peer: load("full", null) }],
+    ["its log is read only every 10 s", 35, { log: () => ({ intervalSeconds: 10 }) }],
     ["a rank has exited", 30, { kind: reset, hit: exited }],
     ["its reported steps are overdue", 80, { kind: reset, isInstrumented: true }],
   ])("is restarted without a grace period if %s", async (_, seconds, aftermath) => {
@@ -70,6 +73,7 @@ describe("after a fault of one of its GPUs, a running job", () => {
 
   it.each<[string, Aftermath]>([
     ["only its log has stopped", { kind: reset }],
+    ["the rest of its process group waits at full power", { meeting: "a:1", peer: load("full") }],
     ["only its GPUs suggest a hang", { kind: reset, log: null, hit: load("idle"), peer: load("weak") }],
     ["its launcher could still restart it", { hit: exited, peer: () => ({ hasRetries: true }) }],
   ])("gets the grace period if %s", async (_, aftermath) => {

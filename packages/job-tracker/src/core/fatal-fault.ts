@@ -35,7 +35,8 @@ interface Aftermath {
   readonly alive: readonly Rank[];
   /** A rank's GPU is lost, or a rank exited with the fault. */
   readonly isBroken: boolean;
-  readonly hasExits: boolean;
+  /** A rank has exited, and its launcher has restarts left. */
+  readonly mayRelaunch: boolean;
   /** The usual time between two steps. Null if no steps are measured. */
   readonly intervalSeconds: number | null;
   /** For how long all nodes have reported neither a step nor an exit. */
@@ -68,7 +69,7 @@ export function fatalFault(
     faultAt: at,
     alive,
     isBroken,
-    hasExits: exits.length > 0,
+    mayRelaunch: exits.length > 0 && ranks.some(({ hasRetries }) => hasRetries),
     intervalSeconds,
     stillSeconds,
   };
@@ -77,22 +78,24 @@ export function fatalFault(
 }
 
 function judgeAftermath(job: RunningJob, aftermath: Aftermath, now: number): FatalFault["certainty"] | null {
-  const { alive, isBroken, hasExits, intervalSeconds, stillSeconds } = aftermath;
+  const { alive, isBroken, mayRelaunch, intervalSeconds, stillSeconds } = aftermath;
   const { judged, run } = job;
-  if (judged.motion !== "stuck" && mayBeWorking(job, aftermath, now)) return null;
-  if (hasExits && run.ranks.some(({ hasRetries }) => hasRetries))
-    return stillSeconds >= relaunchSeconds ? "likely" : null;
-  if (judged.motion === "stuck") return "certain";
-  if (isBroken) {
-    const overdueSeconds = lagSeconds + (areWaiting(alive) ? 0 : 2 * (intervalSeconds ?? 0));
-    return stillSeconds >= overdueSeconds ? "certain" : null;
-  }
-  // The steps of an instrumented job are judged by the hang rule alone.
+  const interval = intervalSeconds ?? 0;
   const isSilent =
-    run.ranks.every(({ progress }) => progress === null) &&
-    stillSeconds >=
-      Math.max(silence.seconds, silence.intervals * (intervalSeconds ?? Number.POSITIVE_INFINITY));
-  return isSilent || isHung(judged) ? "likely" : null;
+    intervalSeconds !== null && stillSeconds >= Math.max(silence.seconds, silence.intervals * interval);
+  if (mayRelaunch && stillSeconds < relaunchSeconds) return null;
+  const certainty = mayRelaunch ? "likely" : "certain";
+  if (judged.motion === "stuck") return certainty;
+  if (isSaving(job, alive, now)) return null;
+  // The GPUs of a small model draw as much power while they wait.
+  if (alive.some((rank) => mayUseGpu(rank, aftermath)))
+    return isBroken && isSilent && isOneGroup(run) ? "likely" : null;
+  const overdueSeconds = areWaiting(alive) ? lagSeconds : interval + Math.max(lagSeconds, interval);
+  if (isBroken) return stillSeconds >= overdueSeconds ? certainty : null;
+  // The steps of an instrumented job are judged by the hang rule alone.
+  return (isSilent && run.ranks.every(({ progress }) => progress === null)) || isHung(judged)
+    ? "likely"
+    : null;
 }
 
 /** A lost GPU comes first. A fault that is older than its rank did not keep the rank from running. */
@@ -128,19 +131,24 @@ function measuredSteps({
   return intervals.length === 0 ? null : { at: Math.max(...times), intervalSeconds: Math.max(...intervals) };
 }
 
-/** One allocation can hold independent runs, and a job can save a checkpoint after a fault. */
-function mayBeWorking(
-  { judged: { motion } }: RunningJob,
-  { alive, faultAt, intervalSeconds }: Aftermath,
-  now: number,
-): boolean {
-  const worksOnGpu = ({ load }: Rank): boolean => {
-    if (load === null) return false;
-    if (load.kind === "full") return load.usualWatts !== null || intervalSeconds === null;
-    return load.kind === "mixed" || load.at > faultAt + quietSeconds;
-  };
+/** One allocation can hold independent runs, which a fault of another run's GPU does not stop. */
+function mayUseGpu({ load }: Rank, { faultAt, intervalSeconds }: Aftermath): boolean {
+  if (load === null) return false;
+  if (load.kind === "full") return load.usualWatts !== null || intervalSeconds === null;
+  return load.kind === "mixed" || load.at > faultAt + quietSeconds;
+}
+
+/** Whether the ranks belong to one process group, in which none can continue without the others. */
+function isOneGroup({ meeting, world, ranks }: RunningJob["run"]): boolean {
+  return (
+    meeting !== undefined && world === ranks.length && new Set(ranks.map(({ rank }) => rank)).size === world
+  );
+}
+
+/** A job can still save a checkpoint after a fault. */
+function isSaving({ judged: { motion } }: RunningJob, alive: readonly Rank[], now: number): boolean {
   const writes = ({ work }: Rank): boolean => work?.by === "files" && now - work.at <= 2 * lagSeconds;
-  return motion === "checkpoint" || motion === "evaluation" || alive.some(worksOnGpu) || alive.some(writes);
+  return motion === "checkpoint" || motion === "evaluation" || alive.some(writes);
 }
 
 /** GPUs that are busy at low power wait in a collective, however rarely the job logs. */
