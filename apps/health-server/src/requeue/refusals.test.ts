@@ -32,6 +32,13 @@ describe("the owner of a failed job", () => {
     expect(await scene.decisions()).toBe("");
   });
 
+  it("learns of a second obstacle together with a hidden exit code", async () => {
+    const scene = await failedScene({ requeue: { appends: false, uid: 1000 } });
+    scene.change({ state: "ended", finalState: "COMPLETED" });
+    await scene.pass(20);
+    expect(JSON.stringify((await scene.page()).records)).toMatch(/pipefail.*open-mode=append/);
+  });
+
   it("learns that the script never exited", async () => {
     const scene = await failedScene();
     scene.change({ state: "running", endedAt: null });

@@ -87,8 +87,11 @@ export function decideRequeue(candidate: Candidate, facts: DecisionFacts, now: n
     return isInterrupted && facts.isAnnounced ? notice("refused", { reason: "no_consent" }) : "ignore";
   }
   const early = isFailure ? decideFinalState(candidate, facts, now) : queued.state !== "running" && "ignore";
-  if (early) return early;
   const [obstacle] = jobObstacles(candidate, facts);
+  // Otherwise the owner would fix the script, only to meet the next refusal.
+  if (typeof early === "object" && early?.reason === "exit_hidden" && obstacle !== undefined)
+    return { ...early, advice: [...early.advice, ...obstacleAdvice(obstacle)] };
+  if (early) return early;
   if (candidate.kind === "start")
     return obstacle === undefined || queued.restarts > 0 ? "ignore" : notice("not_covered", obstacle);
   const refusal = obstacle ?? interruptionObstacle(candidate, facts, now);
