@@ -19,6 +19,8 @@ export interface QueuedJob {
   readonly hasRequeueHold: boolean;
   /** It has any other hold. That of a running or failed job takes effect when it is requeued. */
   readonly hasOtherHold?: boolean;
+  /** It is queued behind a dependency or a limit, such as an array's, so free nodes would not start it. */
+  readonly isBlocked?: boolean;
   /** Includes a requeue whose processes are still exiting. */
   readonly restarts: number;
   /** A requeue resets it once the processes are gone. */

@@ -10,6 +10,8 @@ const lastText = async (scene: RequeueScene): Promise<string | undefined> =>
 it.each<[string, Change]>([
   ["starts", (scene) => scene.relaunch()],
   ["is canceled", job({ state: "ended" })],
+  ["waits for its array's limit", job({ isBlocked: true })],
+  ["is deferred by its owner", (scene) => scene.change({ eligibleAt: now() + 3600 })],
   ["is held", job({ hasOtherHold: true })],
 ])("a job's nodes are reserved until it %s", async (_, change) => {
   const scene = await reserving();

@@ -1,6 +1,6 @@
 // core: pure
 import type { RequeueIntent } from "@ringrift/protocol/internal";
-import type { QueuedJob } from "@ringrift/scheduler/internal";
+import { type QueuedJob, reservationSeconds } from "@ringrift/scheduler/internal";
 import { type JobFacts, knowsLastRestart } from "./eligibility.ts";
 
 const prefix = "ringrift-";
@@ -37,11 +37,17 @@ export function planReservation(
   return { runSeconds, reservation: `${prefix}${queued.id}-${Math.floor(now)}` };
 }
 
-/** Whether the requeued job is still waiting to start in the intent's reservation. */
+/** Whether the requeued job waits for nothing but its start in the intent's reservation. */
 export function needsReservation(
-  { reservation, after, attempt }: RequeueIntent,
+  { reservation, after, attempt, at }: RequeueIntent,
   job: QueuedJob | null,
 ): boolean {
-  const isWaiting = job?.state === "pending" && !job.hasOtherHold && after === undefined;
-  return isWaiting && job.reservation === reservation && job.restarts === attempt + 1;
+  if (job?.state !== "pending" || job.reservation !== reservation || job.restarts !== attempt + 1)
+    return false;
+  return (
+    !job.hasOtherHold &&
+    !job.isBlocked &&
+    after === undefined &&
+    (job.eligibleAt ?? 0) < at + reservationSeconds
+  );
 }

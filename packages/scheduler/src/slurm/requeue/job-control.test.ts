@@ -378,3 +378,13 @@ it.each([
   await control.endReservation("r");
   expect(commands).toEqual(["scontrol delete ReservationName=r", ...updates]);
 });
+
+it.each([
+  ["JobArrayTaskLimit", true],
+  ["AssocGrpGRES", true],
+  ["Dependency", true],
+  ["Resources", undefined],
+])("a job that is pending for the reason %s is blocked: %s", async (Reason, isBlocked) => {
+  queue = [{ ...own, State: "PENDING", Reason }];
+  expect((await read()).isBlocked).toBe(isBlocked);
+});

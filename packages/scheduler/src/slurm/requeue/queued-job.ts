@@ -44,6 +44,7 @@ export function queuedJob(row: JobRow, excluded: string): QueuedJob {
     ...((row.Reason.startsWith("JobHeld") || (row.PriorityLong === "0" && !hasRequeueHold)) && {
       hasOtherHold: true,
     }),
+    ...(state === "pending" && /^(?:Dependency|Assoc|QOS|Max)|Limit/.test(row.Reason) && { isBlocked: true }),
     restarts: Number(row.RestartCnt),
     submittedAt: Number(row.SubmitTime),
     // For a queued job, Slurm prints an estimate.
