@@ -6,7 +6,7 @@ import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host, start } from "./overview.test.kit.ts";
 
 const peerLost = logged("peer_lost");
-const interruption = { since: start + 20, faultyNode: null, ...safety };
+const interruption = { since: start + 20, faultyNode: null, isCrash: true, ...safety };
 let host: Host;
 let unresponsive: ReadonlySet<string>;
 

@@ -271,6 +271,22 @@ describe("a failed job", () => {
     expect(scene.commands).toEqual([...restartElsewhere, "requeue", "exclude gpu-2", "resume"]);
   });
 
+  it("starts only 2 minutes after its requeue if a node has crashed", async () => {
+    const scene = await failedScene({
+      faults: [],
+      nodeLoss: "down",
+      confirmedLoss: "rebooted",
+      scheduler: null,
+    });
+    const peer = { nodeId: "gpu-2", faults: [], rankIds: [1], world: 2 };
+    scene.fail(peer);
+    scene.change({ nodes: ["gpu-1", "gpu-2"] });
+    await scene.pass(100, 10);
+    expect([await scene.decisions(), scene.commands]).toEqual(["held", ["requeue", "postpone"]]);
+    await scene.pass(60, 10);
+    expect(scene.commands).toEqual(plainRestart);
+  });
+
   it("is left alone if its loss was NaN", async () => {
     const scene = await failedScene({ loss: "NaN" });
     await scene.pass(60);

@@ -9,6 +9,7 @@ export interface Interruption {
   readonly since: number;
   /** The one node to avoid, if a fault names it. After a crash, Slurm decides when the node returns to service. */
   readonly faultyNode: string | null;
+  readonly isCrash?: true;
 }
 
 /** Null unless the deciding node fault, crash or hang was observed. A verdict can rest on log text alone. */
@@ -20,7 +21,7 @@ export function findInterruption(parts: readonly JobOutcome[], hang?: JobHang): 
   const role = fault && faultRole(fault);
   if (role === "hardware" || role === "network" || isLocal || (fault && isNvlinkXid(fault)))
     return { since, faultyNode: node };
-  if (isNodeLoss && followsCrash(parts, evidence)) return { since, faultyNode: null };
+  if (isNodeLoss && followsCrash(parts, evidence)) return { since, faultyNode: null, isCrash: true };
   if (isHang && hang?.isSuspected && endedByTimeout(parts, hang)) return { since, faultyNode: null };
   const isOwnError = !isHang && (verdict === "job" || verdict === "scheduler");
   return hang?.isConfirmed && !isOwnError ? { since, faultyNode: null } : null;

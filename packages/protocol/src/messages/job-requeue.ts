@@ -110,6 +110,8 @@ export const requeueIntentSchema = interruptedAttempt.extend({
   after: z.string().optional(),
   /** Slurm rejected the exclusion. */
   keepsNode: z.boolean().optional(),
+  /** The job stays postponed until then. */
+  notBefore: z.number().optional(),
   /** The name of the reservation that the restart may have created. */
   reservation: z.string().optional(),
   /** Why the job's nodes are not reserved, although the cluster enables that. */

@@ -43,6 +43,8 @@ export interface Candidate extends ObservedAttempt {
   readonly endedAt?: number;
   readonly cause: string;
   readonly faultyNode: string | null;
+  /** One of its nodes crashed. */
+  readonly isCrash?: true;
   /** Set if a fatal GPU fault has stopped the running job. `certain`: it cannot resume, so it gets no grace period. */
   readonly fatal?: "certain" | "likely";
   /** What the agents' reports say against a restart. It also resets the grace period. */

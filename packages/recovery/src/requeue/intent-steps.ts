@@ -61,7 +61,7 @@ export function intentRecord(intent: RequeueIntent, now: number): RequeueRecord 
   const state = isStalled(intent, now) ? "stalled" : stage;
   const exclusion = keepsNode ? `, but ${exclude} could not be excluded` : `, excluding ${exclude}`;
   const ending = {
-    held: ", and waiting for its processes to exit",
+    held: `, and waiting for ${intent.notBefore ? "Slurm to clean up after the crash" : "its processes to exit"}`,
     stalled: ", but still unable to start after 5 minutes",
     released: exclude === null ? "" : exclusion,
     abandoned: ", and then canceled, held or changed in Slurm",

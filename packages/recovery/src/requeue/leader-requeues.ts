@@ -36,6 +36,8 @@ const jobsPerTick = 3;
 const retrySeconds = 10;
 /** A slower read would widen the race with a cancellation. */
 const freshSeconds = 5;
+/** Slurm resends a failed step's signals for a minute after a node has returned. They would kill the next attempt's step. */
+const crashDelaySeconds = 120;
 
 /** Decides which jobs to restart, and requeues them. Create one per term, so that a grace period is observed throughout. */
 export class LeaderRequeues {
@@ -190,6 +192,7 @@ export class LeaderRequeues {
       limit: allowedRestarts(queued.comment, facts.limit) ?? 0,
       stage: "planned",
       hasNoHold: true,
+      ...(candidate.isCrash && { notBefore: links.wallSeconds() + crashDelaySeconds }),
     };
     links.assertLeader();
     try {

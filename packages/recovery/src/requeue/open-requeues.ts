@@ -148,7 +148,9 @@ export class OpenRequeues {
     const { reservation, unreserved } = intent;
     if (reservation !== undefined && unreserved === undefined && !hasOwnReservation(job))
       poll.isAttached ??= await succeeds(() => slurm.attach(job, reservation));
-    if (job.state === "completing") return;
+    const waitSeconds = (intent.notBefore ?? 0) - links.wallSeconds();
+    if (waitSeconds > 0) poll.retryAt = links.nowSeconds() + Math.min(waitSeconds, slowPoll.seconds);
+    if (job.state === "completing" || waitSeconds > 0) return;
     // A script can resubmit itself on SIGTERM, and two jobs must not write one checkpoint.
     const conflict = await slurm.conflict(job, null, intent.at).catch(tolerate);
     const copy = conflict !== null && "job" in conflict ? conflict.job : undefined;
