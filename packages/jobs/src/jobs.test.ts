@@ -228,9 +228,9 @@ describe("a job has one state", () => {
     expect(row && jobState(row).text).toBe("failed");
   });
 
-  it("does not show an earlier attempt's node after a requeue", () => {
+  it.each([60, 2])("does not show an earlier attempt's node, whose end was noticed %i s ago", (age) => {
     const nodes = [
-      node({ id: "a", jobs: [], endedJobs: [ended()] }),
+      node({ id: "a", jobs: [], endedJobs: [ended({ endedAt: now - age })] }),
       node({ id: "b", jobs: [job(8, { startedAt: now - 10 })] }),
     ];
     expect(composeJobs(nodes, now).jobs).toMatchObject([{ startedAt: now - 10, nodes: [{ node: "b" }] }]);

@@ -25,6 +25,11 @@ import { type RunningJob, runningJobs } from "./running-jobs.ts";
 /** What a silent node said last counts for so long: people ask which jobs ran on it. */
 export const silentNodeSeconds = 3600;
 
+/** The nodes of a Slurm job start their ranks within this time. */
+const launchSeconds = 20;
+/** The GPU check can notice the end of an attempt after a requeue has started the next one. */
+const endLagSeconds = 120;
+
 /** One job's part on one node, with what the whole job is made of. */
 interface Part {
   readonly owner: JobOwner;
@@ -194,7 +199,11 @@ function ofLastAttempt(parts: readonly Part[], aheadSeconds: number): readonly P
     .filter((part) => endOf(part) === lastEnd)
     .map(({ startedAt }) => startedAt ?? -Infinity);
   const startedAt = Math.min(lastEnd, Math.min(...starts) + aheadSeconds);
-  return parts.filter((part) => endOf(part) >= startedAt);
+  const isRequeued = (part: Part): boolean =>
+    part.owner.kind === "slurm" &&
+    (part.startedAt ?? Infinity) + launchSeconds < Math.min(...starts) &&
+    endOf(part) < startedAt + endLagSeconds;
+  return parts.filter((part) => endOf(part) >= startedAt && !isRequeued(part));
 }
 
 function exits(parts: readonly Part[], job: RunningJob | undefined): Pick<JobRow, "failed" | "exitedRanks"> {
