@@ -56,8 +56,8 @@ const explanations = {
     "Submit it again, and pass on the exit code: start the script with `set -eo pipefail`, and use `wait $!` instead of `wait`.",
   ],
   script_continues: [
-    "Slurm still shows it as running or completing, long after its ranks failed",
-    "Cancel it and submit it again. The batch script must exit with an error when the training fails.",
+    "Slurm still shows it as running or completing, long after its ranks exited",
+    "If the training has failed, cancel the job and submit it again. Its batch script must then exit with an error.",
   ],
   ended: ["Slurm ended it as %", "Submit it again."],
   purged: [
