@@ -13,7 +13,8 @@ interface Aftermath {
   /** Null if the job logs no steps. */
   readonly log?: ((at: number) => Partial<LogProgress>) | null;
   readonly isInstrumented?: boolean;
-  readonly meeting?: string;
+  /** The ranks do not share a `MASTER_ADDR`, and may be independent runs. */
+  readonly isLoose?: boolean;
 }
 
 const load =
@@ -34,7 +35,7 @@ async function faultyScene(aftermath: Aftermath): Promise<RequeueScene> {
   const steps = { step: 9, stepAt: at, advanced: 9, stepSeconds: 1, intervalSeconds: 1, loss: 2, lossAt: at };
   scene.run = {
     world: 2,
-    meeting: aftermath.meeting,
+    meeting: aftermath.isLoose ? undefined : "a:1",
     ranks: [
       { ...plain, gpu: "a", ...hit?.(at) },
       { ...plain, pid: 101, rank: 1, gpu: "b", ...peer?.(at) },
@@ -61,6 +62,7 @@ describe("after a fault of one of its GPUs, a running job", () => {
     ],
     ["it is too new for a usual power, but its log stops", 30, { peer: load("full", null) }],
     ["its log is read only every 10 s", 35, { log: () => ({ intervalSeconds: 10 }) }],
+    ["it has no process group, but its other GPUs wait", 30, { isLoose: true, peer: load("weak") }],
     ["a rank has exited", 30, { kind: reset, hit: exited }],
     ["its reported steps are overdue", 80, { kind: reset, isInstrumented: true }],
   ])("is restarted without a grace period if %s", async (_, seconds, aftermath) => {
@@ -73,7 +75,7 @@ describe("after a fault of one of its GPUs, a running job", () => {
 
   it.each<[string, Aftermath]>([
     ["only its log has stopped", { kind: reset }],
-    ["the rest of its process group waits at full power", { meeting: "a:1", peer: load("full") }],
+    ["the rest of its process group waits at full power", { peer: load("full") }],
     ["only its GPUs suggest a hang", { kind: reset, log: null, hit: load("idle"), peer: load("weak") }],
     ["its launcher could still restart it", { hit: exited, peer: () => ({ hasRetries: true }) }],
   ])("gets the grace period if %s", async (_, aftermath) => {
@@ -88,8 +90,10 @@ describe("after a fault of one of its GPUs, a running job", () => {
     ["it keeps logging steps", { log: () => ({ stepAt: now() }) }],
     ["it paused long after the fault", { log: (at) => ({ stepAt: Math.min(now(), at + 100) }) }],
     ["its next log line is not due", { log: () => ({ intervalSeconds: 600 }) }],
-    ["another of its GPUs works", { peer: load("full") }],
-    ["another of its GPUs may work", { log: null, peer: load("full", null) }],
+    ["another of its GPUs works", { isLoose: true, peer: load("full") }],
+    ["another of its GPUs may work", { isLoose: true, peer: load("full", null) }],
+    ["nvidia-smi fails, and another run may continue", { isLoose: true, hit: exited }],
+    ["its process group works, and shows no steps", { log: null, peer: load("full") }],
     ["it writes files", { peer: (at) => ({ work: { by: "files", from: at, at: at + 999 } }) }],
     ["its launcher has restarted a rank", { peer: (at) => ({ startedAt: at + 5 }) }],
     ["all its ranks have exited", { hit: exited, peer: exited }],

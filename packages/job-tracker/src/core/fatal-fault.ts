@@ -31,6 +31,7 @@ interface Hit extends Pick<FatalFault, "node" | "fault"> {
 
 /** What followed a fault. */
 interface Aftermath {
+  readonly fault: OpenFault;
   readonly faultAt: number;
   readonly alive: readonly Rank[];
   /** A rank's GPU is lost, or a rank exited with the fault. */
@@ -66,6 +67,7 @@ export function fatalFault(
   // A report that has not arrived yet may contain a step.
   const stillSeconds = Math.min(...alive.map(({ seenAt = now }) => seenAt)) - Math.max(at, stepAt, ...exits);
   const aftermath = {
+    fault,
     faultAt: at,
     alive,
     isBroken,
@@ -88,8 +90,7 @@ function judgeAftermath(job: RunningJob, aftermath: Aftermath, now: number): Fat
   if (judged.motion === "stuck") return certainty;
   if (isSaving(job, alive, now)) return null;
   // The GPUs of a small model draw as much power while they wait.
-  if (alive.some((rank) => mayUseGpu(rank, aftermath)))
-    return isBroken && isSilent && isOneGroup(run) ? "likely" : null;
+  if (mayUseGpus(job, aftermath)) return isBroken && isSilent && isOneGroup(run) ? "likely" : null;
   const overdueSeconds = areWaiting(alive) ? lagSeconds : interval + Math.max(lagSeconds, interval);
   if (isBroken) return stillSeconds >= overdueSeconds ? certainty : null;
   // The steps of an instrumented job are judged by the hang rule alone.
@@ -132,14 +133,19 @@ function measuredSteps({
 }
 
 /** One allocation can hold independent runs, which a fault of another run's GPU does not stop. */
-function mayUseGpu({ load }: Rank, { faultAt, intervalSeconds }: Aftermath): boolean {
-  if (load === null) return false;
-  if (load.kind === "full") return load.usualWatts !== null || intervalSeconds === null;
-  return load.kind === "mixed" || load.at > faultAt + quietSeconds;
+function mayUseGpus({ run }: RunningJob, { alive, fault, faultAt }: Aftermath): boolean {
+  const dependOnEachOther = isOneGroup(run) || areWaiting(alive);
+  return alive.some(({ load, gpu }) => {
+    if (load === null)
+      return !dependOnEachOther && !(fault.kind === "gpu_lost" && fault.subject === `gpu:${gpu}`);
+    if (load.kind === "full") return load.usualWatts !== null || !dependOnEachOther;
+    return load.kind === "mixed" || load.at > faultAt + quietSeconds;
+  });
 }
 
 /** Whether the ranks belong to one process group, in which none can continue without the others. */
 function isOneGroup({ meeting, world, ranks }: RunningJob["run"]): boolean {
+  if (ranks.length === 1 && (world ?? 1) === 1) return true;
   return (
     meeting !== undefined && world === ranks.length && new Set(ranks.map(({ rank }) => rank)).size === world
   );
