@@ -61,7 +61,7 @@ describe("after a fault of one of its GPUs, a running job", () => {
       { log: () => ({ intervalSeconds: 600 }), peer: load("weak") },
     ],
     ["it is too new for a usual power, but its log stops", 30, { peer: load("full", null) }],
-    ["its log is read only every 10 s", 35, { log: () => ({ intervalSeconds: 10 }) }],
+    ["its log is read only every 10 s", 30, { log: () => ({ intervalSeconds: 10 }) }],
     ["it has no process group, but its other GPUs wait", 30, { isLoose: true, peer: load("weak") }],
     ["a rank has exited", 30, { kind: reset, hit: exited }],
     ["its reported steps are overdue", 80, { kind: reset, isInstrumented: true }],
@@ -88,7 +88,12 @@ describe("after a fault of one of its GPUs, a running job", () => {
 
   it.each<[string, Aftermath]>([
     ["it keeps logging steps", { log: () => ({ stepAt: now() }) }],
-    ["it paused long after the fault", { log: (at) => ({ stepAt: Math.min(now(), at + 100) }) }],
+    ["it paused after further steps", { log: (at) => ({ stepAt: Math.min(now(), at + 20) }) }],
+    [
+      "a rank finished after further steps",
+      { kind: reset, hit: (at) => exited(at + 20), log: (at) => ({ stepAt: Math.min(now(), at + 20) }) },
+    ],
+    ["another run pauses", { isLoose: true, hit: exited, peer: load("idle") }],
     ["its next log line is not due", { log: () => ({ intervalSeconds: 600 }) }],
     ["another of its GPUs works", { isLoose: true, peer: load("full") }],
     ["another of its GPUs may work", { isLoose: true, peer: load("full", null) }],

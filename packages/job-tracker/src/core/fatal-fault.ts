@@ -56,13 +56,11 @@ export function fatalFault(
   if (hit === undefined || alive.length === 0 || ranks.some(({ pid }) => pid === 0)) return null;
   const { node, fault, at } = hit;
   const { at: stepAt = at, intervalSeconds = null } = measuredSteps(job) ?? {};
-  if (stepAt > at + faultWindowSeconds || alive.some(({ startedAt = 0 }) => startedAt > at)) return null;
+  if (stepAt > at + lagSeconds || alive.some(({ startedAt = 0 }) => startedAt > at)) return null;
   const exits = ranks.flatMap((rank) =>
     isLost(rank) && rank.processAt >= at - lagSeconds ? rank.processAt : [],
   );
-  const isBroken =
-    (fault.kind === "gpu_lost" && stepAt <= at + lagSeconds) ||
-    exits.some((exitAt) => exitAt <= at + faultWindowSeconds);
+  const isBroken = fault.kind === "gpu_lost" || exits.some((exitAt) => exitAt <= at + faultWindowSeconds);
   if (!isBroken && at > stepAt + faultWindowSeconds + 2 * (intervalSeconds ?? 0)) return null;
   // A report that has not arrived yet may contain a step.
   const stillSeconds = Math.min(...alive.map(({ seenAt = now }) => seenAt)) - Math.max(at, stepAt, ...exits);
@@ -90,8 +88,8 @@ function judgeAftermath(job: RunningJob, aftermath: Aftermath, now: number): Fat
   if (judged.motion === "stuck") return certainty;
   if (isSaving(job, alive, now)) return null;
   // The GPUs of a small model draw as much power while they wait.
-  if (mayUseGpus(job, aftermath)) return isBroken && isSilent && isOneGroup(run) ? "likely" : null;
-  const overdueSeconds = areWaiting(alive) ? lagSeconds : interval + Math.max(lagSeconds, interval);
+  if (mayContinue(job, aftermath)) return isBroken && isSilent && isOneGroup(run) ? "likely" : null;
+  const overdueSeconds = Math.max(lagSeconds, areWaiting(alive) ? 0 : 2 * interval);
   if (isBroken) return stillSeconds >= overdueSeconds ? certainty : null;
   // The steps of an instrumented job are judged by the hang rule alone.
   return (isSilent && run.ranks.every(({ progress }) => progress === null)) || isHung(judged)
@@ -132,14 +130,15 @@ function measuredSteps({
   return intervals.length === 0 ? null : { at: Math.max(...times), intervalSeconds: Math.max(...intervals) };
 }
 
-/** One allocation can hold independent runs, which a fault of another run's GPU does not stop. */
-function mayUseGpus({ run }: RunningJob, { alive, fault, faultAt }: Aftermath): boolean {
-  const dependOnEachOther = isOneGroup(run) || areWaiting(alive);
-  return alive.some(({ load, gpu }) => {
-    if (load === null)
-      return !dependOnEachOther && !(fault.kind === "gpu_lost" && fault.subject === `gpu:${gpu}`);
-    if (load.kind === "full") return load.usualWatts !== null || !dependOnEachOther;
-    return load.kind === "mixed" || load.at > faultAt + quietSeconds;
+/** One allocation can hold independent runs, which a fault of another run's GPU does not stop, even if they pause. */
+function mayContinue({ run }: RunningJob, { alive, fault, faultAt }: Aftermath): boolean {
+  const others = alive.filter(({ gpu }) => fault.subject !== `gpu:${gpu}`);
+  if (others.length > 0 && !isOneGroup(run) && !others.some(({ load }) => load?.kind === "weak")) return true;
+  return alive.some(({ load }) => {
+    if (load === null) return false;
+    return load.kind === "full"
+      ? load.usualWatts !== null
+      : load.kind === "mixed" || load.at > faultAt + quietSeconds;
   });
 }
 
