@@ -12,12 +12,9 @@ export function findStarts(jobs: JobSnapshot): readonly Candidate[] {
   const { now, aheadSeconds } = jobs.sources;
   const isNew = (age: number): boolean => age >= startAgeSeconds.least && age <= startAgeSeconds.most;
   const found = jobs.running(({ kind, startedAt }) => kind === "slurm" && isNew(now - (startedAt ?? now)));
-  // The ranks of a crashed node are no evidence of how the job was submitted.
+  // Without the ranks on its first node, a job would seem to truncate its output.
   return [...found.values()]
-    .filter(
-      ({ run }) =>
-        run.ranks.every(({ isHeard }) => isHeard) && run.ranks.some(({ process }) => process !== "ended"),
-    )
+    .filter(({ run }) => run.ranks.every(({ isHeard, process }) => isHeard && process !== "ended"))
     .map((job) => startCandidate(job, aheadSeconds));
 }
 

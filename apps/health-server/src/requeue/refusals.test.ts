@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { now } from "../../sim/index.ts";
-import { failedScene, RequeueScene, restartElsewhere } from "./server-requeues.test.kit.ts";
+import { failedScene, RequeueScene, restartElsewhere, secondRank } from "./server-requeues.test.kit.ts";
 
 const onlyLog = { faults: [], logs: [[{ rule: "gpu_ecc", line: 1, rank: 0 }]] };
 
@@ -61,6 +61,15 @@ describe("the owner of a failed job", () => {
     await scene.pass(20, 10);
     expect(await scene.decisions()).toBe(decisions);
   });
+});
+
+it("the consent of a job whose ranks are exiting is not checked", async () => {
+  const scene = await RequeueScene.create();
+  scene.stuckAt = Number.POSITIVE_INFINITY;
+  secondRank(() => ({ process: "ended" }))(scene);
+  scene.change({ isRequeueable: false });
+  await scene.pass(60);
+  expect(await scene.decisions()).toBe("");
 });
 
 it("a Slurm setting that defeats restarts is shown to owners and operators", async () => {
