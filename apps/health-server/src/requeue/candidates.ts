@@ -153,6 +153,7 @@ export function failureCandidate(record: StoredJob, cluster: ClusterFacts): Cand
     startedAt: job.startedAt ?? 0,
     endedAt: job.endedAt,
     checkpointAt: job.checkpoint?.at ?? null,
+    ...(record.awaitsScheduler && { awaitsScheduler: true }),
     ...(interruption?.isCrash && { isCrash: true }),
     since,
     faultyNode,

@@ -39,6 +39,18 @@ describe("the owner of a failed job", () => {
     expect(JSON.stringify((await scene.page()).records)).toMatch(/pipefail.*open-mode=append/);
   });
 
+  it("is not blamed for a hidden exit code if the job turns out to have completed", async () => {
+    const scene = await failedScene({ scheduler: null });
+    const times = { firstExitAt: now(), endedAt: now(), lastSeenAt: now() };
+    const completed = { state: "ended", finalState: "COMPLETED" } as const;
+    scene.change(completed);
+    await scene.pass(100);
+    scene.fail({ ...times, failed: false, faults: [], scheduler: { state: "completed" } });
+    scene.change(completed);
+    await scene.pass(200);
+    expect(await scene.decisions()).toBe("");
+  });
+
   it("learns that the script never exited", async () => {
     const scene = await failedScene();
     scene.change({ state: "running", endedAt: null });

@@ -24,6 +24,8 @@ const lastDecisionSeconds = 20;
 const clockSkewSeconds = 30;
 /** Each node records a failure on its own schedule, and any of them can change the decision. */
 const recordSeconds = 40;
+/** An agent queries the final state of a job at least every 2 minutes. */
+const revisionSeconds = 150;
 /** A batch script, an epilog or a crashed node can keep a job active for this long after its ranks have failed. */
 export const failureAgeSeconds = 1800;
 /** These obstacles of a running job do not pass. */
@@ -43,6 +45,8 @@ export interface Candidate extends ObservedAttempt {
   readonly endedAt?: number;
   readonly cause: string;
   readonly faultyNode: string | null;
+  /** Its record lacks Slurm's final state, with which it can still turn out not to have failed. */
+  readonly awaitsScheduler?: true;
   /** One of its nodes crashed. */
   readonly isCrash?: true;
   /** Set if a fatal GPU fault has stopped the running job. `certain`: it cannot resume, so it gets no grace period. */
@@ -115,6 +119,8 @@ function decideFinalState(
   if (state !== "failed" && (finalState === undefined || finalState === "CANCELLED")) return "ignore";
   const isPartial = nodes.length < queued.nodes.length;
   if (isPartial && now - Math.max(queued.endedAt ?? 0, activeAt) < recordSeconds) return "ending";
+  const isUnsettled = candidate.awaitsScheduler && now - (queued.endedAt ?? 0) < revisionSeconds;
+  if (isUnsettled && finalState === "COMPLETED") return "ending";
   if (obstacle === "unconfirmed") return notice("refused", { reason: obstacle });
   if (state === "failed") return null;
   return notice("refused", {

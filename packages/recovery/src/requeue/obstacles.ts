@@ -65,7 +65,7 @@ const explanations = {
     "Submit it again, and ask an operator to raise `MinJobAge` in slurm.conf.",
   ],
   unconfirmed: [
-    "neither a node fault nor a hang was confirmed as the cause of its failure",
+    "no agent observed a node fault or a hang that caused its failure",
     "Check its diagnosis before you submit it again. An error message alone never triggers a restart.",
   ],
   suspected: [
