@@ -74,7 +74,7 @@ export interface ExclusionChange {
 export type ReservationRefusal = "occupied" | "no_replacement";
 
 /**
- * Requeues single jobs. Nothing is cached.
+ * Requeues single jobs. Only the nodes of a partition are cached, with the `QueuedJob` for which they were read.
  *
  * Every method throws `SchedulerError`. The code `JOB_CHANGE_REJECTED` means that the scheduler refused a change. After
  * any other error, the change may still take effect.

@@ -173,9 +173,8 @@ export class LeaderRequeues {
     } else if (this.#lastRecord(candidate, queued.restarts)?.state === "advised") return advisedNotice;
     const nodes = await this.#planExclusions(candidate, facts);
     const excludedNodes = queued.excludedNodes.filter((node) => !nodes.readmit?.includes(node));
-    const conflict = await links
-      .slurm()
-      .conflict({ ...queued, excludedNodes }, attempt.exclude, candidate.since);
+    const job = { ...queued, excludedNodes };
+    const conflict = await links.slurm().conflict(job, attempt.exclude, candidate.since);
     const stillFaulty =
       mode === "act" ? ownExclusions(facts).filter((node) => excludedNodes.includes(node)) : [];
     if (conflict !== null)
@@ -201,10 +200,7 @@ export class LeaderRequeues {
       if (!(error instanceof RingRiftError) || error.code !== "DECISIONS_FULL") throw error;
       return notice("refused", { reason: "unavailable", detail: "Their replicated state is full." });
     }
-    return await this.#requeue(
-      watched,
-      await reserve(links, intent, { ...queued, excludedNodes }, attempt.exclude),
-    );
+    return await this.#requeue(watched, await reserve(links, intent, job, attempt.exclude));
   }
 
   /** An exclusion uses up a spare node, and makes Slurm reject every update of the job once its node is deleted. */

@@ -10,7 +10,7 @@ import { queueRows, readExclusions, readRow, unknownField } from "./queue-rows.t
 import { jobFields, nodesOf, queuedJob } from "./queued-job.ts";
 import { mayBeRelated, type RelationRow, relatedJob, relationFields } from "./related-jobs.ts";
 import { createReservations } from "./reservations.ts";
-import { readPlacement, spareNodes } from "./spare-node.ts";
+import { type Placement, readPlacement, spareNodes } from "./spare-node.ts";
 
 /** Responses of slurmctld. scontrol prints transport errors in the same form, so any other text is no proof. */
 const rejection =
@@ -25,6 +25,13 @@ const clockSkewSeconds = 60;
 export function createJobControl(call: SlurmCall): JobControl {
   /** Slurm 22.05 prints exclusions only with `--format`, which has no restart count. */
   let hasExclusionField = true;
+  /** A reservation follows the search for a spare node at once, and both cost 4 requests of a rate limit. */
+  const placements = new WeakMap<QueuedJob, Promise<Placement | null>>();
+  function placementOf(job: QueuedJob): Promise<Placement | null> {
+    const placement = placements.get(job) ?? readPlacement(call, job);
+    placements.set(job, placement);
+    return placement;
+  }
 
   async function readJob(id: string): Promise<QueuedJob | null> {
     if (!/^[1-9]\d*$/.test(id) || Number(id) > maxJobId) return null;
@@ -46,7 +53,7 @@ export function createJobControl(call: SlurmCall): JobControl {
     exclude: string | null,
     since: number,
   ): Promise<RequeueConflict | null> {
-    const placement = exclude === null ? null : await readPlacement(call, job);
+    const placement = exclude === null ? null : await placementOf(job);
     if (placement !== null && spareNodes(placement, job, exclude ?? "").length === 0)
       return { kind: "no_spare_node" };
     const own = await readRow(call, relationFields, job.id);
@@ -115,7 +122,7 @@ export function createJobControl(call: SlurmCall): JobControl {
       await sleep(Math.max(0, Math.min(startMs - Date.now(), restartDelaySeconds * 1000)));
       await update(job, startMs, after === undefined ? [] : [`Dependency=afterany:${after}`]);
     },
-    ...createReservations(call),
+    ...createReservations(call, placementOf),
     attach: async (job, name) => await update(job, null, [`ReservationName=${name}`]),
     release: async (job) => await change("release", targetOf(job)),
   };

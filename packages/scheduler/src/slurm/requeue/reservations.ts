@@ -1,21 +1,24 @@
 import { errorText } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
-import { type JobControl, reservationSeconds } from "../../job-control.ts";
+import { type JobControl, type QueuedJob, reservationSeconds } from "../../job-control.ts";
 import { failedWith, isOutage, runSlurm, type SlurmCall } from "../commands.ts";
 import { readMajorVersion } from "../queries.ts";
 import { reservedNodes } from "./reserved-nodes.ts";
-import { readPlacement } from "./spare-node.ts";
+import type { Placement } from "./spare-node.ts";
 
 /** Version 22.05 does not start a job that is larger than its reservation, and 24.11 does. */
 const firstVersionWithPartialReservations = 24;
 /** Without the last two flags, its end would kill a running job and hold a waiting one. */
 const flags = "Flags=IGNORE_JOBS,FLEX,NO_HOLD_JOBS_AFTER";
 
-export function createReservations(call: SlurmCall): Pick<JobControl, "reserve" | "endReservation"> {
+export function createReservations(
+  call: SlurmCall,
+  placementOf: (job: QueuedJob) => Promise<Placement | null>,
+): Pick<JobControl, "reserve" | "endReservation"> {
   return {
     async reserve(job, name, faulty) {
       const mayBePartial = (await readMajorVersion(call)) >= firstVersionWithPartialReservations;
-      const placement = await readPlacement(call, job);
+      const placement = await placementOf(job);
       const nodes = placement === null ? "occupied" : reservedNodes(placement, job, faulty, mayBePartial);
       if (typeof nodes === "string") return nodes;
       const period = ["StartTime=now", `Duration=${reservationSeconds / 60}`];
