@@ -61,6 +61,7 @@ const table = {
   // Debian 12 and conda-forge only have etcd 3.4.
   "etcd 3.5": fromDebian("etcd3.5", "etcd", "trixie", "etcd-server", "etcd-client"),
   "Slurm 24.11": fromDebian("slurm24.11", "srun", "trixie", "slurmctld", "slurmd", "slurm-client"),
+  "slurmdbd 24.11": fromDebian("slurmdbd24.11", "slurmdbd", "trixie", "slurmdbd"),
   PyTorch: { isPresent: hasFile("/usr/lib/python3/dist-packages/torch"), debian: "python3-torch" },
   "PyTorch 2": fromConda("pytorch2", "torchrun", "pytorch-cpu>=2", "py-spy", "numpy"),
   "training frameworks": fromConda(

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePort } from "../cluster/cluster.ts";
 import { type Program, waitFor } from "../cluster/program.ts";
+import { installSlurmdbd, type SlurmVersion } from "./slurm-installation.ts";
 
 /** The lines of slurm.conf for a Slurm that has roles. */
 export function accountingSettings(
@@ -21,11 +22,14 @@ export function accountingSettings(
 /** Starts MariaDB and slurmdbd, and gives the folder of slurmctld to its user. */
 export async function startAccounting(
   folder: string,
+  version: SlurmVersion,
   slurm: Readonly<Record<string, string | number>>,
   run: (command: string, ...args: string[]) => Program,
 ): Promise<void> {
   const at = (name: string): string => join(folder, name);
+  const installation = installSlurmdbd(version, folder);
   const settings = {
+    ...installation.settings,
     AuthInfo: slurm.AuthInfo,
     DbdHost: "localhost",
     DbdPort: slurm.AccountingStoragePort,
@@ -50,7 +54,7 @@ export async function startAccounting(
   ];
   const mariadb = run("mariadbd", ...database, ...address, "--skip-grant-tables");
   await waitFor("MariaDB", async () => /ready for connections/.exec(mariadb.output()), mariadb.output);
-  const slurmdbd = run("slurmdbd", "-D");
+  const slurmdbd = run(installation.command, "-D");
   await waitFor(
     "slurmdbd",
     async () => ((await run("sacctmgr", "show", "cluster").exited) === 0 ? true : null),

@@ -14,18 +14,44 @@ interface SlurmInstallation {
   readonly settings: Readonly<Record<string, string>>;
 }
 
-/**
- * Copies an unpacked Slurm into the directory of slurm.conf, because other users cannot read root's cache.
- * The programs are patched to use their own libraries: starting them through a loader would change slurmstepd's title.
- */
 export function installSlurm(version: SlurmVersion, directory: string): SlurmInstallation {
   if (version === "22.05") return { env: {}, settings: {} };
-  const source = dirname(condaPrograms(`slurm${version}`));
+  const { root, bin, plugins } = copyPrograms("slurm", version, directory, "slurmctld slurmd slurm-client");
+  for (const name of ["slurmctld", "slurmstepd"]) renameSync(join(bin, `${name}-wlm`), join(bin, name));
+  // slurmd checks its own name, and would start the system's slurmstepd.
+  renameSync(join(bin, "slurmd-wlm"), join(root, "slurmd"));
+  const slurmd = `#!/bin/sh\nexec "${root}/slurmd" -d "${bin}/slurmstepd" "$@"\n`;
+  writeFileSync(join(bin, "slurmd"), slurmd, { mode: 0o755 });
+  writeFileSync(join(directory, "cgroup.conf"), "CgroupPlugin=disabled\n");
+  return { env: { PATH: `${bin}:${process.env.PATH}` }, settings: { PluginDir: plugins } };
+}
+
+/** 24.11 needs the prerequisite "slurmdbd 24.11". The settings are lines of slurmdbd.conf. */
+export function installSlurmdbd(
+  version: SlurmVersion,
+  directory: string,
+): { readonly command: string; readonly settings: Readonly<Record<string, string>> } {
+  if (version === "22.05") return { command: "slurmdbd", settings: {} };
+  const { bin, plugins } = copyPrograms("slurmdbd", version, directory, "slurmdbd");
+  return { command: join(bin, "slurmdbd"), settings: { PluginDir: plugins } };
+}
+
+/**
+ * Copies unpacked packages into the directory of slurm.conf, because other users cannot read root's cache.
+ * The programs are patched to use their own libraries: starting them through a loader would change slurmstepd's title.
+ */
+function copyPrograms(
+  name: string,
+  version: keyof typeof debianReleases,
+  directory: string,
+  packages: string,
+): Readonly<Record<"root" | "bin" | "plugins", string>> {
+  const source = dirname(condaPrograms(`${name}${version}`));
   if (!existsSync(join(source, "bin")))
     throw new Error(
-      `Slurm ${version} is missing. Run: bash scripts/ci/unpack-debian.sh ${source} ${debianReleases[version]} slurmctld slurmd slurm-client`,
+      `${name} ${version} is missing. Run: bash scripts/ci/unpack-debian.sh ${source} ${debianReleases[version]} ${packages}`,
     );
-  const root = join(directory, `slurm-${version}`);
+  const root = join(directory, `${name}-${version}`);
   const [bin, lib, plugins] = [join(root, "bin"), join(root, "lib"), join(root, "lib/slurm-wlm")];
   execFileSync("cp", ["-a", source, root]);
   const programs = globSync(`${bin}/*`).filter(
@@ -36,11 +62,5 @@ export function installSlurm(version: SlurmVersion, directory: string): SlurmIns
   // Libraries inherit a program's RPATH, unless they have a search path of their own.
   execFileSync("patchelf", ["--force-rpath", "--set-rpath", `${plugins}:${lib}`, ...programs]);
   execFileSync("patchelf", ["--remove-rpath", ...globSync(`${plugins}/*.so`)]);
-  for (const name of ["slurmctld", "slurmstepd"]) renameSync(join(bin, `${name}-wlm`), join(bin, name));
-  // slurmd checks its own name, and would start the system's slurmstepd.
-  renameSync(join(bin, "slurmd-wlm"), join(root, "slurmd"));
-  const slurmd = `#!/bin/sh\nexec "${root}/slurmd" -d "${bin}/slurmstepd" "$@"\n`;
-  writeFileSync(join(bin, "slurmd"), slurmd, { mode: 0o755 });
-  writeFileSync(join(directory, "cgroup.conf"), "CgroupPlugin=disabled\n");
-  return { env: { PATH: `${bin}:${process.env.PATH}` }, settings: { PluginDir: plugins } };
+  return { root, bin, plugins };
 }

@@ -28,7 +28,7 @@ export interface Slurm {
 }
 
 export interface SlurmOptions {
-  /** By default, the system's. Other versions do not support `hasAccounting`. */
+  /** By default, the system's. */
   readonly version?: SlurmVersion;
   /** Of each node. */
   readonly gpus?: number;
@@ -55,14 +55,14 @@ export async function startSlurm(
   nodes: readonly string[] = [],
   options: SlurmOptions = {},
 ): Promise<Slurm> {
-  const { gpus = 0, hasAccounting = false, isCloud = false, isShared = false } = options;
+  const { gpus = 0, hasAccounting = false, isCloud = false, isShared = false, version = "22.05" } = options;
   const at = (name: string): string => join(folder, name);
   for (const name of ["state", "spool"]) mkdirSync(at(name));
   writeFileSync(at("key"), "k".repeat(1024), { mode: 0o400 });
   const [host = ""] = hostname().split(".");
   const names = nodes.length === 0 ? [host] : nodes;
   const ports = await Promise.all(names.map(freePort));
-  const installation = installSlurm(options.version ?? "22.05", folder);
+  const installation = installSlurm(version, folder);
   const settings = {
     ...installation.settings,
     ClusterName: "test",
@@ -119,7 +119,7 @@ export async function startSlurm(
     "log-file=munge.log",
   ];
   run("munged", "--foreground", "--force", ...files.map((file) => `--${file.replace("=", `=${folder}/`)}`));
-  if (hasAccounting) await startAccounting(folder, settings, run);
+  if (hasAccounting) await startAccounting(folder, version, settings, run);
   execFileSync("chown", [settings.SlurmUser, at("state")]);
   const controller = run("slurmctld", "-D");
   const workers = names.map((name) =>
