@@ -6,6 +6,7 @@ import { loadRulesFile } from "@ringrift/orchestrator";
 import { runProgram } from "@ringrift/program";
 import { recoveryLimits } from "@ringrift/recovery";
 import { startHealthServer } from "../../../apps/health-server/src/health-server.ts";
+import { clusterLimit } from "../../../packages/recovery/src/requeue/decide-requeue.ts";
 import { version } from "../releases/release.ts";
 
 // HASTY_UPTIME_SECONDS backdates the start, which shortens the 60 s in which a server waits for its agents.
@@ -14,8 +15,14 @@ if (HASTY_USER !== undefined) {
   mkdirSync(RINGRIFT_DATA_DIR, { recursive: true });
   execFileSync("chown", ["-R", HASTY_USER, RINGRIFT_DATA_DIR]);
   chmodSync(dirname(RINGRIFT_DATA_DIR), 0o711);
+  process.setgroups?.([]);
+  process.setgid?.(Number(execFileSync("id", ["--group", HASTY_USER], { encoding: "utf8" })));
   process.setuid?.(HASTY_USER);
 }
+
+// The cluster's restart rate limit is not a setting.
+const { HASTY_CLUSTER_RESTARTS = clusterLimit.restarts } = process.env;
+Object.assign(clusterLimit, { restarts: Number(HASTY_CLUSTER_RESTARTS) });
 
 /** A health-server that waits seconds where others wait minutes before they drain a node or let it work again. */
 await runProgram({
