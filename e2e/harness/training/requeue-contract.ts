@@ -51,7 +51,7 @@ export function testRequeue(version: SlurmVersion): void {
   });
 
   it("restarts 5 hung PyTorch jobs within 30 s of the grace period", async () => {
-    cluster = await startRequeueCluster(version);
+    cluster = await startRequeueCluster(version, { isSite: true });
     const jobs = await trainFive("hang");
     const delays = [];
     for (const job of jobs) {
@@ -70,7 +70,7 @@ export function testRequeue(version: SlurmVersion): void {
   });
 
   it("restarts 5 PyTorch jobs on another node within 60 s of an Xid", async () => {
-    cluster = await startRequeueCluster(version);
+    cluster = await startRequeueCluster(version, { isSite: true });
     const jobs = await trainFive("xid");
     const delays = [];
     for (const job of jobs) {
@@ -92,7 +92,7 @@ export function testRequeue(version: SlurmVersion): void {
   });
 
   it("leaves all other jobs alone, and gives up on a job that always hangs", async () => {
-    cluster = await startRequeueCluster(version);
+    cluster = await startRequeueCluster(version, { isSite: true });
     const { submit, slurm } = cluster;
     const always = await submit("always-hang", ...consent);
     const timedOut = await submit("hang-timeout", ...consent);
@@ -142,7 +142,7 @@ export function testRequeue(version: SlurmVersion): void {
   });
 
   it("restarts a job exactly once if the leader is killed after each step", async () => {
-    cluster = await startRequeueCluster(version, 3);
+    cluster = await startRequeueCluster(version, { isSite: true, servers: 3 });
     const kills = ["before-requeue", "after-requeue", "before-update", "after-update"].map(cluster.killAt);
     const job = await cluster.submit("hang", ...consent);
     await expect.poll(() => decisions(job), patiently).toBe("released");
