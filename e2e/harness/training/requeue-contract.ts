@@ -117,8 +117,8 @@ export function testRequeue(version: SlurmVersion): void {
       [await submit("hang", "--comment=ringrift:requeue=3")]: "refused truncates",
       [await submit("hang > own.log", ...consent)]: "refused truncates",
       [await submit("none", ...consent, "--no-requeue")]: "not_covered no_requeue",
-      [await submit("log-only", ...consent)]: "",
-      [await submit("xid || true", ...consent)]: "",
+      [await submit("log-only", ...consent)]: "refused unconfirmed",
+      [await submit("xid || true", ...consent)]: "refused exit_hidden",
       [await submit("xid", ...consent, "--nodelist=n4")]: "refused required_node",
     };
     for (const job of [canceled, withdrawn])
