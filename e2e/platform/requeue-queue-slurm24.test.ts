@@ -1,0 +1,3 @@
+import { testRequeueWithQueue } from "../harness/training/requeue-queue-contract.ts";
+
+testRequeueWithQueue("24.11");
