@@ -20,7 +20,7 @@ export interface PlainJob {
   /** Waits until the attempt has trained for long enough that the agents know its GPUs and a checkpoint. */
   warmUp(index: number): Promise<Attempt>;
   /** See `plain.py`. @returns The time, in seconds since the epoch. */
-  inject(index: number, fault: "lost" | "reset"): number;
+  inject(index: number, fault: "lost" | "crash" | "reset"): number;
 }
 
 /** 25 s. The agents check GPUs and read output every 10 s. */

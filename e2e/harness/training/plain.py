@@ -2,6 +2,7 @@
 
 The file JOB.ATTEMPT.FAULT injects a fault into the last rank's GPU:
   lost    The GPU falls off the bus, and all ranks hang.
+  crash   The GPU needs a reset, and all ranks fail.
   reset   The GPU needs a reset, and training continues.
 """
 
@@ -33,6 +34,11 @@ for step in itertools.count(start + 1):
     if is_due("lost"):
         tell_driver("lost" if IS_LAST else "wait")
         time.sleep(3600)
+    if is_due("crash"):
+        if IS_LAST:
+            tell_driver("xid")
+        time.sleep(1 if IS_LAST else 2)
+        raise RuntimeError("CUDA error: uncorrectable ECC error encountered" if IS_LAST else "Connection closed by peer")
     if IS_LAST and not needs_reset and is_due("reset"):
         needs_reset = True
         tell_driver("xid")
