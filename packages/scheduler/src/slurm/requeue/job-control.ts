@@ -8,9 +8,10 @@ import { findDeletedNode } from "./deleted-node.ts";
 import { ownSuccessor } from "./own-successor.ts";
 import { queueRows, readExclusions, readRow, unknownField } from "./queue-rows.ts";
 import { jobFields, nodesOf, queuedJob } from "./queued-job.ts";
+import { readPlacement } from "./read-placement.ts";
 import { mayBeRelated, type RelationRow, relatedJob, relationFields } from "./related-jobs.ts";
 import { createReservations } from "./reservations.ts";
-import { type Placement, readPlacement, spareNodes } from "./spare-node.ts";
+import { type Placement, spareNodes } from "./spare-node.ts";
 
 /** Responses of slurmctld. scontrol prints transport errors in the same form, so any other text is no proof. */
 const rejection =

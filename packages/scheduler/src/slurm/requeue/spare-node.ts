@@ -1,10 +1,7 @@
+// core: pure
 import type { QueuedJob } from "../../job-control.ts";
-import { runSlurm, type SlurmCall } from "../commands.ts";
-import { readRow } from "./queue-rows.ts";
 
-const requestFields = ["Feature", "tres-per-job", "tres-per-node", "tres-per-task"] as const;
-
-export interface PartitionNode {
+interface PartitionNode {
   /** As sinfo abbreviates it. A suffix such as `*` marks a node that is unreachable or powered down. */
   readonly state: string;
   readonly allocatedCpus: number;
@@ -17,24 +14,6 @@ export interface Placement {
   readonly cpus: number;
   readonly requested: readonly string[];
   readonly nodes: ReadonlyMap<string, PartitionNode>;
-}
-
-/** Null if the job does not exist. */
-export async function readPlacement(call: SlurmCall, { id }: QueuedJob): Promise<Placement | null> {
-  const row = await readRow(call, ["JobID", "Partition", "NumCPUs", ...requestFields], id);
-  if (row === null) return null;
-  const args = ["--Node", "--noheader", `--partition=${row.Partition}`, "--format=%N %t %C %f,%G"];
-  const lines = (await runSlurm(call, "sinfo", "--local", ...args)).matchAll(/^(\S+) (\S+) (\d+)\S* (.*)/gm);
-  return {
-    cpus: Number(row.NumCPUs),
-    requested: requestFields.flatMap((field) => (row[field] === "N/A" ? [] : namesIn(row[field]))),
-    nodes: new Map(
-      Array.from(lines, ([, name = "", state = "", cpus, text = ""]) => [
-        name,
-        { state, allocatedCpus: Number(cpus), offers: namesIn(text) },
-      ]),
-    ),
-  };
 }
 
 /**
@@ -51,8 +30,4 @@ export function spareNodes(
   return [...nodes].flatMap(([name, { offers }]) =>
     !taken.has(name) && needed.every((each) => offers.includes(each)) ? name : [],
   );
-}
-
-function namesIn(text: string): readonly string[] {
-  return text.split(/[^\w.-]+/).filter((word) => /\D/.test(word));
 }
