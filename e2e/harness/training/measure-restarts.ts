@@ -29,10 +29,11 @@ async function repeat<Outcome>(
   count: number,
   nodeCount: number,
   trial: (partition: BusyPartition) => Promise<Outcome>,
+  atOnce: number = Math.floor(maxNodes / nodeCount),
 ): Promise<(Outcome | null)[]> {
   const outcomes: (Outcome | null)[] = [];
   while (outcomes.length < count) {
-    const names = [..."abcde"].slice(0, Math.min(count - outcomes.length, Math.floor(maxNodes / nodeCount)));
+    const names = [..."abcde"].slice(0, Math.min(count - outcomes.length, atOnce));
     const sizes = Object.fromEntries(names.map((name) => [name, nodeCount]));
     const { cluster, partition } = await startBusyCluster(version, sizes);
     for (const result of await Promise.allSettled(names.map((name) => trial(partition(name))))) {
@@ -50,8 +51,9 @@ async function nodesBack(version: SlurmVersion, count: number = 10): Promise<Res
   return { isPassed: passed === count, text: `${passed} of ${count} hung jobs got their nodes back` };
 }
 
+/** One at a time, because simultaneous restarts share Slurm's rate limit. */
 async function lostGpu(version: SlurmVersion, count: number = 5): Promise<Result> {
-  const times = (await repeat(version, count, 3, loseGpuWithOneSpare)).map((outcome) =>
+  const times = (await repeat(version, count, 3, loseGpuWithOneSpare, 1)).map((outcome) =>
     outcome === null || outcome.nodes.includes(outcome.faultyNode) ? null : outcome.seconds,
   );
   const list = times.map((seconds) => (seconds === null ? "failed" : `${seconds.toFixed(1)} s`));
