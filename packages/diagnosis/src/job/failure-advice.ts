@@ -8,7 +8,7 @@ import {
   resumeAfterInvalidLoss,
   shellWord,
 } from "@ringrift/protocol/internal";
-import type { Cause } from "./job-cause.ts";
+import type { Cause } from "./cause.ts";
 
 /** More faulty nodes are an incident, which has its own alert. The restart still avoids all of them. */
 const maxNodeSteps = 4;

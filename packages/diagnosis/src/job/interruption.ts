@@ -1,7 +1,8 @@
 // core: pure
 import { isNvlinkXid, type JobHang, type JobOutcome } from "@ringrift/protocol/internal";
+import type { JobEvidence } from "./cause.ts";
 import { faultRole, faultWindowSeconds } from "./fault-role.ts";
-import { collectEvidence, findCause, type JobEvidence, peerTimeoutSeconds } from "./job-cause.ts";
+import { collectEvidence, findCause, peerTimeoutSeconds } from "./job-cause.ts";
 import { endedByTimeout } from "./sole-error.ts";
 
 /** A failure that a restart can overcome. */

@@ -1,49 +1,13 @@
 // core: pure
-import {
-  hangText,
-  type JobHang,
-  type JobOutcome,
-  type LinkedFault,
-  rankEnds,
-  type Verdict,
-} from "@ringrift/protocol/internal";
-import { describeFinding, describeLead, type FindingDescription, findingKind } from "../core/description.ts";
-import { type Diagnosis, diagnoseLogs } from "../core/judge/diagnosis.ts";
+import { hangText, type JobHang, type JobOutcome, rankEnds, type Verdict } from "@ringrift/protocol/internal";
+import { describeFinding, describeLead, findingKind } from "../core/description.ts";
+import { diagnoseLogs } from "../core/judge/diagnosis.ts";
+import type { Cause, JobEvidence } from "./cause.ts";
 import { evictionCauses } from "./evictions.ts";
 import { hasInvalidLoss } from "./failure.ts";
 import { fitsFailure } from "./fault-fit.ts";
 import { faultRole, faultWindowSeconds, isFatal, isFresh } from "./fault-role.ts";
 import { nvlinkFailure } from "./nvlink-failure.ts";
-
-export interface Cause {
-  readonly verdict: Verdict;
-  readonly summary: string;
-  /** Equal for failures with the same cause. */
-  readonly kind: string;
-  readonly rank: number | null;
-  readonly node: string | null;
-  /** Every node that failed in the same way. If absent, only `node` did. */
-  readonly faultyNodes?: readonly string[];
-  readonly action: string | null;
-  /** The node fault that decided. */
-  readonly fault?: LinkedFault;
-  /** Whether the job would probably succeed on another node, although the verdict is not `node`. */
-  readonly isLocal?: boolean;
-  /** Nothing but the hang explains the failure. */
-  readonly isHang?: boolean;
-  readonly isNodeLoss?: boolean;
-}
-
-/** The evidence from all nodes of one attempt. */
-export interface JobEvidence {
-  readonly parts: readonly JobOutcome[];
-  readonly log: Diagnosis;
-  readonly lead: FindingDescription | null;
-  /** The hang during which the attempt ended. */
-  readonly hang: JobHang | undefined;
-  /** Earliest first, without faults of a whole node that do not fit the failure. */
-  readonly faults: readonly { readonly fault: LinkedFault; readonly part: JobOutcome }[];
-}
 
 /** The peers of a dead node give up after PyTorch's longest default timeout, 30 minutes. */
 export const peerTimeoutSeconds = 2100;

@@ -9,8 +9,9 @@ import {
   type OutputStatus,
 } from "@ringrift/protocol/internal";
 import { describeFinding } from "../core/description.ts";
+import type { Cause, JobEvidence } from "./cause.ts";
 import { failureAdvice } from "./failure-advice.ts";
-import { type Cause, collectEvidence, findCause, type JobEvidence } from "./job-cause.ts";
+import { collectEvidence, findCause } from "./job-cause.ts";
 
 const maxFaults = 4;
 const hiddenState = "The Slurm job state was not read: PrivateData=jobs hides it from the agent";

@@ -1,7 +1,7 @@
 // core: pure
 import { isNvlinkXid } from "@ringrift/protocol/internal";
+import type { Cause, JobEvidence } from "./cause.ts";
 import { faultRole, faultWindowSeconds } from "./fault-role.ts";
-import type { Cause, JobEvidence } from "./job-cause.ts";
 import { isSoleError } from "./sole-error.ts";
 
 /** An NVLink error on which the driver and the output agree. A dying peer causes both, so no rank may have died first. */
