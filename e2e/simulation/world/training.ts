@@ -190,7 +190,10 @@ export class TrainingJob {
         faults: this.#faults,
         logs: this.#logs,
       },
-      ...(this.requeue && { requeue: this.requeue, step: Math.floor(stepAt - this.#startedAt) }),
+      ...(this.requeue && {
+        requeue: this.requeue,
+        step: this.gpu === undefined ? Math.floor(stepAt - this.#startedAt) : null,
+      }),
       failed: state === "cancelled" ? null : state !== "completed",
       scheduler: state && { state: state === "failed" && this.hidesExitCode ? "completed" : state },
       output: "read",

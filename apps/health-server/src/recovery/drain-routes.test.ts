@@ -34,6 +34,7 @@ async function served(schedulers: readonly WorkScheduler[], jobs: NodeHealth["jo
     onChange: () => undefined,
     isLeader: () => true,
     isRepairEnabled: () => false,
+    isRequeueEnabled: () => false,
     beforeUndrain: async () => undefined,
     afterUndrain: async () => ({}),
   } as unknown as DrainRouteParts);
