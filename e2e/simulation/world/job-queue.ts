@@ -140,8 +140,8 @@ export class JobQueue {
         });
       },
       attach: ({ id }, name) =>
-        this.reservations.has(name)
-          ? update("attach", id, (job) => Object.assign(job, { reservation: name }))
+        name === null || this.reservations.has(name)
+          ? update("attach", id, (job) => Object.assign(job, { reservation: name ?? undefined }))
           : send(id, () => false),
       endReservation: (name) =>
         this.#call(client, () => {

@@ -70,8 +70,9 @@ export interface ExclusionChange {
  *
  * - `occupied`: another job runs on one of them.
  * - `no_replacement`: a node is unusable, no other is idle, and the reservation could not help the job start.
+ * - `reserved`: another reservation has one of them within the job's time limit.
  */
-export type ReservationRefusal = "occupied" | "no_replacement";
+export type ReservationRefusal = "occupied" | "no_replacement" | "reserved";
 
 /**
  * Requeues single jobs. Only the nodes of a partition are cached, with the `QueuedJob` for which they were read.
@@ -101,8 +102,12 @@ export interface JobControl {
   resume(job: QueuedJob, after?: string): Promise<void>;
   /** Reserves the job's usable nodes for its owner, and idle replacements for the others. Null on success. */
   reserve(job: QueuedJob, name: string, faulty: string | null): Promise<ReservationRefusal | null>;
-  /** Lets a requeued job use the reservation. Its end neither kills nor holds the job. */
-  attach(job: QueuedJob, name: string): Promise<void>;
+  /**
+   * Lets a requeued job use the reservation. Its end neither kills nor holds the job.
+   *
+   * @param name Null detaches the job. That lifts a hold that Slurm placed because the job did not fit, and no other.
+   */
+  attach(job: QueuedJob, name: string | null): Promise<void>;
   /** It does nothing if the reservation does not exist. */
   endReservation(name: string): Promise<void>;
   /** Only for the holds that version 0.3.0 placed. */

@@ -94,3 +94,11 @@ it.each<[string, Change]>([
   await scene.pass(500);
   expect([scene.commands, scene.reservations.size]).toEqual([["reserve"], 0]);
 });
+
+it("a job that is held in its reservation is detached from it, but never released", async () => {
+  const scene = await reserving();
+  await scene.pass(460);
+  scene.change({ hasOtherHold: true });
+  await scene.pass(40);
+  expect(scene.commands).toEqual([...reservedRestart, "detach"]);
+});

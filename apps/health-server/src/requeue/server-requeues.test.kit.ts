@@ -47,7 +47,8 @@ export class RequeueScene {
       this.reservations.add(name);
       return null;
     },
-    attach: async (_, reservation) => this.#apply("attach", { reservation }),
+    attach: async (_, reservation) =>
+      reservation === null ? this.#apply("detach", {}) : this.#apply("attach", { reservation }),
     endReservation: async (name) => void this.reservations.delete(name),
     release: async () => this.#apply("release", { state: "pending", hasRequeueHold: false }),
   };

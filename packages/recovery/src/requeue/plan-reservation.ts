@@ -12,6 +12,7 @@ export const unreservedTexts = {
   own: "it has its own reservation",
   occupied: "other jobs are running on them",
   no_replacement: "no idle node can replace the faulty one",
+  reserved: "another reservation has one of them within its time limit",
   detached: "Slurm does not list the reservation for the job",
 } as const;
 
@@ -50,4 +51,10 @@ export function needsReservation(
     after === undefined &&
     (job.eligibleAt ?? 0) < at + reservationSeconds
   );
+}
+
+/** Slurm 22.05 holds a job that cannot run in its reservation, and that hold outlasts the reservation. */
+export function mayBeHeldByReservation({ reservation, attempt }: RequeueIntent, job: QueuedJob): boolean {
+  const isHeld = job.state === "pending" && job.hasOtherHold === true && job.restarts === attempt + 1;
+  return isHeld && (job.reservation ?? reservation) === reservation;
 }

@@ -1,7 +1,7 @@
 import type { RequeueIntent } from "@ringrift/protocol/internal";
-import { type QueuedJob, reservationSeconds } from "@ringrift/scheduler/internal";
+import type { QueuedJob } from "@ringrift/scheduler/internal";
 import { isOpen } from "./intent-steps.ts";
-import { needsReservation, unreservedTexts } from "./plan-reservation.ts";
+import { mayBeHeldByReservation, needsReservation, unreservedTexts } from "./plan-reservation.ts";
 import { isRejected, type RequeueLinks } from "./requeue-links.ts";
 
 const pollSeconds = { least: 4, most: 30 } as const;
@@ -31,12 +31,20 @@ export async function withdraw(links: RequeueLinks, intent: RequeueIntent): Prom
   await links.propose("end_requeue", intent);
 }
 
-/** If Slurm rejects that, the reservation expires. */
-async function endReservation(links: RequeueLinks, { reservation, job }: RequeueIntent): Promise<void> {
-  if (reservation === undefined) return;
+async function endReservation(links: RequeueLinks, intent: RequeueIntent): Promise<void> {
+  const { reservation } = intent;
+  if (reservation !== undefined) await change(links, intent, () => links.slurm().endReservation(reservation));
+}
+
+/** If Slurm rejects it, the reservation still expires. */
+async function change(
+  links: RequeueLinks,
+  { job }: RequeueIntent,
+  request: () => Promise<void>,
+): Promise<void> {
   links.assertLeader();
   try {
-    await links.slurm().endReservation(reservation);
+    await request();
   } catch (error) {
     if (!isRejected(error)) throw error;
     links.onError(job.id, error);
@@ -60,19 +68,27 @@ export class ReservationCleanup {
     for (const intent of links.intents()) {
       const { reservation: name, job, at } = intent;
       const age = links.wallSeconds() - at;
-      if (name === undefined || isOpen(intent) || age > reservationSeconds) continue;
+      if (name === undefined || isOpen(intent)) continue;
       const readAt = before.get(name) ?? Number.NEGATIVE_INFINITY;
       this.#readAt.set(name, readAt);
       if (links.nowSeconds() < readAt) continue;
       const interval = Math.min(pollSeconds.most, Math.max(pollSeconds.least, age / 10));
       this.#readAt.set(name, links.nowSeconds() + interval);
       try {
-        if (needsReservation(intent, await links.slurm().read(job.id))) continue;
-        await endReservation(links, intent);
-        this.#readAt.set(name, Number.POSITIVE_INFINITY);
+        if (await this.#endIfUnused(intent)) this.#readAt.set(name, Number.POSITIVE_INFINITY);
       } catch (error) {
         links.onError(job.id, error);
       }
     }
+  }
+
+  async #endIfUnused(intent: RequeueIntent): Promise<boolean> {
+    const links = this.#links;
+    const job = await links.slurm().read(intent.job.id);
+    if (needsReservation(intent, job)) return false;
+    if (job !== null && mayBeHeldByReservation(intent, job))
+      await change(links, intent, () => links.slurm().attach(job, null));
+    await endReservation(links, intent);
+    return true;
   }
 }

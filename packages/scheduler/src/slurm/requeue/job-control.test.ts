@@ -388,3 +388,21 @@ it.each([
   queue = [{ ...own, State: "PENDING", Reason }];
   expect((await read()).isBlocked).toBe(isBlocked);
 });
+
+it.each([
+  [1800, 3600, "n[1-4]", "reserved"],
+  [1800, 3600, "n[2-4]", null],
+  [4000, 9000, "n1", null],
+  [-60, -1, "n1", null],
+])(
+  "with another reservation from %i to %i s on %s, a job of one hour gets the refusal %s",
+  async (from, to, list, refusal) => {
+    const now = Math.round(Date.now() / 1000);
+    queue = [{ ...own, Partition: "gpu", TimeLimit: "1:00:00" }];
+    responses = {
+      "--partition=gpu ": "n1 idle 0/8/0/8 (null),gpu:8\n",
+      "show reservation": `ReservationName=m StartTime=${now + from} EndTime=${now + to} Duration=1 Nodes=${list} NodeCnt=1\n`,
+    };
+    expect(await control.reserve(await read(), "r", null)).toBe(refusal);
+  },
+);

@@ -124,7 +124,7 @@ export function createJobControl(call: SlurmCall): JobControl {
       await update(job, startMs, after === undefined ? [] : [`Dependency=afterany:${after}`]);
     },
     ...createReservations(call, placementOf),
-    attach: async (job, name) => await update(job, null, [`ReservationName=${name}`]),
+    attach: async (job, name) => await update(job, null, [`ReservationName=${name ?? ""}`]),
     release: async (job) => await change("release", targetOf(job)),
   };
 }

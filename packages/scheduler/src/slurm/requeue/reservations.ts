@@ -3,7 +3,7 @@ import { SchedulerError } from "@ringrift/protocol/internal";
 import { type JobControl, type QueuedJob, reservationSeconds } from "../../job-control.ts";
 import { failedWith, isOutage, runSlurm, type SlurmCall } from "../commands.ts";
 import { readMajorVersion } from "../queries.ts";
-import { reservedNodes } from "./reserved-nodes.ts";
+import { meetsReservation, reservedNodes } from "./reserved-nodes.ts";
 import type { Placement } from "./spare-node.ts";
 
 /** Version 22.05 does not start a job that is larger than its reservation, and 24.11 does. */
@@ -21,6 +21,14 @@ export function createReservations(
       const placement = await placementOf(job);
       const nodes = placement === null ? "occupied" : reservedNodes(placement, job, faulty, mayBePartial);
       if (typeof nodes === "string") return nodes;
+      const others = await runSlurm(
+        { ...call, timeFormat: "%s" },
+        "scontrol",
+        "--oneliner",
+        "show",
+        "reservation",
+      ).catch(rethrow);
+      if (meetsReservation(others, nodes, job, Date.now() / 1000)) return "reserved";
       const period = ["StartTime=now", `Duration=${reservationSeconds / 60}`];
       const fields = [
         `ReservationName=${name}`,

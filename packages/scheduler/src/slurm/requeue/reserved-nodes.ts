@@ -1,5 +1,6 @@
 // core: pure
 import type { QueuedJob, ReservationRefusal } from "../../job-control.ts";
+import { nodesOf } from "./queued-job.ts";
 import { type Placement, spareNodes } from "./spare-node.ts";
 
 /** `plnd` and the suffix `-` mark a node that backfill has planned for a waiting job. */
@@ -33,4 +34,24 @@ export function reservedNodes(
   return chosen.size === job.nodes.length || (mayBePartial && chosen.size > 0)
     ? [...chosen]
     : "no_replacement";
+}
+
+/**
+ * Whether another reservation has one of the nodes before the job's time limit would end. The job could not start on
+ * them, and Slurm 22.05 would hold it.
+ *
+ * @param output Of `scontrol --oneliner show reservation`, with Unix timestamps.
+ */
+export function meetsReservation(
+  output: string,
+  nodes: readonly string[],
+  job: QueuedJob,
+  now: number,
+): boolean {
+  const wanted = new Set(nodes);
+  const endsAt = now + (job.timeLimitSeconds ?? Number.POSITIVE_INFINITY);
+  return [...output.matchAll(/ StartTime=(\d+) EndTime=(\d+) .*? Nodes=(\S+)/g)].some(
+    ([, start, end, list = ""]) =>
+      Number(start) < endsAt && Number(end) > now && nodesOf(list).some((name) => wanted.has(name)),
+  );
 }
