@@ -18,7 +18,7 @@ it.each<[string, Change]>([
   await scene.pass(500);
   expect([scene.commands, scene.reservations.size]).toEqual([reservedRestart, 1]);
   expect(await lastText(scene)).toContain("Its healthy nodes were reserved");
-  expect(JSON.stringify(await scene.server.request("GET", "audit"))).toContain("new reservation ringrift-7-");
+  expect(JSON.stringify(await scene.server.request("GET", "audit"))).toContain("as ringrift-7-");
   change(scene);
   await scene.pass(40);
   expect(scene.reservations.size).toBe(0);

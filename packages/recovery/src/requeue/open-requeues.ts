@@ -38,13 +38,10 @@ export function auditSummary({ job, cause }: RequeueIntent): string {
 
 /** Null if the finished restart changed nothing else that lasts. */
 function updateSummary(intent: RequeueIntent): string | null {
-  const { job, stage, hasNoHold, exclude, keepsNode, readmit = [], after, reservation, unreserved } = intent;
+  const { job, stage, hasNoHold, exclude, keepsNode, readmit = [], after } = intent;
   const changes = [
     ...(exclude === null || keepsNode ? [] : [`excluding ${exclude}`]),
     ...readmit.map((node) => `no longer excluding ${node}`),
-    ...(reservation === undefined || unreserved !== undefined
-      ? []
-      : [`in the new reservation ${reservation}`]),
     ...(after === undefined ? [] : [`waiting for job ${after}`]),
   ];
   const isRelease = !hasNoHold && stage === "released";

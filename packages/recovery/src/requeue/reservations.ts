@@ -1,3 +1,4 @@
+import { jobText } from "@ringrift/protocol";
 import type { RequeueIntent } from "@ringrift/protocol/internal";
 import type { QueuedJob } from "@ringrift/scheduler/internal";
 import { isOpen } from "./intent-steps.ts";
@@ -17,7 +18,9 @@ export async function reserve(
   links.assertLeader();
   try {
     const refusal = await links.slurm().reserve(job, intent.reservation, faulty);
-    return refusal === null ? intent : { ...intent, unreserved: unreservedTexts[refusal] };
+    if (refusal !== null) return { ...intent, unreserved: unreservedTexts[refusal] };
+    links.audit(`Reserve nodes for ${jobText(intent.job)} as ${intent.reservation}`, "succeeded");
+    return intent;
   } catch (error) {
     if (!isRejected(error)) throw error;
     links.onError(job.id, error);
