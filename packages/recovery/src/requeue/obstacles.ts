@@ -25,7 +25,7 @@ const explanations = {
   ],
   job_limit: [
     "it has reached its restart limit of %",
-    "Raise N in the comment `ringrift:requeue=N`. Only an operator can raise the cluster's limit, `requeueLimit`.",
+    "The limit is the lower of N in the comment `ringrift:requeue=N` and the operator's `requeueLimit`. Raise that one.",
   ],
   no_checkpoint: [
     "it was restarted twice without saving a newer checkpoint",
