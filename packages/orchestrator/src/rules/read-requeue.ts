@@ -27,7 +27,7 @@ export function readRequeue(places: YamlPlaces, parts: ReadonlyMap<string, YamlE
     /^[1-9]\d*$/.test(text) && Number(text) <= maxLimit ? Number(text) : undefined,
   );
   const requeueReservations = read("requeueReservations", "true or false", (text) =>
-    [true, false].find((value) => String(value) === text),
+    [true, false].find((value) => String(value) === text.toLowerCase()),
   );
   return {
     ...(requeue && { requeue }),
