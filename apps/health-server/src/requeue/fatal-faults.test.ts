@@ -75,6 +75,7 @@ describe("after a fault of one of its GPUs, a running job", () => {
 
   it.each<[string, Aftermath]>([
     ["only its log has stopped", { kind: reset }],
+    ["a rank has exited, but no GPU waits for it", { kind: reset, hit: exited, peer: load("idle") }],
     ["the rest of its process group waits at full power", { peer: load("full") }],
     ["only its GPUs suggest a hang", { kind: reset, log: null, hit: load("idle"), peer: load("weak") }],
     ["its launcher could still restart it", { hit: exited, peer: () => ({ hasRetries: true }) }],

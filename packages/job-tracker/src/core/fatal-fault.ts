@@ -84,20 +84,20 @@ function judgeAftermath(job: RunningJob, aftermath: Aftermath, now: number): Fat
   const isSilent =
     intervalSeconds !== null && stillSeconds >= Math.max(silence.seconds, silence.intervals * interval);
   if (mayRelaunch && stillSeconds < relaunchSeconds) return null;
-  const certainty = mayRelaunch ? "likely" : "certain";
-  if (judged.motion === "stuck") return certainty;
+  if (judged.motion === "stuck") return mayRelaunch ? "likely" : "certain";
   if (isSaving(job, alive, now)) return null;
   // The GPUs of a small model draw as much power while they wait.
   if (mayContinue(job, aftermath)) return isBroken && isSilent && isOneGroup(run) ? "likely" : null;
   const overdueSeconds = Math.max(lagSeconds, areWaiting(alive) ? 0 : 2 * interval);
-  if (isBroken) return stillSeconds >= overdueSeconds ? certainty : null;
+  if (isBroken && stillSeconds < overdueSeconds) return null;
+  if (isBroken) return mayRelaunch || mayHaveFinished(aftermath) ? "likely" : "certain";
   // The steps of an instrumented job are judged by the hang rule alone.
   return (isSilent && run.ranks.every(({ progress }) => progress === null)) || isHung(judged)
     ? "likely"
     : null;
 }
 
-/** A lost GPU comes first. A fault that is older than its rank did not keep the rank from running. */
+/** A lost GPU comes first, and of several the one with an Xid. A fault that is older than its rank did not keep the rank from running. */
 function latestHit(
   ranks: readonly Rank[],
   faultsOf: (node: string) => readonly OpenFault[],
@@ -111,8 +111,9 @@ function latestHit(
       return isOwn && wasRunning && faultRole(fault) === "hardware" ? { node, fault, at } : [];
     }),
   );
-  const isLoss = ({ fault }: Hit): number => Number(fault.kind === "gpu_lost");
-  return hits.sort((a, b) => isLoss(b) - isLoss(a) || b.at - a.at)[0];
+  const weight = ({ fault }: Hit): number =>
+    2 * Number(fault.kind === "gpu_lost") + Number(fault.xid !== undefined);
+  return hits.sort((a, b) => weight(b) - weight(a) || b.at - a.at)[0];
 }
 
 /** The last progress of any rank or log, and the longest usual time between two steps. Null without either. */
@@ -148,6 +149,11 @@ function isOneGroup({ meeting, world, ranks }: RunningJob["run"]): boolean {
   return (
     meeting !== undefined && world === ranks.length && new Set(ranks.map(({ rank }) => rank)).size === world
   );
+}
+
+/** Without instrumentation, an exit can be a clean one. A rank that waits for it would keep its GPU busy. */
+function mayHaveFinished({ fault, alive }: Aftermath): boolean {
+  return fault.kind !== "gpu_lost" && alive.every(({ load }) => load?.kind === "idle");
 }
 
 /** A job can still save a checkpoint after a fault. */
