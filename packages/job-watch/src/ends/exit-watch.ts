@@ -72,7 +72,7 @@ export function createExitWatch(options: ExitWatchOptions): ExitWatch {
   const outputs =
     options.readJobOutput === true ? createJobOutputs(hostRoot, nowSeconds, options.before) : null;
   const logWatch = outputs && createLogWatch(outputs, options);
-  const ends = new RunEnds(createSchedulerEnd(options.readPodEnd));
+  const ends = new RunEnds(createSchedulerEnd(options.readPodEnd, options.nowSeconds));
   const holders = new GpuHolders();
   let endedJobs = options.endedJobsBefore ?? [];
   let seen: readonly KnownRank[] = [];

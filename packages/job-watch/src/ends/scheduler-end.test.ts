@@ -13,7 +13,7 @@ it("keeps a slow query running, and uses its result once", async () => {
     vi.useRealTimers();
     shareJobQueries(undefined);
   });
-  const [read, { signal }] = [createSchedulerEnd(undefined), new AbortController()];
+  const [read, { signal }] = [createSchedulerEnd(undefined, () => now), new AbortController()];
   const group = [seenRank(undefined, readingOf(0), undefined, now)];
   const first = read(group, signal);
   await vi.runAllTimersAsync();
@@ -23,4 +23,14 @@ it("keeps a slow query running, and uses its result once", async () => {
     "requeued",
     "running",
   ]);
+});
+
+it.each([
+  [700, "running"],
+  [100, "requeued"],
+])("for ranks that started 600 s ago, a job that started %i s ago is %s", async (age, end) => {
+  shareJobQueries(async () => ["RUNNING", String(Math.round(Date.now() / 1000) - age)]);
+  onTestFinished(() => shareJobQueries(undefined));
+  const rank = { ...seenRank(undefined, readingOf(0), undefined, now), startedAt: 400 };
+  expect(await createSchedulerEnd(undefined, () => 1000)([rank], new AbortController().signal)).toBe(end);
 });

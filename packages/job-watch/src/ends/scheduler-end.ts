@@ -12,6 +12,7 @@ import { ownerOf } from "../ranks/next-ranks.ts";
 /** Queries Slurm or Kubernetes for the final state of the job of some exited ranks. */
 export function createSchedulerEnd(
   readPodEnd: ReadPodEnd | undefined,
+  nowSeconds: () => number,
 ): (group: readonly KnownRank[], signal: AbortSignal) => Promise<JobEnd | UnknownEnd> {
   const readSlurmEnd = createSlurmEndReader(process.env);
   /** A slow query must not delay the agent's report. It continues, and the next call for the same ranks takes its result. */
@@ -19,7 +20,9 @@ export function createSchedulerEnd(
   return async (group, signal) => {
     const { kind, id } = ownerOf(group);
     if (kind === "slurm") {
-      const query = pending.get(group) ?? readSlurmEnd(id, signal);
+      const startedAt = group[0]?.startedAt ?? null;
+      const wallStart = startedAt === null ? null : startedAt + Date.now() / 1000 - nowSeconds();
+      const query = pending.get(group) ?? readSlurmEnd(id, signal, wallStart);
       pending.set(group, query);
       const end = await unlessSlow(query);
       if (end !== undefined) pending.delete(group);

@@ -11,7 +11,7 @@ it.each([
   ["PREEMPTED", "", "4294967294", null, "preempted"],
 ])("reads %s with the exit code %j or %j", (state, current, old, failed, reason) => {
   for (const exitCode of [current, old])
-    expect(parseSlurmEnd([state, "1800000000", exitCode])).toMatchObject({
+    expect(parseSlurmEnd([state, "1799990000", "1800000000", exitCode])).toMatchObject({
       failed,
       reason: `Slurm: ${reason}`,
       scheduler: { at: 1_800_000_000 },
@@ -25,5 +25,12 @@ it.each([
   ["REQUEUE_HOLD", "requeued"],
   ["EXPEDITING", "requeued"],
 ])("%s is not final", (state, expected) => {
-  expect(parseSlurmEnd([state, "N/A", "1:0"])).toBe(expected);
+  expect(parseSlurmEnd([state, "N/A", "N/A", "1:0"])).toBe(expected);
+});
+
+it.each([
+  [1_799_990_000 - 100, "requeued"],
+  [1_799_990_000 - 10, expect.objectContaining({ failed: false })],
+])("for ranks that started at %i, a completed job is %j", (startedAt, expected) => {
+  expect(parseSlurmEnd(["COMPLETED", "1799990000", "1800000000", "0:0"], startedAt)).toEqual(expected);
 });

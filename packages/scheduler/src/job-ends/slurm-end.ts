@@ -15,10 +15,17 @@ const states: ReadonlyMap<string, SchedulerEnd["state"]> = new Map([
 ]);
 
 /** The exit code comes last, because it can be empty. */
-export const endColumns = "State:32,EndTime:24,exit_code:16";
+export const endColumns = "State:32,StartTime:24,EndTime:24,exit_code:16";
+const clockSkewSeconds = 30;
 
-export function parseSlurmEnd([state, endTime = "", exitCode = "0"]: readonly string[]): JobEnd | UnknownEnd {
+/** @param rankStartedAt The Unix time at which one of the exited ranks had started, if that is known. */
+export function parseSlurmEnd(
+  [state, startTime, endTime = "", exitCode = "0"]: readonly string[],
+  rankStartedAt: number | null = null,
+): JobEnd | UnknownEnd {
   if (state === undefined) return "none";
+  // After a quick restart on other nodes, the state is that of a later attempt.
+  if (rankStartedAt !== null && Number(startTime) > rankStartedAt + clockSkewSeconds) return "requeued";
   if (/^(?:PENDING|CONFIGURING|REQUEUE|EXPEDITING)/.test(state)) return "requeued";
   if (/^(?:COMPLETING|STAGE_OUT)$/.test(state)) return "ending";
   if (/^(?:RUNNING|SUSPENDED|STOPPED|SIGNALING|RESIZING)$/.test(state)) return "running";

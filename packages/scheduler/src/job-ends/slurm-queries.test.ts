@@ -25,7 +25,7 @@ function slurm(squeue: string, scontrol = ""): { env: NodeJS.ProcessEnv; calls()
 it("user text never changes a result", async () => {
   // Every column that is not known to be safe contains user text.
   const { env } = slurm(`IFS=,; for column in \${4#*=}; do case \${column%:*} in
-    JobID|JobArrayID) value=7;; State) value=TIMEOUT;; EndTime) value=1800000000;; exit_code) value=0:0;;
+    JobID|JobArrayID) value=7;; State) value=TIMEOUT;; StartTime|EndTime) value=1800000000;; exit_code) value=0:0;;
     BatchFlag|Requeue) value=1;; *) value=$TEXT;; esac; printf '%s ' "$value"; done`);
   const parts = [" ", "\n", "7 ", "JobState=COMPLETED", "FAILED", "1:0", "Invalid job id", "timed out"];
   for (let seed = 1; seed <= 20; seed++) {

@@ -32,12 +32,16 @@ export function shareJobQueries(send: typeof queryServer): void {
 /** The reader never throws. */
 export function createSlurmEndReader(
   env: NodeJS.ProcessEnv,
-): (id: string, signal: AbortSignal) => Promise<JobEnd | UnknownEnd> {
+): (id: string, signal: AbortSignal, rankStartedAt?: number | null) => Promise<JobEnd | UnknownEnd> {
   let privacy: { readonly isHidden: boolean; readonly at: number } | undefined;
 
-  async function read(call: SlurmCall, id: string): Promise<JobEnd | UnknownEnd> {
+  async function read(
+    call: SlurmCall,
+    id: string,
+    rankStartedAt: number | null,
+  ): Promise<JobEnd | UnknownEnd> {
     try {
-      return parseSlurmEnd(await readShared(call, id, "end"));
+      return parseSlurmEnd(await readShared(call, id, "end"), rankStartedAt);
     } catch (error) {
       if (!failedWith(error, /invalid job id/i)) throw error;
     }
@@ -47,8 +51,10 @@ export function createSlurmEndReader(
     return privacy.isHidden ? "hidden" : "none";
   }
 
-  return (id, signal) =>
-    read({ env, signal, timeoutMs }, id).catch((error) => (isOutage(error) ? "ending" : "none"));
+  return (id, signal, rankStartedAt = null) =>
+    read({ env, signal, timeoutMs }, id, rankStartedAt).catch((error) =>
+      isOutage(error) ? "ending" : "none",
+    );
 }
 
 export async function readRequeueTarget(
