@@ -81,9 +81,9 @@ describe("after a fault of one of its GPUs, a running job", () => {
     ["its launcher could still restart it", { hit: exited, peer: () => ({ hasRetries: true }) }],
   ])("gets the grace period if %s", async (_, aftermath) => {
     const scene = await faultyScene(aftermath);
-    await scene.pass(340);
+    await scene.pass(300);
     expect([await scene.decisions(), scene.commands]).toEqual(["scheduled", []]);
-    await scene.pass(220);
+    await scene.pass(260);
     expect(scene.commands).toEqual(restartElsewhere);
   });
 

@@ -88,13 +88,24 @@ function judgeAftermath(job: RunningJob, aftermath: Aftermath, now: number): Fat
   if (isSaving(job, alive, now)) return null;
   // The GPUs of a small model draw as much power while they wait.
   if (mayContinue(job, aftermath)) return isBroken && isSilent && isOneGroup(run) ? "likely" : null;
-  const overdueSeconds = Math.max(lagSeconds, areWaiting(alive) ? 0 : 2 * interval);
-  if (isBroken && stillSeconds < overdueSeconds) return null;
-  if (isBroken) return mayRelaunch || mayHaveFinished(aftermath) ? "likely" : "certain";
+  if (isBroken) return judgeBroken(aftermath);
   // The steps of an instrumented job are judged by the hang rule alone.
   return (isSilent && run.ranks.every(({ progress }) => progress === null)) || isHung(judged)
     ? "likely"
     : null;
+}
+
+function judgeBroken({
+  fault,
+  alive,
+  mayRelaunch,
+  intervalSeconds,
+  stillSeconds,
+}: Aftermath): FatalFault["certainty"] | null {
+  if (stillSeconds < Math.max(lagSeconds, areWaiting(alive) ? 0 : 2 * (intervalSeconds ?? 0))) return null;
+  // Without instrumentation, an exit can be a clean one. A rank that waits for it would keep its GPU busy.
+  const mayHaveFinished = fault.kind !== "gpu_lost" && alive.every(({ load }) => load?.kind === "idle");
+  return mayRelaunch || mayHaveFinished ? "likely" : "certain";
 }
 
 /** A lost GPU comes first, and of several the one with an Xid. A fault that is older than its rank did not keep the rank from running. */
@@ -149,11 +160,6 @@ function isOneGroup({ meeting, world, ranks }: RunningJob["run"]): boolean {
   return (
     meeting !== undefined && world === ranks.length && new Set(ranks.map(({ rank }) => rank)).size === world
   );
-}
-
-/** Without instrumentation, an exit can be a clean one. A rank that waits for it would keep its GPU busy. */
-function mayHaveFinished({ fault, alive }: Aftermath): boolean {
-  return fault.kind !== "gpu_lost" && alive.every(({ load }) => load?.kind === "idle");
 }
 
 /** A job can still save a checkpoint after a fault. */
