@@ -179,6 +179,7 @@ export class TrainingJob {
   #outcome(state: (typeof finalStates)[Exit]): JobOutcome {
     const last = this.history.at(-2);
     const stepAt = last?.state === "hung" ? last.at : now();
+    const step = Math.floor(stepAt - this.#startedAt);
     return {
       ...{ nodeId: this.node, job: this.#owner(), gpus: 2, ranks: 2, world: 2, rankIds: [0, 1] },
       ...{ startedAt: this.#startedAt, firstExitAt: now(), endedAt: now(), lastSeenAt: now() - 1 },
@@ -192,7 +193,7 @@ export class TrainingJob {
       },
       ...(this.requeue && {
         requeue: this.requeue,
-        step: this.gpu === undefined ? Math.floor(stepAt - this.#startedAt) : null,
+        ...(this.gpu === undefined ? { step } : { log: { step } }),
       }),
       failed: state === "cancelled" ? null : state !== "completed",
       scheduler: state && { state: state === "failed" && this.hidesExitCode ? "completed" : state },
