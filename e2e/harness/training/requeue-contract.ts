@@ -38,19 +38,24 @@ async function expectResumed(job: string, cause: RegExp): Promise<number> {
   expect(await cluster.records(job)).toMatchObject([
     { state: "released", cause: expect.stringMatching(cause) },
   ]);
-  expect((await cluster.get<PastJobList>(`past-jobs?job=${job}`)).jobs.at(-1)?.why).toMatch(cause);
+  // Under a rate limit, the agents' records wait for the restarts.
+  const firstAttempt = async (): Promise<string | undefined> =>
+    (await cluster.get<PastJobList>(`past-jobs?job=${job}`)).jobs.at(-1)?.why;
+  await expect.poll(firstAttempt, patiently).toMatch(cause);
   return Number(await cluster.field(job, "StartTime"));
 }
 
 /** Defines the tests of automatic job restarts for one version of Slurm. */
 export function testRequeue(version: SlurmVersion): void {
+  // Five simultaneous restarts send about 120 requests more than the rate limit's bucket holds, at 2 per second.
+  const throttledSeconds = version === "22.05" ? 0 : 60;
   vi.setConfig({ testTimeout: 2 * patiently.timeout });
   afterEach(async ({ task }) => {
     if (task.result?.state === "fail") console.log(await cluster.describe());
     await cluster.stop();
   });
 
-  it("restarts 5 hung PyTorch jobs within 30 s of the grace period", async () => {
+  it(`restarts 5 hung PyTorch jobs within ${30 + throttledSeconds} s of the grace period`, async () => {
     cluster = await startRequeueCluster(version, { isSite: true });
     const jobs = await trainFive("hang");
     const delays = [];
@@ -64,12 +69,13 @@ export function testRequeue(version: SlurmVersion): void {
       `Slurm ${version}: running again ${delays.join(", ")} s after the grace period`,
       await cluster.cli("job", "1"),
     );
-    for (const delay of delays) expect(delay).toSatisfy((seconds: number) => seconds >= 0 && seconds <= 30);
+    for (const delay of delays)
+      expect(delay).toSatisfy((seconds: number) => seconds >= 0 && seconds <= 30 + throttledSeconds);
     await expect.poll(() => notified("requeued"), patiently).toEqual(jobs);
     expect(notified("requeue_scheduled")).toEqual(jobs);
   });
 
-  it("restarts 5 PyTorch jobs on another node within 60 s of an Xid", async () => {
+  it(`restarts 5 PyTorch jobs on another node within ${60 + throttledSeconds} s of an Xid`, async () => {
     cluster = await startRequeueCluster(version, { isSite: true });
     const jobs = await trainFive("xid");
     const delays = [];
@@ -85,7 +91,7 @@ export function testRequeue(version: SlurmVersion): void {
       `Slurm ${version}: running again ${delays.join(", ")} s after the Xid`,
       await cluster.cli("job", "1"),
     );
-    expect(Math.max(...delays)).toBeLessThanOrEqual(60);
+    expect(Math.max(...delays)).toBeLessThanOrEqual(60 + throttledSeconds);
     await expect.poll(() => notified("requeued"), patiently).toEqual(jobs);
     expect([...notified("failed"), ...notified("restarted")]).toEqual([]);
     expect((await cluster.cli("audit")).match(/Requeue job/g)).toHaveLength(5);
