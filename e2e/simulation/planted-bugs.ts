@@ -152,7 +152,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   "silent-refusal": {
     guarantee: 10,
     needsBusyCluster: true,
-    edits: [["recovery/src/requeue/decide-requeue.ts", 'finalState === "CANCELLED"', "true"]],
+    edits: [["../apps/health-server/src/requeue/candidates.ts", "!isUnconfirmed(record, cluster)", "true"]],
   },
   "withheld-after-decline": {
     guarantee: 11,
