@@ -108,6 +108,7 @@ describe("after a fault of one of its GPUs, a running job", () => {
     ["the fault is older than its ranks", { kind: reset, hit: (at) => ({ startedAt: at + 1 }) }],
     ["its log had stopped long before", { kind: reset, log: (at) => ({ stepAt: at - 300 }) }],
     ["nothing shows that it has stopped", { kind: reset, log: null }],
+    ["its agent is too old to report when the rank started", { hit: () => ({ startedAt: undefined }) }],
     ["the fault is not fatal", { kind: "gpu_slowed" }],
     ["its logged loss is NaN", { log: (at) => ({ loss: "NaN", invalidLossSince: at }) }],
     ["a rank is stopped", { peer: () => ({ process: "stopped" }) }],
@@ -116,6 +117,12 @@ describe("after a fault of one of its GPUs, a running job", () => {
     await scene.pass(500, 25);
     expect(scene.commands).toEqual([]);
   });
+});
+
+it("no restart is announced while a launcher may be restarting the ranks", async () => {
+  const scene = await faultyScene({ hit: exited, peer: () => ({ hasRetries: true }) });
+  await scene.pass(100);
+  expect(await scene.decisions()).toBe("");
 });
 
 it("a suspected hang without a fault is not restarted, and its owner learns why", async () => {
