@@ -75,7 +75,7 @@ export function createAgentMaintenance(
     bootId,
     record: () => record,
     update,
-    onFinished: (validation) =>
+    onFinished: ({ fabric: _, ...validation }) =>
       host.emit("event", { name: "VALIDATION_FINISHED", data: { nodeId: config.nodeId, ...validation } }),
   });
   publish();

@@ -131,6 +131,18 @@ export {
 } from "./messages/automation.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
+export {
+  type FabricEndpoint,
+  type FabricStatus,
+  type FabricStep,
+  fabricLimits,
+  fabricRunSchema,
+  fabricStatusSchema,
+  fabricStepSchema,
+  firstVersionWithFabricTests,
+  type PortMeasurement,
+  type PortResult,
+} from "./messages/fabric-test.ts";
 export { decodeLabelSets } from "./messages/frame-codec.ts";
 export { gpuIdentities } from "./messages/gpu-identities.ts";
 export type { GpuInventory, InventoryGpu } from "./messages/gpu-inventory.ts";

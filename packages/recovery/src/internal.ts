@@ -20,4 +20,9 @@ export type { RequeueLinks } from "./requeue/requeue-links.ts";
 export { ReservationCleanup } from "./requeue/reservations.ts";
 export { type SavedScheduledNodes, ScheduledNodes, savedScheduledNodesSchema } from "./scheduled-nodes.ts";
 export { LeaderValidations } from "./validation/leader-validations.ts";
-export { findEmptyNode, type MaintenanceLinks, startValidation } from "./validation/start-validation.ts";
+export {
+  findEmptyNode,
+  type MaintenanceLinks,
+  startFabricTest,
+  startValidation,
+} from "./validation/start-validation.ts";

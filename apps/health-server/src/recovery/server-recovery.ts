@@ -217,6 +217,7 @@ export class ServerRecovery {
     const { mesh } = this.#parts;
     // An older leader would neither supervise the tests nor finish the repair.
     if (order.type === "validate") mesh.assertUpgraded("validation");
+    if (order.type === "validate_fabric") mesh.assertUpgraded("fabricTests");
     if (order.type === "approve_reboot") mesh.assertUpgraded("repair");
     const response = await sendAgentRequest(this.#parts, node, { type: "maintenance", order });
     if ("maintenance" in response) return response;

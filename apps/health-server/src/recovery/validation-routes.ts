@@ -4,6 +4,8 @@ import { operatorSchema } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
 import { RingRiftError } from "@ringrift/protocol";
 import {
+  fabricLimits,
+  fabricRunSchema,
   isRebooting,
   shellWord,
   type Validation,
@@ -11,7 +13,12 @@ import {
   validationAnswerSchema,
   validationListSchema,
 } from "@ringrift/protocol/internal";
-import { findEmptyNode, type MaintenanceLinks, startValidation } from "@ringrift/recovery/internal";
+import {
+  findEmptyNode,
+  type MaintenanceLinks,
+  startFabricTest,
+  startValidation,
+} from "@ringrift/recovery/internal";
 import { z } from "zod";
 import { assertAgent } from "../decisions/proposals.ts";
 import { agentRefusals, agentResponses } from "../nodes/daemon-routes.ts";
@@ -21,6 +28,7 @@ export interface ValidationParts extends MaintenanceLinks {
 }
 
 const body = z.strictObject({ by: operatorSchema.default("") }).meta({ id: "ValidationBody" });
+const fabricBody = body.extend({ run: fabricRunSchema }).meta({ id: "FabricTestBody" });
 
 export function addValidationRoutes(app: EndpointsApp, parts: ValidationParts): void {
   const addRoute = routeAdder(app, "alerts and decisions", {
@@ -60,6 +68,20 @@ export function addValidationRoutes(app: EndpointsApp, parts: ValidationParts): 
         parts.cluster.fleet().find((node) => node.id === id)?.faults,
       );
       return responseOf(id, maintenance.validation);
+    },
+  });
+  addRoute("POST /v1/nodes/:id/validate/fabric", {
+    ...common,
+    body: fabricBody,
+    does: "Adds the node to a fabric test, or returns the fabric test that it is already running. Add at least 3 nodes with the same `run`, without pauses of 10 s or more. Poll `GET /v1/validations` for the progress and the results.",
+    audit: ({ id }) => `Test the fabric ports of node ${id}`,
+    answers: { ...answers, 409: "The node is not drained, empty and idle. See `detail`." },
+    handle: async ({ id, body: { by, run } }, context) => {
+      assertAgent(parts.cluster.orchestrator, id);
+      assertFabricTestable(parts, id);
+      const empty = await findEmptyNode(parts, id);
+      const operator = operatorName(context, by).slice(0, 100);
+      return responseOf(id, (await startFabricTest(parts, id, empty, operator, run)).maintenance.validation);
     },
   });
   addRoute("POST /v1/nodes/:id/validate/abort", {
@@ -107,6 +129,25 @@ function assertNoRebootDue({ cluster }: ValidationParts, node: string): void {
     throw new RingRiftError(`A repair is rebooting ${node}, and will validate it afterward.`, {
       code: "NODE_BUSY",
       nextStep: `Follow its progress with: ringrift node ${shellWord(node)}`,
+    });
+}
+
+/** A node has one latest validation, and a running repair depends on its own. */
+function assertFabricTestable({ cluster }: ValidationParts, node: string): void {
+  if (cluster.recovery().repairs?.some((repair) => repair.node === node && repair.state === "running"))
+    throw new RingRiftError(`A repair of ${node} is running.`, {
+      code: "NODE_BUSY",
+      nextStep: `Wait for it, or take the node over: ringrift drain ${shellWord(node)} --reason "fabric test"`,
+    });
+  const testing = cluster.orchestrator
+    .getNodes()
+    .filter(
+      ({ id, maintenance: { validation } = {} }) => id !== node && validation?.fabric && !validation.result,
+    );
+  if (testing.length >= fabricLimits.nodes)
+    throw new RingRiftError(`Fabric tests are limited to ${fabricLimits.nodes} nodes at a time.`, {
+      code: "NODE_BUSY",
+      nextStep: "Test the remaining nodes afterward.",
     });
 }
 

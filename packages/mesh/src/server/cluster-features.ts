@@ -2,6 +2,7 @@
 import { MeshError } from "@ringrift/mesh-link";
 import {
   firstVersionWithDeadlines,
+  firstVersionWithFabricTests,
   firstVersionWithOwners,
   firstVersionWithPause,
   firstVersionWithRequeue,
@@ -23,6 +24,7 @@ export type ClusterFeature =
   | "readmitNode"
   | "undoRevocation"
   | "validation"
+  | "fabricTests"
   | "repair"
   | "manualRepair"
   | "pause"
@@ -40,6 +42,7 @@ export const clusterFeatures: Readonly<Record<ClusterFeature, Feature>> = {
   readmitNode: { title: "Readmitting nodes", minProtocol: 6 },
   undoRevocation: { title: "Undoing a revocation", minProtocol: 6 },
   validation: { title: "Validating nodes", minProtocol: 6 },
+  fabricTests: { title: "Testing the fabric", minProtocol: firstVersionWithFabricTests },
   repair: { title: "Automatic repair", minProtocol: 6 },
   manualRepair: { title: "Manual repair", minProtocol: firstVersionWithPause },
   pause: { title: "The automation pause", minProtocol: firstVersionWithPause },

@@ -90,7 +90,7 @@ export const eventSchemas = {
   RECOVERY_FINISHED: drainEvent.extend({ alertId: id, durationSeconds: z.number().min(0) }),
   /** A step of an automatic repair changed its state. */
   REPAIR_STEP: repairStepSchema.omit({ at: true }).extend({ nodeId: id, alertId: id }),
-  VALIDATION_FINISHED: validationSchema.extend({ nodeId: id }),
+  VALIDATION_FINISHED: validationSchema.omit({ fabric: true }).extend({ nodeId: id }),
   ALERT_FIRING: alertEvent,
   ALERT_RESOLVED: alertEvent,
   /** An operator takes care of it. */

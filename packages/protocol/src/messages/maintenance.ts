@@ -1,10 +1,12 @@
 import { z } from "zod";
 import { faultSchema } from "../faults/fault.ts";
 import type { Shape } from "../shape.ts";
+import { fabricRunSchema, fabricStepSchema } from "./fabric-test.ts";
 import { schedulers } from "./recovery.ts";
 import {
   peerBandwidthSchema,
   validationLimits,
+  validationProgressSchema,
   validationRequestSchema,
   validationSchema,
 } from "./validation.ts";
@@ -44,6 +46,15 @@ export const maintenanceOrderSchema = z.discriminatedUnion("type", [
     request: validationRequestSchema,
     /** The faults that only servers know. Older agents ignore them. */
     clusterFaults: z.array(faultSchema).max(validationLimits.notes).optional(),
+  }),
+  /** Its own type, so that agents up to 0.3.0 respond that they are too old. */
+  z.object({ type: z.literal("validate_fabric"), request: validationRequestSchema, run: fabricRunSchema }),
+  /** Also extends the lease. */
+  z.object({
+    type: z.literal("fabric_step"),
+    id,
+    step: fabricStepSchema,
+    progress: validationProgressSchema.optional(),
   }),
   /** Extends the lease of a running validation. */
   z.object({ type: z.literal("renew"), id }),

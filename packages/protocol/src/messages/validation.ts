@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
+import { fabricTestSchema } from "./fabric-test.ts";
 import { schedulers } from "./recovery.ts";
 
 export const validationLimits = { tests: 16, notes: 8, gpus: 64, name: 60, text: 300 } as const;
@@ -13,7 +14,7 @@ export type ValidationOutcome = z.infer<typeof outcome>;
 
 const testResult = z
   .object({
-    name: name.describe("`dcgm`, `nccl`, or the name of a site test."),
+    name: name.describe("`dcgm`, `nccl`, `rdma`, `fabric`, or the name of a site test."),
     outcome,
     summary: text,
     nextStep: text.optional(),
@@ -92,6 +93,7 @@ export const validationSchema = validationRequestSchema
     finishedAt: time.nullable(),
     progress: validationProgressSchema.optional(),
     comparing: bandwidth.optional().describe("Present after the last test, until peers have been compared."),
+    fabric: fabricTestSchema.optional().describe("Present for a fabric test, except in events."),
     result: validationResultSchema.nullable().describe("Null while the validation is running."),
   })
   .meta({ id: "Validation", description: "One run of a node's active tests." });

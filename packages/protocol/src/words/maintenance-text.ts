@@ -23,11 +23,12 @@ export const repairStepLabels: Readonly<Record<RepairStepName, string>> = {
 export function validationText({
   progress,
   comparing,
+  fabric,
   result,
-}: Pick<Validation, "progress" | "comparing" | "result">): string {
+}: Pick<Validation, "progress" | "comparing" | "fabric" | "result">): string {
   if (result !== null) return `${outcomeLabels[result.outcome]}: ${result.summary}`;
   if (comparing !== undefined) return "Waiting to compare bandwidth with peers";
-  if (progress === undefined) return "Starting";
+  if (progress === undefined) return fabric?.endpoint === undefined ? "Starting" : "Waiting for partners";
   return `Running ${progress.test} (test ${progress.completed + 1} of ${progress.total})`;
 }
 

@@ -6,6 +6,7 @@ import {
   type MaintenanceOrder,
   runOnText,
   shellWord,
+  type ValidationRequest,
   validationLimits,
 } from "@ringrift/protocol/internal";
 import type { NodeRef, SchedulerInventory } from "@ringrift/scheduler/internal";
@@ -66,13 +67,32 @@ export async function startValidation(
   by: string,
   faults: readonly Fault[] = [],
 ): Promise<MaintenanceAnswer> {
-  const { alert = null, scheduler = null } = empty?.drain ?? {};
   const clusterFaults = faults
     .filter(({ kind, severity }) => clusterKinds.has(kind) && severity !== "info")
     .slice(0, validationLimits.notes);
   return await send(node, {
     type: "validate",
-    request: { id: randomBytes(8).toString("hex"), by, alert, scheduler },
+    request: requestOf(empty, by),
     ...(clusterFaults.length > 0 && { clusterFaults }),
   });
+}
+
+/** It has no alert, because a repair needs the GPU tests and must not take this result for its own. */
+export async function startFabricTest(
+  { send }: MaintenanceLinks,
+  node: string,
+  empty: EmptyNode | null,
+  by: string,
+  run: string,
+): Promise<MaintenanceAnswer> {
+  return await send(node, {
+    type: "validate_fabric",
+    request: { ...requestOf(empty, by), alert: null },
+    run,
+  });
+}
+
+function requestOf(empty: EmptyNode | null, by: string): ValidationRequest {
+  const { alert = null, scheduler = null } = empty?.drain ?? {};
+  return { id: randomBytes(8).toString("hex"), by, alert, scheduler };
 }
