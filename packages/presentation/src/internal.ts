@@ -53,7 +53,7 @@ export { byNodeSeverity } from "./nodes/node-order.ts";
 export { repairCause, repairTimeline, repairTitle } from "./nodes/repair-timeline.ts";
 export { schedulingText } from "./nodes/scheduler-state.ts";
 export { type MonitoredSource, setupNote, unmonitoredSources } from "./nodes/setup-note.ts";
-export { bandwidthText, gpuSpeedText } from "./nodes/test-results.ts";
+export { bandwidthText, gigabitText, gpuSpeedText } from "./nodes/test-results.ts";
 export {
   amountText,
   costText,

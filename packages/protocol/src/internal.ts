@@ -251,6 +251,7 @@ export {
 } from "./messages/usage-message.ts";
 export {
   type GpuResult,
+  minPeerRatio,
   type PeerBandwidth,
   type TestResult,
   type Validation,

@@ -103,7 +103,9 @@ export function filledStep({ type, text, command }: RemedyStep, target: Target):
   if (type === "reboot") return rebootStep(step, target);
   const drained = nodes.flatMap(({ id, drain }) => (drain === undefined ? [] : id));
   const hasButton =
-    (type === "undrain" || (type === "validate" && !isGroup)) && drained.length > 0 && canOperate(target);
+    (type === "undrain" || (type === "validate" && !isGroup && command !== undefined)) &&
+    drained.length > 0 &&
+    canOperate(target);
   const isIncomplete = node === undefined && job === null && /\bNODE\b/.test(command ?? "");
   return {
     ...step,

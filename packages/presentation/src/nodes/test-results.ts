@@ -23,3 +23,8 @@ export function gpuSpeedText({ gigaflops, pcieBytesPerSecond }: GpuResult): stri
 function rateText(bytesPerSecond: number): string {
   return `${Number((bytesPerSecond / 1e9).toPrecision(3))} GB/s`;
 }
+
+/** "391 Gb/s", the unit of network links. */
+export function gigabitText(bytesPerSecond: number): string {
+  return `${Number((bytesPerSecond / 125e6).toPrecision(3))} Gb/s`;
+}

@@ -8,7 +8,7 @@ export const fabricLimits = { minNodes: 3, nodes: 2048, ports: 32, paths: 4, tim
 const name = z.string().max(60);
 const text = z.string().max(300);
 const bytesPerSecond = z.number().min(0);
-const address = z.union([z.ipv4(), z.ipv6()]);
+const address = z.ipv4();
 const tcpPort = z.int().min(1).max(65_535);
 const position = z.int().min(0).max(fabricLimits.ports);
 const perPort = <Item extends z.ZodType>(item: Item) => z.array(item).max(fabricLimits.ports);

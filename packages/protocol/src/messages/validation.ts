@@ -4,6 +4,8 @@ import { fabricTestSchema } from "./fabric-test.ts";
 import { schedulers } from "./recovery.ts";
 
 export const validationLimits = { tests: 16, notes: 8, gpus: 64, name: 60, text: 300 } as const;
+/** A slower GPU, port or node fails, because a distributed job runs at the speed of its slowest rank. */
+export const minPeerRatio = 0.8;
 
 const name = z.string().max(validationLimits.name);
 const text = z.string().max(validationLimits.text);

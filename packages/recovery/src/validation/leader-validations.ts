@@ -1,5 +1,6 @@
 import type { Drain } from "@ringrift/protocol";
 import type { MaintenanceOrder, Validation } from "@ringrift/protocol/internal";
+import { LeaderFabric } from "../fabric/leader-fabric.ts";
 import { hasTestingPeer, peerBandwidth, type TestedNode } from "./peer-bandwidth.ts";
 import type { MaintenanceLinks } from "./start-validation.ts";
 
@@ -17,6 +18,7 @@ const maxOrders = 40;
 
 interface Run {
   readonly node: string;
+  readonly labels: TestedNode["labels"];
   readonly validation: Validation;
   sentAt: number;
   comparingSince?: number;
@@ -25,12 +27,14 @@ interface Run {
 /** Renews the lease of each running validation while its node is drained and empty, and aborts it otherwise. */
 export class LeaderValidations {
   readonly #options: LeaderValidationsOptions;
+  readonly #fabric: LeaderFabric;
   #runs: readonly Run[] = [];
   /** Listing a large fleet is expensive, and validations are rare. */
   #mayHaveRuns = true;
 
   constructor(options: LeaderValidationsOptions) {
     this.#options = options;
+    this.#fabric = new LeaderFabric(options.send);
   }
 
   /** Call it when a node reports a running validation. */
@@ -44,13 +48,16 @@ export class LeaderValidations {
     const { send, nowSeconds } = this.#options;
     const nodes = this.#options.nodes();
     const known = new Map(this.#runs.map((run) => [run.validation.id, run]));
-    this.#runs = nodes.flatMap(({ id, link, maintenance: { validation } = {} }) =>
+    this.#runs = nodes.flatMap(({ id, labels, link, maintenance: { validation } = {} }) =>
       validation?.result === null && (link === "alive" || link === "suspect")
-        ? { sentAt: 0, ...known.get(validation.id), node: id, validation }
+        ? { sentAt: 0, ...known.get(validation.id), node: id, labels, validation }
         : [],
     );
     this.#mayHaveRuns = this.#runs.length > 0;
     const drains = await this.#listDrains();
+    const reserved = this.#runs.filter((run) => isReserved(run, drains.get(run.node)));
+    const ordered = this.#fabric.tick(reserved, nowSeconds());
+    for (const run of reserved) if (ordered.has(run.node)) run.sentAt = nowSeconds();
     const urgency = (run: Run): number =>
       isReserved(run, drains.get(run.node)) ? run.sentAt : run.sentAt - renewSeconds;
     const due = this.#runs.filter(

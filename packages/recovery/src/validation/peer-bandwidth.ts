@@ -2,7 +2,7 @@
 import type { NodeHealth } from "@ringrift/protocol";
 import type { PeerBandwidth } from "@ringrift/protocol/internal";
 
-export type TestedNode = Pick<NodeHealth, "id" | "link" | "gpus" | "maintenance">;
+export type TestedNode = Pick<NodeHealth, "id" | "labels" | "link" | "gpus" | "maintenance">;
 
 const minPeers = 2;
 
@@ -27,7 +27,9 @@ export function peerBandwidth(id: string, setup: string, nodes: readonly TestedN
 export function hasTestingPeer(id: string, nodes: readonly TestedNode[]): boolean {
   const model = nodes.find((node) => node.id === id)?.gpus?.[0]?.name;
   return nodes.some(({ link, gpus, maintenance }) => {
-    const { result, comparing } = maintenance?.validation ?? {};
-    return link === "alive" && result === null && comparing === undefined && gpus?.[0]?.name === model;
+    const { result, comparing, fabric } = maintenance?.validation ?? {};
+    return (
+      link === "alive" && result === null && (comparing ?? fabric) === undefined && gpus?.[0]?.name === model
+    );
   });
 }
