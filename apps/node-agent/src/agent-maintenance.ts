@@ -5,6 +5,7 @@ import type { NodeAgentConfig } from "@ringrift/config";
 import {
   createHostActions,
   createValidationCheck,
+  failureFaults,
   listSlurmJobs,
   type MaintenanceRecord,
   maintenanceRecordSchema,
@@ -12,7 +13,7 @@ import {
   withAgentFaults,
 } from "@ringrift/maintenance/internal";
 import type { Clock } from "@ringrift/program";
-import { createFault, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
 import type { Maintenance, MaintenanceAnswer, MaintenanceOrder } from "@ringrift/protocol/internal";
 import type { AgentMemory } from "./agent-memory.ts";
 import type { Host } from "./host.ts";
@@ -43,18 +44,12 @@ export function createAgentMaintenance(
   let isTestingLocally = false;
 
   function reported(): Maintenance {
-    const { version: _, failure: __, ...rest } = record;
+    const { version: _, failure: __, retest: ___, ...rest } = record;
     return isTestingLocally ? { ...rest, isTestingLocally } : rest;
   }
   function publish(): void {
-    const { failure } = record;
     host.set({ maintenance: reported() });
-    host.setFaults(
-      "validation",
-      failure === undefined
-        ? []
-        : [createFault("validation_failed", "node", "validation failed", { evidence: failure })],
-    );
+    host.setFaults("validation", failureFaults(record));
   }
   async function update(change: Partial<MaintenanceRecord>): Promise<string | null> {
     record = { ...record, ...change };
@@ -75,7 +70,7 @@ export function createAgentMaintenance(
     bootId,
     record: () => record,
     update,
-    onFinished: ({ fabric: _, ...validation }) =>
+    onFinished: (validation) =>
       host.emit("event", { name: "VALIDATION_FINISHED", data: { nodeId: config.nodeId, ...validation } }),
   });
   publish();

@@ -1,5 +1,10 @@
 import type { Scheduler } from "@ringrift/protocol";
-import type { ValidationProgress, ValidationResult } from "@ringrift/protocol/internal";
+import type {
+  FabricStatus,
+  FabricStep,
+  ValidationProgress,
+  ValidationResult,
+} from "@ringrift/protocol/internal";
 
 export interface HostInspection {
   /** Why the host is not known to be free of jobs, as a sentence. Null if it is. */
@@ -9,6 +14,13 @@ export interface HostInspection {
   /** Whether a health-server is installed on the host, even if it is stopped. Null if that is unknown. */
   readonly hostsServer: boolean | null;
   readonly hasRebootCommand: boolean;
+}
+
+/** Connects a fabric test to the leader. Steps arrive only after the first report. */
+export interface FabricLink {
+  /** Replaces the listener. */
+  onStep(listener: (step: FabricStep) => void): void;
+  report(status: FabricStatus): void;
 }
 
 export const serverUnknown =
@@ -28,6 +40,7 @@ export interface HostActions {
   validate(
     onProgress: (progress: ValidationProgress) => void,
     signal: AbortSignal,
+    fabric?: FabricLink,
   ): Promise<ValidationResult>;
   /** Writes a support bundle within 15 minutes. @returns its path on the host */
   saveEvidence(alert: string): Promise<string>;

@@ -15,6 +15,7 @@ export type { HostActions, HostInspection } from "./host-actions.ts";
 export { withAgentFaults } from "./node/final-result.ts";
 export { type MaintenanceRecord, maintenanceRecordSchema } from "./node/maintenance-record.ts";
 export { NodeMaintenance } from "./node/node-maintenance.ts";
+export { failureFaults } from "./node/open-failure.ts";
 export { runLocalValidation } from "./validation/local-validation.ts";
 export { runValidation } from "./validation/run-validation.ts";
 export { runWorker, runWorkerListener } from "./worker/run-worker.ts";

@@ -1,6 +1,6 @@
 // core: pure
 import type { Shape } from "@ringrift/protocol";
-import { validationLimits } from "@ringrift/protocol/internal";
+import { fabricLimits, validationLimits } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 const vendorTests = ["dcgm", "nccl"];
@@ -61,6 +61,30 @@ const nccl = z.strictObject(
 );
 export interface NcclConfig extends Shape<typeof nccl> {}
 
+const rdma = z.strictObject(
+  {
+    /** Unset: the loopback test runs if it can start. */
+    enabled: enabled.unwrap().optional(),
+    path: program.default("ib_write_bw"),
+    ports: list("[mlx5_0, mlx5_3/1]")
+      .min(1)
+      .max(fabricLimits.ports)
+      .refine((names) => new Set(names).size === names.length, "expected each port only once")
+      .optional(),
+    interface: word.regex(/^[^\s/]{1,15}$/, "expected the name of a network interface").optional(),
+    tcpPort: z.int("expected a port from 1024 to 65000").min(1024).max(65_000).default(18_515),
+    timeoutSeconds: z
+      .number("expected a duration from 2 s to 2 minutes")
+      .min(2)
+      .max(fabricLimits.timeoutSeconds)
+      .default(30),
+    args: list("[--tclass, 106]").default([]),
+    env,
+  },
+  section,
+);
+export interface RdmaConfig extends Shape<typeof rdma> {}
+
 const siteTest = z.strictObject({
   name: z
     .string("expected a lowercase letter followed by up to 49 letters, digits, dashes and underscores")
@@ -74,6 +98,7 @@ export interface SiteTestConfig extends Shape<typeof siteTest> {}
 export const maintenanceConfigSchema = z.strictObject({
   dcgm: dcgm.prefault({}),
   nccl: nccl.prefault({}),
+  rdma: rdma.prefault({}),
   tests: z
     .array(siteTest)
     .max(validationLimits.tests - vendorTests.length)

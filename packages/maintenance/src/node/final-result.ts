@@ -5,12 +5,12 @@ import type { Fault } from "@ringrift/protocol";
 import {
   blocksUndrain,
   clip,
+  minPeerRatio,
   type PeerBandwidth,
   type ValidationResult,
   validationLimits,
 } from "@ringrift/protocol/internal";
 import { judgeHealth } from "../validation/core/health-verdict.ts";
-import { minPeerRatio } from "../validation/core/verdict.ts";
 
 /** Adds the comparison with peers, or says that there was nothing to compare with. */
 export function comparedResult(result: ValidationResult, peers: PeerBandwidth | null): ValidationResult {

@@ -8,6 +8,8 @@ export const maintenanceRecordSchema = maintenanceSchema.omit({ isTestingLocally
   version: z.literal(1),
   /** The summary of the last failed validation. Only a pass or an operator clears it. */
   failure: z.string().optional(),
+  /** The failures that only the same kind of validation can clear. If absent, `failure` is one of the host's own tests. */
+  retest: z.object({ host: z.string().optional(), fabric: z.string().optional() }).optional(),
 });
 export interface MaintenanceRecord extends Shape<typeof maintenanceRecordSchema> {}
 

@@ -68,11 +68,12 @@ export class NodeMaintenance {
   async execute(order: MaintenanceOrder): Promise<MaintenanceAnswer["rebootBy"]> {
     const run = "id" in order && order.id === this.#run?.id ? this.#run : null;
     if (order.type === "approve_reboot") return await this.#approveReboot(order);
-    if (order.type === "validate") await this.#validate(order);
+    if (order.type === "validate" || order.type === "validate_fabric") await this.#validate(order);
     else if (order.type === "save_evidence") this.#saveEvidence(order.alert);
     else if (order.type === "reboot") this.#reboot(order.alert);
     else if (order.type === "cancel_reboot") await this.#cancelReboot(order.alert);
     else if (order.type === "renew") run?.renew();
+    else if (order.type === "fabric_step") run?.followStep(order);
     else if (order.type === "compare") run?.compare(order.peers);
     else if (order.type === "abort" && run !== null) await this.abort(order.reason);
     return undefined;
@@ -105,15 +106,23 @@ export class NodeMaintenance {
     if (this.#ports.record().evidence?.state === "saving") throw busy("A support bundle is being saved.");
   }
 
-  /** A second request joins the running validation. If the inspection is slow, a refusal becomes the validation's result. */
+  /** A second request of the same kind joins the running validation. */
+  #joins({ type }: ValidationOrder): boolean {
+    const { result, fabric } = this.#ports.record().validation ?? {};
+    if (result === null && (fabric !== undefined) !== (type === "validate_fabric"))
+      throw busy(fabric === undefined ? "A validation is running." : "A fabric test is running.");
+    return result === null;
+  }
+
+  /** If the inspection is slow, a refusal becomes the validation's result. */
   async #validate(order: ValidationOrder): Promise<void> {
-    if (this.#isValidating()) return;
+    if (this.#joins(order)) return;
     const inspection = this.#inspect();
     const isFinished = await inspection.finishesInTime();
     this.#inspection = null;
     const admit = async (): Promise<void> => assertTestable(await inspection.result, order.request);
     if (isFinished) await admit();
-    if (this.#isValidating()) return;
+    if (this.#joins(order)) return;
     this.#assertNoOwnWork();
     this.#run = new ValidationRun(order, this.#ports, admit());
   }

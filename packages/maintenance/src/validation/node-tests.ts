@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { lookup } from "node:dns/promises";
 import { byteText, hostTrees, isDcgmRunner, type ProcessEntry } from "@ringrift/probe-kit/internal";
 import { durationText, errorText, type Fault } from "@ringrift/protocol";
@@ -9,8 +8,20 @@ import { judgeDcgm } from "./core/dcgm-verdict.ts";
 import { judgeNccl } from "./core/nccl-verdict.ts";
 import { judgeSiteTest } from "./core/site-verdict.ts";
 import { failed, type TestedGpu, untested, type Verdict } from "./core/verdict.ts";
+import { parametersText } from "./test-parameters.ts";
 import { maxOutputBytes, runTestProcess, type TestRun } from "./test-process.ts";
 
+export interface TestVerdict extends Verdict, Partial<Pick<TestRun, "survivors">> {}
+
+export interface PlannedTest {
+  readonly name: string;
+  readonly coversGpus: boolean;
+  /** If it cannot test, that is only a note. */
+  readonly isOptional?: boolean;
+  run(signal: AbortSignal): Promise<TestVerdict>;
+}
+
+/** A test that consists of one command. */
 export interface NodeTest {
   readonly name: string;
   readonly coversGpus: boolean;
@@ -50,7 +61,7 @@ export async function runNodeTest(
   test: NodeTest,
   hostRoot: string,
   signal: AbortSignal,
-): Promise<Verdict & Partial<Pick<TestRun, "survivors">>> {
+): Promise<TestVerdict> {
   const command = hostCommand(hostRoot, test.program, test.directories);
   if (command === null) return untested(`${test.program} was not found.`, test.installStep);
   try {
@@ -134,10 +145,7 @@ function ncclTest(config: NcclConfig, gpus: readonly TestedGpu[], nvlinkFault: F
   const { args, env, timeoutSeconds } = config;
   // Later options override these. Older builds reject -T, so the timeout is enforced from outside.
   const defaults = ["-b", "1G", "-e", "1G", "-f", "2", "-g", String(gpus.length), "-c", "1"];
-  const custom = [...args, ...Object.entries(env).sort()];
-  // A digest, because the environment can be long or secret.
-  const digest = createHash("sha256").update(JSON.stringify(custom)).digest("hex").slice(0, 8);
-  const parameters = custom.length === 0 ? "default parameters" : `parameters ${digest}`;
+  const parameters = parametersText(config);
   return {
     name: "nccl",
     coversGpus: true,

@@ -7,12 +7,14 @@ import { createGpuSurvey, patientSurveyMs } from "../host/gpu-survey.ts";
 import { readOccupancy } from "../host/host-jobs.ts";
 import type { GpuSurvey } from "../host/occupancy.ts";
 import { lockValidation } from "../host/validation-lock.ts";
+import type { FabricLink } from "../host-actions.ts";
 import { type HealthVerdict, healthNotes, judgeHealth, type Phase } from "./core/health-verdict.ts";
 import { allGpus, type FinishedTest, judgePresence, validationResult } from "./core/validation-result.ts";
 import { type Finding, postponed, untested, worstProblem } from "./core/verdict.ts";
 import { createHealthReader, type HealthOptions } from "./host-health.ts";
 import { guardAgainstJobs } from "./job-guard.ts";
-import { type NodeTest, nodeTests, runNodeTest } from "./node-tests.ts";
+import type { PlannedTest } from "./node-tests.ts";
+import { planTests } from "./plan-tests.ts";
 
 type OnProgress = (progress: ValidationProgress) => void;
 
@@ -28,16 +30,18 @@ const noGpus = untested(
  * Never rejects: whatever prevents a test gives the outcome `could_not_test`.
  *
  * @param signal Its reason should be a sentence.
+ * @param fabric Selects the fabric test instead of the host's own tests.
  */
 export async function runValidation(
   options: HealthOptions,
   onProgress: OnProgress,
   signal: AbortSignal,
+  fabric?: FabricLink,
 ): Promise<ValidationResult> {
   try {
     const config = loadMaintenanceConfig(options);
     const unlock = lockValidation(hostTrees(options.hostRoot));
-    return await validate(options, config, onProgress, signal).finally(unlock);
+    return await validate(options, config, onProgress, signal, fabric).finally(unlock);
   } catch (error) {
     return validationResult([], [], problemOf(error, signal));
   }
@@ -48,6 +52,7 @@ async function validate(
   config: MaintenanceConfig,
   onProgress: OnProgress,
   outer: AbortSignal,
+  fabric: FabricLink | undefined,
 ): Promise<ValidationResult> {
   const { hostRoot } = options;
   const host = { ...hostTrees(hostRoot), monitoringProcesses: config.monitoringProcesses };
@@ -83,11 +88,11 @@ async function validate(
   const signal = AbortSignal.any([outer, abort.signal]);
   const stop = (reason: unknown): void => abort.abort(reason);
 
-  async function run(test: NodeTest, total: number): Promise<Finding> {
+  async function run(test: PlannedTest, total: number): Promise<Finding> {
     if (signal.aborted) return untested("Not run.", "");
     if (test.coversGpus && gpus.length === 0) return noGpus;
     onProgress({ test: test.name, completed: finished.length, total });
-    const { survivors = [], ...verdict } = await runNodeTest(test, hostRoot, signal);
+    const { survivors = [], ...verdict } = await test.run(signal);
     if (survivors.length === 0) return verdict;
     const message = `Process ${survivors.join(", ")} of the ${test.name} test cannot be killed.`;
     stop(
@@ -106,12 +111,14 @@ async function validate(
     await surveyIdleHost();
     const onJob = (job: string): void => stop(busy(`Aborted. ${job}`));
     const guarding = guardAgainstJobs(host, survey, onJob, done.signal).catch(stop);
-    const tests = nodeTests(config, gpus, hostRoot, faults);
+    const tests = await planTests(config, { hostRoot, gpus, faults }, fabric);
     for (const test of tests) {
       const startedAt = performance.now();
       const verdict = await run(test, tests.length);
       const seconds = Math.round((performance.now() - startedAt) / 100) / 10;
-      finished.push({ ...verdict, name: test.name, coversGpus: test.coversGpus, seconds });
+      if (test.isOptional && verdict.outcome === "could_not_test")
+        notes.push(`The ${test.name} test did not run. ${verdict.summary} ${verdict.nextStep ?? ""}`);
+      else finished.push({ ...verdict, name: test.name, coversGpus: test.coversGpus, seconds });
     }
     done.abort();
     await guarding;

@@ -1,24 +1,32 @@
 // core: pure
 import type { Shape } from "@ringrift/protocol";
-import { schedulers, validationProgressSchema, validationResultSchema } from "@ringrift/protocol/internal";
+import {
+  fabricStatusSchema,
+  fabricStepSchema,
+  schedulers,
+  validationProgressSchema,
+  validationResultSchema,
+} from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 export const maxText = 2000;
 const text = z.string().max(maxText);
 
-/** One request per connection, which `abort` may follow. No field becomes a command or an argument. */
+/** One request per connection, which `fabric_step` and `abort` may follow. Only a partner's IP address and TCP port become arguments. */
 export const requestSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("inspect") }),
-  z.strictObject({ type: z.literal("validate") }),
+  z.strictObject({ type: z.literal("validate"), isFabricTest: z.literal(true).optional() }),
+  z.strictObject({ type: z.literal("fabric_step"), step: fabricStepSchema }),
   z.strictObject({ type: z.literal("save_evidence"), alert: z.string().regex(/^[\w-]{1,20}$/) }),
   z.strictObject({ type: z.literal("reboot"), bootId: z.string().min(1).max(60) }),
   z.strictObject({ type: z.literal("abort"), reason: text }),
 ]);
-export type Request = z.infer<typeof requestSchema>;
+export type Request = Shape<typeof requestSchema>;
 
 /** The final response has the type of its request, or `error`. */
 export const responseSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("progress"), progress: validationProgressSchema }),
+  z.object({ type: z.literal("fabric_status"), status: fabricStatusSchema }),
   /** From here on, the shutdown may close the connection. */
   z.object({ type: z.literal("rebooting") }),
   z.object({

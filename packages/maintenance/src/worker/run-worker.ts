@@ -15,7 +15,7 @@ export async function runWorker(options: () => WorkerOptions): Promise<never> {
     { input: process.stdin, output: process.stdout },
     {
       inspect: () => inspectHost(options()),
-      validate: (onProgress, signal) => runValidation(options(), onProgress, signal),
+      validate: (...args) => runValidation(options(), ...args),
       saveEvidence: (alert, signal) => saveEvidence(options(), alert, signal),
       reboot: (bootId, onStart, signal) => rebootHost(options(), { bootId, onStart, signal }),
     },

@@ -1,7 +1,8 @@
 import type { Readable, Writable } from "node:stream";
 import { clip } from "@ringrift/probe-kit/internal";
 import { errorText, RingRiftError } from "@ringrift/protocol";
-import type { HostActions } from "../host-actions.ts";
+import type { FabricStep } from "@ringrift/protocol/internal";
+import type { FabricLink, HostActions } from "../host-actions.ts";
 import { invalidMessage, receive, send } from "./json-lines.ts";
 import { maxText, type Request, type Response, requestSchema } from "./messages.ts";
 
@@ -27,19 +28,38 @@ export async function serveRequest(
     .finally(() => clearTimeout(timer))
     .then(({ value: request }) => {
       if (!request) throw invalidMessage();
-      return perform(request, actions, output, AbortSignal.any([stopped, abortSignalOf(requests)]));
+      let listener = (_: FabricStep): void => {};
+      const fabric: FabricLink = {
+        onStep: (next) => {
+          listener = next;
+        },
+        report: (status) => send(output, { type: "fabric_status", status }),
+      };
+      const aborted = followRequests(requests, (step) => listener(step));
+      return perform(request, actions, output, AbortSignal.any([stopped, aborted]), fabric);
     })
     .catch(errorResponse);
   send(output, response);
   await new Promise((resolve) => output.end(resolve));
 }
 
-function abortSignalOf(requests: AsyncGenerator<Request, void>): AbortSignal {
+/** The signal fires at the first message that is not a step. */
+function followRequests(
+  requests: AsyncGenerator<Request, void>,
+  onStep: (step: FabricStep) => void,
+): AbortSignal {
+  async function follow(): Promise<string> {
+    for (;;) {
+      const { value } = await requests.next();
+      if (value?.type !== "fabric_step")
+        return value?.type === "abort" ? value.reason : "The agent disconnected.";
+      onStep(value.step);
+    }
+  }
   const controller = new AbortController();
-  requests.next().then(
-    ({ value }) => controller.abort(value?.type === "abort" ? value.reason : "The agent disconnected."),
-    (error: unknown) => controller.abort(errorText(error)),
-  );
+  void follow()
+    .catch(errorText)
+    .then((reason) => controller.abort(reason));
   return controller.signal;
 }
 
@@ -48,6 +68,7 @@ async function perform(
   actions: WorkerActions,
   output: Writable,
   signal: AbortSignal,
+  fabric: FabricLink,
 ): Promise<Response> {
   const { type } = request;
   switch (type) {
@@ -56,13 +77,18 @@ async function perform(
     case "validate":
       return {
         type,
-        result: await actions.validate((progress) => send(output, { type: "progress", progress }), signal),
+        result: await actions.validate(
+          (progress) => send(output, { type: "progress", progress }),
+          signal,
+          request.isFabricTest && fabric,
+        ),
       };
     case "save_evidence":
       return { type, path: await actions.saveEvidence(request.alert, signal) };
     case "reboot":
       await actions.reboot(request.bootId, () => send(output, { type: "rebooting" }), signal);
       return { type };
+    case "fabric_step":
     case "abort":
       throw invalidMessage();
   }

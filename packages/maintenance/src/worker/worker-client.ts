@@ -1,6 +1,6 @@
 import { errorText, RingRiftError } from "@ringrift/protocol";
 import type { ValidationProgress } from "@ringrift/protocol/internal";
-import type { HostActions } from "../host-actions.ts";
+import type { FabricLink, HostActions } from "../host-actions.ts";
 import { invalidMessage, receive, send } from "./json-lines.ts";
 import { type Request, type Response, responseSchema } from "./messages.ts";
 import { connectWorker, type WorkerConnection, type WorkerOptions } from "./worker-connection.ts";
@@ -9,11 +9,19 @@ import { connectWorker, type WorkerConnection, type WorkerOptions } from "./work
  * On an overloaded node, the worker's start and nvidia-smi can each take over a minute.
  * A validation has the timeouts of its tests, which only the worker knows.
  */
-const timeoutSeconds = { inspect: 180, validate: null, save_evidence: 900, reboot: 240, abort: 90 } as const;
+const timeoutSeconds = {
+  inspect: 180,
+  validate: null,
+  fabric_step: null,
+  save_evidence: 900,
+  reboot: 240,
+  abort: 90,
+} as const;
 
 interface Observer {
   readonly onProgress?: (progress: ValidationProgress) => void;
   readonly signal?: AbortSignal;
+  readonly fabric?: FabricLink | undefined;
 }
 
 /** Runs each action in a new worker process. Nothing is started or opened before the first action. */
@@ -33,7 +41,8 @@ export function workerClient(connect: () => Promise<WorkerConnection>): HostActi
   }
   return {
     inspect: async () => (await call({ type: "inspect" })).inspection,
-    validate: async (onProgress, signal) => (await call({ type: "validate" }, { onProgress, signal })).result,
+    validate: async (onProgress, signal, fabric) =>
+      (await call({ type: "validate", isFabricTest: fabric && true }, { onProgress, signal, fabric })).result,
     saveEvidence: async (alert) => (await call({ type: "save_evidence", alert })).path,
     reboot: async (bootId) => void (await call({ type: "reboot", bootId })),
   };
@@ -42,7 +51,7 @@ export function workerClient(connect: () => Promise<WorkerConnection>): HostActi
 async function exchange(
   { input, output, ifFailed }: WorkerConnection,
   request: Request,
-  { onProgress, signal }: Observer,
+  { onProgress, signal, fabric }: Observer,
 ): Promise<Response> {
   let timer: NodeJS.Timeout | undefined;
   let timeout: string | null = null;
@@ -58,11 +67,13 @@ async function exchange(
   };
   const abort = (): void => ask({ type: "abort", reason: errorText(signal?.reason) });
   ask(request);
+  fabric?.onStep((step) => ask({ type: "fabric_step", step }));
   if (signal?.aborted) abort();
   signal?.addEventListener("abort", abort);
   try {
     for await (const response of receive(input, responseSchema)) {
       if (response.type === "progress") onProgress?.(response.progress);
+      else if (response.type === "fabric_status") fabric?.report(response.status);
       else if (response.type === "rebooting") isRebooting = true;
       else return response;
     }
@@ -73,6 +84,7 @@ async function exchange(
     });
   } finally {
     clearTimeout(timer);
+    fabric?.onStep(() => {});
     signal?.removeEventListener("abort", abort);
     // The worker stops when its connection closes.
     input.destroy();

@@ -1,5 +1,6 @@
 // core: pure
-import { type Finding, failed, type GpuSpeed, minPeerRatio } from "./verdict.ts";
+import { minPeerRatio } from "@ringrift/protocol/internal";
+import { type Finding, failed, type GpuSpeed } from "./verdict.ts";
 
 export interface MeasuredGpu extends GpuSpeed {
   readonly name: string;
@@ -38,9 +39,13 @@ export function speedCoverage(all: readonly MeasuredGpu[]): string {
     : `Compute speed was not judged on ${skipped.length} of them, for lack of a measurement or an identical GPU.${pcie}`;
 }
 
-/** The second fastest GPU of the model: a median would hide a slow majority, and the fastest can be an outlier. */
 function referenceOf({ name }: MeasuredGpu, all: readonly MeasuredGpu[]): number | undefined {
-  const speeds = all.flatMap((gpu) => (gpu.name === name ? (gpu.gigaflops ?? []) : [])).sort((a, b) => b - a);
-  // Among fewer than 4, there is no telling which one is the outlier, but GPUs only fail by being slow.
+  return referenceSpeed(all.flatMap((gpu) => (gpu.name === name ? (gpu.gigaflops ?? []) : [])));
+}
+
+/** The second fastest of identical devices: a median would hide a slow majority, and the fastest can be an outlier. */
+export function referenceSpeed(measured: readonly number[]): number | undefined {
+  const speeds = measured.toSorted((a, b) => b - a);
+  // Among fewer than 4, there is no telling which one is the outlier, but devices only fail by being slow.
   return speeds.length < 2 ? undefined : speeds[speeds.length < 4 ? 0 : 1] || undefined;
 }

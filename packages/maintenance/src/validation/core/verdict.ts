@@ -11,9 +11,6 @@ export interface TestedGpu {
 
 export type GpuSpeed = Pick<GpuResult, "gigaflops" | "pcieBytesPerSecond">;
 
-/** A slower GPU or node fails, because a distributed job runs at the speed of its slowest rank. */
-export const minPeerRatio = 0.8;
-
 /** What a test program left behind. */
 export interface ToolOutput {
   /** Null if it was killed. */
