@@ -68,6 +68,14 @@ export class GpuHost {
     for (const [name, text] of Object.entries(files)) writeFileSync(this.#prepare(name), text);
   }
 
+  /** Writes shell scripts, in which `$root` is the host's root. */
+  install(scripts: Readonly<Record<string, string>>): void {
+    for (const [name, text] of Object.entries(scripts))
+      writeFileSync(this.#prepare(name), `#!/bin/sh\nroot='${this.options.hostRoot}'\n${text}`, {
+        mode: 0o700,
+      });
+  }
+
   #setProcess(pid: string, entry: HostProcess | null): void {
     const path = (name: string): string => this.#prepare(`proc/${pid}/${name}`);
     rmSync(path(""), { recursive: true, force: true });

@@ -426,3 +426,54 @@ describe("a validation", () => {
     expect(await startAgent({ ...state, bootId }).outcome()).toBe("could_not_test");
   });
 });
+
+describe("a fabric test", () => {
+  const fabric = { type: "validate_fabric", request, run: "r1" } as const;
+  const endpoint = { address: "10.0.0.1", setup: "", ports: [] };
+  const listen = { type: "fabric_step", id: "v1", step: { role: "listen", ports: [0] } } as const;
+  async function ready() {
+    const agent = startAgent();
+    await agent.execute(fabric);
+    const [link, onStep] = [agent.host.validate.mock.lastCall?.[2], vi.fn()];
+    link?.onStep(onStep);
+    link?.report({ endpoint });
+    return { ...agent, onStep };
+  }
+
+  it("follows only the steps of its own validation, which extend its lease", async () => {
+    const { execute, wait, onStep, isAborted } = await ready();
+    wait(100);
+    await execute({ ...listen, id: "v0" });
+    await execute(listen);
+    wait(100);
+    expect([onStep.mock.calls, isAborted()]).toEqual([[[listen.step]], false]);
+    wait(20);
+    expect(isAborted()).toBe(true);
+  });
+
+  it("stores its ports, but not its address, and leaves both out of the event", async () => {
+    const { execute, tests, outcome, state, onFinished, onStep } = await ready();
+    const ports = [{ rail: 0, port: "mlx5_0/1", outcome: "passed", summary: "" }] as const;
+    await execute({ ...listen, step: { role: "finish", ports } });
+    await execute(listen);
+    tests.resolve(passed);
+    expect([await outcome(), onStep.mock.calls.length]).toEqual(["passed", 1]);
+    expect(state.record.validation?.fabric).toEqual({ run: "r1", ports });
+    expect(onFinished.mock.lastCall?.[0]).not.toHaveProperty("fabric");
+  });
+
+  it.each([
+    [fabric, fabric, undefined],
+    [fabric, validate, "NODE_BUSY"],
+    [validate, fabric, "NODE_BUSY"],
+  ])("is joined only by its own kind (%#)", async (first, second, response) => {
+    const { execute, host } = startAgent();
+    await execute(first);
+    expect([await execute(second), host.validate.mock.calls.length]).toEqual([response, 1]);
+  });
+
+  it("is refused on a node with a job, or whose drain is not confirmed", async () => {
+    expect(await startAgent({ occupied: "A job is running." }).execute(fabric)).toBe("NODE_BUSY");
+    expect(await startAgent().execute({ ...fabric, request: unscheduled.request })).toBe("NO_SCHEDULER");
+  });
+});

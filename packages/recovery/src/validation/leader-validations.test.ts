@@ -1,5 +1,6 @@
 import type { GpuStatus } from "@ringrift/protocol";
 import { describe, expect, it, vi } from "vitest";
+import { endpointOf } from "../fabric/simulated-fabric.test.kit.ts";
 import { type Change, type Cluster, failCall } from "../repair/stages.test.kit.ts";
 import { VirtualCluster } from "../virtual/cluster.test.kit.ts";
 import { UnguardedNode } from "../virtual/node.test.kit.ts";
@@ -119,4 +120,20 @@ describe("the bandwidth comparison", () => {
       { type: "compare", peers: null },
     ]);
   });
+});
+
+it.each<[string, Change, boolean]>([
+  ["is drained and empty", () => undefined, true],
+  ["is undrained", ({ id }, { slurm }) => slurm.set(id, null), false],
+  ["has a job", (node) => Object.assign(node, { hasJob: true }), false],
+  ["is disconnected", (node) => node.report({ link: "down" }), false],
+])("a fabric test uses only reserved nodes: one that %s", async (_, change, isUsed) => {
+  const [node, cluster] = await validating(4);
+  for (const [index, each] of cluster.nodes.entries())
+    each.amendValidation({ fabric: { run: "r1", endpoint: endpointOf(index, 1) } });
+  await cluster.tick(1);
+  change(node, cluster);
+  await cluster.tick(10);
+  expect(cluster.nodes.filter((each) => each.count("fabric_step") > 0).length).toBeGreaterThan(1);
+  expect(node.count("fabric_step") > 0).toBe(isUsed);
 });
