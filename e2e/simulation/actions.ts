@@ -104,7 +104,21 @@ export const schedulerActions: Readonly<Record<string, Action>> = {
   }),
 };
 
+/** Only the fabric scenarios use these. */
+export const fabricActions: Readonly<Record<string, Action>> = {
+  slowPort: action({ node }, (world, { node }) =>
+    Object.assign(world.host(node), { hasSlowPort: true, slowPortSince: now() }),
+  ),
+  fixPort: action({ node }, (world, { node }) => Object.assign(world.host(node), { hasSlowPort: false })),
+  /** Names all nodes, whether they are drained or not. */
+  testFabric: action({}, async ({ hosts, operator }) => {
+    const run = `run-${Math.round(now())}`;
+    for (const { id } of hosts) await operator.request("POST", `/v1/nodes/${id}/validate/fabric`, { run });
+  }),
+};
+
 export const actions: Readonly<Record<string, Action>> = {
+  ...fabricActions,
   ...schedulerActions,
   ...restartActions,
   loseGpu: action({ node, component }, (world, { node, component }) =>

@@ -11,6 +11,7 @@ Check the guarantees of docs/reference/guarantees.md on random scenarios in virt
   --restarts     run the scenarios with job restarts instead of the others
   --busy         run the scenarios with unmodified jobs and reservations instead
   --scheduler    run the scenarios in which the scheduler removes nodes instead
+  --fabric       run the scenarios with fabric tests instead
   --no-shrink    print a failing scenario without minimizing it
   --replay JSON  run one scenario and print its timeline
   --plant BUG    inject a bug, and check only the guarantee that it breaks:
@@ -45,6 +46,7 @@ const { values } = parsed(() =>
       restarts: flag,
       busy: flag,
       scheduler: flag,
+      fabric: flag,
       help: flag,
     },
   }),
@@ -71,12 +73,15 @@ const bug =
 if (bug !== null) plant(bug);
 const { guarantees, runScenario } = await import("./run-scenario.ts");
 const { search } = await import("./search.ts");
-const { busyScenarios, restartScenarios, scenarios, schedulerScenarios } = await import("./scenario.ts");
+const { busyScenarios, fabricScenarios, restartScenarios, scenarios, schedulerScenarios } = await import(
+  "./scenario.ts"
+);
 const checked = Object.keys(guarantees).filter((_, index) => bug === null || bug.guarantee === index + 1);
 
 if (values.replay === undefined) {
   console.log(`Starting at seed ${seed}.`);
-  const others = values.scheduler || bug?.guarantee === 12 ? schedulerScenarios : scenarios;
+  const usual = values.fabric ? fabricScenarios : scenarios;
+  const others = values.scheduler || bug?.guarantee === 12 ? schedulerScenarios : usual;
   const restarts = values.restarts || bug?.guarantee === 10 ? restartScenarios : others;
   const result = await search({
     scenarios: values.busy || bug?.needsBusyCluster ? busyScenarios : restarts,

@@ -5,6 +5,7 @@ import { actions } from "./actions.ts";
 import { automation } from "./guarantees/automation.ts";
 import { delivery } from "./guarantees/delivery.ts";
 import { confirmFaults } from "./guarantees/expectations.ts";
+import { fabricTests } from "./guarantees/fabric.ts";
 import { allOf, type Guarantee, type Sample } from "./guarantees/guarantee.ts";
 import { handover } from "./guarantees/handover.ts";
 import { jobOutcomes } from "./guarantees/job-outcomes.ts";
@@ -34,6 +35,7 @@ export const guarantees: Readonly<Record<string, Guarantee>> = {
   "10 Job restarts": jobRestarts,
   "11 Paging": paging,
   "12 Scheduler monitoring": schedulerMonitoring,
+  "13 Fabric tests": fabricTests,
 };
 
 const sampleSeconds = 9;

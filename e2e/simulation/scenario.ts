@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { actions, restartActions, schedulerActions } from "./actions.ts";
+import { actions, fabricActions, restartActions, schedulerActions } from "./actions.ts";
 import { unmodifiedProblems } from "./world/batch-job.ts";
 import { type Effect, jobEffects, reservationEffects } from "./world/environment.ts";
 import type { Setup } from "./world/world.ts";
@@ -76,7 +76,10 @@ function steps(
 /** The simulated scheduler does not know the jobs of `train`, so they are not combined with repairs. */
 const training = ["train", "ownerOutage"];
 const all = Object.keys(actions)
-  .filter((name) => !training.includes(name) && !(name in restartActions) && !(name in schedulerActions))
+  .filter(
+    (name) =>
+      !training.includes(name) && !(name in { ...fabricActions, ...restartActions, ...schedulerActions }),
+  )
   .join(" ");
 const faults = "loseGpu loseGpu fault fault fault recover recover recover";
 /** The start of a repair, and further steps that nearly all hit the same node. */
@@ -268,4 +271,22 @@ export const schedulerScenarios: fc.Arbitrary<Scenario> = fc.oneof(
       [700],
     ),
   ),
+);
+
+const aroundFabricTests = `testFabric fixPort undrain scontrol abortValidation repair pause disconnect cutPower schedulerOutage ${leaderLosses}`;
+
+export const fabricScenarios: fc.Arbitrary<Scenario> = profile(
+  fc
+    .tuple(
+      steps("slowPort slowPort slowPort startJob loseGpu", soon, 2, 1),
+      steps(aroundFabricTests, fc.oneof(soon, fc.constantFrom("transfer", "transfer", "portFailed")), 4),
+    )
+    .map(([before, others]) => [
+      ...before,
+      ...[0, 1].map((node) => ({ after: 0, action: "drain", node, count: 3, reason: "new cables" })),
+      { after: 5, action: "testFabric" },
+      ...others,
+    ]),
+  [1, 3, 3],
+  [450],
 );

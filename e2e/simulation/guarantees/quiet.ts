@@ -77,7 +77,8 @@ function wasRepairDisturbed({ scheduler, servers, commands }: World, host: Host)
   );
   const isCurable =
     faults.length === 1 && faults[0]?.type.reboot === "fixes" && !hasClearedItself && !failsUnderLoad;
-  const disturbances = scheduler.outage.until + servers.crashes.length + strayProcesses + removedAt;
+  const disturbances =
+    scheduler.outage.until + servers.crashes.length + strayProcesses + removedAt + host.slowPortSince;
   return (
     !(isCurable || (faults.length === 0 && !failsUnderLoad)) ||
     disturbances > 0 ||
@@ -94,6 +95,7 @@ function lastTrouble(world: World): number {
     // Alerts cannot resolve while the node is unreachable.
     ...host.absences.map(({ until }) => (host.faults.length > 0 ? until : 0)),
     host.failsUnderLoad ||
+    host.slowPortSince > 0 ||
     (world.scheduler.drainOf(host) !== null && host.faults.some(({ type }) => type.reboot === "hides")) ||
     host.faults.some(
       (fault) => fault.type.reboot === "hides" && policyOf(world.setup, fault, host) !== "advise",
@@ -189,7 +191,7 @@ function hasCause(world: World, { node, kind, subject }: NotifiedAlert): boolean
     case "messages_not_taken":
       return world.receivers.some(({ outage }) => outage.until > 0);
     case "validation_failed":
-      return hosts.some(({ failsUnderLoad }) => failsUnderLoad);
+      return hosts.some(({ failsUnderLoad, slowPortSince }) => failsUnderLoad || slowPortSince > 0);
     case "repair_failed":
       return hosts.some(
         (host) =>

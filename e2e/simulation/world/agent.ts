@@ -1,6 +1,12 @@
 import { after, type Disconnection, now, sleep } from "@ringrift/health-server/test-kit";
 import { pageOf } from "@ringrift/history/internal";
-import { type HostActions, type MaintenanceRecord, NodeMaintenance } from "@ringrift/maintenance/internal";
+import {
+  type FabricLink,
+  failureFaults,
+  type HostActions,
+  type MaintenanceRecord,
+  NodeMaintenance,
+} from "@ringrift/maintenance/internal";
 import {
   type AgentAnswer,
   type AgentQuestion,
@@ -11,8 +17,9 @@ import {
   type RecordedEvent,
   RingRiftError,
 } from "@ringrift/protocol";
-import type { JobOutcome, Maintenance } from "@ringrift/protocol/internal";
+import type { JobOutcome, Maintenance, ValidationResult } from "@ringrift/protocol/internal";
 import type { Environment } from "./environment.ts";
+import { simulateFabricTest } from "./fabric-test.ts";
 import { type Fault, outage } from "./faults.ts";
 import type { TrainingJob } from "./training.ts";
 
@@ -33,6 +40,7 @@ interface AgentHost {
   readonly training: readonly TrainingJob[];
   readonly strayProcesses: number;
   readonly failsUnderLoad: boolean;
+  readonly hasSlowPort: boolean;
   isForgotten: boolean;
   orderReboot(): void;
 }
@@ -43,6 +51,7 @@ export class SimulatedAgent {
   /** Since when the servers have had complete reports. Infinity while it is disconnected. */
   reportingSince: number = Number.POSITIVE_INFINITY;
   isTesting = false;
+  isTestingFabric = false;
   /** On an overloaded host, inspections take this long, and the first check before a reboot has no result. */
   inspectionSeconds = 0;
   /** The boot in which a validation last passed. */
@@ -85,6 +94,7 @@ export class SimulatedAgent {
     this.#maintenance = null;
     this.#runs += 1;
     this.isTesting = false;
+    this.isTestingFabric = false;
   }
 
   tick(): void {
@@ -158,12 +168,12 @@ export class SimulatedAgent {
   #faults(): SavedFault[] {
     const visible = this.#host.activeFaults.filter(({ type }) => type !== outage);
     for (const fault of visible) fault.reportedAt = now();
-    const failed = { ...createFault("validation_failed", "node", "validation failed"), since: now() };
-    return [...visible.map(reportedFault), ...(this.#record.failure === undefined ? [] : [failed])];
+    const failed = failureFaults(this.#record).map((fault) => ({ ...fault, since: now() }));
+    return [...visible.map(reportedFault), ...failed];
   }
 
   #reported(): Maintenance {
-    const { version: _, failure: __, ...reported } = this.#record;
+    const { version: _, failure: __, retest: ___, ...reported } = this.#record;
     return reported;
   }
 
@@ -185,6 +195,23 @@ export class SimulatedAgent {
       },
       onFinished: () => undefined,
     });
+  }
+
+  async #testFabric(
+    link: FabricLink,
+    signal: AbortSignal,
+    isRunning: () => boolean,
+  ): Promise<ValidationResult> {
+    const { record } = this.#environment;
+    const node = this.id;
+    record({ type: "fabricTest", node });
+    [this.isTesting, this.isTestingFabric] = [true, true];
+    const onTransfer = (): void => record({ type: "transfer", node });
+    const result = await simulateFabricTest(this.#host, link, signal, { isRunning, onTransfer });
+    [this.isTesting, this.isTestingFabric] = [false, false];
+    if (result.outcome !== "could_not_test")
+      record({ type: result.outcome === "passed" ? "portPassed" : "portFailed", node });
+    return result;
   }
 
   /** The agent does not see the scheduler's jobs, and always finds slurmd, so that its checks hide no missing check of the leader. */
@@ -209,7 +236,8 @@ export class SimulatedAgent {
           throw new RingRiftError("GPU usage is unknown.", { code: "NODE_BUSY" });
         host.orderReboot();
       },
-      validate: async (_, signal) => {
+      validate: async (_, signal, link) => {
+        if (link !== undefined) return await this.#testFabric(link, signal, isRunning);
         this.#environment.record({ type: "validation", node: this.id });
         this.isTesting = true;
         await new Promise<void>((resolve) => {

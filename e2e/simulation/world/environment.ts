@@ -34,7 +34,9 @@ export interface OwnerPayload {
 }
 
 /** `order`: a server requests a bundle, a reboot or a validation, which a slow node can start much later. */
-type NodeEffect = "order" | "drain" | "approval" | "reboot" | "boot" | "validation" | "undrain";
+type NodeEffect =
+  "order" | "drain" | "approval" | "reboot" | "boot" | "validation" | "undrain" | FabricEffect;
+type FabricEffect = "fabricTest" | "transfer" | "portPassed" | "portFailed";
 
 /** The steps of a job's restart, in order. Only `requeueRequest` is recorded before it reaches Slurm. */
 export const jobEffects = [

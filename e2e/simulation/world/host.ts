@@ -34,6 +34,9 @@ export class Host {
   /** GPU processes that the scheduler does not know. */
   strayProcesses = 0;
   failsUnderLoad = false;
+  hasSlowPort = false;
+  /** 0 if it has never had one. */
+  slowPortSince = 0;
   isRetired = false;
   /** Until a server receives its next report. */
   isForgotten = false;
