@@ -7,7 +7,7 @@ export const repairFaults = faultsOfPart({
     title: "Validation failed",
     severity: "warning",
     meaning:
-      "The node failed an active test, or a health check before or after it. The fault blocks automatic undraining, and lasts until a validation passes or an operator runs `ringrift accept NODE`.",
+      "The node failed an active test, or a health check before or after it. The fault blocks automatic undraining, and lasts until the same kind of validation, ordinary or `--fabric`, passes or an operator runs `ringrift accept NODE`.",
     howToTell: "`ringrift node NODE` shows the result of each test and GPU.",
     remedy: [
       advise.drain(),
