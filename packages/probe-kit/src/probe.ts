@@ -18,6 +18,8 @@ export interface ProbeOutcome {
   readonly unseenFaults?: readonly Fault[];
   /** True for an open fault that this run cannot judge yet, so it stays open. */
   readonly isUndecided?: (fault: Fault) => boolean;
+  /** @internal This run left a slow source to the next one, so open faults stay open. */
+  readonly isDeferred?: boolean;
   /** The host is booting and a component is not up yet, so the check has neither passed nor failed. */
   readonly isPending?: boolean;
   /** Present when the probe speaks for the GPUs: null is unknown, `[]` is a host without any. */

@@ -64,8 +64,8 @@ export function watchedProbe(probe: Probe, options: WatchOptions): WatchedProbe 
 
   function confirm(found: ProbeOutcome, isLate: boolean): ProbeOutcome {
     const outcome = isLate ? withoutTimeouts(found) : found;
-    const { report, faults } = outcome;
-    if (report.state === "not_applicable") {
+    const { report, faults, isDeferred = false } = outcome;
+    if (report.state === "not_applicable" && !isDeferred) {
       held = heldBefore([]);
       return outcome;
     }
@@ -76,6 +76,7 @@ export function watchedProbe(probe: Probe, options: WatchOptions): WatchedProbe 
       report.state === "unknown" && (unread.size === 0 || unread.has(`check:${probe.name}`));
     const isUnread = (fault: Fault): boolean =>
       gaveNothing ||
+      isDeferred ||
       (fault.subject !== "node" && unread.has(fault.subject)) ||
       outcome.isUndecided?.(fault) === true;
     const confirmed = confirmFaults(held, {
