@@ -7,7 +7,13 @@ import {
   type LeaderView,
   type LinkState,
 } from "@ringrift/protocol";
-import { bootTag, needsInspection } from "@ringrift/protocol/internal";
+import {
+  bootTag,
+  needsInspection,
+  type RebootCause,
+  rebootCauseSchema,
+  rebootCauseText,
+} from "@ringrift/protocol/internal";
 
 const maxFaults = 16;
 /** Shorter than the retention of a resolved alert, which prevents a second alert for the same fault. */
@@ -33,6 +39,8 @@ interface Boot extends SavedBoot {
   readonly isRestored: boolean;
   /** The latest boot that ended unexpectedly. */
   readonly crashed?: string | undefined;
+  /** What the BMC logged at the end of that boot. */
+  readonly cause?: RebootCause;
 }
 
 /**
@@ -46,7 +54,7 @@ export class NodeBoots {
   revision = 0;
 
   save(): SavedBoot[] {
-    return [...this.#boots.values()].map(({ isRestored, crashed, ...saved }) => saved);
+    return [...this.#boots.values()].map(({ isRestored, crashed, cause, ...saved }) => saved);
   }
 
   restore(saved: readonly SavedBoot[]): void {
@@ -116,6 +124,22 @@ export class NodeBoots {
     return { name: "UNEXPECTED_REBOOT", data: { nodeId: node, reason, bootId, wasObserved } };
   }
 
+  /**
+   * Call after {@link applyReport}. The BMC is read after the first report of a boot, so the cause arrives later.
+   *
+   * @returns the event of a newly found cause
+   */
+  applyCause({ id: node, bootId, checks }: NodeRecord): EventOccurrence | null {
+    const known = this.#boots.get(node);
+    if (known?.crashed === undefined || known.cause !== undefined || bootId === undefined) return null;
+    const reported = checks.find(({ check }) => check === "bmc")?.details.rebootCause;
+    const cause = reported === undefined ? undefined : rebootCauseSchema.safeParse(reported).data;
+    if (cause === undefined || bootTag(cause.bootId) !== known.crashed) return null;
+    this.#set({ ...known, cause });
+    const reason = rebootCauseText(cause);
+    return { name: "REBOOT_CAUSE", data: { nodeId: node, reason, bootId, cause: cause.type } };
+  }
+
   current(node: string): string | undefined {
     return this.#boots.get(node)?.boot;
   }
@@ -128,6 +152,10 @@ export class NodeBoots {
 
   crashed(node: string): string | undefined {
     return this.#boots.get(node)?.crashed;
+  }
+
+  crashCause(node: string): RebootCause | undefined {
+    return this.#boots.get(node)?.cause;
   }
 
   /** The faults that needed an inspection just before a recent reboot. */

@@ -218,6 +218,8 @@ export class HealthCheckOrchestrator {
     this.#retired.reported(nodeId);
     const reboot = this.boots.applyReport(record, nowSeconds, (boot) => this.#wasRebootOrdered(record, boot));
     if (reboot !== null) this.#emit(reboot);
+    const cause = this.boots.applyCause(record);
+    if (cause !== null) this.#emit(cause);
     this.#likeHosts.take(nodeId, report);
     const { checks, full } = report;
     this.rules.judge(record, { checks, full, pendingChecks: record.pendingChecks }, nowSeconds);

@@ -91,6 +91,30 @@ it.each(["one", "two"])(
   },
 );
 
+it.each([
+  ["the crashed boot", { link: "down" }, { bootId: "one", type: "watchdog" }, 1],
+  ["an older boot", { link: "down" }, { bootId: "zero", type: "watchdog" }, 0],
+  ["a clean reboot", { link: "left" }, { bootId: "one", type: "watchdog" }, 0],
+  ["a newer version", { link: "down" }, { bootId: "one", type: "flood" }, 0],
+] as const)("adds a late BMC cause only to the reboot that it explains: %s", (_, absence, cause, count) => {
+  const host = running();
+  link(host, absence, 60);
+  link(host, {}, 1);
+  report(host, "two", {}, 60);
+  const before = reboots(host);
+  const details = { rebootCause: { ...cause, record: "1f" } };
+  const checks = check("healthy", "bmc").map((each) => ({ ...each, details }));
+  report(host, "two", { checks });
+  report(host, "two", { checks });
+  const sentence = "The BMC logged a watchdog reset before the reboot (SEL record 1f).";
+  expect(host.overview.events.newest.filter(({ name }) => name === "REBOOT_CAUSE")).toMatchObject(
+    Array(count).fill({ data: { nodeId: "a", bootId: "two", cause: "watchdog", reason: sentence } }),
+  );
+  const explained = host.overview.alerts()?.filter((alert) => alert.resolutionReason?.endsWith(sentence));
+  expect(explained).toHaveLength(count);
+  expect(reboots(host)).toEqual(before);
+});
+
 it("node_down does not recover by becoming agent_stopped", () => {
   const host = running();
   link(host, { link: "down" }, 60);

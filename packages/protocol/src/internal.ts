@@ -202,6 +202,7 @@ export {
 } from "./messages/owner-queue.ts";
 export { podJobId, podJobName, rendezvousName } from "./messages/pod-job.ts";
 export { encodeTimes, type ReadingTimes, timeDecoder } from "./messages/reading-times.ts";
+export { type RebootCause, rebootCauseSchema, rebootCauseText } from "./messages/reboot-cause.ts";
 export { maxRepairable, type SchedulableNode, schedulers } from "./messages/recovery.ts";
 export {
   isRebooting,

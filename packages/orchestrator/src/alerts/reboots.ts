@@ -1,6 +1,6 @@
 // core: pure
 import { type Alert, isSameFault, type OpenFault } from "@ringrift/protocol";
-import { blocksUndrain, bootTag, needsInspection } from "@ringrift/protocol/internal";
+import { blocksUndrain, bootTag, needsInspection, type RebootCause } from "@ringrift/protocol/internal";
 import { type EarlierFault, isUncleanAbsence } from "../node-boots.ts";
 import type { AlertNode } from "./visibility.ts";
 
@@ -10,6 +10,7 @@ export interface RebootFacts {
   readonly currentBoot: (node: string) => string | undefined;
   /** The previous boot, if it ended unexpectedly. */
   readonly crashedBoot: (node: string) => string | undefined;
+  readonly crashCause?: (node: string) => RebootCause | undefined;
   readonly earlierFaults: (node: string) => readonly EarlierFault[];
   /** The node has just reconnected, and has not reported its boot ID yet. */
   readonly awaitsBootId: (node: string) => boolean;

@@ -1,6 +1,12 @@
 // core: pure
 import { type Alert, type FaultKind, faultCatalog, isSameFault, type OpenFault } from "@ringrift/protocol";
-import { isJobEnd, needsInspection, plainRecovery, type Resolution } from "@ringrift/protocol/internal";
+import {
+  isJobEnd,
+  needsInspection,
+  plainRecovery,
+  type Resolution,
+  rebootCauseText,
+} from "@ringrift/protocol/internal";
 import { isUncleanAbsence } from "../node-boots.ts";
 import type { AlertFacts } from "./alert-facts.ts";
 import { hasRebooted, isConfirmed } from "./reboots.ts";
@@ -69,9 +75,13 @@ export function resolutionOf(alert: Alert, context: ResolutionFacts): Resolution
   const ofRepair = repairResolution(alert, node, facts);
   if (ofRepair !== null) return ofRepair;
   if (!hasRebooted(alert, node)) return alert.isExpiring ? expired : plainRecovery;
-  const reboot = facts.reboots?.crashedBoot(node.id) === alert.boot ? "an unexpected reboot" : "a reboot";
-  const outcome = isUncleanAbsence(alert.kind) ? "The node is back" : "The fault cleared";
-  return { resolution: "recovered", resolutionReason: `${outcome} after ${reboot}.` };
+  const hasCrashed = facts.reboots?.crashedBoot(node.id) === alert.boot;
+  const reboot = hasCrashed ? "an unexpected reboot" : "a reboot";
+  const wasDown = isUncleanAbsence(alert.kind);
+  const cause = hasCrashed && wasDown ? facts.reboots?.crashCause?.(node.id) : undefined;
+  const explanation = cause === undefined ? "" : ` ${rebootCauseText(cause)}`;
+  const outcome = wasDown ? "The node is back" : "The fault cleared";
+  return { resolution: "recovered", resolutionReason: `${outcome} after ${reboot}.${explanation}` };
 }
 
 /** Undefined unless it is a job's alert. Null while the job's state is unknown. */

@@ -132,9 +132,11 @@ function withLateReboot(alert: Alert, context: ResolutionFacts): Alert {
   const { node, facts } = context;
   if (alert.resolution !== "recovered" || !isUncleanAbsence(alert.kind) || node?.link !== "alive")
     return alert;
+  // The BMC is read after that report, and its cause is useful until the resolved notification is sent.
+  const limitSeconds = facts.reboots?.crashCause?.(node.id) === undefined ? 30 : 120;
   const isLate =
     alert.boot !== undefined &&
-    (alert.goneSeconds ?? 0) < 30 &&
+    (alert.goneSeconds ?? 0) < limitSeconds &&
     facts.reboots?.crashedBoot(node.id) === alert.boot;
   return isLate ? { ...alert, ...resolutionOf(alert, context) } : alert;
 }

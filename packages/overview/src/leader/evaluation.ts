@@ -55,6 +55,7 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
   const reboots: NonNullable<AlertFacts["reboots"]> = {
     currentBoot: (node) => orchestrator.boots.current(node),
     crashedBoot: (node) => orchestrator.boots.crashed(node),
+    crashCause: (node) => orchestrator.boots.crashCause(node),
     earlierFaults: (node) => orchestrator.boots.earlierFaults(node, nowSeconds()),
     awaitsBootId: (node) => orchestrator.awaitsBootId(node),
     wasOrdered: (node, boot) => leaderState.wasRebootOrdered(node, boot),

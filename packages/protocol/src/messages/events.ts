@@ -66,6 +66,8 @@ export const eventSchemas = {
     /** False if the node went down while the server was not running, so that it may have missed a clean exit. */
     wasObserved: z.boolean(),
   }),
+  /** The BMC's event log explains the `UNEXPECTED_REBOOT` with this `bootId`, which does not wait for the BMC. */
+  REBOOT_CAUSE: nodeEvent.extend({ bootId: short, cause: short }),
   /** An operator took the node out of every count, with this reason. */
   NODE_RETIRED: nodeEvent,
   /** The node counts again; `reason` says what for it had been retired. */

@@ -37,6 +37,7 @@ export function occurrenceText(
     case "NODE_UP":
     case "NODE_LEFT":
     case "UNEXPECTED_REBOOT":
+    case "REBOOT_CAUSE":
     case "NODE_RETIRED":
     case "NODE_UNRETIRED":
     case "NODE_FORGOTTEN":
