@@ -18,7 +18,7 @@ import {
   type WatchedProbe,
   watchedProbe,
 } from "@ringrift/probes";
-import { createBootCheck, defaultSmiIntervalSeconds } from "@ringrift/probes/internal";
+import { bmcStateSchema, createBootCheck, defaultSmiIntervalSeconds } from "@ringrift/probes/internal";
 import type { ProgramContext } from "@ringrift/program";
 import { type HealthCheckable, HealthCheckBase } from "@ringrift/protocol";
 import { createAgentCheck } from "./agent-check.ts";
@@ -99,6 +99,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       isInPod: Boolean(process.env.KUBERNETES_SERVICE_HOST),
       allowsSetupNotes: !config.managed,
       kernelLogMemory: join(dataDir, "kernel-log.json"),
+      bmcStateFile: options.files.open("bmc.json", bmcStateSchema),
       processPatterns: config.processPatterns,
       timeoutSeconds: config.healthCheckTimeoutSeconds,
       clockOffsetSeconds: config.thresholds.CLOCK_OFFSET_SECONDS,

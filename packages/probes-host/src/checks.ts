@@ -2,6 +2,7 @@
 // biome-ignore-all assist/source/organizeImports: `pnpm run docs` adds each new check to this file.
 import type { Check } from "@ringrift/probe-kit/internal";
 import type { SystemHost } from "./system-host.ts";
+import { bmcCheck } from "./bmc/bmc-probe.ts";
 import { clockCheck } from "./host/clock-probe.ts";
 import { containerRuntimeCheck } from "./host/container-runtime.ts";
 import { cpuCheck } from "./host/cpu.ts";
@@ -37,6 +38,7 @@ export const hostChecks: readonly Check<SystemHost>[] = [
   networkCheck,
   infinibandCheck,
   partsCheck,
+  bmcCheck,
   conntrackCheck,
   pressureCheck,
   processesCheck,

@@ -1,6 +1,7 @@
 import type { HostOptions } from "@ringrift/probe-kit";
 import type { Host } from "@ringrift/probe-kit/internal";
 import { HealthThresholds, type ServerClock } from "@ringrift/protocol";
+import type { BmcStateFile } from "./bmc/bmc-probe.ts";
 import { createSlotReader, type ReadSlots } from "./parts/pci-cards.ts";
 
 export interface HostProbeOptions extends HostOptions {
@@ -8,12 +9,15 @@ export interface HostProbeOptions extends HostOptions {
   readonly clockOffsetSeconds?: number;
   /** This host's clock offset from each server, if it is connected to a mesh. */
   readonly serverClocks?: () => readonly ServerClock[];
+  /** @internal Without it, the BMC check cannot find the cause of a reboot. */
+  readonly bmcStateFile?: BmcStateFile;
 }
 
 /** A host with the state that the operating system and hardware checks share. */
 export interface SystemHost extends Host {
   readonly clockOffsetSeconds: number;
   readonly serverClocks: (() => readonly ServerClock[]) | undefined;
+  readonly bmcStateFile: BmcStateFile | undefined;
   readonly readSlots: ReadSlots;
 }
 
@@ -22,6 +26,7 @@ export function createSystemHost(host: Host, options: HostProbeOptions): SystemH
     ...host,
     clockOffsetSeconds: options.clockOffsetSeconds ?? HealthThresholds.CLOCK_OFFSET_SECONDS,
     serverClocks: options.serverClocks,
+    bmcStateFile: options.bmcStateFile,
     readSlots: createSlotReader(host),
   };
 }

@@ -2,4 +2,4 @@
 
 export { createBootCheck } from "@ringrift/probe-kit/internal";
 export { defaultSmiIntervalSeconds } from "@ringrift/probes-gpu/internal";
-export { saveDriveSnapshot } from "@ringrift/probes-host/internal";
+export { bmcStateSchema, saveDriveSnapshot } from "@ringrift/probes-host/internal";

@@ -49,7 +49,7 @@ describe("a training host of files", () => {
     const others = outcomes.filter(({ report }) => report.state !== "healthy");
     // The last one compares with what it saw before.
     expect(others.map(({ report }) => `${report.check} ${report.state}`)).toEqual(
-      ["arrays", "drive-health", "container-runtime", "gpu-presence"].map(
+      ["arrays", "drive-health", "bmc", "container-runtime", "gpu-presence"].map(
         (check) => `${check} not_applicable`,
       ),
     );

@@ -72,7 +72,10 @@ function runChecks(
     const host = { hostRoot, nvidiaSmi, expectedGpus, kernelLog, kernelLogMemory, parts, isInPod };
     const probes = [
       ...(customChecks?.() ?? []),
-      ...createProbes({ ...host, processPatterns, timeoutSeconds, isSingleRun: true }),
+      // The BMC's faults never change the outcome, so a slow BMC must not delay it.
+      ...createProbes({ ...host, processPatterns, timeoutSeconds, isSingleRun: true }).filter(
+        ({ name }) => name !== "bmc",
+      ),
     ];
     // Another nvidia-smi would hang too, but the kernel log may have the cause.
     const runs = probes.filter(({ name }) => !(isHung && name === "gpu")).map((probe) => runProbe(probe));

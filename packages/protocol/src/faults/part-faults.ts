@@ -69,6 +69,34 @@ export const partFaults = faultsOfPart({
     slows: ["data_loader", "cpu_contention", "node_fault"],
     lookAgainSeconds: 15,
   },
+  power_supply_failed: {
+    title: "Power supply failed",
+    severity: "warning",
+    meaning:
+      "The BMC reports a power supply that has failed, lost its input or been removed, or a loss of power redundancy. Another failure can throttle the GPUs or power off the node.",
+    howToTell:
+      "`sudo ipmitool sdr elist` on the node shows the state in the last column. A failed supply can have the status `ok`.",
+    remedy: [
+      advise.task("Check the supply's power cable and PDU outlet."),
+      advise.note("If it has input power, have the supply replaced."),
+    ],
+    jobEffect: "none",
+    shared: {
+      symptom: "Power supplies have faults",
+      remedy: [advise.task("Check the PDUs and the power feed that these nodes share.")],
+    },
+    lookAgainSeconds: 15,
+  },
+  fan_failed: {
+    title: "Fan failed",
+    severity: "warning",
+    meaning:
+      "The BMC reports a fan that has failed, stopped or been removed, or a loss of fan redundancy. The GPUs and CPUs may overheat under load.",
+    howToTell: "`sudo ipmitool sdr type Fan` on the node shows the speed and status of each fan.",
+    remedy: [advise.task("Have the fan reseated or replaced, and monitor GPU temperatures until then.")],
+    jobEffect: "none",
+    lookAgainSeconds: 15,
+  },
   kernel_limit: {
     title: "Kernel resource near limit",
     severity: "warning",
