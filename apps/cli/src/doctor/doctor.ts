@@ -5,11 +5,13 @@ import { parseServers, type ServerAddress } from "@ringrift/mesh";
 import { nodeToken } from "@ringrift/mesh/internal";
 import type { ServerClock } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
+import { readAgentChecks } from "./agent-checks.ts";
 import { agentUrl, checkPort, type RunningAgent } from "./agent-port.ts";
 import { readSettings } from "./agent-settings.ts";
+import { bmcFinding } from "./bmc.ts";
 import { checkCredentials } from "./credentials.ts";
 import { type DrainingServer, drainFindings } from "./drain-findings.ts";
-import { agentDriveReport, driveFinding } from "./drives.ts";
+import { driveFinding } from "./drives.ts";
 import { electionFindings, type ServerElection } from "./election-findings.ts";
 import { checkDataDir, checkFiles } from "./files.ts";
 import { type Finding, finding } from "./finding.ts";
@@ -65,7 +67,11 @@ export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> 
     ]);
     const nodeUrl =
       port.agent && agentUrl(config.host, config.port, `/v1/nodes/${encodeURIComponent(port.agent.id)}`);
-    const drives = (nodeUrl && (await agentDriveReport(nodeUrl, http, timeoutMs))) ?? (await probes.drives());
+    const agentChecks = nodeUrl && (await readAgentChecks(nodeUrl, http, timeoutMs));
+    const [drives, bmc] = await Promise.all([
+      agentChecks?.get("drive-health") ?? probes.drives(),
+      agentChecks?.get("bmc") ?? probes.bmc(),
+    ]);
     const clocks = connections.flatMap(({ clock }) => clock ?? []);
     const clock = await probes.clock(clocks);
     const namesakes = connections.flatMap(({ namesake }) => namesake ?? []);
@@ -83,6 +89,7 @@ export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> 
         kernelLog,
         ...slurmJobs,
         driveFinding(drives),
+        bmcFinding(bmc),
         ...connections.map(({ connection }) => connection),
         ...securityFindings(connections.flatMap(({ security }) => security ?? [])),
         ...electionFindings(connections.flatMap(({ election }) => election ?? [])),

@@ -19,6 +19,7 @@ export interface HostProbes {
   gpus(): Promise<readonly Finding[]>;
   kernelLog(): Promise<Finding>;
   drives(): Promise<CheckReport>;
+  bmc(): Promise<CheckReport>;
   clock(servers: readonly ServerClock[]): Promise<Finding>;
   close(): void;
 }
@@ -71,6 +72,7 @@ export function createHostProbes(config: NodeAgentConfig): HostProbes {
       return finding(check, "ok", `${String(details.from)} is readable`);
     },
     drives: () => run("drive-health"),
+    bmc: () => run("bmc"),
     clock: async (servers) => {
       clocks = servers;
       const { state, reason, action } = await run("clock");
