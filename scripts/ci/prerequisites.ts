@@ -93,6 +93,8 @@ const table = {
   fish: { debian: "fish" },
   gdb: { debian: "gdb" },
   ip: { debian: "iproute2" },
+  ipmi_sim: { debian: "openipmi" },
+  ipmitool: { debian: "ipmitool" },
   iptables: { debian: "iptables" },
   journalctl: { debian: "systemd" },
   lintian: { debian: "lintian" },

@@ -144,6 +144,7 @@ export const suites: readonly Suite[] = [
       host-services kernel-log network-mounts no-account odd-hosts validation-load`),
     needs: ["root", "journalctl", "chronyd", "containerd", "python3", "ps", "openssl"],
   },
+  { name: "bmc", tier: "full", include: platform("bmc"), needs: ["ipmitool", "ipmi_sim"] },
   // Any agent that starts meanwhile would report the unkillable nvidia-smi of this test.
   {
     name: "hung-driver",
