@@ -55,3 +55,10 @@ it("waits for an agent that is restarting, or has yet to connect to a new server
 it("writes custom kinds in CamelCase", () => {
   expect(reasonOf("custom:ib-port.2_")).toBe("CustomIbPort2");
 });
+
+it.each([
+  ["gpu", "Unknown"],
+  ["bmc", "False"],
+])("with no result from the %s check is %s", (check, status) => {
+  expect(verdictOf(node({ checks: [{ check, state: "unknown" }] }), false, policy)?.status).toBe(status);
+});

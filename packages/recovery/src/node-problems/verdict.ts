@@ -51,7 +51,10 @@ export function verdictOf(node: MonitoredNode, wasTrue: boolean, policy: Verdict
   if (worst !== undefined)
     return { status: "True", reason: reasonOf(worst.kind), message: messageOf(confirmed) };
   if (faults.length > 0) return unknown("FaultUnconfirmed", messageOf(faults));
-  const unanswered = node.checks.filter(({ state }) => state === "unknown").map(({ check }) => check);
+  // No fault of the BMC requires a drain.
+  const unanswered = node.checks
+    .filter(({ check, state }) => state === "unknown" && check !== "bmc")
+    .map(({ check }) => check);
   const missing = [...node.pendingChecks, ...unanswered].join(", ").slice(0, maxMessageLength);
   if (missing !== "") return unknown("ChecksIncomplete", `Checks without a result: ${missing}`);
   if (node.state === "unknown") return unknown("ChecksIncomplete", "The node's state is unknown");
