@@ -100,6 +100,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       allowsSetupNotes: !config.managed,
       kernelLogMemory: join(dataDir, "kernel-log.json"),
       bmcStateFile: options.files.open("bmc.json", bmcStateSchema),
+      bmcCacheFile: join(dataDir, "bmc-sensors.cache"),
       processPatterns: config.processPatterns,
       timeoutSeconds: config.healthCheckTimeoutSeconds,
       clockOffsetSeconds: config.thresholds.CLOCK_OFFSET_SECONDS,

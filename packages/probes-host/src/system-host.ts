@@ -11,6 +11,8 @@ export interface HostProbeOptions extends HostOptions {
   readonly serverClocks?: () => readonly ServerClock[];
   /** @internal Without it, the BMC check cannot find the cause of a reboot. */
   readonly bmcStateFile?: BmcStateFile;
+  /** @internal */
+  readonly bmcCacheFile?: string;
 }
 
 /** A host with the state that the operating system and hardware checks share. */
@@ -18,6 +20,7 @@ export interface SystemHost extends Host {
   readonly clockOffsetSeconds: number;
   readonly serverClocks: (() => readonly ServerClock[]) | undefined;
   readonly bmcStateFile: BmcStateFile | undefined;
+  readonly bmcCacheFile: string | undefined;
   readonly readSlots: ReadSlots;
 }
 
@@ -27,6 +30,7 @@ export function createSystemHost(host: Host, options: HostProbeOptions): SystemH
     clockOffsetSeconds: options.clockOffsetSeconds ?? HealthThresholds.CLOCK_OFFSET_SECONDS,
     serverClocks: options.serverClocks,
     bmcStateFile: options.bmcStateFile,
+    bmcCacheFile: options.bmcCacheFile,
     readSlots: createSlotReader(host),
   };
 }

@@ -100,8 +100,21 @@ it.each([
 ])("is unknown, without an alert, if ipmitool %s", async (_, files) => {
   const host = bmcHost();
   host.write(files);
+  const probe = host.probe({ timeoutScale: 0.003 });
+  await runProbe(probe);
+  expect(await runProbe(probe)).toMatchObject({
+    report: { state: "unknown" },
+    faults: [{ severity: "info" }],
+  });
+});
+
+it("does not change the result of a single run if the BMC is slow", async () => {
+  const host = bmcHost();
+  host.write({ after: "exec sleep 60" });
   const outcome = await runProbe(host.probe({ isSingleRun: true, timeoutScale: 0.02 }));
-  expect(outcome).toMatchObject({ report: { state: "unknown" }, faults: [{ severity: "info" }] });
+  expect(outcome).toMatchObject({
+    report: { state: "not_applicable", reason: expect.stringContaining("not read") },
+  });
 });
 
 it("uses the output of a failed command only if it has every known sensor", async () => {
@@ -145,4 +158,24 @@ it("retries a truncated log, and reports the cause before it reads the sensors",
 it.each(bmcCheck.faults)("%s neither drains a node nor explains a failed job", (kind) => {
   expect(blocksUndrain(createFault(kind, "node", ""))).toBe(false);
   expect(faultCatalog[kind].jobEffect).toBe("none");
+});
+
+it("reads healthy sensors with cached definitions, and trusts them for nothing else", async () => {
+  const host = bmcHost();
+  let now = 0;
+  const probe = host.probe({ bmcCacheFile: "cache", nowSeconds: () => now });
+  async function read(files: Record<string, string>): Promise<readonly unknown[]> {
+    host.write({ calls: "", dump: "", ...files });
+    const { faults } = await runProbe(probe);
+    return [faults.length, ...host.calls().flatMap((call) => (call.includes("sdr") ? call.slice(8) : []))];
+  }
+  const [cached, full] = ["-S cache sdr elist", "sdr elist"];
+  const [healthy, failed] = [supply("Presence detected"), supply("Presence detected, Failure detected")];
+  await read({});
+  expect(await read({})).toEqual([0, full, "sdr dump cache"]);
+  expect(await read({ cache: healthy })).toEqual([0, cached]);
+  expect(await read({ cache: failed })).toEqual([0, cached, full]);
+  now += 1800;
+  expect(await read({})).toEqual([0, full, "sdr dump cache"]);
+  expect(await read({ cache: healthy.replace("PSU1", "PSU2"), elist: failed })).toEqual([1, cached, full]);
 });

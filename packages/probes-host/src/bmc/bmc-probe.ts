@@ -18,6 +18,8 @@ import { parseSensors } from "./sensors.ts";
 const queryTimeoutSeconds = 60;
 /** `ringrift scan` and `ringrift doctor` wait for this check. */
 const singleRunTimeoutSeconds = 10;
+const cacheSeconds = 6 * 3600;
+const retrySeconds = 1800;
 /** None of these degrades the node. `ringrift doctor` reads the key from `details.missing`. */
 const gaps = {
   bmc: "no BMC (typical in a virtual machine)",
@@ -41,10 +43,10 @@ export const bmcCheck: Check<BmcOptions> = {
   reads: "ipmitool: fan and power supply sensors, and the system event log (SEL)",
   intervalSeconds: 120,
   keepsInterval: true,
-  // Longer than all 3 queries, because the timeout of a check raises an alert.
-  timeoutSeconds: 4 * queryTimeoutSeconds,
+  // Longer than all 5 queries, because the timeout of a check raises an alert.
+  timeoutSeconds: 6 * queryTimeoutSeconds,
   startsProgram: true,
-  cost: "2 subprocesses, or 3 if the event log has changed",
+  cost: "2 subprocesses, and more after a change in the event log or the sensors",
   faults: ["power_supply_failed", "fan_failed"],
   readings: [],
   notes: "It also finds the [cause of an unexpected reboot](../operators/bmc.md#reboot-causes).",
@@ -58,6 +60,7 @@ function start(host: BmcOptions): Started {
   let state = bmcStateFile?.load(() => {}) ?? null;
   let ipmitool: Ipmitool | undefined;
   let logRevision: string | undefined;
+  let cache = { isUsable: false, expiresAt: Number.NEGATIVE_INFINITY };
 
   function save(next: BmcState): BmcState {
     state = next;
@@ -78,17 +81,37 @@ function start(host: BmcOptions): Started {
     return save(withRecords(current, records));
   }
 
+  /** Cached definitions can be outdated, so they only ever confirm that all known sensors are healthy. */
   async function readSensors(query: Ipmitool, signal: AbortSignal): Promise<Judgement> {
-    const run = await query("sensors", signal);
-    if (run.kind === "missing") return notMonitored("ipmitool");
-    if (run.kind !== "exited")
-      return unknownState(run.kind === "failed" ? `ipmitool: ${run.reason}` : "the BMC is not responding");
+    const isHealthy = ({ faults, absence }: Judgement): boolean =>
+      faults.length === 0 && absence === undefined;
+    const isExpired = host.nowSeconds() >= cache.expiresAt;
+    if (cache.isUsable && !isExpired) {
+      const run = await query("cachedSensors", signal);
+      const cached = judgeRun(run, true);
+      if (isHealthy(cached) || run.kind !== "exited") return cached;
+      cache = { isUsable: false, expiresAt: host.nowSeconds() + retrySeconds };
+    }
+    const judgement = judgeRun(await query("sensors", signal), false);
+    if (isExpired && isHealthy(judgement) && host.bmcCacheFile !== undefined) {
+      const run = await query("saveDefinitions", signal);
+      cache = {
+        isUsable: run.kind === "exited" && run.code === 0,
+        expiresAt: host.nowSeconds() + cacheSeconds,
+      };
+    }
+    return judgement;
+  }
+
+  function judgeRun(run: ProgramRun, mustBeComplete: boolean): Judgement {
+    if (run.kind !== "exited") return withoutOutput(run, isSingleRun);
     if (run.stderr.includes("Could not open device")) return notMonitored("device");
     const sensors = parseSensors(run.stdout);
     const expected = state?.sensors ?? [];
     // One invalid sensor record also fails the command, but leaves the other sensors usable.
     const isComplete = sensors !== null && expected.every((id) => sensors.some((one) => one.id === id));
-    if (run.code !== 0 && !isComplete) return unknownState(`ipmitool exited with code ${run.code}`);
+    if ((run.code !== 0 || mustBeComplete) && !isComplete)
+      return unknownState(`ipmitool exited with code ${run.code}`);
     const present = (sensors ?? []).filter(({ isPresent }) => isPresent).map(({ id }) => id);
     const added = present.filter((id) => !expected.includes(id));
     if (state !== null && added.length > 0) save({ ...state, sensors: [...expected, ...added] });
@@ -119,15 +142,23 @@ function start(host: BmcOptions): Started {
 }
 
 const deferred: Checked = {
-  judgement: {
-    faults: [],
-    absence: "not_applicable",
-    reason: "waiting for the first sensor readings",
-    details: { isWaiting: true },
-  },
+  judgement: notRead("waiting for the first sensor readings"),
   isDeferred: true,
   lookAgainSeconds: 0.1,
 };
+
+function withoutOutput(run: ProgramRun, isSingleRun: boolean): Judgement {
+  if (run.kind === "missing") return notMonitored("ipmitool");
+  if (run.kind === "failed") return unknownState(`ipmitool: ${run.reason}`);
+  // Many BMCs need longer, which must not change the exit code of `ringrift scan`.
+  return isSingleRun
+    ? notRead("not read: the BMC is slow or not responding")
+    : unknownState("the BMC is not responding");
+}
+
+function notRead(reason: string): Judgement {
+  return { faults: [], absence: "not_applicable", reason, details: { isWaiting: true } };
+}
 
 function notMonitored(missing: keyof typeof gaps): Judgement {
   return { faults: [], absence: "not_applicable", reason: gaps[missing], details: { missing } };

@@ -5,11 +5,13 @@ import { createProgramRunner, type Host, type ProgramRun } from "@ringrift/probe
 
 export const maxRecords = 256;
 /** The device can also power off the host and clear the log, so no other arguments are ever passed. */
-const queries = {
+const queriesWith = (cacheFile: string) => ({
   sensors: ["sdr", "elist"],
+  saveDefinitions: ["sdr", "dump", cacheFile],
+  cachedSensors: ["-S", cacheFile, "sdr", "elist"],
   logInfo: ["sel", "info"],
   log: ["sel", "list", "last", String(maxRecords)],
-} as const;
+});
 const devices: readonly string[] = ["dev/ipmi0", "dev/ipmi/0", "dev/ipmidev/0"];
 /** The driver's entry, and the firmware's in SMBIOS and ACPI. */
 const bmcEntries: readonly string[] = [
@@ -18,8 +20,14 @@ const bmcEntries: readonly string[] = [
   "bus/acpi/devices/IPI0001:00",
 ];
 
-export type IpmitoolHost = Pick<Host, "hostRoot" | "sysRoot" | "nowSeconds">;
-export type Ipmitool = (query: keyof typeof queries, signal: AbortSignal) => Promise<ProgramRun>;
+export interface IpmitoolHost extends Pick<Host, "hostRoot" | "sysRoot" | "nowSeconds"> {
+  /** Where the sensor definitions are cached, which take much longer to download than the readings. */
+  readonly bmcCacheFile?: string | undefined;
+}
+export type Ipmitool = (
+  query: keyof ReturnType<typeof queriesWith>,
+  signal: AbortSignal,
+) => Promise<ProgramRun>;
 
 /** The path of the local IPMI device, or what prevents its use. */
 export function findDevice({
@@ -47,5 +55,6 @@ export function createIpmitool(host: IpmitoolHost, device: string, timeoutMs: nu
     nowSeconds: host.nowSeconds,
     timeoutMs,
   });
+  const queries = queriesWith(host.bmcCacheFile ?? "");
   return (query, signal) => run(["-I", "open", ...queries[query]], signal);
 }
