@@ -17,6 +17,8 @@ export interface Look {
   readonly isSaidOutright: (fault: Fault) => boolean;
   /** True for a fault of which this run can say nothing. It neither lasts nor ends. */
   readonly isUnread: (fault: Fault) => boolean;
+  /** True for a critical fault that this run cannot downgrade, because the check lacks the history. */
+  readonly isUndecided?: ((fault: Fault) => boolean) | undefined;
   /** Looks in a row that confirm a fault, where the user said so; else the catalogue does. */
   readonly looks?: number | undefined;
 }
@@ -92,6 +94,8 @@ export function confirmFaults(
 }
 
 function seenAgain(known: HeldFault | undefined, fault: Fault, look: Look, isRecurring: boolean): HeldFault {
+  const isMilder = known?.fault.severity === "critical" && fault.severity !== "critical";
+  if (isMilder && look.isUndecided?.(known.fault) === true) return known;
   const isOutright = look.isSaidOutright(fault);
   const counts = countsOf(fault, look);
   const raise = isOutright || isRecurring ? 1 : counts.raise;

@@ -84,6 +84,7 @@ export function watchedProbe(probe: Probe, options: WatchOptions): WatchedProbe 
       atSeconds: nowSeconds(),
       isSaidOutright: (fault) => probe.isSaidOutright?.(fault) ?? false,
       isUnread,
+      isUndecided: outcome.isUndecided,
       looks: probe.confirmRuns,
     });
     held = confirmed.held;

@@ -91,8 +91,13 @@ export function fabricFault(
     : null;
 }
 
+/** Whether the state says that the GPU has yet to register with the fabric. */
+export function isWaiting(state: string): boolean {
+  return /\b(?:not|progress|pending|standby|waiting|initializing)\b/i.test(state) && !isFailedRead(state);
+}
+
 function isNotReady(state: string): boolean {
-  return /\b(?:not|progress|pending|standby|waiting|initializing)\b/i.test(state) || isFailedRead(state);
+  return isWaiting(state) || isFailedRead(state);
 }
 
 /** Whether the fabric's state is a word that this version does not know. */

@@ -12,6 +12,7 @@ import {
 } from "@ringrift/probe-kit/internal";
 import { errorText } from "@ringrift/protocol";
 import { withoutUnusedFabric } from "./fabric-mode.ts";
+import { awaitsFabric, type FabricWaits, nextFabricWaits } from "./fabric-wait.ts";
 import { explainGpus } from "./gpu-explanations.ts";
 import { type GpuFacts, toProcessList } from "./gpu-facts.ts";
 import { isIntegrated } from "./gpu-model.ts";
@@ -199,6 +200,7 @@ function start(options: GpuProbeOptions): Started {
   const oddGpus = createOddGpus();
   let nvlinksAskedAt = Number.NEGATIVE_INFINITY;
   let hadLinkFault = false;
+  let fabricWaits: FabricWaits = new Map();
   /** The GPUs whose NVLink errors this agent has seen itself, and can therefore also clear. */
   const withLinkErrors = new Set<string>();
   let remarksAskedAt = nowSeconds();
@@ -313,7 +315,9 @@ function start(options: GpuProbeOptions): Started {
       options,
       signal,
     );
+    fabricWaits = nextFabricWaits(fabricWaits, report?.gpus ?? [], seenAt);
     const judged = judgeHostGpus({
+      fabricWaits,
       explained,
       run,
       report: numbered,
@@ -341,9 +345,10 @@ function start(options: GpuProbeOptions): Started {
       isForeignDriver: isForeignDriver(report, hardware),
       at: seenAt,
     });
+    const isInherited = inheritedLinkErrors(report, seenAt);
     return {
       judgement: judged.judgement,
-      isUndecided: inheritedLinkErrors(report, seenAt),
+      isUndecided: (fault) => isInherited(fault) || awaitsFabric(fabricWaits, fault),
       querySeconds,
       gpus: judged.gpus,
       jobs: absent ? [] : jobs,

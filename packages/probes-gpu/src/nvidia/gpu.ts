@@ -57,6 +57,7 @@ export interface GpuVerdict {
  * @param slotWidth Lanes of the GPU's slot; null when unknown, as in virtual machines.
  * @param all Every GPU of the host: those of its model are the measure.
  * @param odd How it is far from them.
+ * @param isFabricOverdue Its fabric has not been ready for longer than a normal start takes.
  */
 export function judgeGpu(
   facts: GpuFacts,
@@ -64,6 +65,7 @@ export function judgeGpu(
   links: NvlinkFindings = noFindings,
   all: readonly GpuFacts[] = [],
   odd: readonly Fault[] = [],
+  isFabricOverdue = false,
 ): GpuVerdict {
   const gpu = nameGpu(facts);
   const alike = alikeGpus(facts, all);
@@ -75,7 +77,7 @@ export function judgeGpu(
     ...clockFaults(facts, gpu),
     ...linkSpeedFaults(facts, slotWidth, gpu),
     ...differences(facts, alike, slotWidth, lacking),
-    ...fabricFaults(facts, alike, gpu),
+    ...fabricFaults(facts, alike, gpu, isFabricOverdue),
     ...licenseFaults(facts, gpu),
     // MIG switches the NVLinks of a GPU off.
     ...(facts.migEnabled ? [] : nvlinkFaults(links, gpu)),
@@ -143,13 +145,18 @@ function nvlinkFaults({ fault, errors, unread }: NvlinkFindings, { subject, name
   return faults;
 }
 
-function fabricFaults(facts: GpuFacts, alike: readonly GpuFacts[], { subject, name }: NamedGpu): Fault[] {
+function fabricFaults(
+  facts: GpuFacts,
+  alike: readonly GpuFacts[],
+  { subject, name }: NamedGpu,
+  isOverdue: boolean,
+): Fault[] {
   const fault = fabricFault(
     facts.fabric,
     alike.map(({ fabric }) => fabric),
   );
   if (fault === null) return [];
-  const severity = fault.broken ? "critical" : "warning";
+  const severity = fault.broken || isOverdue ? "critical" : "warning";
   const summary = `${name}: ${fault.reason}`;
   const usual = withWholeText(createFault("nvlink_fabric_error", subject, summary, { severity }), summary);
   // The cause may be in the rack, so the node is not drained automatically.

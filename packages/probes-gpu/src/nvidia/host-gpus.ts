@@ -11,6 +11,7 @@ import {
 import { createFault, type Fault, type GpuStatus, type OpenFault } from "@ringrift/protocol";
 import { advise } from "@ringrift/protocol/internal";
 import { nvlinkDomain } from "./fabric.ts";
+import type { FabricWaits } from "./fabric-wait.ts";
 import { formatNotes, judgeGpu } from "./gpu.ts";
 import { hasFreeDriver, hasOtherDriver } from "./gpu-absence.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
@@ -44,6 +45,7 @@ export interface GpuObservation {
   readonly seen: SeenGpus;
   readonly nvlinks?: NvlinkWatch;
   readonly odd?: OddGpus;
+  readonly fabricWaits?: FabricWaits;
   /** For how long nvidia-smi has given no answer at all. */
   readonly silentSeconds?: number;
   /** Whether the agent runs in a container, where other things help than on a host. */
@@ -107,7 +109,7 @@ function isConfirmedAbsent(hardware: GpuHardware): boolean {
 }
 
 function judgeListed(observation: GpuObservation, report: SmiReport): GpuJudgement {
-  const { hardware, expectedGpus, nvlinks } = observation;
+  const { hardware, expectedGpus, nvlinks, odd } = observation;
   const slotWidths = new Map(hardware.pciGpus?.map((gpu) => [gpu.busId, gpu.slotWidth]));
   const judged = report.gpus.map((facts) => {
     const links = {
@@ -117,7 +119,8 @@ function judgeListed(observation: GpuObservation, report: SmiReport): GpuJudgeme
       isUnfamiliar: nvlinks?.hasUnfamiliarState(facts.uuid) ?? false,
     };
     const slotWidth = slotWidths.get(facts.busId) ?? null;
-    const verdict = judgeGpu(facts, slotWidth, links, report.gpus, observation.odd?.get(facts.busId));
+    const isOverdue = observation.fabricWaits?.get(facts.busId)?.isOverdue;
+    const verdict = judgeGpu(facts, slotWidth, links, report.gpus, odd?.get(facts.busId), isOverdue);
     return { facts, verdict, status: listedGpu(facts, verdict) };
   });
   const listed = judged.map(({ status }) => status);
