@@ -236,9 +236,9 @@ export const gpuFaults = faultsOfPart({
     meaning:
       "An NVLink went down or failed to recover from an error. On nodes with 4 or more GPUs, the fault is also raised if a GPU has fewer active links than most of its peers, or if the baseboard has no active links.",
     howToTell:
-      "`nvidia-smi nvlink --status` on the node shows a link as inactive, or `dmesg -T | grep NVRM` shows Xid 74 or link errors.",
+      "`nvidia-smi nvlink --status` on the node shows a link as inactive, or `dmesg -T | grep NVRM` shows Xid 74, Xid 144 to 150 or link errors.",
     remedy: [
-      advise.task("Check the kernel log for Xid 74 and SXid errors."),
+      advise.task("Check the kernel log for Xid 74 or 144 to 150, and for SXid errors."),
       advise.drain(),
       advise.resetGpu("Reset all the node's GPUs together."),
     ],
