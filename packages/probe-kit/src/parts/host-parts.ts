@@ -26,6 +26,7 @@ type PartKind =
   | "pcie-link"
   | "acs-port"
   | "uplink"
+  | "roce-address"
   | "service"
   | "slurmd"
   | "source"

@@ -24,6 +24,7 @@ import { createSpareFinder, readPorts, withFreshAdapters } from "./infiniband-po
 import { knownPorts, updatePorts } from "./known-ports.ts";
 import { observePorts, recurringPortErrors } from "./port-history.ts";
 import { isPassing } from "./rdma-devices.ts";
+import { lostAddressFaults } from "./roce-addresses.ts";
 import { awaitsSamples, nextTrends, type TransportTrends, transportFaults } from "./transport-errors.ts";
 import { transportLimits } from "./transport-limits.ts";
 import { readUplinks } from "./uplink-reader.ts";
@@ -74,7 +75,7 @@ export const infinibandCheck: Check<InfinibandNeeds> = {
   name: "infiniband",
   title: "InfiniBand, RoCE and EFA ports",
   reads:
-    "/sys/class/infiniband: state, rate, traffic and error counters for each port, and whether each PCI adapter has an RDMA device",
+    "/sys/class/infiniband: state, rate, traffic and error counters for each port, the GID table of each RoCE port, and whether each PCI adapter has an RDMA device",
   intervalSeconds: 30,
   timeoutSeconds: 10,
   cost: "about 0.5 ms per port, in a worker thread",
@@ -143,14 +144,15 @@ function start({ sysRoot, parts, nowSeconds, readSlots }: InfinibandNeeds): Star
       // Links come up one by one during boot.
       const uplinks =
         slots?.isBooting === false ? uplinkFaults(await readUplinks(sysRoot, slots, signal), parts) : [];
+      const isBooting = slots?.isBooting === true;
       const faults = [
         ...recurringPortErrors(history, steady, nowSeconds()),
         ...judgement.faults,
         ...flapping.faults,
         ...uplinks,
+        ...(await lostAddressFaults(steady, { sysRoot, parts, isBooting }, signal)),
         ...transportFaults(trends, ports),
       ];
-      const isBooting = slots?.isBooting === true;
       const isOfUplink = ({ kind, subject }: Fault): boolean =>
         kind === "port_down" && subject.startsWith("card:");
       return {

@@ -9,9 +9,9 @@ export const networkFaults = faultsOfPart({
     title: "Network port down",
     severity: "critical",
     meaning:
-      "A port that is expected to be up is down or missing. A port is expected to be up if it was up previously, or if most ports on 4 or more identical adapters are up. The severity is warning for Ethernet ports (including bond members), and for RoCE ports or enabled multi-plane uplinks that have never had a link. Virtual devices and NVSwitch management ports are excluded.",
+      "A port that is expected to be up is down or missing. A port is expected to be up if it was up previously, or if most ports on 4 or more identical adapters are up. The severity is warning for Ethernet ports (including bond members), and for RoCE ports or enabled multi-plane uplinks that have never had a link. An active RoCE port that had a routable IP address and has none left is also a warning, even after a reboot, unless a pod has its interface or an address on it. Virtual devices and NVSwitch management ports are excluded.",
     howToTell:
-      "Run `ibstat` on the node (`ip -br link` for Ethernet). The port is shown as down or is not listed.",
+      "Run `ibstat` on the node (`ip -br link` for Ethernet). The port is shown as down or is not listed. For a lost address, `rdma link` names the interface, and `ip -br address` shows at most a link-local address on it.",
     remedy: [
       advise.task("Check the cable, transceiver and switch port (ibstat, mlxlink -d DEVICE)."),
       advise.accept("the port is no longer used"),
