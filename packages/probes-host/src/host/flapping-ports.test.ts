@@ -29,3 +29,21 @@ it("a port that goes down three times within an hour has one fault, also while i
   expect(await after(2900, "4: ACTIVE", 11)).toHaveLength(1);
   expect(await after(60, "4: ACTIVE", 11)).toEqual([]);
 });
+
+it("counts the observed drops of a port whose link_downed counter is saturated", async () => {
+  const host = watchedHost();
+  const agent = host.start();
+  const port = "sys/class/infiniband/mlx5_0/ports/1";
+  host.write({ [`${port}/rate`]: "400 Gb/sec (4X NDR)", [`${port}/counters/link_downed`]: "255" });
+  const kindsAfter = async (...states: readonly string[]): Promise<string[]> => {
+    for (const state of states) {
+      host.write({ [`${port}/state`]: state });
+      host.clock.now += 300;
+      await agent.run("infiniband");
+    }
+    return (await agent.run("infiniband")).faults.map(({ kind }) => kind);
+  };
+  const [up, down] = ["4: ACTIVE", "1: DOWN"];
+  expect(await kindsAfter(up, down, down, "", down, up, down, up)).not.toContain("port_flapping");
+  expect(await kindsAfter(down, up)).toContain("port_flapping");
+});

@@ -29,6 +29,10 @@ const fullAt: Readonly<Record<FaultCounter, number>> = {
   local_link_integrity_errors: 15,
 };
 
+export function isSaturated(counts: FaultCounts, counter: FaultCounter): boolean {
+  return counts[counter] === fullAt[counter];
+}
+
 const congested = [
   advise.note("The port's transmit queue stalled."),
   advise.task("Check for a hung or congested switch or receiver (ibqueryerrors)."),
@@ -36,7 +40,7 @@ const congested = [
 const reset = [
   advise.note("New errors cannot be detected."),
   advise.task("Reset the counters (perfquery -R)."),
-  advise.note("If they increase again, replace the cable."),
+  advise.note("If they increase again, check the cable and the switch port."),
 ];
 
 /** People know a port by its device: `mlx5_0`. Only a second port of a device has its number. */
@@ -59,7 +63,11 @@ export function counterFaults(
     const advice = counter === "port_xmit_discards" ? { remedy: congested } : {};
     return isEnough ? [fault(`has ${more} new ${counter}`, advice)] : [];
   });
-  // Healthy ports fill the small counters in time.
-  if (grown.length > 0 || now.symbol_error !== fullAt.symbol_error) return grown;
-  return [fault("has a saturated symbol_error counter", { severity: "info", remedy: reset })];
+  const full = faultNames.filter((counter) => isSaturated(now, counter));
+  if (grown.length > 0 || full.length === 0) return grown;
+  const what = full.length === 1 ? `a saturated ${full[0]} counter` : `${full.length} saturated counters`;
+  // Healthy ports also fill their counters in time, so this is only a note.
+  return [
+    fault(`has ${what}`, { severity: "info", remedy: reset, evidence: `Saturated: ${full.join(", ")}` }),
+  ];
 }

@@ -12,7 +12,9 @@ it("a port is compared only with ports of the same adapter type", async () => {
     const files = Object.entries({ ...recorded, ...changes });
     write(Object.fromEntries(files.map(([path, text]) => [`sys/class/infiniband/${path}`, text])));
     const probe = startCheck(infinibandCheck, { sysRoot, parts: createHostParts(), nowSeconds });
-    return (await runProbe(probe, nowSeconds)).faults.map(({ summary }) => summary);
+    // The third-party capture has a saturated counter, which is a note.
+    const { faults } = await runProbe(probe, nowSeconds);
+    return faults.filter(({ severity }) => severity !== "info").map(({ summary }) => summary);
   };
   expect(await faultsAfter({})).toEqual([]);
   expect(await faultsAfter({ "mlx5_bond_0/ports/1/state": "1: DOWN" })).toEqual([]);

@@ -79,7 +79,7 @@ export const infinibandCheck: Check<InfinibandNeeds> = {
   intervalSeconds: 30,
   timeoutSeconds: 10,
   cost: "about 0.5 ms per port, in a worker thread",
-  notes: `Transport errors raise one warning per node when a port exceeds a rate threshold for 2 minutes, and never trigger a drain. The warning clears after 2 minutes below the threshold. The thresholds per second are: ${limitsText}. They have not been validated on faulty hardware. \`ringrift scan\` takes only one sample, so it does not evaluate them.`,
+  notes: `Transport errors raise one warning per node when a port exceeds a rate threshold for 2 minutes, and never trigger a drain. The warning clears after 2 minutes below the threshold. The thresholds per second are: ${limitsText}. They have not been validated on faulty hardware. \`ringrift scan\` takes only one sample, so it does not evaluate them. An error counter that is saturated hides new errors, and gets a note until it is reset. With a saturated \`link_downed\`, flap detection counts only the drops that a run observes.`,
   comparesParts: true,
   faults: ["port_down", "port_not_ready", "port_slow", "port_errors", "port_flapping", "card_unusable"],
   readings: [

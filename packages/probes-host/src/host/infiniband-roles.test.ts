@@ -120,6 +120,16 @@ describe("the only port of a host", () => {
     expect(await faultsOf(hostWith({ "01:00.0": { ...roce, rate } }))).toEqual([]);
   });
 
+  it.each([
+    [{ link_downed: 255 }, "a saturated link_downed counter"],
+    [{ link_error_recovery: 255 }, "a saturated link_error_recovery counter"],
+    [{ port_rcv_errors: 65_535, local_link_integrity_errors: 15, symbol_error: 255 }, "2 saturated counters"],
+  ])("has one note with %j", async (counts, what) => {
+    const files = Object.entries(counts).map(([name, count]) => [`counters/${name}`, String(count)]);
+    const host = hostWith({ "01:00.0": { ...up, ...Object.fromEntries(files) } });
+    expect(await faultsOf(host)).toEqual([`info: InfiniBand port mlx5_0 has ${what}`]);
+  });
+
   it("tells of a counter that is full, and of each error of one with 4 bits", async () => {
     const integrity = "counters/local_link_integrity_errors";
     const host = hostWith({ "01:00.0": { ...up, "counters/symbol_error": "65535", [integrity]: "0" } });

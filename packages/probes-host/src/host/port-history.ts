@@ -2,7 +2,7 @@
 import type { CounterHistory } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
 import type { InfinibandPort } from "./infiniband.ts";
-import { type FaultCounter, shortName } from "./infiniband-counters.ts";
+import { type FaultCounter, isSaturated, shortName } from "./infiniband-counters.ts";
 import { fabricOf } from "./rdma-fabric.ts";
 
 /** Healthy links have occasional bit errors. This many within an hour count as much as one recovery. */
@@ -16,13 +16,19 @@ const errorCounters: readonly (readonly [counter: FaultCounter, unit: string, pe
   ["port_rcv_errors", "receive errors", portErrorsPerEvent],
 ];
 
-export function counterKey(port: string, counter: FaultCounter): string {
+function counterKey(port: string, counter: FaultCounter): string {
   return `${port}/${counter}`;
 }
 
+/** Where the drops of a port are counted. Once `link_downed` is saturated, only the sampled state shows them. */
+export function dropsKey({ name, faults }: InfinibandPort): string {
+  return isSaturated(faults, "link_downed") ? `${name}/state` : counterKey(name, "link_downed");
+}
+
 export function observePorts(history: CounterHistory, ports: readonly InfinibandPort[], now: number): void {
-  for (const { name, faults } of ports.filter(({ isInternal }) => !isInternal)) {
+  for (const { name, faults, state } of ports.filter(({ isInternal }) => !isInternal)) {
     history.observe(counterKey(name, "link_downed"), faults.link_downed, now);
+    if (state !== null) history.observeBurst(`${name}/state`, state === "DOWN", now);
     for (const [counter, , perEvent] of errorCounters)
       history.observe(counterKey(name, counter), faults[counter], now, perEvent);
   }
