@@ -70,12 +70,22 @@ export function judgeRdmaCards(slots: Slots): readonly JudgedCard[] {
     });
 }
 
+/** For a card whose RDMA module is loaded, as the other cards of its driver show. */
+const noRdmaDevice: Lack = {
+  what: "RDMA device",
+  remedy: (address) => [
+    advise.task(`Check for a firmware error (${readLog(address)}), and that RDMA is enabled on this card.`),
+    advise.service("After a firmware error, reboot the node when it is idle."),
+  ],
+};
+
 function rdmaLack(card: Card, slots: Slots): Lack | null {
   if (card.driver === null) return noDriver(card.model.startsWith("1d0f") ? "efa" : undefined);
   // The ports of a bond have one RDMA device together.
   const sharing =
     card.kind === "ethernet" ? alike(card, slots).filter((one) => slotOf(one) === slotOf(card)) : [card];
   if (!sharing.some(({ hasDevice }) => hasDevice)) {
+    if (slots.cards.some(({ driver, hasDevice }) => driver === card.driver && hasDevice)) return noRdmaDevice;
     const module = rdmaModules[card.driver] ?? card.driver;
     return {
       what: `RDMA device: is ${module} loaded?`,

@@ -39,6 +39,20 @@ describe("a card on the PCI bus", () => {
         [infiniband, "mlx5_core", "infiniband"],
       ],
     ],
+    [
+      "InfiniBand card 0000:01:00.0 has no RDMA device",
+      [
+        [infiniband, "mlx5_core", ...verbs],
+        [infiniband, "mlx5_core"],
+      ],
+    ],
+    [
+      "InfiniBand card 0000:01:00.0 has no RDMA device: is mlx4_ib loaded?",
+      [
+        [infiniband, "mlx5_core", ...verbs],
+        [infiniband, "mlx4_core"],
+      ],
+    ],
     ["EFA card 0000:00:00.0 has no driver (efa)", [["020000 1d0f:efa1", null]]],
     [
       "4 RoCE cards have no RDMA device: is mlx5_ib loaded?",
