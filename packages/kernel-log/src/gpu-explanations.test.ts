@@ -73,13 +73,13 @@ function host({ isContainer = false, expectedGpus = null as number | null } = {}
   };
 }
 
-it("a card that says that it gets too little power is no fault on a board that has it built in", async () => {
+it("a slot power message is a note that needs no action", async () => {
   const one = host();
   const line =
     "mlx5_core 0000:01:00.0: mlx5_pcie_event:326:(pid 12): Detected insufficient power on the PCIe slot (27W).\n";
-  expect(await one.log(line)).toMatchObject([{ severity: "warning" }]);
-  await one.smi(ofFirst.replace(/(?<=<product_name>)[^<]*/, "NVIDIA GB10"));
-  expect(await one.log("")).toMatchObject([{ severity: "info" }]);
+  expect(await one.log(line)).toMatchObject([
+    { severity: "info", action: expect.stringMatching(/^No action required while/) },
+  ]);
 });
 
 describe("the reason why nvidia-smi cannot reach a GPU decides its fault", () => {

@@ -3,7 +3,6 @@ import { startCauses } from "@ringrift/probes-gpu/internal";
 import { faultCatalog } from "@ringrift/protocol";
 import { type Remedy, remedyText } from "@ringrift/protocol/internal";
 import { ownRemedy, rules } from "./host-fault.ts";
-import { onboardCard } from "./host-rules/network-cards.ts";
 import { disableAcs } from "./host-rules/pcie.ts";
 import type { LoggedFault } from "./kernel-memory.ts";
 import { volumeRemedies } from "./volumes.ts";
@@ -14,7 +13,6 @@ const remedies: ReadonlyMap<string, Remedy> = new Map(
     ...Object.values(startCauses).map(({ remedy }) => remedy),
     ...volumeRemedies,
     lostDriveAdvice,
-    onboardCard,
     disableAcs,
   ].map((remedy) => [remedyText(remedy), remedy]),
 );

@@ -7,7 +7,7 @@ export const integratedBusId = "integrated";
 type Model = Pick<GpuFacts, "name" | "busId">;
 
 /** Part of the main chip, as in a Jetson: it uses the memory of its host, and its driver measures little. */
-export function isIntegrated({ name, busId }: Model): boolean {
+function isIntegrated({ name, busId }: Model): boolean {
   return busId === integratedBusId || /\(nvgpu\)|\b(?:GB10|Thor)\b/i.test(name);
 }
 

@@ -15,7 +15,6 @@ import { withoutUnusedFabric } from "./fabric-mode.ts";
 import { awaitsFabric, type FabricWaits, nextFabricWaits } from "./fabric-wait.ts";
 import { explainGpus } from "./gpu-explanations.ts";
 import { type GpuFacts, toProcessList } from "./gpu-facts.ts";
-import { isIntegrated } from "./gpu-model.ts";
 import { expectedGpusOf, gpuParts } from "./gpu-parts.ts";
 import type { GpuPresenceOptions } from "./gpu-presence.ts";
 import type { GpuRoster } from "./gpu-roster.ts";
@@ -371,7 +370,6 @@ function start(options: GpuProbeOptions): Started {
 function enrol(roster: GpuRoster, gpus: readonly GpuFacts[], seenAt: number): void {
   for (const { busId, index, uuid, recoveryAction, tellsRecovery } of gpus)
     roster.update({ busId, index, uuid, recoveryAction: tellsRecovery ? recoveryAction : undefined, seenAt });
-  roster.isOneBoard ||= gpus.some(isIntegrated);
 }
 
 /** GPUs that answer, though this kernel has neither their driver nor them on its bus. */

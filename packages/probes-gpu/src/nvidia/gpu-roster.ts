@@ -46,8 +46,6 @@ export interface GpuRoster {
   hasWrongLibraries: boolean;
   /** Bus ids of GPUs that do not answer, while another one of their model does. nvidia-smi sets it. */
   withWorkingTwin: readonly string[];
-  /** The GPU is part of the main chip, so the host is one board without slots. nvidia-smi sets it. */
-  isOneBoard: boolean;
   labels(busId: string): { readonly gpu: string; readonly uuid: string };
   /** For people: the GPU's number, with its bus id where another GPU got that number later. */
   nameOf(busId: string): string;
@@ -99,7 +97,6 @@ export function createGpuRoster(): GpuRoster {
     numberOf,
     hasWrongLibraries: false,
     withWorkingTwin: [],
-    isOneBoard: false,
     update: ({ busId, index, uuid, recoveryAction, seenAt }) => {
       refusals.delete(`gpu:${busKey(busId)}`);
       put(busId, { index, uuid, recoveryAction, seenAt });

@@ -2,7 +2,7 @@ import { type GpuRoster, startCauses } from "@ringrift/probes-gpu/internal";
 import type { Fault } from "@ringrift/protocol";
 import { remedyText } from "@ringrift/protocol/internal";
 import { minute, unnamed } from "../fault-rule.ts";
-import { onboardCard } from "../host-rules/network-cards.ts";
+import { slotPower } from "../host-rules/network-cards.ts";
 import type { KeptFault } from "../kernel-memory.ts";
 import { reportedHostFault } from "../reported-fault.ts";
 import { savedCause } from "../saved-cause.ts";
@@ -56,12 +56,9 @@ export function besideRoster(fault: KeptFault, roster: GpuRoster): KeptFault {
     return roster.withWorkingTwin.includes(fault.subject)
       ? { ...fault, ...savedCause(startCauses.unlikeItsTwin), severity: "critical" }
       : { ...fault, ...savedCause(startCauses.unsupported) };
-  if (fault.key.startsWith("card_power/") && roster.isOneBoard)
-    return {
-      ...fault,
-      severity: "info",
-      advice: remedyText(onboardCard),
-    };
+  // Earlier releases saved it as a warning.
+  if (fault.key.startsWith("card_power/"))
+    return { ...fault, severity: "info", advice: remedyText(slotPower) };
   return roster.hasWrongLibraries ? ofHostLibraries(fault) : fault;
 }
 

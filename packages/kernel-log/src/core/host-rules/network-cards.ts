@@ -17,8 +17,8 @@ const restartCard = [
   advise.note("If the fault recurs, update the NIC firmware or replace the card."),
 ];
 
-export const onboardCard: Remedy = [
-  advise.note("No action required. The onboard NIC of a DGX Spark logs this message on every boot."),
+export const slotPower: Remedy = [
+  advise.note("No action required while the NIC's ports are up. Healthy hosts also log this message."),
 ];
 
 const firmwareError = "NIC % reported a firmware error";
@@ -35,10 +35,11 @@ export const networkCardRules: readonly FaultRule[] = [
     name: "card_power",
     kind: "hardware_error",
     part: "pci",
-    summary: "NIC % has insufficient power from its PCIe slot",
+    summary: "NIC % reported insufficient power from its PCIe slot",
     shapes: [new RegExp(`${mlx5}Detected insufficient power on the PCIe slot`)],
-    severity: "warning",
-    remedy: moveCard,
+    // A card that disables its ports for lack of power also logs a line of `card_cable`.
+    severity: "info",
+    remedy: slotPower,
     windowSeconds: 7 * day,
   },
   {
