@@ -364,6 +364,26 @@ export const suites: readonly Suite[] = [
   },
   // It checks detection times, which a server extends under CPU pressure.
   { name: "chaos", tier: "full", include: soak("one-truth"), needs: [], isExclusive: true },
+  // Three emulated guests need both cores.
+  {
+    name: "fabric",
+    tier: "full",
+    include: platform("fabric"),
+    needs: [
+      "root",
+      "x86-64",
+      "/dev/net/tun",
+      "qemu-system-x86_64",
+      "ib_write_bw",
+      "Soft-RoCE provider",
+      "busybox",
+      "cpio",
+      "nft",
+      "ip",
+      "ps",
+    ],
+    isExclusive: true,
+  },
   // Emulation needs a whole core for about 20 minutes.
   {
     name: "vm",
