@@ -131,11 +131,11 @@ export {
 } from "./messages/automation.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
+export { fabricLimits } from "./messages/fabric-limits.ts";
 export {
   type FabricEndpoint,
   type FabricStatus,
   type FabricStep,
-  fabricLimits,
   fabricRunSchema,
   fabricStatusSchema,
   fabricStepSchema,

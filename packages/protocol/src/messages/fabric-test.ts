@@ -1,9 +1,8 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
+import { fabricLimits } from "./fabric-limits.ts";
 
 export const firstVersionWithFabricTests = 8;
-/** `nodes` is what one leader can keep under lease. */
-export const fabricLimits = { minNodes: 3, nodes: 2048, ports: 32, paths: 4, timeoutSeconds: 120 } as const;
 
 const name = z.string().max(60);
 const text = z.string().max(300);
