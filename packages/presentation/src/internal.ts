@@ -41,6 +41,7 @@ export {
   policyTexts,
   repairAnswerText,
 } from "./nodes/automation.ts";
+export { type FabricMatrix, type FabricRow, fabricLegend, fabricMatrix } from "./nodes/fabric-matrix.ts";
 export {
   type FaultSection,
   faultHistoryNotes,
@@ -53,6 +54,7 @@ export { byNodeSeverity } from "./nodes/node-order.ts";
 export { repairCause, repairTimeline, repairTitle } from "./nodes/repair-timeline.ts";
 export { schedulingText } from "./nodes/scheduler-state.ts";
 export { type MonitoredSource, setupNote, unmonitoredSources } from "./nodes/setup-note.ts";
+export { startFabricRun } from "./nodes/start-fabric-run.ts";
 export { bandwidthText, gigabitText, gpuSpeedText } from "./nodes/test-results.ts";
 export {
   amountText,
