@@ -4,6 +4,7 @@ import { RingRiftError } from "@ringrift/protocol";
 const transientCodes: ReadonlySet<unknown> = new Set([
   "NO_LEADER",
   "PROPOSALS_FULL",
+  "QUESTIONS_FULL",
   "AGREED_MOVED",
   "REPORT_PENDING",
 ]);
