@@ -20,9 +20,11 @@ export function requireRoute<Value>(
 ): (server: ClientOptions) => Promise<Value> {
   return (server) =>
     question(server).catch((error: unknown) => {
-      if (!(error instanceof RingRiftError) || error.code !== "NOT_FOUND") throw error;
+      if (!(error instanceof RingRiftError) || error.code !== "NOT_FOUND" || error.cause === "NODE_UNKNOWN")
+        throw error;
       throw new RingRiftError(`${server.server} does not support ${feature}.`, {
         code: "NOT_NOW",
+        cause: error.code,
         nextStep: `Check that it is a server rather than an agent, and upgrade it. ${alternative}`.trim(),
       });
     });

@@ -3,7 +3,7 @@ import { durationText } from "@ringrift/protocol";
 import { outcomeLabels, type ValidationOutcome, type ValidationResult } from "@ringrift/protocol/internal";
 import { columnTable, signed, table, wrap } from "./table.ts";
 
-const tones = { passed: "ok", failed: "critical", could_not_test: "warning" } as const;
+export const outcomeTones = { passed: "ok", failed: "critical", could_not_test: "warning" } as const;
 
 /** The outcome, each test, each GPU and the next steps. */
 export function validationScreen(result: ValidationResult): string {
@@ -45,5 +45,5 @@ function gpuTable(gpus: ValidationResult["gpus"]): string {
 }
 
 function outcomeWord(outcome: ValidationOutcome): string {
-  return signed(tones[outcome], outcomeLabels[outcome]);
+  return signed(outcomeTones[outcome], outcomeLabels[outcome]);
 }

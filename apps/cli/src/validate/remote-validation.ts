@@ -1,31 +1,26 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { bandwidthText } from "@ringrift/presentation/internal";
 import { exitCodes } from "@ringrift/program";
-import { RingRiftError } from "@ringrift/protocol";
 import {
   outcomeLabels,
   problemText,
   shellWord,
   type ValidationAnswer,
-  type ValidationList,
-  validationAnswerSchema,
-  validationListSchema,
   validationText,
 } from "@ringrift/protocol/internal";
-import { getAnswer, postJson } from "../ask/client.ts";
 import { targetNodes } from "../ask/node-names.ts";
-import { askUpgraded } from "../ask/upgraded-server.ts";
 import { type CommandLine, interrupted, notice } from "../command-line.ts";
 import { forEachNode, isNodeError } from "../each-node.ts";
 import { table, wrap } from "../screens/table.ts";
 import { validationScreen } from "../screens/validation-screen.ts";
 import { validationExitCodes } from "./exit-code.ts";
 import { type FollowedValidation, follow, isRunning, outcomeOf } from "./followed-validation.ts";
+import { listValidations, postValidation, serversToAsk } from "./validation-requests.ts";
 
 const pollMs = 1000;
+/** The list has up to 3 kB per node, so a long one is requested less often. */
+const pollMsPerNode = 5;
 const concurrentStarts = 8;
-/** A server queries the scheduler, and then the node inspects its processes. */
-const requestTimeoutMs = 45_000;
 
 /** Validates the nodes in parallel, prints their results and sets the exit code. */
 export async function validateNodes(
@@ -37,16 +32,40 @@ export async function validateNodes(
   const nodes = await targetNodes(line, words, label);
   const servers = await serversToAsk(line);
   const signal = interrupted();
-  let runs: FollowedValidation[] = [];
+  const runs: FollowedValidation[] = [];
   for (let first = 0; first < nodes.length && !signal.aborted; first += concurrentStarts) {
     const batch = nodes.slice(first, first + concurrentStarts);
     runs.push(
-      ...(await Promise.all(batch.map((node) => started(node, post(line, servers, node, "validate", by))))),
+      ...(await Promise.all(
+        batch.map((node) => started(node, postValidation(line, servers, node, "validate", { by }))),
+      )),
     );
   }
-  while (runs.some(isRunning) && !signal.aborted) {
-    await sleep(pollMs);
-    runs = await poll(line, runs);
+  await awaitResults(line, runs, signal, { onProgress: printChanges, screen: resultsScreen });
+}
+
+interface Display {
+  readonly onProgress: (runs: readonly FollowedValidation[], before: readonly FollowedValidation[]) => void;
+  readonly screen: (runs: readonly FollowedValidation[]) => string;
+}
+
+/** Follows started validations, prints their results and sets the exit code. */
+export async function awaitResults(
+  line: CommandLine,
+  initial: readonly FollowedValidation[],
+  signal: AbortSignal,
+  { onProgress, screen }: Display,
+): Promise<void> {
+  let runs = initial;
+  let waitMs = pollMs;
+  while (runs.some(isRunning) && (await sleep(waitMs, true, { signal }).catch(() => false))) {
+    // The tests outlive a server restart, so a failed request is not fatal.
+    const answer = await listValidations(line).catch(() => null);
+    const listed = new Map(answer?.value.validations.map((each) => [each.node, each]));
+    const before = runs;
+    runs = before.map((run) => follow(run, listed.get(run.node), process.uptime()));
+    onProgress(runs, before);
+    waitMs = Math.max(pollMs, pollMsPerNode * Math.max(runs.length, listed.size));
   }
   if (signal.aborted) {
     const running = runs.filter(isRunning).map(({ node }) => shellWord(node));
@@ -67,7 +86,7 @@ export async function validateNodes(
   const exitCode = validationExitCodes[worst ?? "passed"];
   line.print({
     json: { schema: "ringrift.validation-results/1", results, exitCode },
-    screen: resultsScreen(runs),
+    screen: screen(runs),
   });
   process.exitCode = exitCode;
 }
@@ -80,45 +99,11 @@ export async function abortValidations(
 ): Promise<void> {
   const servers = await serversToAsk(line);
   await forEachNode(line, words, { label }, async (node) => {
-    const answer = await post(line, servers, node, "validate/abort", by);
+    const answer = await postValidation(line, servers, node, "validate/abort", { by });
     const text =
       answer.validation.result === null ? "The tests are stopping." : validationText(answer.validation);
     return { json: answer, screen: `${node}  ${text}` };
   });
-}
-
-function list(line: CommandLine): Promise<{ readonly server: string; readonly value: ValidationList }> {
-  return askUpgraded(line, "validating nodes", (server) =>
-    getAnswer("/v1/validations", validationListSchema, server),
-  );
-}
-
-/** The first is known to respond. */
-async function serversToAsk(line: CommandLine): Promise<readonly string[]> {
-  return [...new Set([(await list(line)).server, ...line.servers().map(({ server }) => server)])];
-}
-
-/** Tries one server at a time, because a parallel request could start the tests a second time. */
-async function post(
-  line: CommandLine,
-  servers: readonly string[],
-  node: string,
-  action: string,
-  by: string,
-): Promise<ValidationAnswer> {
-  const path = `/v1/nodes/${encodeURIComponent(node)}/${action}`;
-  const errors: unknown[] = [];
-  for (const server of servers)
-    try {
-      return validationAnswerSchema.parse(
-        await line.change((each) => postJson(path, each, { by }), { server, timeoutMs: requestTimeoutMs }),
-      );
-    } catch (error) {
-      if (!(error instanceof RingRiftError) || !["NOT_NOW", "SERVER_UNREACHABLE"].includes(error.code))
-        throw error;
-      errors.push(error);
-    }
-  throw errors[0];
 }
 
 async function started(node: string, request: Promise<ValidationAnswer>): Promise<FollowedValidation> {
@@ -132,15 +117,9 @@ async function started(node: string, request: Promise<ValidationAnswer>): Promis
   }
 }
 
-/** Prints each change of progress. The tests outlive a server restart, so a failed request is not fatal. */
-async function poll(line: CommandLine, runs: readonly FollowedValidation[]): Promise<FollowedValidation[]> {
-  const answer = await list(line).catch(() => null);
-  const listed = new Map(answer?.value.validations.map((each) => [each.node, each]));
-  return runs.map((before) => {
-    const run = follow(before, listed.get(before.node), process.uptime());
-    if (statusOf(run) !== statusOf(before)) notice(`${run.node}  ${statusOf(run)}`);
-    return run;
-  });
+function printChanges(runs: readonly FollowedValidation[], before: readonly FollowedValidation[]): void {
+  for (const [at, run] of runs.entries())
+    if (statusOf(run) !== statusOf(before[at] ?? run)) notice(`${run.node}  ${statusOf(run)}`);
 }
 
 function statusOf(run: FollowedValidation): string {
