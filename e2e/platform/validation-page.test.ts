@@ -3,13 +3,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
 import type { LiveNodePage } from "@ringrift/protocol";
-import type { Repair, ValidationResult } from "@ringrift/protocol/internal";
+import type { PortResult, Repair, ValidationResult } from "@ringrift/protocol/internal";
 import type { Browser, Locator, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { addAxe, findFaults, looks, openForAxe } from "../harness/browser/axe.ts";
 import { closePages, startBrowser } from "../harness/browser/browser.ts";
 import { type Cluster, startCluster } from "../harness/cluster/cluster.ts";
 import { waitFor } from "../harness/cluster/program.ts";
+import { idleHost } from "../harness/hosts/idle-host.ts";
+import { installPerftest } from "../harness/rdma/simulated-perftest.ts";
 
 const token = "a-token-for-tests";
 const folder = mkdtempSync(join(tmpdir(), "ringrift-validation-page-"));
@@ -134,4 +136,88 @@ describe("the node page", () => {
     state = "canceled";
     expect(await timeline("Automatic repair canceled")).not.toMatch(/running|pending/);
   });
+
+  it.each(looks)("shows the matrix of the node's fabric test (%s, %i px)", async (...look) => {
+    const path = `Rail 2: the path from <img src=x> to ${"x".repeat(200)} is slow.`;
+    const entry = (node: string, rail2: Partial<PortResult> | null, run: string = "r1") => {
+      const good = { outcome: "passed", summary: "", inBytesPerSecond: 49e9, outBytesPerSecond: 49e9 };
+      const ports =
+        rail2 &&
+        [...Array(8).keys()].map((rail) => ({
+          rail,
+          port: `mlx5_${rail}`,
+          ...good,
+          ...(rail === 2 && rail2),
+        }));
+      const outcome = ports?.[2]?.outcome ?? "could_not_test";
+      const result = {
+        outcome,
+        summary: ports ? "See the ports." : "No <b>perftest</b>.",
+        tests: [],
+        gpus: [],
+      };
+      const validation = { id: node, by: "", startedAt: 1, finishedAt: 10, fabric: { run, ports }, result };
+      return { node, isConnected: true, validation };
+    };
+    const validations = [
+      entry("agent-1", { paths: [path] }),
+      entry("gpu-2", { paths: [path] }),
+      entry("gpu-3", { outcome: "failed", summary: "Receives 120 Gb/s.", inBytesPerSecond: 15e9 }),
+      entry("gpu-4", null),
+      entry("other-run", {}, "r2"),
+    ];
+    const json = { ...(await livePage()), maintenance: { validation: validations[0]?.validation } };
+    const page = await open(look);
+    await page.route("**/v1/live/nodes/*", (route) => route.fulfill({ json }));
+    await page.route("**/v1/validations", (route) => route.fulfill({ json: { validations } }));
+    const matrix = page.getByRole("region", { name: "Fabric test" });
+    await matrix.getByRole("row", { name: /^gpu-3 Failed .*critical 120\/392/ }).waitFor();
+    expect(await matrix.getByRole("link").allTextContents()).toEqual(["gpu-3", "gpu-4", "agent-1", "gpu-2"]);
+    expect(await matrix.getByRole("link").first().getAttribute("href")).toBe("#/nodes/gpu-3");
+    expect(await matrix.getByText(path).count()).toBe(1);
+    await matrix.getByRole("row", { name: /^gpu-4 .*No <b>perftest<\/b>/ }).waitFor();
+    expect(await findFaults(page)).toEqual(noFaults);
+  });
 });
+
+it("starts a fabric test from the node table, and leads to its progress and matrix", async () => {
+  const hosts = [idleHost(), idleHost(), idleHost()] as const;
+  hosts.map((each, at) => installPerftest(each, 18_700 + 10 * at))[1]?.set({ mlx5_1: { in: 0.3 } });
+  const own = await startCluster({
+    servers: 1,
+    agents: 3,
+    hostOf: (id) => (hosts[Number(id.at(-1)) - 1] ?? hosts[0]).host,
+    serverEnv: { PATH: "/nonexistent" },
+  });
+  onTestFinished(() => own.stop());
+  const server = own.servers[0]?.url;
+  await waitFor("the server", async () => (await fetch(`${server}/v1/validations`)).ok || null);
+  const page = await openForAxe(browser, `${server}/#/nodes`, ["dark", 390]);
+  page.setDefaultTimeout(120_000);
+  for (const { id } of own.agents) await page.getByLabel(`Select ${id}`).check();
+  expect(await findFaults(page)).toEqual(noFaults);
+  await press(page, "Test fabric…");
+  await page.getByLabel("Your name").fill("anna");
+  await page.route(
+    "**/validate/fabric",
+    (route) => route.fulfill({ status: 404, json: { code: "NOT_FOUND" } }),
+    { times: 1 },
+  );
+  await press(page, "Test fabric");
+  await page.getByRole("alert").getByText("This server does not support fabric tests.").waitFor();
+  await press(page, "Test fabric");
+  await press(page, "View progress");
+  const matrix = page.getByRole("region", { name: "Fabric test" });
+  await matrix.getByText("0 of 3 nodes finished").waitFor();
+  await matrix.getByText("Nodes: 3 · Failed: 1 · Passed: 2").waitFor();
+  await matrix
+    .getByRole("row", { name: /Failed.*117\/390/ })
+    .getByRole("link", { name: "agent-2" })
+    .click();
+  await card(page)
+    .getByRole("status")
+    .getByText(/Receives 117 Gb\/s/)
+    .waitFor();
+  await matrix.getByRole("row", { name: /^agent-3 Passed/ }).waitFor();
+  expect(await card(page).textContent()).toContain("by anna");
+}, 240_000);

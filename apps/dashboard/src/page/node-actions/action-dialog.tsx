@@ -2,6 +2,7 @@ import { type Signal, signal } from "@preact/signals";
 import { loadUndrainWarnings } from "@ringrift/presentation/internal";
 import { type AlertList, type Drain, drainsText, type NodeList } from "@ringrift/protocol";
 import type { JSX } from "preact";
+import { go, nodeLink } from "../address.ts";
 import { getAsOperator } from "../ask.ts";
 import { close, Dialog } from "../dialog.tsx";
 import { type Entered, Form, focus } from "../form.tsx";
@@ -32,6 +33,8 @@ const explanations = {
   silence: "Mutes all notifications for these nodes. Alerts remain visible, and jobs can still be scheduled.",
   repair:
     "Drains each node, waits for its jobs to finish, saves a support bundle, reboots it once and validates it. A pass returns it to service, unless it was already drained manually.",
+  fabric:
+    "Measures the RDMA bandwidth between pairs of these nodes, per rail and direction. Requires at least 3 idle nodes, which must be drained if they have a scheduler.",
 } as const;
 
 export function openActionDialog(action: NodeAction, nodes: readonly string[]): void {
@@ -79,13 +82,14 @@ async function submit({ action, nodes, progress }: Props, given: Entered): Promi
     confirmed: before.question !== "",
   };
   progress.value = { ...before, ...noResults, entered, isBusy: true };
-  for await (const { done = [], problems = [], question = "" } of runAction(request)) {
+  for await (const { done = [], problems = [], question = "", progressNode = "" } of runAction(request)) {
     const last: Progress = progress.value;
     progress.value = {
       ...last,
       done: [...last.done, ...done],
       problems: [...last.problems, ...problems],
       question,
+      progressNode,
     };
   }
   progress.value = { ...progress.value, isBusy: false };
@@ -93,13 +97,15 @@ async function submit({ action, nodes, progress }: Props, given: Entered): Promi
 
 function ActionDialog(props: Props): JSX.Element {
   const { action, nodes, progress } = props;
-  const { done, problems, question, isBusy, warnings } = progress.value;
+  const { done, problems, question, isBusy, warnings, progressNode } = progress.value;
   const verb = actionVerbs[action];
   const isWaiting = isBusy || warnings === null;
   const isFinished = done.length > 0 && question === "";
   const more = nodes.length > maxListed ? ` and ${nodes.length - maxListed} more` : "";
   return (
-    <Dialog title={`${verb} ${nodes.length === 1 ? nodes[0] : counted(nodes.length, "node")}`}>
+    <Dialog
+      title={`${verb}${action === "fabric" ? " of" : ""} ${nodes.length === 1 ? nodes[0] : counted(nodes.length, "node")}`}
+    >
       {nodes.length > 1 && !isFinished && <p>{nodes.slice(0, maxListed).join(", ") + more}</p>}
       <div role="status">
         {done.map((text) => (
@@ -119,7 +125,12 @@ function ActionDialog(props: Props): JSX.Element {
           </p>
         )}
       </div>
-      {!isWaiting && (isFinished ? <CloseButton name="Done" /> : <ActionForm {...props} />)}
+      {!isWaiting &&
+        (isFinished ? (
+          <CloseButton name={progressNode ? "View progress" : "Done"} node={progressNode} />
+        ) : (
+          <ActionForm {...props} />
+        ))}
     </Dialog>
   );
 }
@@ -138,19 +149,21 @@ function ActionForm(props: Props): JSX.Element {
       {action !== "undrain" && question === "" && (
         <>
           <p class="dim">{explanations[action]}</p>
-          <label>
-            Reason
-            <input
-              name="reason"
-              defaultValue={entered.reason ?? ""}
-              required={action !== "silence"}
-              maxLength={200}
-              autofocus
-              ref={focus}
-            />
-          </label>
+          {action !== "fabric" && (
+            <label>
+              Reason
+              <input
+                name="reason"
+                defaultValue={entered.reason ?? ""}
+                required={action !== "silence"}
+                maxLength={200}
+                autofocus
+                ref={focus}
+              />
+            </label>
+          )}
           <NameField />
-          {action !== "repair" && <SilenceField {...props} />}
+          {(action === "drain" || action === "silence") && <SilenceField {...props} />}
         </>
       )}
       <div class="acts">
@@ -181,9 +194,13 @@ function SilenceField({ action, durations, progress }: Props): JSX.Element {
 }
 
 /** It has the focus, so that Enter changes nothing more. */
-function CloseButton({ name }: { name: string }): JSX.Element {
+function CloseButton({ name, node = "" }: { name: string; node?: string }): JSX.Element {
+  const leave = (): void => {
+    close();
+    if (node !== "") go(nodeLink(node));
+  };
   return (
-    <button type="button" class="main" onClick={close} ref={focus}>
+    <button type="button" class="main" onClick={leave} ref={focus}>
       {name}
     </button>
   );

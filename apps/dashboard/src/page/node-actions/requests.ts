@@ -1,4 +1,5 @@
 import { signal } from "@preact/signals";
+import { startFabricRun } from "@ringrift/presentation/internal";
 import { type Drain, type DrainAnswer, drainAnswerText, type SilenceList } from "@ringrift/protocol";
 import { isManagedDrain } from "@ringrift/protocol/internal";
 import { change, Refusal } from "../ask.ts";
@@ -9,8 +10,10 @@ export const actionVerbs = {
   undrain: "Undrain",
   silence: "Silence",
   repair: "Repair",
+  fabric: "Test fabric",
 } as const;
 export type NodeAction = keyof typeof actionVerbs;
+type SingleAction = Exclude<NodeAction, "silence" | "fabric">;
 
 export interface NodeRequest {
   readonly action: NodeAction;
@@ -27,9 +30,11 @@ export interface Results {
   readonly problems: readonly string[];
   /** Why the server requires confirmation; empty if it does not. */
   readonly question: string;
+  /** The node whose page shows the progress; empty if there is none. */
+  readonly progressNode: string;
 }
 
-export const noResults: Results = { done: [], problems: [], question: "" };
+export const noResults: Results = { done: [], problems: [], question: "", progressNode: "" };
 
 /** The results of this page's requests, until the leader reports the same. */
 const recentDrains = signal(new Map<string, Drain | null>());
@@ -52,10 +57,15 @@ const transientCodes = ["PROPOSALS_FULL", "AGREED_MOVED"];
 const retryMs = 1000;
 const maxRetries = 5;
 
-/** Applies an action to one node at a time, and yields each addition to the results. */
+/** Applies an action, and yields each addition to the results. */
 export async function* runAction(request: NodeRequest): AsyncGenerator<Partial<Results>> {
-  const { action, nodes } = request;
-  if (action === "silence") return yield await silence(request, []);
+  if (request.action === "silence") yield await silence(request, []);
+  else if (request.action === "fabric") yield await testFabric(request);
+  else yield* runOnEachNode(request.action, request);
+}
+
+async function* runOnEachNode(action: SingleAction, request: NodeRequest): AsyncGenerator<Partial<Results>> {
+  const { nodes } = request;
   const drained: Drain[] = [];
   for (const [index, node] of nodes.entries()) {
     const name = nodes.length === 1 ? "" : `${node}: `;
@@ -93,11 +103,7 @@ async function postAction(
   return answer;
 }
 
-function resultOf(
-  action: Exclude<NodeAction, "silence">,
-  answer: DrainAnswer,
-  name: string,
-): Partial<Results> {
+function resultOf(action: SingleAction, answer: DrainAnswer, name: string): Partial<Results> {
   if (action === "repair")
     return { done: [name + (answer.changed ? "Repair started." : "A repair is already in progress.")] };
   const texts = [name + drainAnswerText(answer, action, timeText)];
@@ -124,6 +130,27 @@ async function silence(request: NodeRequest, drains: readonly Drain[]): Promise<
       problems: [
         `Failed to ${done.length === 0 ? "create the silence" : "confirm the drains"}: ${messageOf(error)}`,
       ],
+    };
+  }
+}
+
+async function testFabric({ nodes, by }: NodeRequest): Promise<Partial<Results>> {
+  try {
+    const members = await startFabricRun(nodes, {
+      post: (node, action, body) =>
+        change("POST", `v1/nodes/${encodeURIComponent(node)}/${action}`, { by, ...body }),
+      explain: (error) => ({ code: error instanceof Refusal ? error.code : "", text: messageOf(error) }),
+    });
+    const started = members.filter(({ error }) => error === null);
+    return {
+      done: started.length > 0 ? [`The fabric test is running on ${counted(started.length, "node")}.`] : [],
+      problems: members.flatMap(({ node, error }) => (error === null ? [] : `${node}: ${error}`)),
+      progressNode: started[0]?.node ?? "",
+    };
+  } catch (error) {
+    const isOld = error instanceof Refusal && error.code === "NOT_FOUND";
+    return {
+      problems: [isOld ? "This server does not support fabric tests. Upgrade it." : messageOf(error)],
     };
   }
 }

@@ -17,6 +17,7 @@ import { dataTime } from "../live.ts";
 import { outcomeTones, Sign } from "../sign.tsx";
 import { type Column, Table } from "../table.tsx";
 import { span, timeText } from "../words.ts";
+import { FabricResults } from "./fabric-results.tsx";
 
 const outcomeColumn: Column<{ readonly outcome: ValidationOutcome }> = {
   name: "Result",
@@ -54,6 +55,7 @@ export function ValidationCard({
             </b>
           </p>
           <Details of={latest} />
+          {latest.fabric && <FabricResults key={latest.id} own={latest} />}
         </>
       )}
       {earlier.length > 0 && <h3>Earlier results</h3>}
@@ -82,7 +84,7 @@ function Status({ of }: { of: Validation }): JSX.Element {
 }
 
 function Details({
-  of: { id, by, startedAt, finishedAt, progress, result },
+  of: { id, by, startedAt, finishedAt, progress, fabric, result },
 }: {
   of: Validation;
 }): JSX.Element {
@@ -103,7 +105,7 @@ function Details({
       {notes.map((note) => (
         <p key={note}>Note: {note}</p>
       ))}
-      {tests.length > 0 && (
+      {tests.length > 0 && !fabric?.ports && (
         <Table<TestResult>
           isPart
           label={`tests in validation ${id}`}
