@@ -74,7 +74,7 @@ describe("the node page", () => {
     host.endJobs();
     host.setTests({ hangs: true });
     await press(page, "Validate");
-    await card(page).getByText("Running dcgm (test 1 of 2)").waitFor();
+    await card(page).getByText("Running dcgm (test 1 of 3)").waitFor();
     expect(await card(page).textContent()).toContain("by anna");
     expect(await findFaults(page)).toEqual(noFaults);
     await page.getByRole("region", { name: "GPUs", exact: true }).getByText("Validation").waitFor();
