@@ -41,7 +41,9 @@ export async function runValidation(
   try {
     const config = loadMaintenanceConfig(options);
     const unlock = lockValidation(hostTrees(options.hostRoot));
-    return await validate(options, config, onProgress, signal, fabric).finally(unlock);
+    const result = await validate(options, config, onProgress, signal, fabric).finally(unlock);
+    // A fabric test says nothing about a GPU, unless a health check blames it.
+    return fabric ? { ...result, gpus: result.gpus.filter(({ outcome }) => outcome === "failed") } : result;
   } catch (error) {
     return validationResult([], [], problemOf(error, signal));
   }

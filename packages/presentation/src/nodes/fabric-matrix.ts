@@ -128,6 +128,9 @@ function findingsOf(member: FabricMember): readonly string[] {
   const { summary = "", outcome = "passed", tests = [], notes = [] } = member.validation?.result ?? {};
   const ports = portsOf(member);
   const bad = ports.filter((port) => port.outcome !== "passed");
+  const testNotes = tests
+    .flatMap((test) => test.notes)
+    .filter((note) => !ports.some(({ paths }) => paths?.includes(note)));
   // The fabric test's summary only repeats the ports'.
   const isExplained =
     ports.length === 0 ||
@@ -135,7 +138,7 @@ function findingsOf(member: FabricMember): readonly string[] {
   return [
     ...(outcome === "passed" || isExplained ? [] : [`${outcomeLabels[outcome]}: ${summary}`]),
     ...bad.map(({ rail, port, summary }) => `Rail ${rail} (${port}): ${summary}`),
-    ...notes.map((note) => `Note: ${note}`),
+    ...[...testNotes, ...notes].map((note) => `Note: ${note}`),
   ];
 }
 

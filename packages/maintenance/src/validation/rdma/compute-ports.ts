@@ -7,6 +7,8 @@ export interface RdmaPort {
   readonly model: string;
   readonly fabric: "InfiniBand" | "RoCE";
   readonly isActive: boolean;
+  /** Soft-RoCE. */
+  readonly isSoftware: boolean;
   readonly gigabitsPerSecond: number;
   /** The PCI addresses from the root port down to the adapter. */
   readonly pciPath: readonly string[];

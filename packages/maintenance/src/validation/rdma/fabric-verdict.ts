@@ -16,10 +16,10 @@ export function judgeFabric(ports: readonly PortResult[]): Verdict {
   if (bad.length > 0)
     return {
       ...failed(
-        describe(bad),
+        describe([...bad, ...unknown]),
         "Keep the node drained. Check the port's cable, transceivers and switch port, then repeat `ringrift validate --fabric` with at least 2 other drained nodes.",
       ),
-      notes: [...notes, ...(unknown.length > 0 ? [`Could not test ${describe(unknown)}`] : [])],
+      notes,
     };
   if (unknown.length > 0 || ports.length === 0)
     return {

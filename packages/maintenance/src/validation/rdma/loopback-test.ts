@@ -16,10 +16,11 @@ export async function runLoopbackTest(
   const active = ports.filter(({ port }) => port.isActive);
   const results: LoopbackResult[] = [];
   for (const target of active) {
-    const { name, model, gigabitsPerSecond } = target.port;
+    const { name, model, gigabitsPerSecond, isSoftware } = target.port;
     results.push({
       name,
-      kind: `${model} ${gigabitsPerSecond}`,
+      // The loopback of a software device only measures the CPU.
+      kind: isSoftware ? name : `${model} ${gigabitsPerSecond}`,
       measurement: await measure(perftest, target, signal),
     });
   }

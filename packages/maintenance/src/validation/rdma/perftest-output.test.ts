@@ -8,12 +8,17 @@ const table = (unit: string, average: string): string =>
 it("reads the average in any unit, among other output", () => {
   const units = fc.constantFrom(["Gb", 125e6] as const, ["MB", 2 ** 20] as const, ["MiB", 2 ** 20] as const);
   const noise = fc.stringMatching(/^[a-z :\n]*$/);
-  const property = fc.property(units, fc.nat(1e8), noise, ([unit, factor], thousandths, other) => {
-    const stdout = `${other}\n${table(unit, (thousandths / 1000).toFixed(3))}${other}`;
-    expect(parsePerftest({ code: 0, stdout, stderr: other })).toEqual({
-      bytesPerSecond: Math.round((thousandths / 1000) * factor),
-    });
-  });
+  const property = fc.property(
+    units,
+    fc.integer({ min: 1, max: 1e8 }),
+    noise,
+    ([unit, factor], thousandths, other) => {
+      const stdout = `${other}\n${table(unit, (thousandths / 1000).toFixed(3))}${other}`;
+      expect(parsePerftest({ code: 0, stdout, stderr: other })).toEqual({
+        bytesPerSecond: Math.round((thousandths / 1000) * factor),
+      });
+    },
+  );
   expect(() => fc.assert(property, { seed: 1 })).not.toThrow();
 });
 
@@ -44,4 +49,10 @@ it.each([
   ["0100000A:4853 0200000A:9C40 01 00000000:00000000", false],
 ])("finds only an established, outgoing connection in %s", (line, expected) => {
   expect(hasConnectionTo(`   0: ${line}\n`, 18_515)).toBe(expected);
+});
+
+it("takes a bandwidth of 0 for a dead link only without iterations", () => {
+  const parse = (stdout: string): object => parsePerftest({ code: 0, stdout, stderr: "Correlation is low" });
+  expect(parse(table("Gb", "0.000000").replace("5000", "0"))).toEqual({ bytesPerSecond: 0 });
+  expect(parse(table("Gb", "0.00"))).toEqual({ problem: expect.stringContaining("Correlation") });
 });

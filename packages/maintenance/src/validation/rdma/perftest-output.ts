@@ -9,9 +9,11 @@ const bytesPerUnit: Readonly<Record<string, number>> = { Gb: 1e9 / 8, MB: 2 ** 2
 /** Reads the table of ib_write_bw, because some versions write invalid JSON. */
 export function parsePerftest({ code, stdout, stderr }: ToolOutput): PortMeasurement {
   const unit = /BW average\[(Gb|MB|MiB)\/sec\]/.exec(stdout)?.[1] ?? "";
-  const rows = [...stdout.matchAll(/^ *\d+[ \t]+\d+[ \t]+\S+[ \t]+(\d{1,9}(?:\.\d+)?)[ \t]+\S/gm)];
-  const bytesPerSecond = Math.round(Number(rows.at(-1)?.[1]) * (bytesPerUnit[unit] ?? Number.NaN));
-  if (Number.isFinite(bytesPerSecond)) return { bytesPerSecond };
+  const rows = [...stdout.matchAll(/^ *\d+[ \t]+(\d+)[ \t]+\S+[ \t]+(\d{1,9}(?:\.\d+)?)[ \t]+\S/gm)];
+  const [, iterations, average] = rows.at(-1) ?? [];
+  const bytesPerSecond = Math.round(Number(average) * (bytesPerUnit[unit] ?? Number.NaN));
+  // With an unstable clock, a working link has iterations but no bandwidth.
+  if (bytesPerSecond > 0 || (bytesPerSecond === 0 && iterations === "0")) return { bytesPerSecond };
   // The adapter gave up on a write. All other errors precede the transfer, and say nothing about the link.
   if (/Completion with error/.test(stderr + stdout)) return { bytesPerSecond: 0 };
   const reason = textLines(stderr).slice(0, 2).join(" ") || (textLines(stdout).at(-1) ?? "no output");

@@ -130,7 +130,7 @@ describe("a fabric test", () => {
       outcome: "failed",
       summary: "fabric: mlx5_0/1: Receives no data.",
     });
-    expect(await writer.result).toMatchObject({ outcome: "passed", tests: [{ name: "fabric" }] });
+    expect(await writer.result).toMatchObject({ outcome: "passed", tests: [{ name: "fabric" }], gpus: [] });
     expect([...target.calls(), ...writer.calls()].filter(({ isRunning }) => isRunning)).toEqual([]);
   });
 

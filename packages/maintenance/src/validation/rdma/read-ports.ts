@@ -48,6 +48,7 @@ async function readPort(device: string, number: string, name: string): Promise<r
       model: await read(join(device, "hca_type")),
       fabric,
       isActive: /\bACTIVE\b/.test(await read(join(port, "state"))),
+      isSoftware: (await list(device)).includes("parent"),
       gigabitsPerSecond: Number.parseFloat(await read(join(port, "rate"))) || 0,
       pciPath: await pciPathOf(join(device, "device")),
       cpus: await read(join(device, "device/local_cpulist")),
