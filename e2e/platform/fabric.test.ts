@@ -1,52 +1,70 @@
-import { afterAll, beforeAll, expect, it } from "vitest";
-import { type RdmaCluster, startRdmaCluster } from "../harness/rdma/rdma-cluster.ts";
+import type { Validation } from "@ringrift/protocol/internal";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
+import { guests, type RdmaCluster, startRdmaCluster } from "../harness/rdma/rdma-cluster.ts";
 
-const slow = { timeout: 300_000 };
+const slow = { timeout: 900_000 };
+const poll = { interval: 1000, timeout: 300_000 };
+/** The defaults need faster links than an emulator has. */
+const rdma = { args: "-s 4096 -t 8 -Q 1 -u 20".split(" "), timeoutSeconds: 60 };
 let cluster: RdmaCluster;
 
 beforeAll(async () => {
   cluster = await startRdmaCluster({ servers: 3 });
+  const off = { enabled: false };
+  for (const name of guests)
+    await cluster.configure(name, { dcgm: off, nccl: off, rdma: { ...rdma, enabled: true } });
 }, 600_000);
 
+afterEach(() => cluster?.heal());
 afterAll(() => cluster?.stop());
 
-/** The bandwidth from gpu-1 into the first rail of gpu-2, in kbit/s. */
-async function measureBandwidth(): Promise<number> {
-  const command = "timeout 60 ib_write_bw -d rail1 -x 1 -F --report_gbits -D 4 -s 4096 -t 8 -Q 1 -u 20";
-  const listener = cluster.guest("gpu-2", command);
-  await cluster.guest(
-    "gpu-2",
-    "for i in $(seq 100); do netstat -ltn | grep -q :18515 && break; sleep 0.2; done",
-  );
-  const { code, output } = await cluster.guest("gpu-1", `${command} 10.0.0.2`);
-  await listener;
-  expect(code, output).toBe(0);
-  return Number(/^ *4096\s+\d+\s+\S+\s+(\S+)/m.exec(output)?.[1]) * 1e6;
+/** The outcome of each node, and the ports that did not pass. */
+async function testFabric(): Promise<readonly string[]> {
+  const { output } = await cluster.ringrift("validate", "--fabric", ...guests, "--json");
+  const { results }: { results: { node: string; outcome: string; validation: Validation | null }[] } =
+    JSON.parse(output.slice(output.indexOf("{"), output.lastIndexOf("}") + 1));
+  return results.map(({ node, outcome, validation }) => {
+    const bad = validation?.fabric?.ports?.filter((port) => port.outcome !== "passed") ?? [];
+    console.info(node, validation?.result?.summary);
+    return [node, outcome, ...bad.map(({ port }) => port)].join(" ");
+  });
 }
 
-it("a switch fault reduces the RDMA bandwidth into a port until it is healed", slow, async () => {
-  await cluster.throttle("gpu-2", 1, 300);
-  expect(await measureBandwidth()).toBeLessThan(400);
-  await cluster.drop("gpu-2", 1, 100);
-  expect(await measureBandwidth()).toBe(0);
-  await cluster.heal();
-  expect(await measureBandwidth()).toBeGreaterThan(700);
-});
+async function testProcesses(): Promise<number> {
+  const lists = await Promise.all(guests.map((name) => cluster.guest(name, "pidof ib_write_bw")));
+  return lists.filter(({ output }) => /\d/.test(output)).length;
+}
 
-it("a guest passes validation through a server", slow, async () => {
+it("real ib_write_bw passes in loopback", slow, async () => {
   const { code, output } = await cluster.ringrift("validate", "gpu-1");
-  expect(output).toContain("Passed: 1 test (hostname)");
+  expect(output).toContain("2 ports in loopback");
   expect(code).toBe(0);
 });
 
-it("a new leader reports the failure of a guest's site test", slow, async () => {
-  const off = { enabled: false };
-  await cluster.configure("gpu-2", { dcgm: off, nccl: off, tests: [{ name: "broken", command: ["false"] }] });
-  const killed = await cluster.killLeader();
-  const leader = async (): Promise<string> =>
-    JSON.parse((await cluster.ringrift("status", "--json")).output).cluster.leaderId ?? killed;
-  await expect.poll(leader, { interval: 1000 }).not.toBe(killed);
-  const { code, output } = await cluster.ringrift("validate", "gpu-2");
-  expect(output).toContain("Failed: broken");
-  expect(code).toBe(2);
+it("a fabric test names a slow port and a lossy port", slow, async () => {
+  await cluster.throttle("gpu-2", 1, 300);
+  await cluster.drop("gpu-3", 2, 2);
+  expect(await testFabric()).toEqual(["gpu-1 passed", "gpu-2 failed rail1/1", "gpu-3 failed rail2/1"]);
+  expect(await testProcesses()).toBe(0);
+});
+
+it(
+  "a fabric test names a dead port although the leader is killed, and clears the healed ones",
+  slow,
+  async () => {
+    await cluster.drop("gpu-1", 1, 100);
+    const outcomes = testFabric();
+    await expect.poll(testProcesses, poll).toBeGreaterThan(0);
+    await cluster.killLeader();
+    expect(await outcomes).toEqual(["gpu-1 failed rail1/1", "gpu-2 passed", "gpu-3 passed"]);
+    expect(await testProcesses()).toBe(0);
+  },
+);
+
+it("an abort leaves no test process", slow, async () => {
+  const outcomes = testFabric();
+  await expect.poll(testProcesses, poll).toBeGreaterThan(0);
+  await cluster.ringrift("validate", "--abort", ...guests);
+  expect(await outcomes).toEqual(guests.map((name) => `${name} could_not_test`));
+  expect(await testProcesses()).toBe(0);
 });

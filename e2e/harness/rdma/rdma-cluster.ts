@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startCommand } from "../cluster/program.ts";
 
-const guests = ["gpu-1", "gpu-2", "gpu-3"] as const;
+export const guests = ["gpu-1", "gpu-2", "gpu-3"] as const;
 type Guest = (typeof guests)[number];
 /** The RDMA devices are `rail1` and `rail2`. */
 type Rail = 1 | 2;

@@ -8,7 +8,7 @@ const program = join(
 );
 
 /** A device's share of the full bandwidth. At 0, the test hangs. */
-export type PortBehavior = Partial<Record<"in" | "out" | "loopback", number>> & { readonly error?: string };
+type PortBehavior = Partial<Record<"in" | "out" | "loopback", number>> & { readonly error?: string };
 
 export interface SimulatedPerftest {
   /** Replaces the behavior of all devices, by name. */
