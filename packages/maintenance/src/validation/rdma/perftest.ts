@@ -1,10 +1,9 @@
 import { readFile } from "node:fs/promises";
 import { isAbsolute } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { hostTrees } from "@ringrift/probe-kit/internal";
 import type { PortMeasurement } from "@ringrift/protocol/internal";
 import type { RdmaConfig } from "../../config/config-schema.ts";
-import { hostCommand } from "../../host/host-command.ts";
+import { hostCommand, needsChroot } from "../../host/host-command.ts";
 import { runTestProcess, type TestRun } from "../test-process.ts";
 import type { RdmaPort } from "./compute-ports.ts";
 import { hasConnectionTo, parsePerftest, wasRefused } from "./perftest-output.ts";
@@ -37,7 +36,7 @@ export class Perftest {
   static find(config: RdmaConfig, hostRoot: string): Perftest | null {
     const command = hostCommand(hostRoot, config.path);
     // A simulated host has the device names of a real one, and must not test the real machine's adapters.
-    const isForeign = hostTrees(hostRoot).ownPid === null && !command?.[0]?.startsWith(hostRoot);
+    const isForeign = !needsChroot(hostRoot) && !command?.[0]?.startsWith(hostRoot);
     return command === null || (isForeign && !isAbsolute(config.path)) ? null : new Perftest(command, config);
   }
 
