@@ -44,7 +44,7 @@ export async function readRdmaHost(
   const busIds = gpus.flatMap(({ busId }) => busId ?? []);
   const [all, context] = await withDeadline(readTimeoutMs, () =>
     Promise.all([readRdmaPorts(hostRoot), readPortContext(hostRoot, busIds)]),
-  );
+  ).catch(() => Promise.reject(new Error(`the adapters did not respond within ${readTimeoutMs / 1000} s`)));
   const configured = config.ports?.map((name) => {
     const port = all.find((each) => each.name === name || each.name === `${name}/1`);
     if (port === undefined)

@@ -6,6 +6,8 @@ import type { PortContext, RdmaPort } from "./compute-ports.ts";
 const fabrics: Readonly<Record<string, RdmaPort["fabric"]>> = { InfiniBand: "InfiniBand", Ethernet: "RoCE" };
 /** iWARP, and the network functions that Azure removes during host maintenance. */
 const otherDevices = /^(?:siw|mlx5_an\d|mana_)/;
+/** A table has up to 1,024 entries, and fills from the start. */
+const maxGidGap = 32;
 const ipv4Gid = /^(?:0000:){5}ffff:(..)(..):(..)(..)$/;
 
 /** The host's InfiniBand and RoCE ports in PCI order, without virtual functions. EFA has neither link layer. */
@@ -63,15 +65,17 @@ async function readGids(
   port: string,
 ): Promise<readonly (NonNullable<RdmaPort["gid"]> & { interface: string })[]> {
   const gids = [];
-  for (const index of await list(join(port, "gids"))) {
-    const gid = await read(join(port, "gids", index));
-    const isRoutable = /[1-9a-f]/.test(gid) && !/^fe80:|:ffff:a9fe:/.test(gid);
-    if (!isRoutable || (await read(join(port, "gid_attrs/types", index))) !== "RoCE v2") continue;
+  for (let index = 0, end = maxGidGap; index < end; index += 1) {
+    const gid = await read(join(port, `gids/${index}`));
+    if (!/[1-9a-f]/.test(gid)) continue;
+    end = index + maxGidGap;
+    const isLinkLocal = /^fe80:|:ffff:a9fe:/.test(gid);
+    if (isLinkLocal || (await read(join(port, `gid_attrs/types/${index}`))) !== "RoCE v2") continue;
     const bytes = ipv4Gid.exec(gid)?.slice(1);
     gids.push({
-      index: Number(index),
+      index,
       ipv4: bytes?.map((byte) => Number.parseInt(byte, 16)).join("."),
-      interface: await read(join(port, "gid_attrs/ndevs", index)),
+      interface: await read(join(port, `gid_attrs/ndevs/${index}`)),
     });
   }
   return gids;
