@@ -11,6 +11,10 @@ async function drained(): Promise<RecoveryServer> {
   return server;
 }
 
+function testFabric(server: RecoveryServer): ReturnType<RecoveryServer["request"]> {
+  return server.request("POST", "nodes/gpu-1/validate/fabric", { run: "r1" });
+}
+
 async function validating(): Promise<RecoveryServer> {
   const server = await drained();
   expect(await server.request("POST", "nodes/gpu-1/validate")).toMatchObject({
@@ -30,6 +34,7 @@ it.each<[string, string, Change]>([
   const server = await drained();
   change(server);
   expect(await server.request("POST", "nodes/gpu-1/validate")).toMatchObject({ status: 409, code });
+  expect(await testFabric(server)).toMatchObject({ status: 409, code });
   expect(server.node.orders).toEqual([]);
 });
 
@@ -56,6 +61,19 @@ it("refuses to validate a node while a repair is rebooting it", async () => {
   expect(await server.request("POST", "nodes/gpu-2/validate")).toMatchObject({ status: 200 });
   await server.tick(45 * 60);
   expect(await server.request("POST", "nodes/gpu-1/validate")).toMatchObject({ status: 200 });
+});
+
+it("refuses a fabric test during a repair, and never attributes one to a failed repair", async () => {
+  const server = await serverWithFault();
+  await server.tick(10, 6);
+  expect(await testFabric(server)).toMatchObject({ code: "NODE_BUSY" });
+  await server.tick(45 * 60);
+  await testFabric(server);
+  await server.request("POST", "nodes/gpu-1/validate");
+  expect(server.node.orders.filter((order) => "request" in order)).toMatchObject([
+    { type: "validate_fabric", run: "r1", request: { alert: null, scheduler: "slurm" } },
+    { type: "validate", request: { alert: expect.any(String) } },
+  ]);
 });
 
 it("aborts only a running validation, and leaves the node drained", async () => {

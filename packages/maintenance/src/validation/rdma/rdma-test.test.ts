@@ -149,8 +149,11 @@ describe("a fabric test", () => {
   it.each<[string, (node: Node) => void]>([
     ["it is aborted", ({ abort }) => abort.abort("Stopped.")],
     ["a job starts", ({ host }) => host.change(jobStep)],
-  ])("stops its listener if %s", async (_, interrupt) => {
+  ])("kills a stuck listener before it ends, if %s", async (_, interrupt) => {
     const node = await start({});
+    node.host.install({
+      "usr/bin/ib_write_bw": `trap '' TERM; echo "$$ stuck" >>"$root/perftest.log"; exec sleep 30`,
+    });
     await listen(node);
     interrupt(node);
     expect(await node.result).toMatchObject({
