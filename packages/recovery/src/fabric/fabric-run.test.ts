@@ -221,6 +221,7 @@ describe("a run", () => {
         : undefined;
       const members = [0, 1, 2].map((node) => ({
         id: `gpu-${node}`,
+        validationId: "v1",
         labels: {},
         endpoint: endpointOf(node, 1),
         written,
@@ -235,4 +236,13 @@ describe("a run", () => {
       expect(finished).toMatchObject(members.map(() => ({ outcome: "could_not_test", summary })));
     },
   );
+});
+
+it("does not give a node that starts again its earlier result", () => {
+  const run = new FabricRun("leader");
+  const finishedPorts = (validationId: string, now: number): readonly unknown[] =>
+    run
+      .tick([{ id: "gpu-0", validationId, labels: {}, endpoint: endpointOf(0, 1) }], now, 40)
+      .flatMap(({ steps }) => steps.map(({ step }) => step.role === "finish" && step.ports.length));
+  expect([finishedPorts("v1", 0), finishedPorts("v1", 60), finishedPorts("v2", 80)]).toEqual([[], [1], [0]]);
 });

@@ -11,8 +11,12 @@ import { judgePorts } from "./judge-ports.ts";
 import { planRound, type Transfer } from "./plan-round.ts";
 import { type FabricNode, railsOf, type Sample } from "./rails.ts";
 
-/** A node whose test is running, and which is still drained and empty. */
-export interface FabricMember extends Omit<FabricNode, "endpoint">, FabricStatus {}
+/** A node whose test is running. */
+export interface FabricMember extends Omit<FabricNode, "endpoint">, FabricStatus {
+  readonly validationId: string;
+  /** It keeps its place, but gets no steps. */
+  readonly isUnreachable?: boolean;
+}
 
 export interface NodeStep {
   readonly node: string;
@@ -37,13 +41,13 @@ const resendSeconds = 20;
 /** Coordinates one fabric test. Its measurements are not replicated, so the next leader repeats them. */
 export class FabricRun {
   readonly #prefix: string;
-  readonly #samples: Sample[] = [];
-  readonly #seen = new Set<string>();
+  readonly #validationIds = new Map<string, string>();
   readonly #active = new Map<string, Transfer & { readonly deadline: number }>();
   readonly #finishSentAt = new Map<string, number>();
+  #samples: Sample[] = [];
   #progress = new Map<string, ValidationProgress>();
   #queue: readonly Transfer[] = [];
-  #results: ReadonlyMap<string, readonly PortResult[]> | null = null;
+  #results: Map<string, readonly PortResult[]> | null = null;
   #joinedAt = 0;
   #round = 0;
   #transfers = 0;
@@ -55,9 +59,7 @@ export class FabricRun {
 
   /** Returns what to send now, with at most `maxSteps` steps in all. */
   tick(members: readonly FabricMember[], now: number, maxSteps: number): readonly Dispatch[] {
-    const known = this.#seen.size;
-    for (const { id } of members) this.#seen.add(id);
-    if (this.#seen.size > known) this.#joinedAt = now;
+    for (const member of members) this.#join(member, now);
     const ready = new Map(
       members.flatMap(({ endpoint, ...member }) => (endpoint ? [[member.id, { ...member, endpoint }]] : [])),
     );
@@ -67,9 +69,21 @@ export class FabricRun {
     const isComplete = now - this.#joinedAt >= waitSeconds[ready.size < members.length ? "unready" : wait];
     if (this.#results === null && isComplete && this.#queue.length + this.#active.size === 0)
       this.#startRound([...ready.values()]);
+    const free = new Set([...ready.values()].flatMap(({ id, isUnreachable }) => (isUnreachable ? [] : id)));
     return this.#results === null
-      ? this.#startTransfers(now, maxSteps)
-      : this.#finish(ready.keys(), now, maxSteps);
+      ? this.#startTransfers(free, now, maxSteps)
+      : this.#finish(free, now, maxSteps);
+  }
+
+  /** A node that starts again may have been repaired, so its earlier measurements are void. */
+  #join({ id, validationId }: FabricMember, now: number): void {
+    const before = this.#validationIds.get(id);
+    if (before === validationId) return;
+    this.#validationIds.set(id, validationId);
+    this.#joinedAt = now;
+    this.#results?.delete(id);
+    if (before !== undefined)
+      this.#samples = this.#samples.filter(({ from, to }) => from !== id && to !== id);
   }
 
   #collect(ready: ReadonlyMap<string, FabricMember>, now: number): void {
@@ -93,7 +107,7 @@ export class FabricRun {
     const rails = railsOf(nodes, this.#samples);
     this.#round += 1;
     this.#queue = this.#round > maxRounds ? [] : planRound(rails);
-    if (this.#queue.length === 0) this.#results = judgePorts(rails);
+    if (this.#queue.length === 0) this.#results = new Map(judgePorts(rails));
     const ends = Map.groupBy(
       this.#queue.flatMap(({ from, to }) => [from, to]),
       String,
@@ -105,15 +119,18 @@ export class FabricRun {
   }
 
   /** A node takes part in one transfer at a time, so that its rails do not compete for PCIe or memory bandwidth. */
-  #startTransfers(now: number, maxSteps: number): readonly Dispatch[] {
-    const busy = new Set([...this.#active.values()].flatMap(({ from, to }) => [from, to]));
+  #startTransfers(free: Set<string>, now: number, maxSteps: number): readonly Dispatch[] {
+    const occupy = ({ from, to }: Transfer): void => {
+      for (const node of [from, to]) free.delete(node);
+    };
+    for (const transfer of this.#active.values()) occupy(transfer);
     const dispatches: Dispatch[] = [];
     const waiting: Transfer[] = [];
     for (const transfer of this.#queue)
-      if (busy.has(transfer.from) || busy.has(transfer.to) || 2 * (dispatches.length + 1) > maxSteps)
+      if (!free.has(transfer.from) || !free.has(transfer.to) || 2 * (dispatches.length + 1) > maxSteps)
         waiting.push(transfer);
       else {
-        busy.add(transfer.from).add(transfer.to);
+        occupy(transfer);
         dispatches.push(this.#start(transfer, now));
       }
     this.#queue = waiting;

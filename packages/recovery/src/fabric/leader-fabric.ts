@@ -3,7 +3,7 @@ import { problemText, type Validation } from "@ringrift/protocol/internal";
 import type { MaintenanceLinks } from "../validation/start-validation.ts";
 import { type Dispatch, type FabricMember, FabricRun } from "./fabric-run.ts";
 
-interface ReservedNode extends Pick<FabricMember, "labels"> {
+interface TestingNode extends Pick<FabricMember, "labels" | "isUnreachable"> {
   readonly node: string;
   readonly validation: Validation;
 }
@@ -21,10 +21,10 @@ export class LeaderFabric {
   }
 
   /**
-   * @param nodes Those with a running validation that the scheduler has just confirmed to be drained and empty.
+   * @param nodes Those with a running validation that the scheduler has just confirmed to be drained and empty, or that are unreachable.
    * @returns the nodes that were sent an order
    */
-  tick(nodes: readonly ReservedNode[], now: number): ReadonlySet<string> {
+  tick(nodes: readonly TestingNode[], now: number): ReadonlySet<string> {
     const before = this.#runs;
     const ids = new Map(nodes.map(({ node, validation }) => [node, validation.id]));
     const ordered = new Set<string>();
@@ -33,10 +33,12 @@ export class LeaderFabric {
       if (name === undefined) continue;
       const run = before.get(name) ?? new FabricRun(randomBytes(4).toString("hex"));
       this.#runs.set(name, run);
-      const statuses = members.map(({ node, labels, validation }) => ({
+      const statuses = members.map(({ node, labels, isUnreachable = false, validation }) => ({
         ...validation.fabric,
         id: node,
+        validationId: validation.id,
         labels,
+        isUnreachable,
       }));
       for (const dispatch of run.tick(statuses, now, maxSteps - ordered.size)) {
         for (const { node } of dispatch.steps) ordered.add(node);

@@ -51,7 +51,7 @@ export function testFabric(options: FabricOptions): FabricOutcome {
   for (let node = 0; node < nodes; node += 1) {
     const usual = endpointOf(node, rails);
     const endpoint = options.endpointOf ? options.endpointOf(node, usual) : usual;
-    members.set(`gpu-${node}`, { id: `gpu-${node}`, labels: labelsOf(node), endpoint });
+    members.set(`gpu-${node}`, { id: `gpu-${node}`, validationId: "v1", labels: labelsOf(node), endpoint });
   }
   const results = new Map<number, readonly PortResult[]>();
   const rounds = new Set<string | undefined>();

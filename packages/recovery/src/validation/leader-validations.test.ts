@@ -137,3 +137,19 @@ it.each<[string, Change, boolean]>([
   expect(cluster.nodes.filter((each) => each.count("fabric_step") > 0).length).toBeGreaterThan(1);
   expect(node.count("fabric_step") > 0).toBe(isUsed);
 });
+
+it("a fabric test waits 60 s for a node that has gone silent", async () => {
+  const [node, cluster] = await validating(3);
+  for (const [index, each] of cluster.nodes.entries())
+    each.amendValidation({ fabric: { run: "r1", endpoint: endpointOf(index, 1) } });
+  const isFinished = (): boolean =>
+    cluster.nodes.some(({ orders }) =>
+      orders.some((order) => "step" in order && order.step.role === "finish"),
+    );
+  node.report({ link: "down", lastSeenSeconds: 59 });
+  await cluster.run(1500);
+  expect([isFinished(), node.orders]).toEqual([false, []]);
+  node.report({ lastSeenSeconds: 60 });
+  await cluster.run(10);
+  expect(isFinished()).toBe(true);
+});

@@ -12,6 +12,8 @@ export interface LeaderValidationsOptions extends Pick<MaintenanceLinks, "invent
 
 /** An agent aborts its validation after 120 s without a renewal. */
 const renewSeconds = 20;
+/** A node under load can miss heartbeats, and its partners need it to judge their ports. */
+const partnerWaitSeconds = 60;
 const peerWaitSeconds = 300;
 /** Per tick. It leaves most of the mesh's request limit to others. */
 const maxOrders = 40;
@@ -56,7 +58,13 @@ export class LeaderValidations {
     this.#mayHaveRuns = this.#runs.length > 0;
     const drains = await this.#listDrains();
     const reserved = this.#runs.filter((run) => isReserved(run, drains.get(run.node)));
-    const ordered = this.#fabric.tick(reserved, nowSeconds());
+    const unreachable = nodes.flatMap(
+      ({ id, labels, link, lastSeenSeconds, maintenance: { validation } = {} }) =>
+        validation?.result === null && link === "down" && (lastSeenSeconds ?? Infinity) < partnerWaitSeconds
+          ? { node: id, labels, validation, isUnreachable: true }
+          : [],
+    );
+    const ordered = this.#fabric.tick([...reserved, ...unreachable], nowSeconds());
     for (const run of reserved) if (ordered.has(run.node)) run.sentAt = nowSeconds();
     const urgency = (run: Run): number =>
       isReserved(run, drains.get(run.node)) ? run.sentAt : run.sentAt - renewSeconds;

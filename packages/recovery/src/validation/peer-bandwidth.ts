@@ -2,7 +2,10 @@
 import type { NodeHealth } from "@ringrift/protocol";
 import type { PeerBandwidth } from "@ringrift/protocol/internal";
 
-export type TestedNode = Pick<NodeHealth, "id" | "labels" | "link" | "gpus" | "maintenance">;
+export type TestedNode = Pick<
+  NodeHealth,
+  "id" | "labels" | "link" | "lastSeenSeconds" | "gpus" | "maintenance"
+>;
 
 const minPeers = 2;
 
