@@ -24,6 +24,7 @@ import { leaderStaleSeconds } from "../packages/overview/src/state/latest-view.t
 import { bootSeconds } from "../packages/probe-kit/src/boot-grace.ts";
 import { recurrence } from "../packages/probe-kit/src/counter-history.ts";
 import { minAlike } from "../packages/probe-kit/src/parts/known-parts.ts";
+import { fabricStartSeconds } from "../packages/probes-gpu/src/nvidia/fabric-wait.ts";
 import { warmMarginCelsius } from "../packages/probes-gpu/src/nvidia/gpu-heat.ts";
 import { ownMemoryBytes } from "../packages/probes-gpu/src/nvidia/gpu-memory.ts";
 import { leastOnBoard } from "../packages/probes-gpu/src/nvidia/nvlink.ts";
@@ -98,6 +99,7 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
   gpu_slowed: [0.33],
   gpu_odd: [(looks - 1) * lookAgainSeconds],
   nvlink_errors: recurring,
+  nvlink_fabric_error: [fabricStartSeconds],
   nvlink_down: [leastOnBoard],
   gpu_memory_held: [ownMemoryBytes],
   gpu_fails_programs: [neededPrograms, weekSeconds],

@@ -4,7 +4,7 @@ import { isWaiting } from "./fabric.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
 
 /** Twice the boot grace period. Uptime is no measure, because a GPU reset or a Fabric Manager restart also registers the GPUs again. */
-const fabricStartSeconds = 600;
+export const fabricStartSeconds = 600;
 
 /** For each GPU whose fabric is not ready, by bus ID: when the wait began, and whether it has outlasted a normal start. */
 export type FabricWaits = ReadonlyMap<string, { readonly since: number; readonly isOverdue: boolean }>;

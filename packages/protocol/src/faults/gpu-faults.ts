@@ -274,7 +274,7 @@ export const gpuFaults = faultsOfPart({
     title: "NVLink fabric error",
     severity: "critical",
     meaning:
-      "The GPU failed to join the NVLink fabric, or an NVSwitch failed. GPUs cannot communicate at full bandwidth. The severity is warning if the fabric is only degraded, or if the GPU is in a different NVLink clique from its peers. A fabric that is not ready makes CUDA fail with error 802. It is a warning at first, and critical once the agent has observed it for 10 minutes.",
+      "The GPU failed to join the NVLink fabric, or an NVSwitch failed. GPUs cannot communicate at full bandwidth. The severity is warning if the fabric is only degraded, or if the GPU is in a different NVLink clique from its peers. A fabric that is not ready makes CUDA fail to initialize. It is a warning at first, and critical once the agent has observed it for 10 minutes.",
     howToTell:
       "`nvidia-smi -q | grep -A 3 Fabric` on the node shows a state other than `Completed` and `Success`, or `dmesg -T | grep SXid` shows an error.",
     remedy: [
