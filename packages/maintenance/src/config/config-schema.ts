@@ -66,7 +66,13 @@ const rdma = z.strictObject(
     /** Unset: the loopback test runs if it can start. */
     enabled: enabled.unwrap().optional(),
     path: program.default("ib_write_bw"),
-    ports: list("[mlx5_0, mlx5_3/1]")
+    ports: z
+      .array(
+        word
+          .regex(/^[\w.-]+(?:\/\d+)?$/, "expected DEVICE or DEVICE/PORT")
+          .overwrite((name) => (name.includes("/") ? name : `${name}/1`)),
+        "expected a list, such as [mlx5_0, mlx5_3/1]",
+      )
       .min(1)
       .max(fabricLimits.ports)
       .refine((names) => new Set(names).size === names.length, "expected each port only once")

@@ -28,7 +28,7 @@ export async function runFabricTest(
   const endpoint = endpointOf(
     host,
     address,
-    `perftest ${await perftest.version(signal)}, ${parametersText(config)}`,
+    `perftest ${await perftest.version(signal)}, ${parametersText(config)}, ${config.timeoutSeconds} s timeout`,
   );
   const finished = Promise.withResolvers<readonly PortResult[]>();
 

@@ -27,10 +27,14 @@ export class Perftest {
   readonly survivors: number[] = [];
   readonly #command: readonly string[];
   readonly #config: RdmaConfig;
+  /** Includes the duration, because a timeout counts against the port. */
+  readonly #timeoutSeconds: number;
 
   private constructor(command: readonly string[], config: RdmaConfig) {
     this.#command = command;
     this.#config = config;
+    const durations = [...defaults, ...config.args].join(" ").matchAll(/(?:^| )(?:-D|--duration)[ =]?(\d+)/g);
+    this.#timeoutSeconds = Number([...durations].at(-1)?.[1]) + config.timeoutSeconds;
   }
 
   static find(config: RdmaConfig, hostRoot: string): Perftest | null {
@@ -47,7 +51,7 @@ export class Perftest {
 
   /** Accepts one test on each port, and resolves when all listeners have exited. */
   async listen(targets: readonly Target[], signal: AbortSignal): Promise<readonly TestRun[]> {
-    const seconds = connectMs / 1000 + (targets.length + 1) * (this.#config.timeoutSeconds + 5);
+    const seconds = connectMs / 1000 + (targets.length + 1) * (this.#timeoutSeconds + 5);
     return await Promise.all(targets.map((target) => this.#run(this.#argv(target), seconds, signal)));
   }
 
@@ -78,9 +82,7 @@ export class Perftest {
           wasConnected = true;
       }, pollMs);
       const argv = [...this.#argv(target), address];
-      const run = await this.#run(argv, this.#config.timeoutSeconds, signal).finally(() =>
-        clearInterval(timer),
-      );
+      const run = await this.#run(argv, this.#timeoutSeconds, signal).finally(() => clearInterval(timer));
       if (!wasRefused(run) || signal.aborted || performance.now() > connectBy)
         return { ...run, wasConnected };
       await sleep(pollMs);

@@ -114,3 +114,7 @@ it("does not use a TCP port on which another service listens", async () => {
   const { ports } = await read([{ name: "a" }], { tcpPort: (server.address() as AddressInfo).port });
   expect(ports[0]?.problem).toContain("is in use");
 });
+
+it.each([[["mlx5_0:1"]], [["mlx5_0", "mlx5_0/1"]], [[]]])("rejects the ports %j", (ports) => {
+  expect(maintenanceConfigSchema.safeParse({ rdma: { ports } }).success).toBe(false);
+});

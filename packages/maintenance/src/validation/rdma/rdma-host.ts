@@ -46,7 +46,7 @@ export async function readRdmaHost(
     Promise.all([readRdmaPorts(hostRoot), readPortContext(hostRoot, busIds)]),
   ).catch(() => Promise.reject(new Error(`the adapters did not respond within ${readTimeoutMs / 1000} s`)));
   const configured = config.ports?.map((name) => {
-    const port = all.find((each) => each.name === name || each.name === `${name}/1`);
+    const port = all.find((each) => each.name === name);
     if (port === undefined)
       throw new Error(`rdma.ports lists ${name}, which is not an InfiniBand or RoCE port`);
     return port;

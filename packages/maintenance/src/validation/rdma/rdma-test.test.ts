@@ -4,6 +4,7 @@ import { GpuHost, jobStep } from "../../host/gpu-host.test.kit.ts";
 import type { FabricLink } from "../../host-actions.ts";
 import * as health from "../host-health.ts";
 import { runValidation } from "../run-validation.ts";
+import * as processes from "../test-process.ts";
 import { addAdapters, perftestCalls, simulatedPerftest } from "./rdma-host.test.kit.ts";
 
 const site = { name: "site", command: ["ringrift-stand-in"] };
@@ -114,10 +115,10 @@ describe("a fabric test", () => {
 
   it("measures a hung transfer as 0, and stops both sides", async () => {
     const target = await start({ devices: { mlx5_0: { in: 0 } } });
-    const writer = await start({ rdma: { tcpPort: 18_730, timeoutSeconds: 2 } });
+    const writer = await start({ rdma: { tcpPort: 18_730, timeoutSeconds: 2, args: ["-D", "0"] } });
     expect(target.statuses[0]?.endpoint).toMatchObject({
       address: "127.0.0.1",
-      setup: "1 x 400 Gb/s InfiniBand, perftest 6.06, default parameters",
+      setup: "1 x 400 Gb/s InfiniBand, perftest 6.06, default parameters, 30 s timeout",
     });
     await listen(target);
     writer.send({ role: "write", id: "t1", address: "127.0.0.1", targets: [{ port: 0, tcpPort: 18_720 }] });
@@ -135,13 +136,24 @@ describe("a fabric test", () => {
   });
 
   it("does not take a hang without a connection for a dead link", async () => {
-    const writer = await start({ rdma: { timeoutSeconds: 2 } });
+    const writer = await start({ rdma: { timeoutSeconds: 2, args: ["-D", "0"] } });
     writer.host.install({ "usr/bin/ib_write_bw": "exec sleep 30" });
     writer.send({ role: "write", id: "t1", address: "127.0.0.1", targets: [{ port: 0, tcpPort: 18_740 }] });
     await vi.waitUntil(() => writer.statuses.length > 1, 20_000);
     expect(writer.statuses[1]?.written?.measurements).toEqual([
       { problem: expect.stringContaining("firewall") },
     ]);
+    writer.abort.abort("Done.");
+    await writer.result;
+  });
+
+  it("lets a test run for its duration, however short the timeout is", async () => {
+    const writer = await start({ rdma: { timeoutSeconds: 2, args: ["--duration=9"] } });
+    const run = vi.spyOn(processes, "runTestProcess").mockRejectedValue(new Error("Not started."));
+    writer.send({ role: "write", id: "t1", address: "127.0.0.1", targets: [{ port: 0, tcpPort: 18_740 }] });
+    await vi.waitUntil(() => writer.statuses.length > 1);
+    expect(run.mock.lastCall?.[0].timeoutSeconds).toBe(11);
+    run.mockRestore();
     writer.abort.abort("Done.");
     await writer.result;
   });
