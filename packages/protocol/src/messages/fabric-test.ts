@@ -20,6 +20,7 @@ export const fabricRunSchema = z
 const endpoint = z.object({
   address: address.describe("Where partners connect to set up a test."),
   setup: text.describe("Link type and rate, port count, perftest version and parameters."),
+  linkBytesPerSecond: bytesPerSecond.optional().describe("The highest link rate. Absent for Soft-RoCE."),
   ports: perPort(
     z.object({
       name,

@@ -89,6 +89,13 @@ describe("a shared cause", () => {
     expect(results.get(2)?.[1]?.summary).toContain("Most ports of this rail");
   });
 
+  it.each([
+    [0.3, "could_not_test"],
+    [0.5, "passed"],
+  ] as const)("with every port at %d of its speed gives %s", (share, outcome) => {
+    expect(testFabric({ nodes: 3, network: () => share }).ports(outcome)).toHaveLength(3);
+  });
+
   it("passes nothing if no data arrives anywhere", () => {
     expect(testFabric({ nodes: 3, network: () => 0 }).ports("could_not_test")).toHaveLength(3);
   });

@@ -6,6 +6,9 @@ import { domainOf, isConfirmedBad, type Suspect, suspectsOf } from "./suspects.t
 
 type Verdict = Pick<PortResult, "outcome" | "summary" | "paths">;
 
+/** Low, because PCIe and host memory can limit a healthy adapter to about half of its link rate. */
+const minLinkRatio = 0.4;
+
 /** The results by node. */
 export function judgePorts(rails: readonly Rail[]): ReadonlyMap<string, readonly PortResult[]> {
   const results = new Map<string, PortResult[]>();
@@ -35,6 +38,11 @@ function verdictOf(rail: Rail, port: RailPort, suspects: ReadonlyMap<RailPort, S
     );
   const suspect = suspects.get(port);
   if (suspect !== undefined) return judgeSuspect(rail, suspect);
+  const { linkBytesPerSecond: link = 0 } = port.node.endpoint;
+  if (rail.expectedBytesPerSecond < minLinkRatio * link)
+    return untested(
+      `Even the fastest pairs reach only ${gigabitText(rail.expectedBytesPerSecond)} on links of ${gigabitText(link)}. Check the switches, the PCIe links and rdma.args.`,
+    );
   const paths = [...new Set([...port.in.keys(), ...port.out.keys()])]
     .flatMap((other) => (suspects.has(other) ? [] : slowPath(rail, port, other)))
     .slice(0, fabricLimits.paths);

@@ -33,6 +33,7 @@ export function endpointOf(node: number, rails: number): FabricEndpoint {
   return {
     address: `10.0.${node >> 8}.${node & 255}`,
     setup: "usual",
+    linkBytesPerSecond: 50e9,
     ports: Array.from({ length: rails }, (_, rail) => ({ name: `mlx5_${rail}/1`, tcpPort: 18_515 + rail })),
   };
 }

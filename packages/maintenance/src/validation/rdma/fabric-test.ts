@@ -76,6 +76,7 @@ function endpointOf({ ports }: RdmaHost, address: string, tool: string): FabricE
   const addresses = Object.values(networkInterfaces()).flat();
   return {
     address,
+    linkBytesPerSecond: ports[0]?.port.isSoftware ? undefined : rate * 125e6,
     setup: resultText(`${ports.length} x ${rate} Gb/s ${ports[0]?.port.fabric}, ${tool}`),
     ports: ports.map(({ port, tcpPort, problem }) => {
       const own = addresses.find((each) => each?.address === port.gid?.ipv4);
