@@ -75,7 +75,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "NVLink fabric error: GPU {{ $labels.gpu }} on {{ $labels.node }}"
-          description: "The GPU failed to join the NVLink fabric, or an NVSwitch failed. GPUs cannot communicate at full bandwidth. The severity is warning if the fabric is only degraded, or if the GPU is in a different NVLink clique from its peers. A fabric that is not ready makes CUDA fail with error 802. It is a warning at first, and critical once the agent has observed it for 10 minutes. Remediation: Check Fabric Manager (systemctl status nvidia-fabricmanager). Drain the node, then reboot it."
+          description: "The GPU failed to join the NVLink fabric, or an NVSwitch failed. GPUs cannot communicate at full bandwidth. The severity is warning if the fabric is only degraded, or if the GPU is in a different NVLink clique from its peers. A fabric that is not ready makes CUDA fail to initialize. It is a warning at first, and critical once the agent has observed it for 10 minutes. Remediation: Check Fabric Manager (systemctl status nvidia-fabricmanager). Drain the node, then reboot it."
           runbook_url: http://ringrift:8790/runbooks/nvlink_fabric_error
       - alert: GpuMemoryHeld
         expr: "max without (job, instance) (ringrift_gpu_memory_unowned_bytes) > 2 * 1024^3"

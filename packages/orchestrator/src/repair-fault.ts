@@ -3,7 +3,9 @@
 import { createFault, type LinkState, type OpenFault } from "@ringrift/protocol";
 import {
   advise,
+  fabricSubject,
   isRebooting,
+  type Remedy,
   type Repair,
   remedyOf,
   repairStallSeconds,
@@ -33,7 +35,10 @@ export function withRepairFault(
   const ageSeconds = Math.max(0, Math.round(now - last.at));
   if (repair.state === "failed" && !faults.some(({ kind }) => kind === "inspection_required")) {
     const summary = `${repair.manual ? "manual" : "automatic"} repair failed at the ${last.step} step`;
-    const failure = createFault("repair_failed", "node", summary, { evidence: last.detail });
+    const failure = createFault("repair_failed", "node", summary, {
+      evidence: last.detail,
+      ...fabricRemedy(faults),
+    });
     const fault = withNodeName(failure, repair.node);
     // Without a reboot, an outage has its own cause, and its alert may be firing.
     return [{ ...fault, ageSeconds }, ...(repair.rebootAt === undefined ? faults : others)];
@@ -50,6 +55,14 @@ export function withRepairFault(
     },
     ...others,
   ];
+}
+
+/** A repair's own validation cannot clear a failed port. */
+function fabricRemedy(faults: readonly OpenFault[]): { readonly remedy?: Remedy } {
+  const port = faults.find(({ kind, subject }) => kind === "validation_failed" && subject === fabricSubject);
+  if (port === undefined) return {};
+  const last = { ...advise.validate(), text: "Then end the repair with a validation:" };
+  return { remedy: [...remedyOf(port).filter(({ type }) => type !== "drain"), last] };
 }
 
 /** Delays `node_down` after a repair's reboot until the repair has either continued or raised its own alert. */

@@ -131,7 +131,7 @@ export {
 } from "./messages/automation.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
-export { fabricLimits } from "./messages/fabric-limits.ts";
+export { fabricLimits, fabricSubject } from "./messages/fabric-limits.ts";
 export {
   type FabricEndpoint,
   type FabricStatus,

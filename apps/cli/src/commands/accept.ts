@@ -14,7 +14,7 @@ export function addAccept(program: Command, line: CommandLine): void {
     .addOption(labelOption())
     .summary("Set a node's current hardware as its baseline")
     .description(
-      "Set a node's current hardware (GPUs, ports, drives) as its baseline, clearing faults for missing components and differences from peers",
+      "Set a node's current hardware (GPUs, ports, drives) as its baseline, clearing faults for missing components, differences from peers and failed validations",
     )
     .addHelpText("after", examples("ringrift accept gpu-7 --token-file token"))
     .action((nodes: readonly string[], { label }: LabelOption) =>
@@ -25,7 +25,7 @@ export function addAccept(program: Command, line: CommandLine): void {
           acceptAnswerSchema.parse(await postJson(path, { ...server, timeoutMs }, {})),
         );
         const screen = answer.confirmed
-          ? `Updated the hardware baseline of ${answer.node}. Missing components and differences from peers are no longer reported as faults.`
+          ? `Updated the hardware baseline of ${answer.node}. Missing components, differences from peers and failed validations are no longer reported as faults.`
           : `Baseline update saved, but ${answer.node} has not confirmed it yet. It is applied once the agent is connected.`;
         return { json: answer, screen };
       }),

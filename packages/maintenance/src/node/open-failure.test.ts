@@ -39,9 +39,14 @@ it("keeps a failure that an older agent saved, and forgets one that an operator 
   expect(replay("host passed", { failure: undefined, retest: { fabric: "old" } }).last).toBe("passed");
 });
 
-it("advises the test that can clear the failure", () => {
-  const advice = ["host failed", "fabric failed"].map(
-    (steps) => failureFaults(replay(steps).record)[0]?.action,
+it.each([
+  ["host failed", ["host failed: false"]],
+  ["fabric failed", ["fabric failed: true"]],
+  ["host failed, fabric failed", ["host failed: false", "fabric failed: true"]],
+  ["fabric failed, fabric unhealthy", ["fabric unhealthy: false", "fabric failed: true"]],
+])("after %s, shows each failure with the test that can clear it", (steps, expected) => {
+  const faults = failureFaults(replay(steps).record);
+  expect(faults.map(({ evidence, action }) => `${evidence}: ${action.includes("--fabric")}`)).toEqual(
+    expected,
   );
-  expect(advice.map((text) => text?.includes("--fabric"))).toEqual([false, true]);
 });

@@ -3,6 +3,7 @@ import { createFault, type Fault } from "@ringrift/protocol";
 import {
   advise,
   clip,
+  fabricSubject,
   type Validation,
   type ValidationResult,
   validationLimits,
@@ -60,8 +61,14 @@ const portRemedy = [
   },
 ] as const;
 
-export function failureFaults({ failure, retest }: OpenFailure): readonly Fault[] {
+export function failureFaults({ failure, retest: { fabric, host } = {} }: OpenFailure): readonly Fault[] {
   if (failure === undefined) return [];
-  const remedy = retest?.fabric === failure ? { remedy: portRemedy } : {};
-  return [createFault("validation_failed", "node", "validation failed", { evidence: failure, ...remedy })];
+  const other = failure === fabric ? host : failure;
+  const kind = "validation_failed";
+  return [
+    ...(other === undefined ? [] : [createFault(kind, "node", "validation failed", { evidence: other })]),
+    ...(fabric === undefined
+      ? []
+      : [createFault(kind, fabricSubject, "fabric test failed", { evidence: fabric, remedy: portRemedy })]),
+  ];
 }

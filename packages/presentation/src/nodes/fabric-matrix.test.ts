@@ -94,7 +94,7 @@ it("groups equal findings, and explains a failure that the ports do not", () => 
     "c: Failed: GPU 5 is lost.",
     "d: Failed: DCGM failed earlier.",
   ]);
-  expect(steps).toEqual(["Check the cable.", "Validate it."]);
+  expect(steps).toEqual(["a, b, c: Check the cable.", "d: Validate it."]);
 });
 
 it("reports the most common step as the progress", () => {

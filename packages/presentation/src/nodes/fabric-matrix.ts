@@ -60,20 +60,30 @@ export function fabricMatrix(members: readonly FabricMember[]): FabricMatrix {
   const ports = sorted.flatMap(portsOf);
   const rails = unique(ports.map(({ rail }) => rail)).sort((a, b) => a - b);
   const paths = unique(ports.flatMap((port) => port.paths ?? []));
-  const found = sorted.flatMap((member) => findingsOf(member).map((text) => ({ text, node: member.node })));
-  const results = sorted.flatMap(({ validation, error }) => (error ? [] : (validation?.result ?? [])));
   return {
     status: statusOf(sorted, paths.length),
     rails,
     rows: sorted.map((member) => rowOf(member, rails)),
     paths,
-    findings: [...Map.groupBy(found, ({ text }) => text)].map(
-      ([text, group]) => `${listText(group.map(({ node }) => node))}: ${text}`,
-    ),
-    steps: unique(
-      results.flatMap((result) => [result, ...result.tests].flatMap(({ nextStep }) => nextStep ?? [])),
-    ),
+    findings: byText(sorted, findingsOf),
+    steps: byText(sorted, stepsOf),
   };
+}
+
+/** Each text once, after the nodes to which it applies. */
+function byText(
+  members: readonly FabricMember[],
+  textsOf: (member: FabricMember) => readonly string[],
+): readonly string[] {
+  const all = members.flatMap((member) => textsOf(member).map((text) => ({ text, node: member.node })));
+  return [...Map.groupBy(all, ({ text }) => text)].map(
+    ([text, group]) => `${listText(group.map(({ node }) => node))}: ${text}`,
+  );
+}
+
+function stepsOf({ validation, error }: FabricMember): readonly string[] {
+  const result = error === null ? validation?.result : null;
+  return result ? unique([result, ...result.tests].flatMap(({ nextStep }) => nextStep ?? [])) : [];
 }
 
 function portsOf({ validation }: FabricMember): readonly PortResult[] {

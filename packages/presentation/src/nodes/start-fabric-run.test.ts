@@ -69,7 +69,7 @@ it("aborts only its own nodes if too few joined", async () => {
   const { errors, aborted } = await start(5, (node) => node >= "n2" && "earlier");
   expect(aborted).toEqual(["n0", "n1"]);
   expect(errors.slice(1)).toEqual([
-    "Aborted. Only 2 of the required 3 nodes could be started.",
+    "Aborted. Only 2 of the required 3 nodes could be started; another fabric test is using n2, n3, n4.",
     null,
     null,
     null,

@@ -1,5 +1,6 @@
 import { RingRiftError } from "@ringrift/protocol";
 import { fabricLimits, type ValidationAnswer } from "@ringrift/protocol/internal";
+import { listText } from "../advice/node-steps.ts";
 import type { FabricMember } from "./fabric-matrix.ts";
 
 /** How the CLI or the dashboard reaches a server. */
@@ -65,7 +66,10 @@ export async function startFabricRun(
   };
   await Promise.all(Array.from({ length: workers }, work));
   const own = [...members.values()].filter(({ validation }) => validation?.fabric?.run === run);
-  const tooFew = `Only ${own.length} of the required ${minNodes} nodes could be started.`;
+  const busy = [...members.values()].flatMap(({ node, validation }) =>
+    validation && validation.fabric?.run !== run ? node : [],
+  );
+  const tooFew = `Only ${own.length} of the required ${minNodes} nodes could be started${busy.length > 0 ? `; another fabric test is using ${listText(busy)}` : ""}.`;
   for (const { node } of own.length < minNodes ? own : []) {
     const aborted = await client.post(node, "validate/abort", {}).then(
       ({ validation }) => ({ validation, error: `Aborted. ${tooFew}` }),

@@ -8,7 +8,8 @@ export const repairFaults = faultsOfPart({
     severity: "warning",
     meaning:
       "The node failed an active test, or a health check before or after it. The fault blocks automatic undraining, and lasts until the same kind of validation, ordinary or `--fabric`, passes or an operator runs `ringrift accept NODE`.",
-    howToTell: "`ringrift node NODE` shows the result of each test and GPU.",
+    howToTell:
+      "`ringrift node NODE` shows the result of each test and GPU. After a failed fabric test, repeat it with `ringrift validate --fabric` instead of the steps below.",
     remedy: [
       advise.drain(),
       advise.service("Fix the component that failed the test."),

@@ -55,7 +55,7 @@ export function FabricResults({ own: { fabric, result } }: { own: Validation }):
       />
       {rails.length > 0 && <p class="dim">{fabricLegend.join(" · ")}</p>}
       <Texts title="Findings" texts={findings} />
-      <Texts title="Next steps" texts={steps.filter((step) => step !== result?.nextStep)} />
+      <Texts title="Next steps" texts={steps} />
       <Problem text={problem} />
     </section>
   );
