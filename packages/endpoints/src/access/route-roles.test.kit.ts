@@ -7,7 +7,7 @@ const exceptions: Readonly<Record<string, RegExp>> = {
   public:
     /^\/(?:$|health|livez|ready|docs|openapi|runbooks|manual|downloads|ringrift\.py|v1\/(?:session|join))/,
   operator:
-    /\/(?:(?:un)?(?:ack|drain|retire)|repair(?:\/cancel)?|automation\/\w+|forget|accept|drill|logs|stacks|nccl-ras|validate(?:\/abort)?|silences\/\{id\}|\{stage\})$/,
+    /\/(?:(?:un)?(?:ack|drain|retire)|repair(?:\/cancel)?|automation\/\w+|forget|accept|drill|logs|stacks|nccl-ras|validate(?:\/abort|\/fabric)?|silences\/\{id\}|\{stage\})$/,
   admin: /\/(?:tokens|fields)$/,
 };
 /** Sessions write their own records, and progress reports are too frequent. */
