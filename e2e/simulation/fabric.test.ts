@@ -38,8 +38,8 @@ test.each<[string, Step[], string]>([
   expect([...exercised.keys()], timeline.join("\n")).toContain(`13 Fabric tests: ${situation}`);
 });
 
-test("the fabric scenarios of seeds 1 to 10 keep every guarantee", async () => {
-  const output = await runCommand("--fabric --seed 1 --runs 10");
-  expect(output).toContain("10 scenarios passed");
+test("the fabric scenarios of seeds 1 to 4 keep every guarantee", async () => {
+  const output = await runCommand("--fabric --seed 1 --runs 4");
+  expect(output).toContain("4 scenarios passed");
   expect(output).toContain("failed ports");
 });
