@@ -16,6 +16,8 @@ export interface NodeAllocations {
   readonly isComplete: boolean;
   /** `drained` includes cordoned. Null if the node is schedulable, or its state is unknown. */
   readonly outage: "drained" | "down" | null;
+  /** The scheduler itself caused the outage, after a failure such as a prolog error. */
+  readonly isFailure?: true;
 }
 
 export interface ClusterAllocations {

@@ -96,6 +96,7 @@ function merge(parts: readonly AllocatedNode[], hasFailure: boolean): NodeAlloca
     jobs: parts.flatMap(({ jobs }) => jobs),
     isComplete: !hasFailure && parts.every(({ gap }) => gap === null),
     outage: parts.find(({ outage }) => outage !== null)?.outage ?? null,
+    ...(parts.some(({ isFailure }) => isFailure) && { isFailure: true }),
   };
 }
 

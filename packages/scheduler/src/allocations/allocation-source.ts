@@ -4,6 +4,7 @@ import type { Allocation, NodeAllocations } from "@ringrift/protocol/internal";
 export interface AllocatedNode {
   readonly jobs: readonly Allocation[];
   readonly outage: NodeAllocations["outage"];
+  readonly isFailure?: true;
   /** Why GPUs may be held without being listed. Null if `jobs` is complete. */
   readonly gap: string | null;
   /** The Slurm names of the worker pods on a Kubernetes node. Only Slurm knows their jobs. */

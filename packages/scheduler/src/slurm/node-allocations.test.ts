@@ -54,3 +54,12 @@ it.each([
 ])("the outage of %s is %s", (state, outage) => {
   expect(read(`State=${state}`).outage).toBe(outage);
 });
+
+it.each([
+  ["IDLE+DRAIN Reason=Prolog error", true],
+  ["IDLE+DRAIN Reason=Reboot ASAP", undefined],
+  ["IDLE+DRAIN Reason=driver upgrade", undefined],
+])("tells whether Slurm drained the node after a failure: %s", (state, isFailure) => {
+  const node = parseNode(`NodeName=n1 State=${state}`, "MARK") ?? expect.fail();
+  expect(allocationsOf(node, []).isFailure).toBe(isFailure);
+});

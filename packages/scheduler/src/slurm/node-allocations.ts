@@ -4,6 +4,7 @@ import { sharedGpuGap } from "../allocations/gpu-share.ts";
 import type { Gres } from "./gres.ts";
 import type { SlurmJob } from "./job-records.ts";
 import { hasState, type SlurmNode } from "./node.ts";
+import { isSlurmFailure } from "./own-reasons.ts";
 
 const noGresGap = "Slurm does not track GPUs. Define the gpu GRES in slurm.conf and gres.conf.";
 const hiddenJobGap =
@@ -30,6 +31,7 @@ export function allocationsOf(
       .map(({ owner, gres }) => ({ job: owner, gpus: isWhole ? capacity : gpusOf(gres?.get(node.name)) }))
       .filter(({ gpus }) => gpus > 0),
     outage: hasState(current, "DOWN", "NOT_RESPONDING") ? "down" : isDrained ? "drained" : null,
+    ...(isDrained && isSlurmFailure(current.reason) && { isFailure: true }),
     gap: gapOf(node, jobs),
   };
 }
