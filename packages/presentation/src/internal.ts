@@ -57,6 +57,17 @@ export { type MonitoredSource, setupNote, unmonitoredSources } from "./nodes/set
 export { startFabricRun } from "./nodes/start-fabric-run.ts";
 export { bandwidthText, gigabitText, gpuSpeedText } from "./nodes/test-results.ts";
 export {
+  availabilityText,
+  openOutagesText,
+  reliabilityFigures,
+  reliabilityGroupNames,
+  reliabilityHints,
+  reliabilityTable,
+  reliabilityTimeTable,
+  type TextTable,
+  tooLittleData,
+} from "./reliability-report.ts";
+export {
   amountText,
   costText,
   jobLostWorkText,

@@ -44,6 +44,15 @@ export { jobRasSchema, type RasFinding } from "./api/nccl-ras.ts";
 export type { JobDiagnosis } from "./api/past-jobs.ts";
 export { firstVersionWithDeadlines } from "./api/receivers.ts";
 export {
+  type Reliability,
+  type ReliabilityBreakdown,
+  type ReliabilityFigures,
+  type ReliabilityPeriod,
+  type ReliabilityRow,
+  reliabilitySchema,
+  reliabilitySchemaName,
+} from "./api/reliability.ts";
+export {
   credentialTypes,
   type Revocation,
   type RevocationAnswer,
@@ -74,7 +83,15 @@ export {
   usageSchema,
   usageSchemaName,
 } from "./api/usage.ts";
-export { type UsageClass, type UsageGrouping, usageClasses, usageGroupings } from "./api/usage-classes.ts";
+export {
+  minReliabilitySample,
+  type ReliabilityGrouping,
+  reliabilityGroupings,
+  type UsageClass,
+  type UsageGrouping,
+  usageClasses,
+  usageGroupings,
+} from "./api/usage-classes.ts";
 export {
   type ValidationAnswer,
   type ValidationList,

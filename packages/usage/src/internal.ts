@@ -1,8 +1,10 @@
 // For RingRift packages only. These names can change in any version.
 
+export { profileOf } from "./ledger/node-profile.ts";
 export { HourOutcomes } from "./ledger/outcomes.ts";
 export { hourOf, hourSeconds } from "./ledger/periods.ts";
 export { type BlockStore, UsageRecorder } from "./recorder.ts";
+export { type ReliabilityQuery, reliabilityReport } from "./reliability/reliability-report.ts";
 export type { UsageQuery } from "./report/selection.ts";
 export { usageCsv } from "./report/usage-csv.ts";
 export { offenderEvidence, usageReport } from "./report/usage-report.ts";

@@ -60,14 +60,14 @@ export class LeaderUsage {
     this.#dueAt = startedAt + this.#interval;
     if (!mayRecord()) return;
     const wall = clock.wallSeconds();
-    const { drains } = overview.recovery();
+    const { drains, repairs } = overview.recovery();
     // Nothing is known about the allocations of a node that joined during the query.
     const queried = new Set(ids);
     const nodes = overview.orchestrator.getNodes().filter(({ id }) => queried.has(id));
     await this.#recorder.addSample({
       at: Math.floor(wall),
       maxGapSeconds: Math.max(previousInterval, this.#interval) + delaySeconds,
-      nodes: sampleNodes({ nodes, allocations, drains, now, wall }),
+      nodes: sampleNodes({ nodes, allocations, drains, repairs, now, wall }),
       schedulerProblem: problem,
     });
     await Promise.race([this.#outcomes.update(), sleep(countWaitMs, null, { ref: false })]);

@@ -1,6 +1,7 @@
 import type { Overview } from "@ringrift/overview/internal";
 import type { Clock } from "@ringrift/program";
 import { HourOutcomes, hourOf, hourSeconds } from "@ringrift/usage/internal";
+import { readRestartedJobs } from "./restarted-jobs.ts";
 import { readSharedFailures } from "./shared-failures.ts";
 
 /** A node that was down can report the end of its jobs days later. */
@@ -55,9 +56,10 @@ export class OutcomeCounter {
     if (oldest === undefined || oldest.time >= until) return 0;
     const outcomes = new HourOutcomes();
     const isShared = await readSharedFailures(this.#overview, { since, until });
+    const isRestarted = await readRestartedJobs(this.#overview.events, { since, until });
     let jobs = 0;
     outcomes.isComplete = await this.#overview.scanPastJobs({ since, until }, (job) => {
-      outcomes.add(job, isShared(job));
+      outcomes.add(job, isShared(job), isRestarted(job));
       jobs += 1;
     });
     this.#counted.set(since, outcomes);

@@ -12,6 +12,7 @@ import {
   BufferedBlocks,
   compact,
   hourSeconds,
+  profileOf,
   readCounters,
   UsageReplication,
   type UsageStore,
@@ -128,6 +129,10 @@ export class ServerUsage {
       price: config.gpuHourPrice,
       wallSeconds: overview.wallSeconds,
       hasNode: (id) => overview.orchestrator.getNodeHealth(id)?.retired === null,
+      currentProfile: (id) => {
+        const node = overview.orchestrator.getNodeHealth(id);
+        return node ? profileOf(node) : null;
+      },
       findArray: async (name, signal) => (await overview.pastJobs({ name, limit: 1, signal })).array,
       notes: () => this.#notes(),
     });

@@ -1,10 +1,24 @@
 import { type EndpointsApp, pastSeconds, QueryError, routeAdder, wholeNumber } from "@ringrift/endpoints";
 import { ExportStreams, streamBody } from "@ringrift/endpoints/internal";
-import { type JobArray, type UsageNote, usageGroupings, usageSchema } from "@ringrift/protocol/internal";
-import { type UsageQuery, type UsageStore, usageCsv, usageReport } from "@ringrift/usage/internal";
+import {
+  type JobArray,
+  reliabilitySchema,
+  type UsageNote,
+  usageGroupings,
+  usageSchema,
+} from "@ringrift/protocol/internal";
+import {
+  type ReliabilityQuery,
+  reliabilityReport,
+  type UsageQuery,
+  type UsageStore,
+  usageCsv,
+  usageReport,
+} from "@ringrift/usage/internal";
 import { z } from "zod";
 
 const defaultSeconds = 7 * 86_400;
+const defaultReliabilitySeconds = 30 * 86_400;
 const maxExportRows = 250_000;
 const priceText = "expected a number from 0 to 1000000, such as 2.50";
 
@@ -30,9 +44,10 @@ const parameters = {
     .optional()
     .describe("Price per GPU-hour. Defaults to the server's `gpuHourPrice`."),
 };
+const limit = wholeNumber(1, 1000).optional().describe("Maximum number of rows. Defaults to 100.");
 type Given = { readonly [Name in keyof typeof parameters]: z.output<(typeof parameters)[Name]> };
 
-interface UsageRouteParts extends Pick<UsageQuery, "price" | "hasNode"> {
+interface UsageRouteParts extends Pick<ReliabilityQuery, "price" | "hasNode" | "currentProfile"> {
   readonly store: UsageStore;
   readonly wallSeconds: () => number;
   readonly findArray: (id: string, signal: AbortSignal) => Promise<JobArray | undefined>;
@@ -41,14 +56,14 @@ interface UsageRouteParts extends Pick<UsageQuery, "price" | "hasNode"> {
 }
 
 export function addUsageRoutes(app: EndpointsApp, parts: UsageRouteParts): void {
-  const { store, hasNode } = parts;
+  const { store, hasNode, currentProfile } = parts;
   const addRoute = routeAdder(app, "cluster", {
     USAGE_EXPORT_TOO_LARGE: { status: 400, title: "Invalid query", field: "from" },
     USAGE_QUERY_TOO_LARGE: { status: 400, title: "Invalid query", field: "from" },
     default: { status: 503, title: "Usage unavailable" },
   });
   const streams = new ExportStreams();
-  function queryOf(given: Given, limit: number, signal: AbortSignal): UsageQuery {
+  function queryOf(given: Partial<Given>, limit: number, signal: AbortSignal): UsageQuery {
     const now = parts.wallSeconds();
     const {
       by,
@@ -66,10 +81,7 @@ export function addUsageRoutes(app: EndpointsApp, parts: UsageRouteParts): void 
   addRoute("GET /v1/usage", {
     does: "Returns GPU-hours by class, the largest losses and repeat offenders.",
     role: "viewer",
-    parameters: {
-      ...parameters,
-      limit: wholeNumber(1, 1000).optional().describe("Maximum number of rows. Defaults to 100."),
-    },
+    parameters: { ...parameters, limit },
     answers: { 200: usageSchema, 503: unavailable },
     handle: async (given, { req }) => {
       const report = await usageReport(store, queryOf(given, given.limit ?? 100, req.raw.signal));
@@ -80,6 +92,22 @@ export function addUsageRoutes(app: EndpointsApp, parts: UsageRouteParts): void 
       const array =
         /^\d+$/.test(job) && !isSingleJob ? await parts.findArray(job, req.raw.signal) : undefined;
       return { ...report, ...(array && { array }), notes: [...report.notes, ...parts.notes()] };
+    },
+  });
+  addRoute("GET /v1/usage/reliability", {
+    does: "Returns availability, fault rates, times to return to service and job interruptions.",
+    role: "viewer",
+    parameters: {
+      from: pastSeconds.describe("Start, as a Unix timestamp. Defaults to 30 days before `to`."),
+      to: parameters.to,
+      limit,
+    },
+    answers: { 200: reliabilitySchema, 503: unavailable },
+    handle: async ({ from, to, limit = 100 }, { req }) => {
+      const start = from ?? Math.min(to ?? Infinity, parts.wallSeconds()) - defaultReliabilitySeconds;
+      const query = queryOf({ from: start, to }, limit, req.raw.signal);
+      const report = await reliabilityReport(store, { ...query, currentProfile });
+      return { ...report, notes: [...report.notes, ...parts.notes()] };
     },
   });
   addRoute("GET /v1/usage.csv", {

@@ -9,3 +9,10 @@ export type UsageClass = (typeof usageClasses)[number];
 export const usageGroupings = ["job", "user", "node", "fault"] as const;
 
 export type UsageGrouping = (typeof usageGroupings)[number];
+
+export const reliabilityGroupings = ["fault", "rack", "model"] as const;
+
+export type ReliabilityGrouping = (typeof reliabilityGroupings)[number];
+
+/** A reliability report gives no average, median or share of fewer faults, returns or interruptions. */
+export const minReliabilitySample = 5;

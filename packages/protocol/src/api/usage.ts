@@ -71,15 +71,15 @@ const offender = z.object({
 });
 export interface RepeatOffender extends Shape<typeof offender> {}
 
-const note = z.object({
+export const usageNoteSchema = z.object({
   code: z
     .string()
     .describe(
-      "`no_data`, `partial_period`, `partial_array`, `rounded_period`, `detail_dropped`, `stale`, `no_scheduler` or `scheduler_failed`.",
+      "`no_data`, `partial_period`, `partial_array`, `rounded_period`, `detail_dropped`, `stale`, `no_scheduler` or `scheduler_failed`. In a reliability report, also `older_records` or `partial_previous`.",
     ),
   text: z.string(),
 });
-export interface UsageNote extends Shape<typeof note> {}
+export interface UsageNote extends Shape<typeof usageNoteSchema> {}
 
 export const usageSchemaName = "ringrift.usage/1";
 export const usageSchema = answer("Usage", usageSchemaName, {
@@ -101,7 +101,7 @@ export const usageSchema = answer("Usage", usageSchemaName, {
   by: z.enum(usageGroupings).nullable(),
   rows: z.array(row).describe("Largest loss first, then most GPU-hours. Empty without `by` or `job`."),
   omittedRows: z.int().describe("Number of rows beyond `limit`."),
-  notes: z.array(note).describe("Limitations of this data."),
+  notes: z.array(usageNoteSchema).describe("Limitations of this data."),
   array: jobArraySchema.optional().describe("Present if `job` is the ID of a Slurm job array."),
   timestamp: z.number(),
 });

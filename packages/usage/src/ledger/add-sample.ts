@@ -1,19 +1,20 @@
 // core: pure
 import type { JobOwner } from "@ringrift/protocol";
-import type { Hang, NodeSample, Sample, Share } from "../sample/sample.ts";
+import type { Hang, Sample, Share } from "../sample/sample.ts";
 import type { Block, BlockState, Cause } from "./block.ts";
+import { profileLabel } from "./node-profile.ts";
+import { countOutage, nextOutage, type OutageChange } from "./outages.ts";
 import { daySeconds, hourSeconds } from "./periods.ts";
 import { jobRowKey, type Row, type Rows } from "./rows.ts";
 
 /** A longer gap is left unrecorded, because it is more likely a wrong clock. */
 const maxFilledSeconds = 7 * daySeconds;
 const maxBackdatedSeconds = daySeconds;
+/** An outage that begins or ends in a longer gap has no known duration. */
+const maxUndatedSeconds = 900;
 
-interface CountedNode {
-  readonly sample: NodeSample;
+interface CountedNode extends OutageChange {
   readonly gpus: number;
-  readonly cause: Cause | null;
-  readonly isNewIncident: boolean;
   readonly wasKnown: boolean;
 }
 
@@ -30,6 +31,8 @@ export interface Interval {
   /** Earlier than `from` if a new hang is backdated. */
   readonly changesFrom: number;
   readonly isGap: boolean;
+  /** When the nodes reached the sampled state. Undefined after a long gap. */
+  readonly changedAt: number | undefined;
   readonly nodes: readonly CountedNode[];
   readonly hung: readonly HungShare[];
 }
@@ -37,6 +40,9 @@ export interface Interval {
 export function intervalOf(sample: Sample, previous: Pick<Block, "until" | "state"> | null): Interval {
   const from =
     previous === null || sample.at - previous.until > maxFilledSeconds ? sample.at : previous.until;
+  const isGap = sample.at - from > sample.maxGapSeconds;
+  const isUndated = sample.at - (previous?.until ?? 0) > Math.max(sample.maxGapSeconds, maxUndatedSeconds);
+  const changedAt = isUndated ? undefined : from;
   const known = new Map(previous?.state.nodes.map((node) => [node[0], node]));
   const hungUntil = new Map(previous?.state.hungUntil);
   const hung: HungShare[] = [];
@@ -50,23 +56,15 @@ export function intervalOf(sample: Sample, previous: Pick<Block, "until" | "stat
       changesFrom = Math.min(changesFrom, since);
     }
     const [, gpus, before = null] = known.get(node.id) ?? [];
-    const cause = lastingCause(node, before);
-    const isNewIncident = cause !== null && cause.name !== before?.name;
     return {
       sample: node,
       gpus: node.gpus ?? (gpus || node.expectedGpus || 0),
-      cause,
-      isNewIncident,
+      before,
+      cause: nextOutage(node, before, gpus === undefined ? undefined : changedAt),
       wasKnown: gpus !== undefined,
     };
   });
-  return { sample, from, changesFrom, isGap: sample.at - from > sample.maxGapSeconds, nodes, hung };
-}
-
-/** An outage keeps its first diagnosis through the drain and the reboot, until the node is seen to be available. */
-function lastingCause({ cause, gpus }: NodeSample, before: Cause | null): Cause | null {
-  if (cause === null) return gpus === null ? before : null;
-  return before === null || (cause.isDiagnosed && !before.isDiagnosed) ? cause : before;
+  return { sample, from, changesFrom, isGap, changedAt, nodes, hung };
 }
 
 /** Adds the part of the interval that lies in this hour. Adding it again changes nothing. */
@@ -83,9 +81,11 @@ export function addInterval(block: Block, interval: Interval): void {
   }
   if (isGap) addGap(rows, nodes, seconds);
   else addObserved(rows, nodes, seconds);
-  if (sample.at < block.id + hourSeconds)
-    for (const { sample: node, cause, isNewIncident, gpus } of nodes)
-      if (isNewIncident && cause !== null && gpus > 0) rows.fault(node.id, cause.name).incidents += 1;
+  for (const node of nodes.filter(({ gpus }) => gpus > 0)) {
+    const { id, profile } = node.sample;
+    if (profile !== undefined) rows.row("node", id, profileLabel({ ...profile, gpus: node.gpus }));
+    if (sample.at < block.id + hourSeconds) countOutage(rows, node, interval.changedAt);
+  }
   for (const { job } of hung) hungUntil.set(jobRowKey(job), until);
   const stalled = hung
     .filter(({ hang }) => hang.fault)

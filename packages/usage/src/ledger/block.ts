@@ -8,8 +8,12 @@ const causeSchema = z.object({
   name: z.string(),
   /** False if the node is only known to be down or drained. */
   isDiagnosed: z.boolean(),
+  /** When the outage began. Absent if that was not observed. */
+  since: z.number().optional(),
+  /** A repair has failed, so an operator resolves the outage even if that repair is completed later. */
+  neededOperator: z.boolean().optional(),
 });
-/** Why GPUs of a node are unavailable. */
+/** Why a node is out of service. */
 export type Cause = Shape<typeof causeSchema>;
 
 const stateSchema = z.object({

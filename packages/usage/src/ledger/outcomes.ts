@@ -1,5 +1,6 @@
 // core: pure
 import type { PastJob } from "@ringrift/protocol";
+import type { Verdict } from "@ringrift/protocol/internal";
 import type { Block } from "./block.ts";
 import { jobRowKey, nodeOfRow, outcomeColumns, type Row, Rows, type Section, sections } from "./rows.ts";
 
@@ -7,6 +8,9 @@ import { jobRowKey, nodeOfRow, outcomeColumns, type Row, Rows, type Section, sec
 const incidentSeconds = 120;
 /** An agent can notice the end of a job this long after the next one has started. */
 const detectionSeconds = 15;
+
+/** The verdicts of job interruptions: failures that the cluster caused. */
+export const interruptionVerdicts: readonly string[] = ["node", "network", "storage"] satisfies Verdict[];
 
 /** The lost work and failure counts of the attempts that ended in one hour. */
 export class HourOutcomes {
@@ -25,14 +29,17 @@ export class HourOutcomes {
    * Call it in the order in which the attempts ended.
    *
    * @param isShared It failed in a shared incident, which says nothing about its nodes.
+   * @param isRestarted An automatic job restart followed it.
    */
-  add(job: PastJob, isShared: boolean = false): void {
+  add(job: PastJob, isShared: boolean = false, isRestarted: boolean = false): void {
     if (job.gpus <= 0) return;
     const rows = this.#rows;
     const { verdict = "unknown", node = null } = job.diagnosis ?? {};
     if (job.failed === true)
       for (const row of [rows.cluster(), rows.row("verdict", verdict), ...rows.ofOwner(job)])
         addLostWork(row, job);
+    if (job.failed === true && interruptionVerdicts.includes(verdict))
+      rows.interrupted(isRestarted).failed += 1;
     if (verdict === "job" || verdict === "scheduler") return;
     if (job.failed === true && node !== null) {
       if (verdict === "node") {
@@ -72,7 +79,7 @@ export class HourOutcomes {
     const stalledSince = new Map(state.stalledSince);
     for (const [node, job] of this.#nodeFailures.splice(0)) {
       const [outage] = (faults.get(node) ?? [])
-        .filter((row) => row.unavailable + row.hung > 0)
+        .filter((row) => row.unavailable + row.hung > 0 || row.incidents > 0)
         .sort((a, b) => b.unavailable - a.unavailable);
       // The fault's cost already includes the time for which the job hung before it failed.
       const stalled = stalledSince.get(jobRowKey(job)) ?? job.endedAt;

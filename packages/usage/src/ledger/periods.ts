@@ -56,3 +56,12 @@ export function roundBoundary(time: number, now: number): number {
   const isPresent = time >= now || time > now - Math.min(presentSeconds, now % zoneSeconds);
   return isPresent ? Math.ceil(now / hourSeconds) * hourSeconds : hourOf(time);
 }
+
+/** The period of equal length that ends where this one starts. For whole UTC months, as many months. */
+export function previousPeriod({ from, to }: Period): Period {
+  const [start, end] = [new Date(from * 1000), new Date(to * 1000)];
+  const isMonthStart = (date: Date): boolean => date.toISOString().endsWith("-01T00:00:00.000Z");
+  if (!isMonthStart(start) || !isMonthStart(end)) return { from: 2 * from - to, to: from };
+  const months = (date: Date): number => 12 * date.getUTCFullYear() + date.getUTCMonth();
+  return { from: start.setUTCMonth(start.getUTCMonth() - (months(end) - months(start))) / 1000, to: from };
+}

@@ -4,9 +4,10 @@ import { jobOwnerOf, usageClasses } from "@ringrift/protocol/internal";
 
 /**
  * Each section is a separate breakdown of the same time. Stored by index.
- * `unconfirmed` holds the part of each node's failures that has no node evidence, by user.
+ * `detail` holds the rows of `unconfirmed`, `returned` and `interrupted`. Version 0.3.0 drops unknown sections when it
+ * copies a block, but keeps this one, and reads only its rows with `jobs`.
  */
-export const sections = ["cluster", "node", "user", "job", "fault", "verdict", "unconfirmed"] as const;
+export const sections = ["cluster", "node", "user", "job", "fault", "verdict", "detail"] as const;
 export type Section = (typeof sections)[number];
 
 /** Derived from ended jobs, and replaced whenever their records change. */
@@ -39,9 +40,13 @@ export type Amounts = Record<Column, number>;
 
 export interface Row extends Amounts {
   readonly key: string;
-  /** A job's owner as JSON, or a fault's name. */
+  /** A job's owner or a node's profile as JSON, or a fault's name. */
   label: string;
 }
+
+export type ReturnKey = readonly [node: string, fault: string, seconds: number, isAutomatic: boolean];
+
+export const interruptionKey = (isRestarted: boolean): string => JSON.stringify(["", isRestarted]);
 
 type OwnerRows = readonly [job: Row, user: Row];
 
@@ -91,8 +96,19 @@ export class Rows {
     return this.row("fault", JSON.stringify([node, name]), name);
   }
 
+  /** The part of a node's failures that has no node evidence, by user. */
   unconfirmed(node: string, owner: JobOwner): Row {
-    return this.row("unconfirmed", JSON.stringify([node, userOf(owner)]));
+    return this.row("detail", JSON.stringify([node, userOf(owner)]));
+  }
+
+  /** Counts the outages that ended after the same time, in `incidents`. */
+  returned(...key: ReturnKey): Row {
+    return this.row("detail", JSON.stringify(key));
+  }
+
+  /** Counts the job interruptions, in `failed`. */
+  interrupted(isRestarted: boolean): Row {
+    return this.row("detail", interruptionKey(isRestarted));
   }
 
   /** The rows that may differ from the last save. */
@@ -122,7 +138,7 @@ export function jobRowKey({ kind, id }: JobOwner): string {
   return `${kind}:${id}`;
 }
 
-/** The node of a `fault` or `unconfirmed` row. */
+/** The node of a `fault` or `detail` row. */
 export function nodeOfRow({ key }: Pick<Row, "key">): string {
   return key === overflowKey ? "" : JSON.parse(key)[0];
 }

@@ -47,19 +47,24 @@ export function faultSeconds({ unavailable, hung, lost }: Amounts): number {
   return unavailable + hung + lost;
 }
 
+/** Negative if a fault of an earlier period got its diagnosis in this one. */
+export function incidentsOf({ incidents }: Amounts): number {
+  return Math.max(0, incidents);
+}
+
 export function nodeLink(id: string): string {
   return `/#/nodes/${encodeURIComponent(id.toWellFormed())}`;
 }
 
 export function rowOf(by: UsageGrouping, row: Row, { price, hasNode }: ReportContext): UsageRow {
-  const { key, label, incidents } = row;
+  const { key, label } = row;
   const plain = { name: key, link: null, ...amountsOf(row, price) };
   if (key === overflowKey) return { ...plain, name: `(other ${by}s)` };
   if (by === "fault")
     return {
       ...plain,
       name: shownFaultName(key),
-      incidents,
+      incidents: incidentsOf(row),
       gpuHours: toHours(faultSeconds(row)),
       cost: costOf(faultSeconds(row), price),
     };

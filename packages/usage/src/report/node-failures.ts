@@ -49,7 +49,7 @@ async function readSums(reader: Reader, period: Period): Promise<Sums> {
   const scope = { ...period, columns, where: "jobs > 0" };
   return {
     nodes: await sumScope(reader, { ...scope, section: "node" }),
-    unconfirmed: await sumScope(reader, { ...scope, section: "unconfirmed" }),
+    unconfirmed: await sumScope(reader, { ...scope, section: "detail" }),
   };
 }
 

@@ -70,7 +70,7 @@ function cellsOf(by: UsageGrouping | "time", row: Row, query: UsageQuery): Cell[
   const shown = rowOf(by, row, query);
   const { name, job } = shown;
   const keys =
-    by === "job" ? [job?.id || name, job?.kind, job?.arrayId, job?.name, job?.user] : [name, row.incidents];
+    by === "job" ? [job?.id || name, job?.kind, job?.arrayId, job?.name, job?.user] : [name, shown.incidents];
   return [...keyHeadings[by].map((_, index) => keys[index] ?? null), ...amountCells(shown)];
 }
 

@@ -5,12 +5,13 @@ import {
   usageSchemaName,
   type Verdict,
 } from "@ringrift/protocol/internal";
-import { isDay, roundBoundary } from "../ledger/periods.ts";
+import { roundBoundary } from "../ledger/periods.ts";
 import { overflowKey, sumOf } from "../ledger/rows.ts";
+import { latestState } from "../store/latest-state.ts";
 import { overflowGuard } from "../store/overflow-guard.ts";
 import { rankKeys, readRanked } from "../store/ranking.ts";
 import { sumScope } from "../store/scan.ts";
-import type { Reader, Snapshot, UsageStore } from "../store/usage-store.ts";
+import type { Reader, UsageStore } from "../store/usage-store.ts";
 import { amountsOf, lostWorkOf, nodeLink, rowOf } from "./amounts.ts";
 import { costliestJobs } from "./costliest-jobs.ts";
 import { largestLosses } from "./losses.ts";
@@ -49,7 +50,7 @@ export function usageReport(store: UsageStore, query: UsageQuery): Promise<Usage
       series: series.map((row) => ({ at: Number(row.key), hours: amountsOf(row, null).hours })),
       ...table,
       notes: [
-        ...notesOf(query, selection, total, await latestRecord(await reader(), now)),
+        ...notesOf(query, selection, total, await latestState(await reader(), now)),
         ...(await arrayNotes(reader, selection)),
       ],
       timestamp: now,
@@ -105,13 +106,4 @@ function repeatOffenders(nodes: readonly NodeFailures[], { hasNode }: UsageQuery
       command: `ringrift validate ${shellWord(offender.node)}`,
       link: nodeLink(offender.node),
     }));
-}
-
-async function latestRecord({ headers, run }: Snapshot, now: number): Promise<Parameters<typeof notesOf>[3]> {
-  const latest = headers.findLast(({ id }) => !isDay(id) && id <= now);
-  if (latest === undefined) return null;
-  const [found] = await run([
-    { sql: "select json ->> 'schedulerProblem' as text from state where block = ?", values: [latest.id] },
-  ]);
-  return { until: latest.until, schedulerProblem: found?.text?.[0]?.toString() ?? null };
 }

@@ -2,8 +2,9 @@
 import { jobKey, type RunningJob, runningJobs } from "@ringrift/jobs";
 import { causingFault, isHung } from "@ringrift/jobs/internal";
 import type { Drain, NodeHealth } from "@ringrift/protocol";
-import type { ClusterAllocations, NodeAllocations } from "@ringrift/protocol/internal";
-import { causeOf, faultName, isOutage } from "./causes.ts";
+import type { ClusterAllocations, NodeAllocations, Repair } from "@ringrift/protocol/internal";
+import { profileOf } from "../ledger/node-profile.ts";
+import { causeOf, faultName, isOutage, type NodeContext } from "./causes.ts";
 import { type GpuContext, gpuShares, type JobActivity } from "./gpu-shares.ts";
 import type { NodeSample, Share } from "./sample.ts";
 
@@ -21,19 +22,23 @@ export type SampledNode = Pick<
   | "faults"
   | "gpuErrors"
   | "bootId"
+  | "status"
+  | "labels"
+  | "pendingChecks"
 >;
 
 interface ClusterState {
   readonly nodes: readonly SampledNode[];
   readonly allocations: ClusterAllocations["nodes"];
   readonly drains: readonly Pick<Drain, "node" | "state">[];
+  readonly repairs?: readonly Repair[] | undefined;
   /** By the clock of the nodes' records, and as a Unix timestamp. */
   readonly now: number;
   readonly wall: number;
 }
 
 /** Classifies the GPUs of every node that counts as capacity. */
-export function sampleNodes({ nodes, allocations, drains, now, wall }: ClusterState): NodeSample[] {
+export function sampleNodes({ nodes, allocations, drains, repairs, now, wall }: ClusterState): NodeSample[] {
   const agents = new Map(
     nodes.filter(({ role, retired }) => role === "agent" && retired === null).map((node) => [node.id, node]),
   );
@@ -43,14 +48,32 @@ export function sampleNodes({ nodes, allocations, drains, now, wall }: ClusterSt
   const activities = new Map(
     Array.from(runningJobs(agents.values(), now), ([key, job]) => [key, activityOf(job, agents, now, wall)]),
   );
+  const outcomes = new Map(repairs?.map((repair) => [repair.node, repairOutcome(repair)]));
   return Array.from(agents.values(), (node) => {
     const scheduled = allocations.get(node.id);
     const outage = scheduled?.outage ?? outages.get(node.id) ?? null;
-    return sampleNode(node, scheduled, outage, {
-      now,
-      activityOf: (job) => activities.get(jobKey(job, node.id)),
-    });
+    const isDrained = outage === "drained" || outages.get(node.id) === "drained";
+    return {
+      ...sampleNode(
+        node,
+        scheduled,
+        { outage, isDrained },
+        {
+          now,
+          activityOf: (job) => activities.get(jobKey(job, node.id)),
+        },
+      ),
+      isUnsettled: node.status === "unhealthy" || node.pendingChecks.length > 0,
+      ...outcomes.get(node.id),
+      profile: profileOf(node),
+    };
   });
+}
+
+function repairOutcome({ manual, state, steps }: Repair): Pick<NodeSample, "repairedAt" | "hasFailedRepair"> {
+  const validation = steps.find((step) => step.step === "validate" && step.state === "done");
+  const isAutomatic = manual === undefined && state !== "canceled";
+  return { repairedAt: isAutomatic ? validation?.at : undefined, hasFailedRepair: state === "failed" };
 }
 
 function activityOf(
@@ -77,7 +100,7 @@ function activityOf(
 function sampleNode(
   node: SampledNode,
   scheduled: NodeAllocations | undefined,
-  outage: NodeAllocations["outage"],
+  { outage, isDrained }: Pick<NodeContext, "outage" | "isDrained">,
   jobs: Pick<GpuContext, "activityOf" | "now">,
 ): NodeSample {
   const { id, gpus, expectedGpus, link } = node;
@@ -90,7 +113,6 @@ function sampleNode(
     // Jobs can still be using a drained node whose agent is silent.
     const held = isDown || state === "down" ? "unavailable" : "unknown";
     const shares = allocations.map(({ job, gpus }): Share => ({ job, gpus, class: held }));
-    const cause = state && causeOf(node, state, isConnected);
     return {
       id,
       gpus: null,
@@ -98,7 +120,13 @@ function sampleNode(
       hasScheduler,
       shares,
       rest: state === null ? "unknown" : "unavailable",
-      cause,
+      ...causeOf(node, {
+        ...scheduled,
+        outage: state,
+        isDrained,
+        isReporting: isConnected && state !== null,
+        hasUnavailableGpus: false,
+      }),
     };
   }
   const count = Math.max(gpus.length, expectedGpus ?? 0);
@@ -111,7 +139,7 @@ function sampleNode(
     hasScheduler,
     isDrained: outage !== null,
   });
-  const cause = shares.some((share) => share.class === "unavailable") ? causeOf(node, outage, true) : null;
+  const hasUnavailableGpus = shares.some((share) => share.class === "unavailable");
   return {
     id,
     gpus: count,
@@ -119,6 +147,6 @@ function sampleNode(
     hasScheduler,
     shares,
     rest: scheduled?.isComplete === false ? "unknown" : "free",
-    cause,
+    ...causeOf(node, { ...scheduled, outage, isDrained, isReporting: true, hasUnavailableGpus }),
   };
 }

@@ -1,6 +1,7 @@
 import type { JobOwner } from "@ringrift/protocol";
 import type { UsageClass } from "@ringrift/protocol/internal";
 import type { Cause } from "../ledger/block.ts";
+import type { NodeProfile } from "../ledger/node-profile.ts";
 
 export interface Hang {
   /** The job's last progress, as a Unix timestamp. */
@@ -28,8 +29,16 @@ export interface NodeSample {
   /** The class of the GPUs that are in no share. */
   readonly rest: "unknown" | "unavailable" | "free";
   readonly hasScheduler: boolean;
-  /** Null unless some GPUs are unavailable. */
+  /** Null if the node is in service, or its state is unknown. */
   readonly cause: Cause | null;
+  /** The node is drained, and planned work such as a driver upgrade can produce `cause`. */
+  readonly mayBePlanned?: boolean;
+  /** Its checks are starting or still confirming a recovery, so an outage continues. */
+  readonly isUnsettled?: boolean;
+  /** When its latest automatic repair passed validation, as a Unix timestamp. */
+  readonly repairedAt?: number | undefined;
+  readonly hasFailedRepair?: boolean;
+  readonly profile?: Omit<NodeProfile, "gpus">;
 }
 
 /** What every GPU is doing at one moment. It stands for the time since the previous sample. */

@@ -41,7 +41,7 @@ export function sumsSql({
   section,
   columns: summed = columns,
 }: Pick<SumQuery, "section" | "columns">): string {
-  const label = section === "job" || section === "fault" ? "max(label)" : "''";
+  const label = ["job", "fault", "node"].includes(section) ? "max(label)" : "''";
   return `${label} as label, ${summed.map((name) => `sum(${name}) as ${name}`)}`;
 }
 

@@ -1,0 +1,204 @@
+// core: pure
+import { durationText } from "@ringrift/protocol";
+import {
+  minReliabilitySample,
+  type Reliability,
+  type ReliabilityBreakdown,
+  type ReliabilityGrouping,
+  type ReliabilityPeriod,
+  type ReliabilityRow,
+} from "@ringrift/protocol/internal";
+import { amountText, shareText } from "./usage-report.ts";
+
+/** One figure of a reliability report, ready for display. */
+export interface ReliabilityFigure {
+  readonly name: string;
+  /** Null with too little data. */
+  readonly value: string | null;
+  readonly sample: string;
+  /** With its sample size. */
+  readonly previous: string;
+  readonly definition: string;
+}
+
+interface FigureDefinition extends Pick<ReliabilityFigure, "name" | "definition"> {
+  readonly value: (period: ReliabilityPeriod) => string | null;
+  /** The sample size, followed by what else explains the value. */
+  readonly sample: (period: ReliabilityPeriod) => readonly [size: string, ...more: (string | false)[]];
+}
+
+export const tooLittleData = "too little data";
+
+export const reliabilityHints = {
+  fault:
+    "A fault is one unplanned outage of one node: it is down or unhealthy, has a critical GPU fault, or was drained for a fault.",
+  planned:
+    "Planned work is a drain or clean shutdown of a node without a fault. Planned and unmonitored time count neither as in service nor as down.",
+  sample: `Averages, medians and shares need a sample of at least ${minReliabilitySample}. Tables show a dash otherwise.`,
+} as const;
+
+export const reliabilityGroupNames: Readonly<Record<ReliabilityGrouping, string>> = {
+  fault: "fault kind",
+  rack: "rack",
+  model: "GPU model",
+};
+
+function counted(amount: number, noun: string): string {
+  const text = amountText(amount);
+  return `${text} ${noun}${text === "1" ? "" : "s"}`;
+}
+
+/** Rounded down, so that 100% means no downtime. */
+export function availabilityText(ratio: number | null): string | null {
+  return ratio === null
+    ? null
+    : ratio >= 1
+      ? "100%"
+      : `${(Math.floor(ratio * 10_000 + 1e-7) / 100).toFixed(2)}%`;
+}
+
+function timeText(seconds: number | null): string | null {
+  if (seconds === null) return null;
+  return seconds < 2 * 86_400 ? durationText(seconds) : `${amountText(Math.round(seconds / 8640) / 10)} days`;
+}
+
+const rateText = (rate: number | null): string | null => (rate === null ? null : amountText(rate));
+const percentText = (ratio: number | null): string | null => (ratio === null ? null : shareText(ratio, 1));
+
+const definitions: readonly FigureDefinition[] = [
+  {
+    name: "Availability",
+    definition: "GPU time in service, divided by that plus the GPU time that faults made unavailable.",
+    value: ({ availability }) => availabilityText(availability),
+    sample: ({ gpuHours }) => [counted(gpuHours.inService + gpuHours.down, "GPU-hour")],
+  },
+  {
+    name: "Faults per 1,000 node-days",
+    definition: "Faults that began in the period, per 1,000 node-days in service.",
+    value: ({ faultsPer1000NodeDays }) => rateText(faultsPer1000NodeDays),
+    sample: ({ faults, nodeDays, faultyNodes }) => [
+      `${counted(faults, "fault")} in ${counted(nodeDays, "node-day")}`,
+      faults > 0 && `${counted(faultyNodes, "node")} affected`,
+    ],
+  },
+  {
+    name: "Mean time between failures",
+    definition: "The time that one node is in service per fault (MTBF).",
+    value: ({ mtbfSeconds }) => timeText(mtbfSeconds),
+    sample: ({ faults }) => [counted(faults, "fault"), "per node"],
+  },
+  {
+    name: "Time to return to service",
+    definition:
+      "The median time from a fault until the node is healthy and undrained, for the outages that ended in the period.",
+    value: ({ medianReturnSeconds }) => timeText(medianReturnSeconds),
+    sample: ({ returns, meanReturnSeconds: mean }) => [
+      counted(returns, "return"),
+      mean !== null && `mean ${timeText(mean)}`,
+    ],
+  },
+  {
+    name: "Faults resolved by automation",
+    definition: "The share of those returns that an automatic repair completed without an operator.",
+    value: ({ automaticShare }) => percentText(automaticShare),
+    sample: ({ automaticReturns, returns }) => [
+      `${amountText(automaticReturns)} of ${counted(returns, "return")}`,
+    ],
+  },
+  {
+    name: "Job interruptions",
+    definition: "Job attempts that failed because of a node, the network or storage.",
+    value: ({ interruptions }) => amountText(interruptions),
+    sample: ({ nodeDays, undiagnosedFailures }) => [
+      `in ${counted(nodeDays, "node-day")}`,
+      undiagnosedFailures > 0 && `${counted(undiagnosedFailures, "more failure")} had no known cause`,
+    ],
+  },
+  {
+    name: "Interruptions resolved by automation",
+    definition: "The share of job interruptions that an automatic job restart followed.",
+    value: ({ restartShare }) => percentText(restartShare),
+    sample: ({ restarts, restartSample }) => [
+      `${amountText(restarts)} of ${counted(restartSample, "interruption")}`,
+    ],
+  },
+];
+
+export function reliabilityFigures(
+  current: ReliabilityPeriod,
+  previous: ReliabilityPeriod | null,
+): ReliabilityFigure[] {
+  return definitions.map(({ name, definition, value, sample }) => ({
+    name,
+    definition,
+    value: value(current),
+    sample: sample(current).filter(Boolean).join("; "),
+    previous:
+      previous === null ? "no records" : `${value(previous) ?? tooLittleData} (${sample(previous)[0]})`,
+  }));
+}
+
+/** Outages that have not ended are missing from the time to return to service. */
+export function openOutagesText({ openOutages }: Reliability): string | null {
+  return openOutages
+    ? `${counted(openOutages, "node")} with a fault ${openOutages === 1 ? "has" : "have"} not returned to service yet.`
+    : null;
+}
+
+/** A heading and its rows. The first column holds the names. */
+export interface TextTable {
+  readonly heading: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+  readonly remarks: readonly string[];
+}
+
+export function reliabilityTimeTable({ gpuHours, plannedOutages }: ReliabilityPeriod): TextTable {
+  const total = Object.values(gpuHours).reduce((sum, hours) => sum + hours);
+  const rows = [
+    ["In service", gpuHours.inService],
+    ["Down for faults", gpuHours.down],
+    [`Planned work (${counted(plannedOutages, "outage")})`, gpuHours.planned],
+    ["Unmonitored", gpuHours.unmonitored],
+  ] as const;
+  return {
+    heading: ["Time", "GPU-hours", "Share"],
+    rows: rows.map(([name, hours]) => [name, amountText(hours), shareText(hours, total)]),
+    remarks: [],
+  };
+}
+
+type TableColumn = readonly [heading: string, cell: (row: ReliabilityRow) => string | null];
+
+export function reliabilityTable(by: ReliabilityGrouping, breakdown: ReliabilityBreakdown): TextTable {
+  const { rows, omittedRows, otherInterruptions } = breakdown;
+  const time: readonly TableColumn[] =
+    by === "fault"
+      ? [
+          ["Nodes", ({ faultyNodes }) => amountText(faultyNodes)],
+          ["GPU-hours down", ({ gpuHours }) => amountText(gpuHours.down)],
+        ]
+      : [
+          ["Node-days", ({ nodeDays }) => amountText(nodeDays)],
+          ["Availability", ({ availability }) => availabilityText(availability)],
+        ];
+  const columns: readonly TableColumn[] = [
+    ["Faults", ({ faults }) => amountText(faults)],
+    ...time,
+    ["Per 1,000 node-days", ({ faultsPer1000NodeDays }) => rateText(faultsPer1000NodeDays)],
+    ["Returns", ({ returns }) => amountText(returns)],
+    ["Median time", ({ medianReturnSeconds }) => timeText(medianReturnSeconds)],
+    ["Automatic", ({ automaticReturns }) => amountText(automaticReturns)],
+    ["Interruptions", ({ interruptions }) => amountText(interruptions)],
+  ];
+  const group = reliabilityGroupNames[by];
+  return {
+    heading: [group.charAt(0).toUpperCase() + group.slice(1), ...columns.map(([heading]) => heading)],
+    rows: rows.map((row) => [row.name, ...columns.map(([, cell]) => cell(row) ?? "-")]),
+    remarks: [
+      ...(omittedRows > 0 ? [`${counted(omittedRows, "more row")} omitted.`] : []),
+      ...(otherInterruptions > 0
+        ? [`${counted(otherInterruptions, "more interruption")} could not be attributed to a ${group}.`]
+        : []),
+    ],
+  };
+}
