@@ -1,5 +1,5 @@
 import { RingRiftError } from "@ringrift/protocol";
-import { type Usage, usageSchema } from "@ringrift/protocol/internal";
+import { type Reliability, reliabilitySchema, type Usage, usageSchema } from "@ringrift/protocol/internal";
 import type { CommandLine } from "../command-line.ts";
 import { getAnswer } from "./client.ts";
 import type { FirstAnswer } from "./first-answer.ts";
@@ -27,6 +27,13 @@ export function fetchUsage(
 ): Promise<FirstAnswer<Usage>> {
   return askUpgraded(line, "GPU usage reports", (server) =>
     getAnswer(`/v1/usage?${usageParameters(query)}`, usageSchema, { ...server, timeoutMs }),
+  );
+}
+
+export function fetchReliability(line: CommandLine, query: UsageQuery): Promise<FirstAnswer<Reliability>> {
+  const timeoutMs = Math.max(line.timeoutMs, reportTimeoutMs);
+  return askUpgraded(line, "reliability reports", (server) =>
+    getAnswer(`/v1/usage/reliability?${usageParameters(query)}`, reliabilitySchema, { ...server, timeoutMs }),
   );
 }
 

@@ -3,7 +3,9 @@ import { exitCodes } from "@ringrift/program";
 import { RingRiftError } from "@ringrift/protocol";
 import {
   priceFormat,
+  type ReliabilityGrouping,
   readPrice,
+  reliabilityGroupings,
   type Usage,
   type UsageGrouping,
   usageGroupings,
@@ -11,17 +13,19 @@ import {
 import { type Command, CommanderError, Option } from "commander";
 import { getCsv } from "../ask/client.ts";
 import { type FirstAnswer, firstAnswer } from "../ask/first-answer.ts";
-import { fetchUsage, type UsageQuery, usageParameters } from "../ask/usage.ts";
+import { fetchReliability, fetchUsage, type UsageQuery, usageParameters } from "../ask/usage.ts";
 import { type CommandLine, examples, notice } from "../command-line.ts";
 import { badValue, readLimit, readOnce, readTime } from "../option-value.ts";
 import { cleanText } from "../screens/clean-text.ts";
 import { momentText } from "../screens/moment.ts";
+import { reliabilityScreen } from "../screens/reliability-screen.ts";
 import { usageScreen } from "../screens/usage-screen.ts";
 
 interface Options {
   readonly since?: number;
   readonly until?: number;
-  readonly by?: UsageGrouping;
+  readonly by?: UsageGrouping | ReliabilityGrouping;
+  readonly reliability?: boolean;
   readonly job?: string;
   readonly price?: number;
   readonly limit?: number;
@@ -35,14 +39,22 @@ const exportTimeoutMs = 120_000;
 export function addUsage(program: Command, line: CommandLine): void {
   program
     .command("usage")
-    .description("Report GPU-hours, the largest losses and their cost")
+    .description("Report GPU-hours, losses, cost and reliability")
+    .option(
+      "--reliability",
+      "Report availability, fault rates, times to return to service and job interruptions",
+    )
     .option(
       "--since <time>",
-      `Start time: ${momentText} (default: 7 days before the end, or all records with --job)`,
+      `Start time: ${momentText} (default: 7 days before the end, 30 with --reliability, or all records with --job)`,
       readTime("since"),
     )
     .option("--until <time>", "End time, in the same format as --since", readTime("until"))
-    .addOption(new Option("--by <group>", "Add a table of GPU-hours per group").choices(usageGroupings))
+    .addOption(
+      new Option("--by <group>", "Add a table per group; rack and model imply --reliability").choices([
+        ...new Set([...usageGroupings, ...reliabilityGroupings]),
+      ]),
+    )
     .option("--job <job>", "Report on a single job", readOnce("job"))
     .option(
       "--price <number>",
@@ -60,27 +72,51 @@ export function addUsage(program: Command, line: CommandLine): void {
       examples(
         "ringrift usage",
         "ringrift usage --since 30d --by user --price 2.50",
+        "ringrift usage --reliability --since 2026-12-01Z --until 2027-01-01Z --by rack",
         "ringrift usage --since 2026-11-01Z --until 2026-12-01Z --by job --csv > november.csv",
       ),
     )
     .action(async (options: Options) => {
-      const conflict = conflictOf(options, line.asJson);
+      const isReliability = options.reliability === true || options.by === "rack" || options.by === "model";
+      const conflict =
+        (isReliability ? reliabilityConflict(options) : null) ?? conflictOf(options, line.asJson);
       if (conflict !== null) throw new CommanderError(exitCodes.usage, "usage", conflict);
-      const { since, until, by, job, price, csv, limit = line.isShort ? terminalRows : maxRows } = options;
-      const query = { from: since, to: until, job, price };
-      const report = await fetchUsage(line, csv ? query : { ...query, by, limit });
-      const { value, server } = report;
-      if (job !== undefined && value.total === null && value.array === undefined)
-        throw new RingRiftError(
-          `No GPU usage was recorded for job ${job}${since === undefined && until === undefined ? "" : " in this period"}.`,
-          {
-            code: "JOB_UNKNOWN",
-            nextStep: "List jobs with: ringrift usage --by job",
-          },
-        );
-      if (csv) await printCsv(line, report, { ...query, by });
-      else line.print({ json: value, screen: usageScreen(value, server, job) });
+      const limit = options.limit ?? (line.isShort ? terminalRows : maxRows);
+      await (isReliability ? printReliability : printUsage)(line, { ...options, limit });
     });
+}
+
+async function printUsage(
+  line: CommandLine,
+  { since, until, by, job, price, csv, limit }: Options,
+): Promise<void> {
+  const query = { from: since, to: until, job, price };
+  const report = await fetchUsage(line, csv ? query : { ...query, by, limit });
+  const { value, server } = report;
+  if (job !== undefined && value.total === null && value.array === undefined)
+    throw new RingRiftError(
+      `No GPU usage was recorded for job ${job}${since === undefined && until === undefined ? "" : " in this period"}.`,
+      {
+        code: "JOB_UNKNOWN",
+        nextStep: "List jobs with: ringrift usage --by job",
+      },
+    );
+  if (csv) await printCsv(line, report, { ...query, by });
+  else line.print({ json: value, screen: usageScreen(value, server, job) });
+}
+
+async function printReliability(line: CommandLine, { since, until, by, limit }: Options): Promise<void> {
+  const { value } = await fetchReliability(line, { from: since, to: until, limit });
+  const group = reliabilityGroupings.find((each) => each === by) ?? "fault";
+  line.print({ json: value, screen: reliabilityScreen(value, group) });
+}
+
+function reliabilityConflict(options: Options): string | null {
+  const unsupported = (["job", "price", "csv"] as const).find((name) => options[name] !== undefined);
+  if (unsupported !== undefined) return `The reliability report does not support --${unsupported}.`;
+  return reliabilityGroupings.some((each) => each === (options.by ?? each))
+    ? null
+    : `The reliability report cannot be grouped by ${options.by}: expected fault, rack or model.`;
 }
 
 function conflictOf({ since, until, by = "job", job, csv, limit }: Options, asJson: boolean): string | null {

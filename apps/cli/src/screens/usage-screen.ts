@@ -46,6 +46,7 @@ export function usageScreen(usage: Usage, server: string, job?: string): string 
     offenders(usage),
     job === undefined || usage.rows.length > 1 ? groups(usage) : [],
     notes(usage),
+    job === undefined ? [hint("For availability and fault rates, add --reliability.")] : [],
   ]);
 }
 

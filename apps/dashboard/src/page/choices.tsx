@@ -7,8 +7,11 @@ export function Choices(props: {
   label: string;
   of: readonly (readonly [key: string, { readonly name: string }])[];
   chosen: string;
+  /** Parameters that a choice replaces. */
+  clears?: readonly string[];
 }): JSX.Element {
-  const { name, chosen } = props;
+  const { name, chosen, clears = [] } = props;
+  const cleared = Object.fromEntries(clears.map((each) => [each, ""]));
   return (
     <fieldset class="choices">
       <legend class="hidden">{props.label}</legend>
@@ -18,7 +21,7 @@ export function Choices(props: {
             type="radio"
             name={name}
             checked={key === chosen}
-            onChange={() => setQuery({ [name]: key })}
+            onChange={() => setQuery({ ...cleared, [name]: key })}
           />
           {each.name}
         </label>

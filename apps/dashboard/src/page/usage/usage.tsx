@@ -12,6 +12,8 @@ import { capitalized } from "../words.ts";
 import { UsageChart } from "./chart.tsx";
 import { CsvButton } from "./csv-button.tsx";
 import { GroupTable } from "./groups.tsx";
+import { ReliabilityPage } from "./reliability.tsx";
+import { ReportTabs } from "./report-tabs.tsx";
 import { readSelection } from "./selection.ts";
 import { ClassTotals, LostWorkTotals } from "./totals.tsx";
 
@@ -24,8 +26,12 @@ const periods = Object.entries({
 }).map(([key, name]) => [key, { name }] as const);
 const groupings = usageGroupings.map((key) => [key, { name: capitalized(key) }] as const);
 
-/** Where the GPU-hours went, largest losses first. */
 export function UsagePage(): JSX.Element {
+  return view.value.path[1] === "reliability" ? <ReliabilityPage /> : <GpuHoursPage />;
+}
+
+/** Where the GPU-hours went, largest losses first. */
+function GpuHoursPage(): JSX.Element {
   useTitle("Usage");
   const { since, seconds, by, price, problems } = readSelection(view.value.query);
   const answer = useAnswer<Usage>(
@@ -43,6 +49,7 @@ export function UsagePage(): JSX.Element {
     : answer.problem;
   return (
     <div class="usage" aria-busy={isLoading}>
+      <ReportTabs />
       <div class="head">
         <div>
           <h1>GPU usage</h1>
