@@ -24,7 +24,10 @@ export function* monthSamples({ start, nodes }: PlantedMonth): Generator<Sample>
     const allocations = new Map(changed.map(([id, phase]) => [id, allocationsOf(phase)]));
     const reports = changed.map(([id, phase]) => reportOf(id, phase, at));
     for (const node of sampleNodes({ nodes: reports, allocations, drains: [], now: at, wall: at }))
-      current.set(node.id, node);
+      current.set(node.id, {
+        ...node,
+        profile: { rack: `r${Math.floor(Number(node.id.slice(4)) / 16)}`, model: "H100" },
+      });
     yield { at, maxGapSeconds: intervalSeconds + 25, nodes: [...current.values()], schedulerProblem: null };
   }
 }

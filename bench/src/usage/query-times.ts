@@ -28,7 +28,10 @@ export async function timeQueries(directory: string): Promise<Figure[]> {
       const peer = { name: "release", version: "0.2.0", value: median(peerRuns) };
       figures.push({ name, unit: "ms", value: median(runs), runs, peer });
     }
-    return figures;
+    const runs: number[] = [];
+    while (runs.length < 5) runs.push(await timeRequest(`${current}/v1/usage/reliability`));
+    const note = `first request: ${Math.round(runs[0] ?? 0)} ms`;
+    return [...figures, { name: "reliability_ms", unit: "ms", value: median(runs), runs, note }];
   } finally {
     await killLeftovers();
     release.remove();

@@ -7,14 +7,16 @@ import { type Usage, usageClasses } from "@ringrift/protocol/internal";
 import { compact, hourOf, UsageRecorder, UsageStore, usageReport } from "@ringrift/usage/internal";
 import { replicate } from "@ringrift/usage/test-kit";
 import type { Figure } from "../figure.ts";
+import { replayTrace } from "./fault-trace.ts";
 import { monthSamples } from "./month-samples.ts";
 import { monthSeconds, type PlantedMonth, plantMonth } from "./planted-month.ts";
 import { timeQueries } from "./query-times.ts";
 
-/** Records a simulated month on two servers' databases, compares it with the truth, and queries real servers. */
+/** Records a simulated month on two servers' databases, compares it with the truth, and queries real servers. With `FAULT_TRACE`, replays that file instead. */
 export async function run(): Promise<Figure[]> {
   const directory = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
   try {
+    if (process.env.FAULT_TRACE) return await replayTrace(process.env.FAULT_TRACE, directory);
     const now = Math.floor(Date.now() / 1000);
     const month = plantMonth(now - monthSeconds, seededRandom(Number(process.env.FUZZ_SEED ?? 1)));
     console.error(`Recording a month with ${month.ended.length} jobs.`);
