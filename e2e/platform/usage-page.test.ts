@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { clusterUsage, idleJobUsage, sweepArray } from "@ringrift/protocol/test-kit";
+import { clusterReliability, clusterUsage, idleJobUsage, sweepArray } from "@ringrift/protocol/test-kit";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { findFaults, looks, openForAxe } from "../harness/browser/axe.ts";
@@ -142,4 +142,25 @@ it("leads from an array's outcomes to a failed task", async () => {
   expect(await findFaults(page)).toEqual({ violations: [], wide: 0 });
   await page.getByRole("row", { name: "CUDA out of memory" }).getByRole("link", { name: "7_3" }).click();
   expect(page.url()).toBe(`${url}#/jobs/7_3`);
+});
+
+it.each(looks)("shows and prints the reliability report (%s, %i pixels)", async (...look) => {
+  const page = await openReport(look);
+  await page.getByRole("link", { name: "Reliability" }).click();
+  await page.getByText("No GPU usage was recorded in this period.").waitFor();
+  await page.route(/reliability\?.*from=1793577600&to=1793836800/, (route) =>
+    route.fulfill({ json: clusterReliability }),
+  );
+  await page.getByLabel("From").fill("2026-11-02");
+  await page.getByLabel("Until").fill("2026-11-04");
+  for (const text of [
+    "Previous: too little data (1 return)",
+    "<b>r1</b>",
+    "Dotted steps were not monitored.",
+  ])
+    await page.getByText(text).first().waitFor();
+  expect(await findFaults(page)).toEqual({ violations: [], wide: 0 });
+  await page.emulateMedia({ media: "print" });
+  expect(await page.locator("nav:visible, button:visible, input:visible").count()).toBe(0);
+  expect(await findFaults(page)).toEqual({ violations: [], wide: 0 });
 });

@@ -35,3 +35,4 @@ export function jobOutcome(nodeId: string, endedAt: number, fields: Partial<JobO
     ...fields,
   };
 }
+export { clusterReliability } from "./api/reliability.test.kit.ts";

@@ -1,5 +1,5 @@
 import { jobListSchemaName, pastJobListSchemaName } from "@ringrift/protocol";
-import { clusterUsage, idleJobUsage, sweepArray } from "@ringrift/protocol/test-kit";
+import { clusterReliability, clusterUsage, idleJobUsage, sweepArray } from "@ringrift/protocol/test-kit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ringrift, SmallServer } from "../cli.test.kit.ts";
 
@@ -9,6 +9,7 @@ const job = { kind: "slurm", id: "1", name: "", user: null, command: "", started
 const noJobs = { schema: pastJobListSchemaName, jobs: [], timestamp: 0 };
 const responses: Readonly<Record<string, object>> = {
   [`/v1/usage?${period}`]: clusterUsage,
+  "/v1/usage/reliability?limit=1000": clusterReliability,
   "/v1/usage?job=4711": idleJobUsage,
   "/v1/usage?job=slurm%3A1": idleJobUsage,
   "/v1/usage?job=7": { ...idleJobUsage, array: sweepArray },
@@ -48,11 +49,24 @@ it.each([
   ["usage", "does not support GPU usage reports"],
   ["usage --price $2", 'Invalid --price "$2"'],
   ["usage --since 1d --until 2d", "--since must be earlier"],
+  ["usage --reliability", "does not support reliability reports"],
+  ["usage --reliability --by user", "expected fault, rack or model"],
+  ["usage --by rack --csv", "does not support --csv"],
   ["usage --csv --json", "cannot be used together"],
 ])("explains why `%s` fails", async (args, message) => {
   const { code, stderr } = await ringrift([older.url], ...args.split(" "));
   expect(code).not.toBe(0);
   expect(stderr).toContain(message);
+});
+
+it("prints each reliability figure with its sample size, and averages no small sample", async () => {
+  const { stdout } = await ringrift([current.url], "usage", "--by", "rack");
+  expect(stdout).toContain("Availability: 99.00% (9,696 GPU-hours)");
+  expect(stdout).toContain(
+    "Time to return to service: 30 min (5 returns; mean 2 h)\n  Previous: too little data (1 return)",
+  );
+  expect(stdout).toContain("1 node with a fault has not returned to service yet.");
+  expect(stdout).toMatch(/^<b>r1<\/b> +1 +50 +99\.00% +- +1 +- +0 +3\n2 more rows omitted/m);
 });
 
 it.each([

@@ -80,6 +80,6 @@ function coverageNotes({ from, to }: Selection, { recordedSeconds }: PeriodRows)
 async function versionNotes(reader: Reader, from: number, to: number): Promise<UsageNote[]> {
   const blocks = await sumScope(reader, { from, to, section: "node", group: "block", columns: ["unknown"] });
   const last = Math.max(0, ...blocks.map(({ key, label }) => (label === "" ? Number(key) : 0)));
-  const text = `Some records up to ${new Date(last * 1000).toISOString().slice(0, 10)} UTC come from version 0.3.0 or earlier. They have no times to return to service and no automation results, count only faults that made GPUs unavailable, and use the nodes' current racks and GPU models.`;
+  const text = `Some records up to ${new Date(last * 1000).toISOString().slice(0, 10)} UTC were written by version 0.3.0 or earlier. It recorded no times to return to service, no automation results, and only the faults that made GPUs unavailable. For that time, the report uses the nodes' current racks and GPU models.`;
   return last === 0 ? [] : [{ code: "older_records", text }];
 }
