@@ -187,7 +187,7 @@ export function reliabilityTable(by: ReliabilityGrouping, breakdown: Reliability
     ["Per 1,000 node-days", ({ faultsPer1000NodeDays }) => rateText(faultsPer1000NodeDays)],
     ["Returns", ({ returns }) => amountText(returns)],
     ["Median time", ({ medianReturnSeconds }) => timeText(medianReturnSeconds)],
-    ["Automatic", ({ automaticReturns }) => amountText(automaticReturns)],
+    ["Automatic", ({ automaticReturns, returns }) => (returns === 0 ? null : amountText(automaticReturns))],
     ["Interruptions", ({ interruptions }) => amountText(interruptions)],
   ];
   const group = reliabilityGroupNames[by];
