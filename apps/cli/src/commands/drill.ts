@@ -142,5 +142,5 @@ function late(node: string, last: AlertRow | null, seconds: number): RingRiftErr
 }
 
 function printStep(line: CommandLine, step: string): void {
-  if (!line.asJson) process.stdout.write(`${new Date().toTimeString().slice(0, 8)}  ${typed(step)}\n`);
+  if (!line.asJson) process.stdout.write(`${new Date().toISOString().slice(11, 19)} UTC  ${typed(step)}\n`);
 }

@@ -1,5 +1,5 @@
 import type { AlertRow, StatusDocument } from "@ringrift/protocol";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { drainOf, fault, node, statusOf } from "../status.test.kit.ts";
 import { statusScreen } from "./status-screen.ts";
 
@@ -18,7 +18,7 @@ describe("the screen of the status", () => {
 
   it("begins with who needs a person, since when and what to do, the worst first, and shows no other node", () => {
     const lines = screen({ headline, nodes }).split("\n");
-    expect(lines[0]).toMatch(/^■ 2 of 4 nodes need attention {3}prod, \d\d:\d\d, via coord-2$/);
+    expect(lines[0]).toMatch(/^■ 2 of 4 nodes need attention {3}prod, \d\d:\d\d UTC, via coord-2$/);
     expect(lines.slice(1)).toEqual([
       "",
       "■ gpu-4  silence, 48 min",
@@ -47,6 +47,13 @@ describe("the screen of the status", () => {
     expect(text).toMatch(/^▲ 2 of 4 nodes are usable/);
     expect(text).toContain("■ gpu-1  a lost GPU, new, 4 s\n         Mend a lost GPU.\n");
     expect(text).toMatch(/ gpu-2 {2}recovering, clear for 20 s \(was: a lost GPU\)\n(?! +Mend)/);
+  });
+
+  it.each(["America/Los_Angeles", "Asia/Kolkata"])("shows its time in UTC on a host in %s", (zone) => {
+    vi.stubEnv("TZ", zone);
+    const text = screen({ timestamp: Date.parse("2026-12-17T09:25Z") / 1000 });
+    vi.unstubAllEnvs();
+    expect(text).toContain("prod, 09:25 UTC, via");
   });
 
   it("leads to the job where a job is the worst", () => {

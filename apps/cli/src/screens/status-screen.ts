@@ -165,7 +165,7 @@ function rowText({ name, fault, what: text, handled, ...more }: Row, rows: reado
 }
 
 function askedText({ cluster, node, timestamp }: StatusDocument, { failed }: StatusScreenOptions): string {
-  const time = new Date(timestamp * 1000).toTimeString().slice(0, 5);
+  const time = `${new Date(timestamp * 1000).toISOString().slice(11, 16)} UTC`;
   const missing =
     failed.length === 0 ? "" : ` (${failed.map((address) => new URL(address).host).join(", ")} unreachable)`;
   return `${cluster.id}, ${time}, via ${node.id}${missing}`;

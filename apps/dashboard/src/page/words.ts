@@ -24,14 +24,33 @@ export function span(since: number, now: number): string {
   return durationText(Math.max(0, Math.round(now - since)));
 }
 
+/** The browser's time zone at that time, such as "PST" or "UTC+5:30". */
+export function zoneText(seconds: number = Date.now() / 1000): string {
+  const text = new Date(seconds * 1000).toLocaleTimeString("en-US", { timeZoneName: "short" });
+  return text.replace(/.*\s/, "").replace("GMT", "UTC");
+}
+
+/** The header names the current zone. A time before or after a daylight saving change names its own. */
+function otherZone(date: Date): string {
+  return date.getTimezoneOffset() === new Date().getTimezoneOffset()
+    ? ""
+    : ` ${zoneText(date.getTime() / 1000)}`;
+}
+
 /** "14:05" of today, "Tue 14:05" of this week, else with the date. */
 export function timeText(seconds: number, now: number = Date.now() / 1000): string {
   const date = new Date(seconds * 1000);
-  const time = date.toLocaleTimeString("en-GB", { hour: "2-digit", minute: "2-digit" });
+  const time = date.toTimeString().slice(0, 5) + otherZone(date);
   if (date.toDateString() === new Date(now * 1000).toDateString()) return time;
   if (Math.abs(now - seconds) < 6 * 86_400)
     return `${date.toLocaleDateString("en-GB", { weekday: "short" })} ${time}`;
   return `${date.toLocaleDateString("en-GB", { day: "numeric", month: "short" })} ${time}`;
+}
+
+/** "2026-12-17 14:05 PST": complete, so that it can be pasted into a ticket. */
+export function dateTimeText(seconds: number, precision: "minute" | "second" = "minute"): string {
+  const local = new Date((seconds - 60 * new Date(seconds * 1000).getTimezoneOffset()) * 1000).toISOString();
+  return `${local.slice(0, precision === "minute" ? 16 : 19).replace("T", " ")} ${zoneText(seconds)}`;
 }
 
 export function capitalized(text: string): string {

@@ -4,7 +4,7 @@ import { view } from "../address.ts";
 import { dataTime, home, isComplete, readsFrom, silence, summary } from "../live.ts";
 import { Ring } from "../ring.tsx";
 import { Search } from "../search.tsx";
-import { span } from "../words.ts";
+import { span, zoneText } from "../words.ts";
 import { type NamedPage, pages } from "./pages.ts";
 
 /** On a narrow screen the others are behind "More". */
@@ -25,6 +25,7 @@ export function Top(): JSX.Element {
       <Navigation />
       <Search />
       <Clock />
+      <Zone />
     </header>
   );
 }
@@ -70,6 +71,18 @@ function Clock(): JSX.Element {
     >
       <span class="hidden">Live, last updated at </span>
       <time>{clockText.format(dataTime.value * 1000)}</time>
+    </span>
+  );
+}
+
+/** Labels every time on the page. */
+function Zone(): JSX.Element {
+  return (
+    <span
+      class="zone dim"
+      title={`Times are in this browser's time zone, ${clockText.resolvedOptions().timeZone}`}
+    >
+      {zoneText(dataTime.value)}
     </span>
   );
 }

@@ -9,25 +9,21 @@ import type { FaultHistory } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useAnswer } from "../ask.ts";
 import { Table } from "../table.tsx";
+import { dateTimeText } from "../words.ts";
 import { GpuInventory } from "./gpu-inventory.tsx";
-
-/** With the year and zone, for vendor tickets. */
-function utcText(at: number): string {
-  return `${new Date(at * 1000).toISOString().slice(0, 16).replace("T", " ")} UTC`;
-}
 
 /** The node's GPUs and past faults. `revision` changes with its alerts. */
 export function FaultHistoryCards({ page, revision }: { page: LiveNodePage; revision: string }): JSX.Element {
   const path = `v1/nodes/${encodeURIComponent(page.host.id)}/faults`;
   const { value, problem } = useAnswer<FaultHistory>(path, 60, undefined, revision);
-  const sections = value === null ? [] : faultSections(value, utcText);
+  const sections = value === null ? [] : faultSections(value, dateTimeText);
   return (
     <>
       <GpuInventory page={page} history={value} />
       <section class="card fault-history" aria-labelledby="fault-history">
         <div class="head">
           <h2 id="fault-history">Fault history</h2>
-          {value && <span class="dim">since {utcText(value.since)}</span>}
+          {value && <span class="dim">since {dateTimeText(value.since)}</span>}
         </div>
         {(value === null || problem !== "") && <p class="dim">{problem || "Loading…"}</p>}
         {value &&
@@ -63,7 +59,7 @@ function Section({ title, details, faults, faultCount }: FaultSection): JSX.Elem
           keyOf={({ alertId }) => alertId}
           empty=""
           columns={[
-            { name: "Started", value: ({ since }) => utcText(since) },
+            { name: "Started", value: ({ since }) => dateTimeText(since) },
             { name: "Duration", value: (fault) => pastFaultCells(fault).duration },
             { name: "Driver", value: ({ driver }) => driver },
             { name: "Fault", value: (fault) => pastFaultCells(fault).summary, isText: true },

@@ -6,7 +6,7 @@ import { useAnswer } from "../ask.ts";
 import { Sign } from "../sign.tsx";
 import { lacksRole, readSession, SignInForm, session } from "../sign-in.tsx";
 import { type Column, Table } from "../table.tsx";
-import { count, timeText } from "../words.ts";
+import { count, dateTimeText, timeText } from "../words.ts";
 import { Page } from "./page.tsx";
 
 const title = "Audit log";
@@ -16,7 +16,7 @@ const columns: readonly Column<AuditEntry>[] = [
   {
     name: "Time",
     value: ({ at }) => at,
-    show: ({ at }) => <time title={new Date(at * 1000).toISOString()}>{timeText(at)}</time>,
+    show: ({ at }) => <time title={dateTimeText(at, "second")}>{timeText(at)}</time>,
   },
   {
     name: "User",

@@ -8,14 +8,14 @@ import { EventNode, eventNode, eventText, eventTone } from "../event-text.tsx";
 import { Incomplete } from "../incomplete.tsx";
 import { Sign } from "../sign.tsx";
 import { type Column, Table } from "../table.tsx";
-import { timeText } from "../words.ts";
+import { dateTimeText, timeText } from "../words.ts";
 import { Page } from "./page.tsx";
 
 const columns: readonly Column<ListedEvent>[] = [
   {
     name: "Time",
     value: ({ time }) => time,
-    show: ({ time }) => <time title={new Date(time * 1000).toISOString()}>{timeText(time)}</time>,
+    show: ({ time }) => <time title={dateTimeText(time, "second")}>{timeText(time)}</time>,
   },
   {
     name: "Event",
