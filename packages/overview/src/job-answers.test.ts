@@ -149,7 +149,7 @@ it("gives a rank that makes steps no time for what it does, and counts one step 
   });
   host.at(14);
   const detail = host.overview.job("4711");
-  expect(detail?.headline.title).toBe("Step 301, 1 step/s");
+  expect(detail?.headline.title).toBe("Step 301, 60 steps/min");
   expect(detail?.headline.more).toContain("a restart now would lose 1 step");
   expect(groupRanks(detail?.ranks ?? [])).toMatchObject([
     { name: "rank 0", doing: "computing", doingSince: null },

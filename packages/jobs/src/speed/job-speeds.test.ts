@@ -119,7 +119,7 @@ describe("a slowdown", () => {
       severity: "warning",
       summary: `container 7 is 50% slower: ${waiting}`,
       evidence: expect.stringContaining(
-        "30 steps/min, usually 1 step/s; time in the data loader: 50%, usually 0%",
+        "30 steps/min, usually 60 steps/min; time in the data loader: 50%, usually 0%",
       ),
       ageSeconds: 240,
     });

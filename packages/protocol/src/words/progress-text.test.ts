@@ -24,7 +24,7 @@ const text = (motion: JobMotion, fields: Partial<JobProgress> = {}): string =>
 const held = { node: "gpu-1", pid: 7, gpu: 0, why: "is stopped", more: 0 };
 
 it("says in a few words whether a job moves, for how long it has not, and why", () => {
-  expect(text("moving", { since: null })).toBe("step 400, 1.5 steps/s");
+  expect(text("moving", { since: null })).toBe("step 400, 90 steps/min");
   expect(text("moving", { stepsPerMinute: null })).toBe("step 400");
   expect(text("stuck", { heldUpBy: { ...held, rank: 2 } })).toBe("stuck for 3 min: rank 2 is stopped");
   expect(text("may_be_stuck", { heldUpBy: { ...held, rank: null } })).toBe(
@@ -36,7 +36,7 @@ it("says in a few words whether a job moves, for how long it has not, and why", 
 });
 
 it("gives the rate in the unit that reads well, and none where it is unknown", () => {
-  expect([rateText(11.33), rateText(126), rateText(null)]).toEqual(["11.3 steps/min", "2.1 steps/s", ""]);
+  expect([rateText(11.33), rateText(126), rateText(null)]).toEqual(["11.3 steps/min", "126 steps/min", ""]);
 });
 
 it("says how far a job is on one node by its slowest rank, and nothing where no rank says it", () => {
@@ -46,7 +46,7 @@ it("says how far a job is on one node by its slowest rank, and nothing where no 
     ...job,
     ranks: [rankAt(401, 0.4), rankAt(400, 0.5), { progress: null }],
   } as unknown as NodeRun;
-  expect(runText([run], job)).toBe("step 400, 2 steps/s, loss 1.93");
+  expect(runText([run], job)).toBe("step 400, 120 steps/min, loss 1.93");
   expect(runText([run], { ...job, id: "4712" })).toBe("");
 });
 

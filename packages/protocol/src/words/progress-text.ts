@@ -38,12 +38,11 @@ export function heldUpText(
   return `${rankText(held)}${held.node === "" ? "" : ` on ${held.node}`} ${held.why}`;
 }
 
-/** "1.3 steps a second", "11.3 steps a minute"; empty where unknown. */
+/** "11.3 steps/min", in the unit of all tables and charts. Empty if unknown. */
 export function rateText(stepsPerMinute: number | null): string {
   if (stepsPerMinute === null) return "";
-  const isFast = stepsPerMinute >= 60;
-  const steps = Number((isFast ? stepsPerMinute / 60 : stepsPerMinute).toPrecision(3));
-  return `${steps} ${steps === 1 ? "step" : "steps"}/${isFast ? "s" : "min"}`;
+  const steps = figureText(stepsPerMinute);
+  return `${steps} ${steps === "1" ? "step" : "steps"}/min`;
 }
 
 /** Whether the job moves, in a few words: "stuck for 3 min: rank 37 is stopped". */
@@ -74,7 +73,7 @@ export function motionText(progress: JobProgress, timestamp: number): string {
   }
 }
 
-/** "step 400, 1.5 steps/s (usually 2 steps/s)". Empty if the step and epoch are unknown. */
+/** "step 400, 90 steps/min (usually 120 steps/min)". Empty if the step and epoch are unknown. */
 export function stepText({ step, stepsPerMinute, log, speed }: JobProgress): string {
   if (step === null) return log?.epoch == null ? "" : `epoch ${log.epoch}`;
   const usual = speed === undefined ? "" : ` (usually ${rateText(speed.usualStepsPerMinute)})`;
@@ -85,7 +84,7 @@ export function stepText({ step, stepsPerMinute, log, speed }: JobProgress): str
 /** After this long without a step, and at least three step times, the last rate is no longer current. */
 const minOverdueSeconds = 30;
 
-/** "step 400, 1.5 steps/s, loss 1.93": a job's progress on one node. Empty if unknown. */
+/** "step 400, 90 steps/min, loss 1.93": a job's progress on one node. Empty if unknown. */
 export function runText(runs: readonly NodeRun[], { kind, id }: Pick<JobOwner, "kind" | "id">): string {
   const { ranks = [], log, seenAt = 0 } = runs.find((run) => run.kind === kind && run.id === id) ?? {};
   const reported = ranks.flatMap((rank) => rank.progress ?? []);
