@@ -40,7 +40,7 @@ describe("the command line", () => {
     const screen = await ringrift("status", "--server", server);
     expect(screen.code).toBe(0);
     expect(screen.output).toMatch(/^● (The node is usable|This host is healthy) {3}.*via server-1\n/);
-    expect(screen.output).toContain("score 100");
+    expect(screen.output).not.toMatch(/election|score/);
     expect((await ringrift("status", "--all", "--server", server)).output).toContain("agent-1");
     const json = await ringrift("status", "--server", server, "--json");
     expect(statusDocumentSchema.safeParse(JSON.parse(json.output)).error).toBeUndefined();

@@ -148,7 +148,7 @@ describe("the commands of docs/getting-started/install.md, on hosts without Node
       ?.trim()
       .replace(/ +#.*$/, "")} || echo "exit code $?"`;
     expect(await host("server-1").run(script)).toMatch(
-      /quorum 1 of 1[\s\S]*is firing[\s\S]*the alert is resolved[\s\S]*No receivers are configured.*\nexit code 1/,
+      /nodes? usable[\s\S]*is firing[\s\S]*the alert is resolved[\s\S]*No receivers are configured.*\nexit code 1/,
     );
     expect(await host("gpu-1").run("curl -fs http://10.0.0.1:8790/")).toContain("</html>");
   });

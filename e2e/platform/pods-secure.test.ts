@@ -50,7 +50,7 @@ async function expectCluster(): Promise<void> {
   await soon("ringrift nodes | grep -c alive").toBe("5");
   await soon(`${inAgent} ringrift silences`).toContain("new fans");
   for (const cli of ["ringrift", `${inAgent} ringrift`])
-    await soon(`${cli} status || true`).toContain("quorum 3 of 3");
+    await soon(`${cli} status --all || true`).toContain("quorum 3 of 3");
   await soon(`${inAgent} ringrift doctor | grep -c "^wss:.* ok "`).toBe("3");
 }
 

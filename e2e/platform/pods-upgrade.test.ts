@@ -42,7 +42,7 @@ describe("one server of release 1cf08fad", { timeout: long }, () => {
 
   it("becomes three, of which the leader may fail", async () => {
     await run(manual("Scaling up"));
-    await soon("ringrift status").toContain("quorum 3 of 3");
+    await soon("ringrift status --all").toContain("quorum 3 of 3");
     await expectDecisions();
     const leader = "ringrift leader | awk '$1 == \"leader\" { print $2 }'";
     await soon(leader).toMatch(/^ringrift-server-\d$/);
@@ -60,7 +60,7 @@ describe("one server of release 1cf08fad", { timeout: long }, () => {
   });
 
   it("becomes one again", async () => {
-    await soon("ringrift status").toContain("quorum 3 of 3");
+    await soon("ringrift status --all").toContain("quorum 3 of 3");
     await run(manual("Scaling down"));
     await soon("ringrift leader").toMatch(/^leader +ringrift-server-0$/m);
     await expectDecisions();

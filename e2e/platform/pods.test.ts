@@ -72,7 +72,7 @@ describe("the image", { timeout: long }, () => {
 describe("the Helm chart without values", { timeout: long }, () => {
   it("is a healthy cluster of three servers and an agent on each node", async () => {
     await run(install);
-    await soon("ringrift status").toMatch(/^. All 2 nodes are usable.*quorum 3 of 3/s);
+    await soon("ringrift status --all").toMatch(/^. All 2 nodes are usable.*quorum 3 of 3/s);
     await expect
       .poll(async () => faultsOf(await run("ringrift nodes --json")), { interval: 1000 })
       .toMatchObject({ "gpu-1": [], "gpu-2": [] });

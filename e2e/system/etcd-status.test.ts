@@ -75,8 +75,8 @@ async function restartWithoutEtcd(server: Member): Promise<void> {
 describe("status with etcd", { timeout: 240_000 }, () => {
   it("names the backend and tolerates the loss of all servers but one", async () => {
     const summary = "etcd reachable, 3 of 3 servers connected, can lose";
-    await expect.poll(() => cli(second, "status"), soon).toContain(`${summary} 2`);
-    await expect.poll(() => cli(agent, "status"), soon).toContain(`${summary} up to 2`);
+    await expect.poll(() => cli(second, "status", "--all"), soon).toContain(`${summary} 2`);
+    await expect.poll(() => cli(agent, "status", "--all"), soon).toContain(`${summary} up to 2`);
     for (const command of ["leader", "servers"])
       expect(await cli(second, command)).toMatch(/has been reachable for .* can lose 2 servers/);
   });
@@ -88,7 +88,7 @@ describe("status with etcd", { timeout: 240_000 }, () => {
       await expect.poll(() => cli(server, "status"), soon).toContain("server-1 cannot use etcd");
     await expect.poll(() => cli(first, "status"), soon).toContain("Alerting continues under leader");
     const pastDelay = sleep((leaderlessSeconds + 3) * 1000);
-    expect(await cli(second, "status")).toContain("(1 without etcd), can lose 1");
+    expect(await cli(second, "status", "--all")).toContain("(1 without etcd), can lose 1");
     await pastDelay;
     proxy.heal();
     await agreedLeader(cluster.servers, cluster.servers);
@@ -156,6 +156,6 @@ describe("status with etcd", { timeout: 240_000 }, () => {
       expect.stringMatching(/CRITICAL.*server-1 is waiting/),
       expect.stringContaining("RESOLVED"),
     ]);
-    expect(await cli(first, "status")).toContain("built-in election, quorum 3 of 3, can lose 1");
+    expect(await cli(first, "status", "--all")).toContain("built-in election, quorum 3 of 3, can lose 1");
   });
 });

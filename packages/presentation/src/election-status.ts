@@ -50,6 +50,19 @@ export function describeElection(facts: ElectionFacts): ElectionStatus {
   };
 }
 
+/**
+ * Whether the election needs attention: it has no leader, its tolerance is unknown, or failures have used the
+ * tolerance up. A cluster of 1 or 2 servers that all work has no tolerance by design, and is not at risk.
+ */
+export function isQuorumAtRisk(
+  { problem, tolerableFailures, etcd }: ElectionStatus,
+  { voters }: Pick<ElectionFacts["quorum"], "voters">,
+): boolean {
+  if (problem !== null || tolerableFailures === null) return true;
+  const hasFailure = voters.some(({ reachable }) => !reachable) || (etcd?.unavailableTo.length ?? 0) > 0;
+  return hasFailure && tolerableFailures === 0;
+}
+
 const disconnected: ElectionStatus = {
   backend: "unknown",
   etcd: null,

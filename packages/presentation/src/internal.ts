@@ -15,7 +15,7 @@ export {
   planJobAdvice,
   plannedJobAdvice,
 } from "./advice/plan-job-advice.ts";
-export { describeElection } from "./election-status.ts";
+export { describeElection, isQuorumAtRisk } from "./election-status.ts";
 export { eventLabel } from "./event-label.ts";
 export {
   attemptTimeline,

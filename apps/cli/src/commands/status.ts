@@ -16,7 +16,7 @@ export function addStatus(program: Command, line: CommandLine): void {
   program
     .command("status")
     .description("Show cluster health and recommended actions")
-    .option("--all", "Include the score breakdown and all nodes and daemons")
+    .option("--all", "Include the election, the health score and all nodes and daemons")
     .addHelpText("after", examples("ringrift status --server http://10.0.0.1:8790"))
     .action(async ({ all }: { readonly all?: boolean }) => {
       const { value, failed } = await line.ask(getStatus).catch((error: unknown) => localStatus(line, error));

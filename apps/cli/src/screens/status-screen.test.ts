@@ -29,7 +29,6 @@ describe("the screen of the status", () => {
       "         Mend a warm GPU.",
       "",
       "3 of 4 nodes usable, 24 of 32 GPUs usable",
-      "built-in election, quorum 3 of 3, can lose 1, leader coord-1, score 88",
       "",
       "more: ringrift node gpu-4    ringrift status --all",
     ]);
@@ -71,7 +70,17 @@ describe("the screen of the status", () => {
 
   it("counts no nodes where there are none", () => {
     const counts = { total: 0, takeWork: 0, unknown: 0, gpus: 0, usableGpus: 0 };
-    expect(screen({ counts })).toMatch(/via coord-2\n\nbuilt-in election, quorum 3 of 3/);
+    expect(screen({ counts })).toMatch(/via coord-2\n\nmore: /);
+  });
+
+  it("shows the election and the score only with --all, or while the quorum is at risk", () => {
+    const { cluster } = statusOf();
+    const voters = ["a", "b", "c"].map((id) => ({ id, reachable: id !== "c" }));
+    expect(screen({})).not.toMatch(/election|score/);
+    expect(screen({}, [], true)).toContain("quorum 3 of 3, can lose 1, leader coord-1, score 88");
+    expect(screen({ cluster: { ...cluster, quorum: { held: true, have: 2, need: 2, voters } } })).toContain(
+      "quorum 2 of 3, can lose 0, leader coord-1, score 88",
+    );
   });
 
   it("names the jobs that a fault hit", () => {
@@ -105,7 +114,7 @@ describe("the screen of the status", () => {
     } as const;
     const text = screen({ faults: [fault("warning", "2 nodes never started")], pipeline });
     expect(text).toMatch(/^▲ cluster {2}2 nodes never started$/m);
-    expect(text).toMatch(/training is paused\n.*\nTraining is paused: a reason\.$/m);
+    expect(text).toMatch(/training is paused\nTraining is paused: a reason\.$/m);
     expect(screen({ pipeline: { ...pipeline, unasked: true } })).not.toContain("paused");
   });
 

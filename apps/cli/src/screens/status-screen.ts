@@ -2,6 +2,7 @@ import {
   briefSteps,
   type ClusterState,
   describeElection,
+  isQuorumAtRisk,
   planAdvice,
   schedulingText,
 } from "@ringrift/presentation/internal";
@@ -35,7 +36,7 @@ const mostNamed = 8;
 export interface StatusScreenOptions {
   /** Addresses that were asked first and did not answer. */
   readonly failed: readonly string[];
-  /** Also how the score is calculated, every node and every daemon. */
+  /** Also the election, the score, every node and every daemon. */
   readonly all: boolean;
   /** For a server that does not report it. */
   readonly scheduler?: Scheduler | null;
@@ -45,7 +46,7 @@ const headlineTones = { ok: "ok", warning: "warn", critical: "bad", unknown: "di
 
 /**
  * The screen of `ringrift status`: which nodes need a person, why, since when and what to do; then
- * two lines on the cluster.
+ * the cluster's capacity, and the election if it is at risk.
  */
 export function statusScreen(status: StatusDocument, options: StatusScreenOptions): string {
   const { headline, nodes, faults, firstRun, refusedNote, automation } = status;
@@ -80,12 +81,15 @@ export function statusScreen(status: StatusDocument, options: StatusScreenOption
         .map(({ notMonitored = [] }) => notMonitored),
     ),
     ...(firstRun === undefined ? [] : firstRunBlocks(firstRun, options.all)),
-    ...(automation ? [automationNotice(automation)].filter(Boolean) : []),
-    [...clusterLines(status), ...(options.all && automation ? policyLines(automation) : [])].join("\n"),
+    automation ? automationNotice(automation) : "",
+    [
+      ...clusterLines(status, options.all),
+      ...(options.all && automation ? policyLines(automation) : []),
+    ].join("\n"),
     ...(options.all ? details(status) : []),
     tint(`more: ${worst}${options.all ? "ringrift events" : "ringrift status --all"}`, "dim"),
   ];
-  return blocks.join("\n\n");
+  return blocks.filter(Boolean).join("\n\n");
 }
 
 /** A user can choose the ID, so it must not be read as an option either. */
@@ -171,20 +175,17 @@ function askedText({ cluster, node, timestamp }: StatusDocument, { failed }: Sta
   return `${cluster.id}, ${time}, via ${node.id}${missing}`;
 }
 
-function clusterLines({
-  counts,
-  drains,
-  pipeline,
-  cluster,
-  score,
-  faults,
-  node: { role },
-}: StatusDocument): string[] {
+function clusterLines(status: StatusDocument, all: boolean): string[] {
+  const { counts, drains, pipeline, cluster, score, faults } = status;
   const { total, takeWork, gpus, usableGpus } = counts;
   const { leaderId } = cluster;
-  const { summary, problem } = cluster.election ?? describeElection(cluster);
+  const election = cluster.election ?? describeElection(cluster);
+  const { summary, problem } = election;
+  const isAtRisk = isQuorumAtRisk(election, cluster.quorum);
+  const electionLine = `${summary}, leader ${leaderText(leaderId, problem)}, score ${score ?? "unknown"}`;
   // A server reports this as a fault, after a grace period.
-  const isExplained = role === "server" || faults.some(({ kind }) => kind === "no_server_reached");
+  const isExplained =
+    status.node.role === "server" || faults.some(({ kind }) => kind === "no_server_reached");
   const down = drains.flatMap(({ node, state }) => (state === undefined ? [] : node));
   const drained = drains.length - down.length;
   const isPaused = pipeline.state === "paused" && pipeline.unasked !== true;
@@ -197,7 +198,7 @@ function clusterLines({
   ];
   return [
     ...(now.length === 0 ? [] : [now.join(", ")]),
-    `${summary}, leader ${leaderText(leaderId, problem)}, score ${score ?? "unknown"}`,
+    ...(isAtRisk ? [tint(electionLine, "warn")] : all ? [electionLine] : []),
     ...(problem === null || cluster.quorum.held || isExplained
       ? []
       : [tint(wrap(problemText(problem), 0), "warn")]),

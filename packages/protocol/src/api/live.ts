@@ -108,6 +108,10 @@ export const liveSummarySchema = clusterScoreSchema
     election: text
       .optional()
       .describe("The election backend, its state and the fault tolerance in one line."),
+    isQuorumAtRisk: z
+      .boolean()
+      .optional()
+      .describe("There is no leader, or failures have used up the fault tolerance."),
     /** The worst first. */
     needs: z.array(liveNeedSchema),
     /** Ids of all drained nodes. Older servers do not tell them. */

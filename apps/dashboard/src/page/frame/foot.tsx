@@ -3,7 +3,6 @@ import { showKeys } from "../keys.tsx";
 import { onServer, summary } from "../live.ts";
 import { session, signOut } from "../sign-in.tsx";
 import { timeText } from "../words.ts";
-import { Score } from "./score.tsx";
 
 export function Foot(): JSX.Element {
   const now = summary.value;
@@ -11,13 +10,15 @@ export function Foot(): JSX.Element {
   const who = actor == null ? "" : ` as ${actor.name} (${actor.role ?? "no role"})`;
   return (
     <footer>
-      {now !== null && (
-        <a href="#/cluster" class={now.quorum.held ? "" : "critical"}>
+      {now === null || now.isQuorumAtRisk === false ? (
+        <a href="#/cluster">Cluster status</a>
+      ) : (
+        <a href="#/cluster" class={now.quorum.held && now.leaderId !== null ? "warning" : "critical"}>
           {now.election ?? (now.quorum.held ? "Quorum held" : "Quorum lost")}
           {now.leaderId === null ? ", no known leader" : now.quorum.of > 1 && `, leader ${now.leaderId}`}
+          {`, score ${now.score ?? "unknown"}`}
         </a>
       )}
-      <Score />
       {actor?.via === "proxy" && <span>Signed in{who}</span>}
       {until !== null && (
         <>

@@ -17,7 +17,6 @@ const names = [
   "ALERT_FIRING",
   "ALERT_RESOLVED",
   "MASS_FAILURE_HELD",
-  "LEADER_ELECTED",
   "QUORUM_LOST",
   "QUORUM_RESTORED",
   "PIPELINE_PAUSED",
@@ -35,7 +34,7 @@ const names = [
   "JOB_REQUEUE",
 ].join();
 /** They say nothing of a single server. */
-const ofServers = /^(LEADER|QUORUM)_/;
+const ofServers = /^QUORUM_/;
 const aroundSeconds = 900;
 const mostAround = 12;
 const mostRead = 300;

@@ -8,6 +8,7 @@ import { State } from "../sign.tsx";
 import { type Column, Table } from "../table.tsx";
 import { capitalized, span } from "../words.ts";
 import { Page } from "./page.tsx";
+import { ScoreCard } from "./score.tsx";
 
 const columns: readonly Column<StatusMember>[] = [
   { name: "Member", value: ({ id }) => id },
@@ -37,6 +38,7 @@ export function ClusterPage(): JSX.Element {
         {leader.value !== null && <Leader answer={leader.value} />}
       </Page>
       <AutomationCard />
+      <ScoreCard />
       <Page title="Members" answer={members}>
         <Table
           label="members"

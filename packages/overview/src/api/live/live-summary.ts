@@ -1,4 +1,5 @@
 // core: pure
+import { describeElection, isQuorumAtRisk } from "@ringrift/presentation/internal";
 import {
   type FirstRun,
   joinIncidents,
@@ -52,6 +53,7 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
     leaderId: parts.leaderId,
     quorum: { held, have, need, of: voters.length },
     election: parts.election,
+    isQuorumAtRisk: isQuorumAtRisk(describeElection({ ...parts, elector: identity.elector }), parts.quorum),
     needs: rows.slice(0, maxCards).map((row) => alertCardOf(row, cardParts)),
     drained: drains.map(({ node }) => node),
     ...(down.length === 0 ? {} : { down }),

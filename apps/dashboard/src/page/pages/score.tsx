@@ -1,6 +1,5 @@
 import type { ScoreComponent } from "@ringrift/protocol";
 import type { JSX } from "preact";
-import { Dialog, show } from "../dialog.tsx";
 import { summary } from "../live.ts";
 
 const names = {
@@ -10,23 +9,15 @@ const names = {
   recovery: "Recovery",
 };
 
-/** The score; a click says where it comes from. */
-export function Score(): JSX.Element | null {
-  if (summary.value === null) return null;
-  return (
-    <button type="button" onClick={() => show(ScoreDialog)}>
-      Score {summary.value.score ?? "unknown"}
-    </button>
-  );
-}
-
-function ScoreDialog(): JSX.Element {
+/** The health score and its components. */
+export function ScoreCard(): JSX.Element {
   const { score, partial, reasons = [], components = {} } = summary.value ?? {};
   const parts = Object.entries(components) as [keyof typeof names, ScoreComponent][];
   // Most reasons are those of the parts.
   const details = new Set(parts.map(([, { detail }]) => detail));
   return (
-    <Dialog title={`Health score: ${score ?? "unknown"}`}>
+    <section class="card" aria-labelledby="score">
+      <h2 id="score">Health score: {score ?? "unknown"}</h2>
       {partial && <p>Components without data are excluded from the score.</p>}
       {parts.map(([key, part]) => (
         <p key={key}>
@@ -41,6 +32,6 @@ function ScoreDialog(): JSX.Element {
         .map((reason) => (
           <p key={reason}>{reason}</p>
         ))}
-    </Dialog>
+    </section>
   );
 }
