@@ -109,6 +109,33 @@ async function listedByCommand(): Promise<string> {
   return program.output();
 }
 
+describe("the frame and the Events page", () => {
+  it("name the time zone, and leave the election and the score to the Cluster page", async () => {
+    const page = await open("cluster", { ...phone, timezoneId: "Asia/Kolkata" });
+    await page.getByRole("banner").getByText("UTC+5:30").waitFor();
+    await page.getByRole("heading", { name: /^Health score: \d+/ }).waitFor();
+    await expect.poll(() => page.getByRole("contentinfo").textContent()).not.toMatch(/election|score/);
+    await expectNoFaults(page);
+  });
+
+  it("hide routine events until they are requested, searched or filtered", async () => {
+    const page = await open("events");
+    const routine = page.getByRole("cell", { name: "Node up" }).first();
+    await page.getByRole("cell", { name: "GPU 5 fell off the bus" }).first().waitFor();
+    expect(await routine.count()).toBe(0);
+    await expectNoFaults(page);
+    await button(page, "Show all events").click();
+    await routine.waitFor();
+    await button(page, "Hide routine events").click();
+    await routine.waitFor({ state: "detached" });
+    await page.getByLabel("Search events").fill("node up");
+    await routine.waitFor();
+    await page.getByLabel("Search events").fill("");
+    await page.getByLabel("Event", { exact: true }).selectOption("NODE_UP");
+    await routine.waitFor();
+  });
+});
+
 describe("the page of alerts", () => {
   it("counts as the command does, and keeps apart a fault that is no alert yet", async () => {
     const page = await open("alerts");

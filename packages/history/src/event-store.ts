@@ -6,6 +6,8 @@ export interface EventFilter {
   readonly node?: string | undefined;
   readonly names?: readonly string[] | undefined;
   readonly exceptName?: string | readonly string[] | undefined;
+  /** Omits the `JOB_ENDED` events of ranks that are known not to have failed. */
+  readonly exceptCleanExits?: boolean | undefined;
   /** Only those about alerts of this fault kind. */
   readonly kind?: string | undefined;
   readonly since?: number | undefined;

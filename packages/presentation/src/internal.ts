@@ -17,6 +17,7 @@ export {
 } from "./advice/plan-job-advice.ts";
 export { describeElection, isQuorumAtRisk } from "./election-status.ts";
 export { eventLabel } from "./event-label.ts";
+export { type EventRow, eventRows, membersOf, withoutMembers } from "./incident-rows.ts";
 export {
   attemptTimeline,
   isAboutAttempt,

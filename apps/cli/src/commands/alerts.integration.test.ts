@@ -115,6 +115,24 @@ describe("ringrift alerts", () => {
       alerts: [{ id: "rack000001" }],
     });
   });
+
+  it("lists a resolved incident as one row with its nodes, beside their other faults", async () => {
+    const members = ["gpu-1", "gpu-2"].map((node) => ({
+      ...past,
+      id: `of-${node}`,
+      node,
+      explainedBy: rack.id,
+    }));
+    const alerts = [{ ...rack, state: "resolved", resolvedAt: now }, ...members, past];
+    answers["GET /v1/alerts?since=1799913600"] = { schema: "ringrift.alerts/1", alerts, timestamp: now };
+    const list = async (...flags: string[]) =>
+      (await run("alerts", "--since", "2027-01-14T08:00Z", ...flags)).stdout;
+    const folded = await list();
+    expect(folded.match(/^\S+(?= +critical)/gm)).toEqual(["rack000001", "past000001"]);
+    expect(folded).toContain("Affected: gpu-1, gpu-2.");
+    for (const flags of [["--all"], ["--json"], ["--node", "gpu-2"]])
+      expect(await list(...flags)).toContain("of-gpu-2");
+  });
 });
 
 describe("ringrift ack", () => {

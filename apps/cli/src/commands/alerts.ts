@@ -1,3 +1,4 @@
+import { withoutMembers } from "@ringrift/presentation/internal";
 import {
   type AlertList,
   alertListSchema,
@@ -57,14 +58,14 @@ export function addAlerts(program: Command, line: CommandLine): void {
         isBad: needsPerson(alert),
         nodes: alert.node === null ? [] : [alert.node],
       })).rows;
-      const listed = all || line.asJson ? wanted : withoutExplained(wanted);
+      const listed = all || line.asJson ? wanted : withoutMembers(withoutExplained(wanted));
       const shown = listed.slice(0, limit ?? (all || !line.isShort ? undefined : mostShown));
       const open = value.alerts.filter(({ resolvedAt }) => resolvedAt === null);
       const screen =
         noneLeft(value.alerts, wanted, "alerts") ??
         alertsScreen(
           { ...value, alerts: shown },
-          { open, more: moreText(listed.length - shown.length, { limit }) },
+          { open, folded: all ? [] : wanted, more: moreText(listed.length - shown.length, { limit }) },
         );
       line.print({ json: { ...value, alerts: shown }, screen });
       if (value.incomplete !== undefined) notice(`warning: ${value.incomplete}`);

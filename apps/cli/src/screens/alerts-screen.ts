@@ -1,17 +1,24 @@
+import { membersOf } from "@ringrift/presentation/internal";
 import { type AlertList, type AlertRow, alertCountText, durationText, needsPerson } from "@ringrift/protocol";
 import { plainRecovery, shellWord } from "@ringrift/protocol/internal";
 import { remarksOf } from "./alert-remarks.ts";
+import { namesText } from "./concern-text.ts";
 import { dateTime, glyphs, severityTones, table, tint } from "./table.ts";
 
 export interface AlertsScreenOptions {
   /** Every open alert, also those that are not listed. */
   readonly open: readonly AlertRow[];
+  /** Contains the members of resolved incidents, if they have no rows of their own. */
+  readonly folded?: readonly AlertRow[];
   /** Says how many more there are; empty for none. */
   readonly more: string;
 }
 
 /** The screen of `ringrift alerts`: the open ones with who takes care of them, then those that are over. */
-export function alertsScreen({ alerts, timestamp }: AlertList, { open, more }: AlertsScreenOptions): string {
+export function alertsScreen(
+  { alerts, timestamp }: AlertList,
+  { open, folded = [], more }: AlertsScreenOptions,
+): string {
   const listed = alerts.filter(({ resolvedAt }) => resolvedAt === null);
   const past = alerts.filter(({ resolvedAt }) => resolvedAt !== null);
   const isPendingListed = listed.some(({ state }) => state === "pending");
@@ -19,7 +26,7 @@ export function alertsScreen({ alerts, timestamp }: AlertList, { open, more }: A
   const { title, text, pending } = alertCountText(open);
   const blocks = [
     listed.length === 0 ? "No open alerts." : openTable(listed, open, timestamp),
-    ...(past.length === 0 ? [] : [pastTable(past)]),
+    ...(past.length === 0 ? [] : [pastTable(past, folded)]),
     ...(more === "" ? [] : [more]),
     ...(listed.length === 0 ? [] : [`${title}. ${text}`.trim()]),
     ...(pending === "" || isPendingListed ? [] : [`${pending}: ringrift alerts --all`]),
@@ -59,7 +66,7 @@ function countFollowers(id: string, followers: ReadonlyMap<string | null, readon
   return found.size - 1;
 }
 
-function pastTable(alerts: readonly AlertRow[]): string {
+function pastTable(alerts: readonly AlertRow[], folded: readonly AlertRow[]): string {
   return table(
     ["RESOLVED", "SEVERITY", "NODE", "AT", "DURATION", "SUMMARY"],
     alerts.map((alert) => [
@@ -68,9 +75,16 @@ function pastTable(alerts: readonly AlertRow[]): string {
       alert.node ?? "cluster",
       dateTime(alert.resolvedAt ?? 0),
       durationText(Math.max(0, (alert.resolvedAt ?? 0) - alert.since)),
-      resolvedSummary(alert),
+      resolvedSummary(alert) + membersText(membersOf(alert, folded)),
     ]),
   );
+}
+
+function membersText(members: readonly AlertRow[]): string {
+  const nodes = [...new Set(members.flatMap(({ node }) => node ?? []))];
+  return nodes.length === 0
+    ? ""
+    : `\n${tint(`Affected: ${namesText(nodes)}. --all lists their alerts.`, "dim")}`;
 }
 
 function resolvedSummary({ summary, resolution, resolutionReason }: AlertRow): string {

@@ -2,12 +2,19 @@
 import { type Cause, durationText, joinGpuFaults, type OpenFault, type StatusNode } from "@ringrift/protocol";
 
 const mostJobs = 2;
+const mostNamed = 8;
 /** Stands where a fault is of no node. */
 export const clusterName = "cluster";
 
 /** The node, or how many there are. */
 export function causeName({ id, nodes }: Pick<Cause, "id" | "nodes">): string {
   return id ?? (nodes.length === 0 ? clusterName : `${nodes.length} nodes`);
+}
+
+/** "gpu-1, gpu-2 and 10 more". */
+export function namesText(nodes: readonly string[]): string {
+  const more = nodes.length - mostNamed;
+  return `${nodes.slice(0, mostNamed).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }
 
 export function isOfConcern({ severity }: Pick<OpenFault, "severity">): boolean {

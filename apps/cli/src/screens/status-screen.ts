@@ -21,7 +21,7 @@ import { type AdviceStep, shellWord } from "@ringrift/protocol/internal";
 import { adviceLines } from "./advice-lines.ts";
 import { automationNotice, policyLines } from "./automation-screen.ts";
 import { clusterStateOf } from "./cluster-state.ts";
-import { causeName, clusterName, concernText, isOfConcern } from "./concern-text.ts";
+import { causeName, clusterName, concernText, isOfConcern, namesText } from "./concern-text.ts";
 import { leaderText, problemText } from "./election-text.ts";
 import { faultTone } from "./fault-tone.ts";
 import { firstRunBlocks } from "./first-run-screen.ts";
@@ -29,9 +29,6 @@ import { mostShown } from "./row-filter.ts";
 import { daemonsTable, nodesTable } from "./screens.ts";
 import { setupNoteBlocks } from "./setup-note.ts";
 import { dateTime, glyphs, type Tone, tint, wrap } from "./table.ts";
-
-/** Names in the row of several nodes. */
-const mostNamed = 8;
 
 export interface StatusScreenOptions {
   /** Addresses that were asked first and did not answer. */
@@ -129,20 +126,13 @@ function rowOf(
       nodes.flatMap((id) => byId.get(id) ?? []),
     ),
     remarks: [
-      name === clusterName ? (fault.evidence ?? "") : namesText(nodes),
+      name === clusterName ? (fault.evidence ?? "") : nodes.length < 2 ? "" : namesText(nodes),
       schedulingText(nodes, status, dateTime),
     ],
     steps,
     commands: nodes.length < 2 || alert === undefined ? [] : [`ringrift ack ${shellWord(alert.id)} --same`],
     handled: handledText(handled),
   };
-}
-
-/** "gpu-1, gpu-2 and 10 more"; empty for a single node. */
-function namesText(nodes: readonly string[]): string {
-  if (nodes.length < 2) return "";
-  const more = nodes.length - mostNamed;
-  return `${nodes.slice(0, mostNamed).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }
 
 function handledText(row: AlertRow | null): string {

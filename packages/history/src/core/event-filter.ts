@@ -9,6 +9,7 @@ export function fitsFilter({ name, time, data }: RecordedEvent, filter: EventFil
     (node === undefined || data.nodeId === node) &&
     (names === undefined || names.includes(name)) &&
     ![filter.exceptName].flat().includes(name) &&
+    !(filter.exceptCleanExits && name === "JOB_ENDED" && data.failed === false) &&
     (filter.kind === undefined || data.kind === filter.kind) &&
     (since === undefined || time >= since) &&
     (until === undefined || time <= until)

@@ -164,6 +164,10 @@ export function queryStep(
   const common: Conditions = [
     [`node = ${wordId}`, node],
     ...[exceptName].flat().map((name) => [`name is not ${wordId}`, name] as const),
+    [
+      `(name is not ${wordId} or data ->> 'failed' is not 0)`,
+      query.exceptCleanExits ? "JOB_ENDED" : undefined,
+    ],
     ["data ->> 'kind' = ?", kind],
     ["time >= ?", since],
     ["time <= ?", until],

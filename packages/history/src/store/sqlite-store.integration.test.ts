@@ -13,6 +13,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import type { ListedEvent } from "@ringrift/protocol";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { findEvents } from "../core/event-filter.ts";
 import { startsPerEmitter } from "../core/known-starts.ts";
 import { schema } from "./schema.ts";
 import { createSqliteStore, type SqliteStore, type SqliteStoreOptions } from "./sqlite-store.ts";
@@ -491,4 +492,20 @@ describe("a disk that does not answer", () => {
     await after.open();
     expect(numbers(await after.query({ after: 0, limit: 10 }))).toEqual([1, 2, 3]);
   });
+});
+
+it("omits only the job exits that are known to be clean, on disk as in memory", async () => {
+  const events = [
+    ...[true, null, false].map((failed, index) => event(index + 1, { name: "JOB_ENDED", data: { failed } })),
+    event(4, { data: { failed: false } }),
+  ];
+  const writer = createStore();
+  await writer.open();
+  writer.append(events, []);
+  await writer.close();
+  const reader = createStore();
+  await reader.open();
+  const query = { exceptCleanExits: true, limit: 10 };
+  for (const found of [await reader.query(query), findEvents(events, query)])
+    expect(found.map(({ number }) => number)).toEqual([1, 2, 4]);
 });

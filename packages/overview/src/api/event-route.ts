@@ -8,8 +8,15 @@ import {
   wholeNumber,
 } from "@ringrift/endpoints";
 import type { EventLog, EventQuery } from "@ringrift/history";
-import { type EventList, eventListSchema, eventListSchemaName, toCloudEvent } from "@ringrift/protocol";
+import {
+  type EventList,
+  type EventName,
+  eventListSchema,
+  eventListSchemaName,
+  toCloudEvent,
+} from "@ringrift/protocol";
 import type { SSEStreamingApi } from "hono/streaming";
+import { z } from "zod";
 import type { Overview } from "../overview.ts";
 import { positionAfter, resumeAfter, streamId } from "./event-position.ts";
 
@@ -19,6 +26,20 @@ const maxEventStreams = 64;
 const eventsPerPage = 1000;
 const eventsPerWrite = 100;
 const keepAliveMs = 15_000;
+/** `JOB_OUTCOME` duplicates `JOB_ENDED`, and an inventory is not an incident. */
+const onlyByName: readonly EventName[] = ["JOB_OUTCOME", "GPU_INVENTORY"];
+/** These happen in a healthy cluster, or accompany an alert that has its own events. */
+const routineNames: readonly EventName[] = [
+  "HEALTH_CHECK_PASSED",
+  "HEALTH_CHECK_FAILED",
+  "NODE_SUSPECT",
+  "NODE_UP",
+  "NODE_LEFT",
+  "NODE_RECOVERED",
+  "COORDINATOR_HEALTHY",
+  "DAEMON_STARTED",
+  "DAEMON_STOPPED",
+];
 
 /** Adds the route that returns a page of events or streams new ones. */
 export function addEventRoute(app: EndpointsApp, { events, identity, withCauses }: EventSource): void {
@@ -34,6 +55,12 @@ export function addEventRoute(app: EndpointsApp, { events, identity, withCauses 
       until: seconds.describe("End of the time range, as a Unix timestamp."),
       node: "Filter by node.",
       name: "Comma-separated event names.",
+      routine: z
+        .enum(["true", "false"], "expected true or false")
+        .optional()
+        .describe(
+          "`false` omits health check transitions, nodes and daemons that start or stop, and successful jobs.",
+        ),
       limit: wholeNumber(1, eventsPerPage).optional().describe("Maximum number of events."),
       "Last-Event-ID": "Resume a stream after this event. Valid on any server.",
     },
@@ -46,15 +73,16 @@ export function addEventRoute(app: EndpointsApp, { events, identity, withCauses 
       503: "Too many open event streams.",
     },
     handle: async (
-      { after, since, until, node, name, limit = eventsPerPage, "Last-Event-ID": lastId },
+      { after, since, until, node, name, routine, limit = eventsPerPage, "Last-Event-ID": lastId },
       context,
     ) => {
       // The last sequence number is unknown until the log is open.
       await events.opened;
       const names = name?.split(",").filter((one) => one !== "");
-      // `JOB_OUTCOME` duplicates `JOB_ENDED`, and an inventory is not an incident.
-      const nameFilter = names?.length ? { names } : { exceptName: ["JOB_OUTCOME", "GPU_INVENTORY"] };
-      const query = { after, since, until, node, ...nameFilter, limit };
+      const isBrief = routine === "false";
+      const exceptName = [...(names?.length ? [] : onlyByName), ...(isBrief ? routineNames : [])];
+      const filter = { ...(names?.length && { names }), exceptName, exceptCleanExits: isBrief };
+      const query = { after, since, until, node, ...filter, limit };
       if (context.req.header("accept")?.includes("text/event-stream") !== true) {
         const list = await listEvents(events, { ...query, signal: context.req.raw.signal });
         return { ...list, events: await withCauses(list.events) };

@@ -110,6 +110,18 @@ async function readEvents(response: Response, count: number): Promise<Record<str
     .map((block) => Object.fromEntries(block.split("\n").map((line) => line.split(/: (.*)/s, 2))));
 }
 
+it("omits routine events on request, before it applies the limit", async () => {
+  const { app, overview } = setUp("server");
+  const data = { nodeId: "gpu-9", reason: "" };
+  for (const name of ["NODE_DOWN", "NODE_UP", "NODE_UP"] as const)
+    overview.events.record({ name, data }, 10, null);
+  const list = async (query: string) =>
+    await (await app.request(`/v1/events?node=gpu-9&limit=1${query}`)).json();
+  expect(await list("")).toMatchObject({ events: [{ name: "NODE_UP" }], truncated: true });
+  expect(await list("&routine=false")).toMatchObject({ events: [{ name: "NODE_DOWN" }], truncated: false });
+  expect(await list("&routine=no")).toMatchObject({ code: "QUERY_INVALID", field: "routine" });
+});
+
 describe("the event stream", () => {
   const stream = { accept: "text/event-stream" };
   const setUpStream = () => {

@@ -1,3 +1,4 @@
+import { membersOf, withoutMembers } from "@ringrift/presentation/internal";
 import { type AlertList, type AlertRow, jobOfSubject, jobText } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
@@ -7,6 +8,7 @@ import { Choices } from "../choices.tsx";
 import { Problem } from "../form.tsx";
 import { Incomplete } from "../incomplete.tsx";
 import { now, runbookLink } from "../live.ts";
+import { MemberList, Members } from "../members.tsx";
 import { Sign } from "../sign.tsx";
 import { count, span, timeText } from "../words.ts";
 
@@ -71,10 +73,10 @@ export function Over({ search, openNow }: { search: string; openNow: string }): 
   const [most, setMost] = useState(firstShown);
   const { value, problem } = useAnswer<AlertList>("v1/alerts?since=", 60, seconds, openNow);
   const words = search.toLowerCase().split(" ");
-  const over = value?.alerts.filter(
-    ({ state, node, summary }) =>
-      state === "resolved" && words.every((word) => `${node} ${summary}`.toLowerCase().includes(word)),
+  const matches = value?.alerts.filter(({ node, summary }) =>
+    words.every((word) => `${node} ${summary}`.toLowerCase().includes(word)),
   );
+  const over = matches && withoutMembers(matches).filter(({ state }) => state === "resolved");
   return (
     <section class="card" aria-label="Resolved">
       <div class="head">
@@ -90,21 +92,9 @@ export function Over({ search, openNow }: { search: string; openNow: string }): 
         <p class="dim">No alerts were resolved in this time range.</p>
       )}
       <ul class="log">
-        {over
-          ?.slice(0, most)
-          .map(({ id, node, kind, subject, summary, since, resolvedAt, resolution, resolutionReason }) => (
-            <li key={id}>
-              <time class="dim">{timeText(resolvedAt ?? since)}</time>
-              <Sign tone={resolution === "removed" ? "unknown" : "ok"} />
-              <span>
-                <Where node={node} subject={subject} />: <a href={runbookLink(kind)}>{summary}</a>
-                <span class="dim">
-                  , lasted {span(since, resolvedAt ?? since)}
-                  {resolution && `, ${resolution}. ${resolutionReason ?? ""}`}
-                </span>
-              </span>
-            </li>
-          ))}
+        {over?.slice(0, most).map((alert) => (
+          <Resolved key={alert.id} alert={alert} members={membersOf(alert, value?.alerts ?? [])} />
+        ))}
       </ul>
       {over !== undefined && over.length > most && (
         <button type="button" class="link" onClick={() => setMost(most + moreShown)}>
@@ -113,4 +103,26 @@ export function Over({ search, openNow }: { search: string; openNow: string }): 
       )}
     </section>
   );
+}
+
+function Resolved({ alert, members }: { alert: AlertRow; members: readonly AlertRow[] }): JSX.Element {
+  const { node, kind, subject, summary, since, resolvedAt, resolution } = alert;
+  const list = (): JSX.Element => (
+    <MemberList members={members.map((each) => [each.node ?? "", each.summary + endText(each)])} />
+  );
+  return (
+    <li>
+      <time class="dim">{timeText(resolvedAt ?? since)}</time>
+      <Sign tone={resolution === "removed" ? "unknown" : "ok"} />
+      <div>
+        <Where node={node} subject={subject} />: <a href={runbookLink(kind)}>{summary}</a>
+        <span class="dim">{endText(alert)}</span>
+        {members.length > 0 && <Members list={list} />}
+      </div>
+    </li>
+  );
+}
+
+function endText({ since, resolvedAt, resolution, resolutionReason = "" }: AlertRow): string {
+  return `, lasted ${span(since, resolvedAt ?? since)}${resolution ? `, ${resolution}. ${resolutionReason}` : ""}`;
 }

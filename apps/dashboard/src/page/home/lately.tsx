@@ -1,5 +1,6 @@
 import { computed } from "@preact/signals";
-import { type EventList, joinEvents, type LiveJob, type StateTone } from "@ringrift/protocol";
+import { eventRows } from "@ringrift/presentation/internal";
+import type { EventList, LiveJob, StateTone } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { link, setQuery, view } from "../address.ts";
@@ -9,6 +10,7 @@ import { EventNode, eventNode, eventText, eventTone } from "../event-text.tsx";
 import { JobName } from "../host/work.tsx";
 import { Incomplete } from "../incomplete.tsx";
 import { home, summary } from "../live.ts";
+import { EventMembers } from "../members.tsx";
 import { Sign } from "../sign.tsx";
 import { capitalized, count, counted, timeText } from "../words.ts";
 
@@ -84,7 +86,7 @@ export function Lately({ most }: { most: number }): JSX.Element {
   const { of: servers = 1 } = summary.value?.quorum ?? {};
   const events = useMemo(
     () =>
-      joinEvents(value?.events ?? []).filter(
+      eventRows(value?.events ?? []).filter(
         ({ name }) =>
           (servers > 1 || !ofServers.test(name)) && (hasPipeline || !name.startsWith("PIPELINE_")),
       ),
@@ -105,6 +107,7 @@ export function Lately({ most }: { most: number }): JSX.Element {
               {/^(ALERT_FIRING|JOB_)/.test(event.name) && ":"} {eventText(event)}
             </>
           )}
+          <EventMembers row={event} />
         </>
       ),
     }),
@@ -141,7 +144,7 @@ export function Lately({ most }: { most: number }): JSX.Element {
           <li key={key}>
             <time class="dim">{timeText(time)}</time>
             <Sign tone={tone} />
-            <span>{text}</span>
+            <div>{text}</div>
           </li>
         ))}
       </ol>

@@ -186,7 +186,7 @@ function LastEvents({ path }: { path: string }): JSX.Element {
   ) : (
     <>
       <Incomplete of={value} />
-      <EventsTable isPart events={value.events} />
+      <EventsTable events={value.events} />
       {value.truncated && <p class="dim">Showing the latest 100 events.</p>}
     </>
   );
