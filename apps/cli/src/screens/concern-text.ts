@@ -6,9 +6,9 @@ const mostNamed = 8;
 /** Stands where a fault is of no node. */
 export const clusterName = "cluster";
 
-/** The node, or how many there are. */
+/** The node, or how many there are. An incident that only one node has confirmed belongs to the cluster. */
 export function causeName({ id, nodes }: Pick<Cause, "id" | "nodes">): string {
-  return id ?? (nodes.length === 0 ? clusterName : `${nodes.length} nodes`);
+  return id ?? (nodes.length < 2 ? clusterName : `${nodes.length} nodes`);
 }
 
 /** "gpu-1, gpu-2 and 10 more". */
