@@ -296,6 +296,9 @@ describe("the page", () => {
     await text(page, "gpu-02");
     await server(0).program.kill("SIGKILL");
     await text(page, /is unreachable\. Showing read-only data from/);
+    await page
+      .getByRole("link", { name: /quorum 2 of 3, can lose 0, leader .*, score/ })
+      .waitFor({ timeout: 30_000 });
     await removeAgent("gpu-02", 1);
     await page.getByRole("table", { name: "GPUs of agent-1" }).waitFor();
     server(0).start();
