@@ -257,7 +257,7 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
         automation: options.automation?.(),
         leaderId,
         quorum,
-        election: electionOf(mesh).summary,
+        election: electionOf(mesh),
         pipeline: statusPipeline(store.gate(), [], thresholds),
         node: (id) => nodes.get(id) ?? null,
         scheduler,

@@ -1,5 +1,5 @@
 // core: pure
-import { describeElection, isQuorumAtRisk } from "@ringrift/presentation/internal";
+import { isQuorumAtRisk } from "@ringrift/presentation/internal";
 import {
   type FirstRun,
   joinIncidents,
@@ -13,6 +13,7 @@ import {
   type StatusPipeline,
   type ViewNode,
 } from "@ringrift/protocol";
+import type { ElectionStatus } from "@ringrift/protocol/internal";
 import type { Identity } from "../../options.ts";
 import { type AlertCardInputs, alertCardOf } from "./alert-card.ts";
 
@@ -28,7 +29,7 @@ export interface LiveParts extends Omit<AlertCardInputs, "drains" | "isAlone"> {
   readonly leaderId: string | null;
   readonly quorum: StatusCluster["quorum"];
   readonly automation?: LiveSummary["automation"];
-  readonly election?: string;
+  readonly election: ElectionStatus;
   readonly pipeline: Pick<StatusPipeline, "state" | "known" | "text" | "unasked">;
 }
 
@@ -52,8 +53,8 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
     training: { state, known, text: unasked ? "" : text },
     leaderId: parts.leaderId,
     quorum: { held, have, need, of: voters.length },
-    election: parts.election,
-    isQuorumAtRisk: isQuorumAtRisk(describeElection({ ...parts, elector: identity.elector }), parts.quorum),
+    election: parts.election.summary,
+    isQuorumAtRisk: isQuorumAtRisk(parts.election, parts.quorum),
     needs: rows.slice(0, maxCards).map((row) => alertCardOf(row, cardParts)),
     drained: drains.map(({ node }) => node),
     ...(down.length === 0 ? {} : { down }),
