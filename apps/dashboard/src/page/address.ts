@@ -1,4 +1,4 @@
-import { signal } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 import { singleJobId } from "@ringrift/protocol/internal";
 
 /** What the page shows: `#/nodes/gpu-01?sort=-since`, so that a link shows a colleague the same. */
@@ -27,6 +27,9 @@ export const view = signal<View>(read());
 addEventListener("hashchange", () => {
   view.value = read();
 });
+
+/** The usage ledger's days begin at midnight UTC. Every other page uses the browser's time zone. */
+export const isUtcPage = computed(() => view.value.path[0] === "usage");
 
 export function link(path: readonly string[], query: Readonly<Record<string, string>> = {}): string {
   const text = new URLSearchParams(query).toString();

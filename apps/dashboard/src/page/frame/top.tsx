@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { view } from "../address.ts";
+import { isUtcPage, view } from "../address.ts";
 import { dataTime, home, isComplete, readsFrom, silence, summary } from "../live.ts";
 import { Ring } from "../ring.tsx";
 import { Search } from "../search.tsx";
@@ -64,19 +64,26 @@ const clockText = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
 function Clock(): JSX.Element {
   if (silence.value !== null) return <span class="live">no data for {span(0, silence.value)}</span>;
   if (!isComplete.value) return <span class="live">no data yet</span>;
+  const time = new Date(dataTime.value * 1000);
   return (
     <span
       class={`live on${dataTime.value % 2 === 0 ? " beat" : ""}`}
       title={`Connected to ${readsFrom.value}`}
     >
       <span class="hidden">Live, last updated at </span>
-      <time>{clockText.format(dataTime.value * 1000)}</time>
+      <time>{isUtcPage.value ? time.toISOString().slice(11, 19) : clockText.format(time)}</time>
     </span>
   );
 }
 
 /** Labels every time on the page. */
 function Zone(): JSX.Element {
+  if (isUtcPage.value)
+    return (
+      <span class="zone dim" title="Usage is recorded in UTC days">
+        UTC
+      </span>
+    );
   return (
     <span
       class="zone dim"

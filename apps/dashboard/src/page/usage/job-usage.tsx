@@ -1,22 +1,26 @@
-import { jobLostWorkText, jobPeriodText, jobUsageClasses } from "@ringrift/presentation/internal";
+import { jobLostWorkText, jobUsageClasses } from "@ringrift/presentation/internal";
 import type { Usage } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { link } from "../address.ts";
 import { Advice } from "../advice.tsx";
+import { dateTimeText } from "../words.ts";
 import { GroupTable } from "./groups.tsx";
 import { ClassTotals } from "./totals.tsx";
 
 /** A job's GPU-hours over all its attempts. Renders nothing without records. */
 export function JobUsage({ usage }: { usage: Usage | null }): JSX.Element | null {
   if (!usage?.total) return null;
-  const { total } = usage;
+  const { total, from, to, series, stepSeconds } = usage;
   const lost = jobLostWorkText(total.lostWork, usage.price);
   const classes = jobUsageClasses(total.hours);
   return (
     <section class="card" aria-labelledby="job-usage">
       <div class="head">
         <h2 id="job-usage">GPU usage</h2>
-        <span class="dim">{jobPeriodText(usage)}</span>
+        <span class="dim">
+          {dateTimeText(Math.max(from, series[0]?.at ?? 0))} to{" "}
+          {dateTimeText(Math.min(to, (series.at(-1)?.at ?? to) + stepSeconds))}
+        </span>
         <a class="right" href={link(["usage"])}>
           Cluster usage
         </a>
