@@ -147,6 +147,11 @@ it.each<[string, State[], object]>([
   ],
   ["a node that is down after its undrain has a fault", [drained, down], { faults: { "Node down": 1 } }],
   [
+    "an Xid that only needs a reset names its fault",
+    [{ ...xid79, gpuErrors: [{ gpu: "a", xid: 48, severity: "error" } as never] }],
+    { faults: { "Xid 48": 1 } },
+  ],
+  [
     "a clean shutdown is planned",
     [{ link: "left", gpus: null, outage: "down" }, { outage: "down" }],
     { faults: {}, planned: 1 },

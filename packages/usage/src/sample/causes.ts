@@ -39,7 +39,7 @@ function firstXid({ gpuErrors, bootId }: GpuErrors, fault: Fault): number | unde
     (each) =>
       fault.subject === `gpu:${each.gpu}` &&
       each.xid !== null &&
-      each.severity === "critical" &&
+      (each.severity === "critical" || each.severity === "error") &&
       each.bootId === (bootId ?? each.bootId),
   );
   return error?.xid ?? undefined;
