@@ -1,4 +1,4 @@
-import type { JobOutcome } from "@ringrift/protocol/internal";
+import type { JobHang, JobOutcome } from "@ringrift/protocol/internal";
 
 /** A job that ended before the demo started. */
 interface PastJobPlan {
@@ -126,4 +126,13 @@ export function outcomesOf(plan: PastJobPlan, now: number): JobOutcome[] {
     faults: nodeId === plan.lostGpuOn ? [{ ...lostGpu, rank: index * 8 + 2 }] : [],
     ...seen,
   }));
+}
+
+/** The hang in which the job ended, if any. */
+export function hangOf({ id, name, user, hoursAgo, hungHours }: PastJobPlan, now: number): JobHang | null {
+  if (hungHours === undefined) return null;
+  const since = now - (hoursAgo + hungHours) * 3600;
+  const stalled = { rank: 21, pid: 4121, state: "running", why: "is blocked in the data loader" } as const;
+  const job = { kind: "slurm", id, name, user } as const;
+  return { job, nodeId: "gpu-03", since, detectedAt: since + 60, step: null, isConfirmed: true, stalled };
 }

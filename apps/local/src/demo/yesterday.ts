@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { createSqliteStore, EventLog, type HistoryMinute, type SqliteStore } from "@ringrift/history";
 import { createFault, type Fault } from "@ringrift/protocol";
 import { createGpus, inventoryOf } from "../training-host/gpus.ts";
-import { outcomesOf, pastJobPlans } from "./past-jobs.ts";
+import { hangOf, outcomesOf, pastJobPlans } from "./past-jobs.ts";
 import { gpuLosses, writePastUsage } from "./past-usage.ts";
 import { type Doing, pastValues } from "./past-values.ts";
 
@@ -125,6 +125,8 @@ async function writeEvents(store: SqliteStore, now: number, gpusPerNode: number)
     time += long * 60;
     log.record({ name: "ALERT_RESOLVED", data: { ...alert, durationSeconds: long * 60 } }, time, "0.1");
   }
+  for (const data of pastJobPlans.flatMap((plan) => hangOf(plan, now) ?? []))
+    log.record({ name: "JOB_HUNG", data }, data.detectedAt, "0.1");
   for (const data of pastJobPlans.flatMap((plan) => outcomesOf(plan, now)))
     log.record({ name: "JOB_OUTCOME", data }, data.endedAt, "0.1");
 }
