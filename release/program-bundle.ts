@@ -73,6 +73,7 @@ export function bundleApps(plugins: readonly Plugin[] = []): Promise<Bundle> {
       start: join(root, "apps/local/src/start.ts"),
       up: join(root, "apps/installer/src/commands.ts"),
       demo: join(root, "apps/local/src/demo.ts"),
+      "demo-scenes": join(root, "apps/local/src/demo/scenes.ts"),
       "demo-trainer": join(root, "apps/local/src/demo/trainer.ts"),
       "ringrift-demo-server": join(root, "apps/health-server/src/demo-server.ts"),
       "health-server": join(root, "apps/health-server/src/program.ts"),

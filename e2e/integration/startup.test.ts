@@ -73,3 +73,11 @@ it("an agent that no server answers names the address, for whoever mistyped it",
     agent.output().includes(`No server has responded yet: ${address}`) ? true : null;
   await waitFor("the agent to say so", isSaid, agent.output);
 });
+
+it("the demo lists its scenes, and names them when it rejects another", async () => {
+  const list = startProgram("cli", ["demo", "--list"], {});
+  const unknown = startProgram("cli", ["demo", "--scene", "constructor"], {});
+  expect([await list.exited, await unknown.exited]).toEqual([0, 64]);
+  expect(list.output()).toMatch(/^rack +Rack r2/m);
+  expect(unknown.output()).toMatch(/Invalid --scene "constructor": expected one of gpu, .*rack/);
+});

@@ -74,6 +74,9 @@ function folders(): readonly string[] {
   return readdirSync(tmpdir()).filter((name) => name.startsWith("ringrift-demo-"));
 }
 
+const cli = (...args: string[]): string =>
+  String(execFileSync(process.execPath, [ringrift, ...args, "--server", "127.0.0.1:8890"]));
+
 describe("the demo", () => {
   it("shows a dozen healthy hosts, then a GPU that falls off the bus until it is repaired", async () => {
     const totals = async (): Promise<unknown[]> =>
@@ -173,8 +176,6 @@ describe("the demo", () => {
 
   it("restarts a hung job once, and shows both attempts", async () => {
     await expect.poll(demo.output, { timeout: 300_000, interval: 1000 }).toContain("resumed from step");
-    const cli = (...args: string[]): string =>
-      String(execFileSync(process.execPath, [ringrift, ...args, "--server", "127.0.0.1:8890"]));
     await expect
       .poll(() => cli("job", "mixtral-sft"), { timeout: 40_000, interval: 2000 })
       .toMatch(
@@ -187,6 +188,10 @@ describe("the demo", () => {
     expect(readdirSync(realTools).filter((name) => name.endsWith(".called"))).toEqual([]);
   }, 450_000);
 
+  it("blames the hang, not the time limit, for a past job that `usage` reports as stuck", () => {
+    expect(cli("job", "87950")).toContain("Cause: The job was stuck");
+  });
+
   it("leaves nothing behind", async () => {
     const own = folders().filter((name) => !earlier.includes(name));
     expect(own).toHaveLength(1);
@@ -194,6 +199,13 @@ describe("the demo", () => {
     expect(own.some((name) => existsSync(`${tmpdir()}/${name}`))).toBe(false);
     await expect(status()).rejects.toThrow();
   });
+
+  it("starts at a scene, and continues with the next", async () => {
+    demo = startCommand(process.execPath, [ringrift, "demo", "--scene", "leader"], {});
+    await expect
+      .poll(() => demo.output().match(/(?<= \[)[a-z-]+(?=\] )/g), { timeout: 120_000, interval: 1000 })
+      .toEqual(["leader", "crash-loop"]);
+  }, 150_000);
 });
 
 /** The configuration that we ship, with the addresses of the demo and without its patience. */

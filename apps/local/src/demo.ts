@@ -47,6 +47,8 @@ const testSeconds = 6;
 const calmSeconds = 15;
 /** Checks compare counters: the first time after half a second, on a busy machine too. */
 const tickSeconds = 0.2;
+/** `ringrift demo` validates the name, and passes it in the URL of this module. */
+const firstScene = new URL(import.meta.url).searchParams.get("scene") ?? "";
 
 await assertPortsFree([
   ...serverPorts,
@@ -202,9 +204,9 @@ async function runScenes(): Promise<void> {
   say(`  leader ${cluster.leaderId ?? "none"}; ${quorum}`);
 }
 
-async function play({ title, watch, seconds, over, begin, follow }: Scene): Promise<void> {
+async function play(name: string, { title, watch, seconds, over, begin, follow }: Scene): Promise<void> {
   await awaitManualRepairs(stage, ended.signal);
-  say(title);
+  say(`[${name}] ${title}`);
   say(`  expect: ${watch}`);
   const end = await begin(stage);
   try {
@@ -258,6 +260,7 @@ function fail(error: unknown): void {
 try {
   say(`Starting 3 servers and ${agentCount} simulated nodes. Dashboard: http://127.0.0.1:${serverPorts[0]}/`);
   for (const line of sshTunnel(serverPorts[0] ?? 0, process.env)) say(`  ${line}`);
+  say(`  to skip to a fault: ${commandName(process.env)} demo --scene NAME (--list shows the names)`);
   await warmUp();
   slurm.drain(spareNode, "spare node, ready for you to validate");
   await runScenes();
@@ -268,7 +271,9 @@ try {
     `  to test GPUs under load, select Validate at http://127.0.0.1:${serverPorts[0]}/#/nodes/${spareNode}`,
   );
   const playAll = async (): Promise<void> => {
-    for (;;) for (const scene of scenes) await play(scene);
+    const all = Object.entries(scenes);
+    const first = Math.max(0, Object.keys(scenes).indexOf(firstScene));
+    for (let round = all.slice(first); ; round = all) for (const scene of round) await play(...scene);
   };
   const loops = [playAll(), simulateRepairedHosts(stage, heldGpus, ended.signal)];
   await Promise.race(loops).catch(fail);

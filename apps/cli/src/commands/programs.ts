@@ -1,7 +1,8 @@
 import type { Command } from "commander";
 import { importBeside } from "../beside.ts";
-import { examples } from "../command-line.ts";
-import { readPort } from "../option-value.ts";
+import { type CommandLine, examples } from "../command-line.ts";
+import { badValue, readPort } from "../option-value.ts";
+import { table } from "../screens/table.ts";
 import { runService, type ServiceVerb, services } from "../services.ts";
 
 /** Runs one server and one agent. */
@@ -28,12 +29,22 @@ export function addStart(program: Command): void {
     });
 }
 
-export function addDemo(program: Command): void {
+export function addDemo(program: Command, line: CommandLine): void {
   program
     .command("demo")
     .description("Run a simulated 96-GPU cluster with injected faults")
-    .action(async () => {
-      await importBeside("./demo.js");
+    .option("--list", "List the scenes, each of which injects one fault")
+    .option("--scene <name>", "Start at this scene, then continue with the following ones")
+    .addHelpText("after", examples("ringrift demo", "ringrift demo --list", "ringrift demo --scene rack"))
+    .action(async ({ list, scene }: { list?: boolean; scene?: string }) => {
+      const { scenes } = await importBeside<{ scenes: Record<string, { title: string }> }>(
+        "./demo-scenes.js",
+      );
+      if (scene !== undefined && !Object.hasOwn(scenes, scene))
+        throw badValue("scene", scene, `one of ${Object.keys(scenes).join(", ")}`);
+      if (!list) return void (await importBeside(`./demo.js?scene=${scene ?? ""}`));
+      const rows = Object.entries(scenes).map(([name, { title }]) => ({ name, title }));
+      line.print({ json: { scenes: rows }, screen: table(["SCENE", "FAULT"], rows.map(Object.values)) });
     });
 }
 

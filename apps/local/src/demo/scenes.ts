@@ -18,9 +18,9 @@ async function startShortJob(stage: Stage, name: string): Promise<(rank: number,
   return (rank, error) => host.crash(id, rank, error);
 }
 
-/** In the order in which they are played, over and over. */
-export const scenes: readonly Scene[] = [
-  {
+/** By the name that `demo --scene` accepts, in the order in which they are played. */
+export const scenes: Readonly<Record<string, Scene>> = {
+  gpu: {
     title: "gpu-03: GPU 5 falls off the bus (Xid 79)",
     watch:
       "the dashboard shows gpu-03 as critical with a recommended action; 8 of the 64 ranks of job 88121 exit",
@@ -38,10 +38,10 @@ export const scenes: readonly Scene[] = [
       return () => host.repair();
     },
   },
-  slowScene,
-  repairScene,
-  restartScene,
-  {
+  slow: slowScene,
+  repair: repairScene,
+  restart: restartScene,
+  hang: {
     title: "Job 88121: rank 37 on gpu-05 stalls in the data loader, blocking 63 ranks",
     watch: "after 1 minute, the dashboard reports the job as stuck and identifies rank 37",
     seconds: 90,
@@ -51,7 +51,7 @@ export const scenes: readonly Scene[] = [
       return () => run.goOn();
     },
   },
-  {
+  oom: {
     title: "gpu-12: rank 2 of job finetune runs out of GPU memory",
     watch: "after 30 s, `jobs --ended` shows the verdict job and rank 2; no alert fires",
     seconds: 25,
@@ -62,7 +62,7 @@ export const scenes: readonly Scene[] = [
       return () => undefined;
     },
   },
-  {
+  ecc: {
     title: "gpu-12: an uncorrectable ECC error on GPU 5 (Xid 48) kills job ablation",
     watch: "after 30 s, `job ablation` shows the verdict node and recommends --exclude=gpu-12",
     seconds: 25,
@@ -78,7 +78,7 @@ export const scenes: readonly Scene[] = [
       return () => host.repair();
     },
   },
-  {
+  rack: {
     title: "Rack r2: an InfiniBand leaf switch fails",
     watch: "one alert reports that mlx5_0 is down on 4 of 4 nodes in rack r2",
     seconds: 60,
@@ -91,7 +91,7 @@ export const scenes: readonly Scene[] = [
       };
     },
   },
-  {
+  "nvidia-smi": {
     title: "gpu-04: nvidia-smi hangs",
     watch: "GPU metrics on gpu-04 are shown as unknown, not 0%",
     seconds: 45,
@@ -102,7 +102,7 @@ export const scenes: readonly Scene[] = [
       return () => host.hang(false);
     },
   },
-  {
+  agent: {
     title: "gpu-05: the agent freezes (SIGSTOP)",
     watch: "gpu-05 is marked suspect after 3 s and down after 4.5 s, then recovers when the agent resumes",
     seconds: 15,
@@ -113,7 +113,7 @@ export const scenes: readonly Scene[] = [
       return () => agent.signal("SIGCONT");
     },
   },
-  {
+  leader: {
     title: "The leader is killed (SIGKILL)",
     watch: "a new leader is elected within 0.5 s; quorum holds with 2 of 3 servers",
     seconds: 20,
@@ -124,7 +124,7 @@ export const scenes: readonly Scene[] = [
       return () => leader?.start();
     },
   },
-  {
+  "crash-loop": {
     title: "gpu-01: the trainer enters a crash loop",
     watch:
       "restart count and backoff increase; after 5 crashes in 2 minutes, the daemon is degraded and the pipeline pauses",
@@ -142,7 +142,7 @@ export const scenes: readonly Scene[] = [
       };
     },
   },
-  {
+  overheat: {
     title: "gpu-06: GPU 2 overheats",
     watch: "the dashboard shows gpu-06 with its GPU temperature and throttling threshold",
     seconds: 30,
@@ -153,7 +153,7 @@ export const scenes: readonly Scene[] = [
       return () => host.repair();
     },
   },
-  {
+  "many-faults": {
     title: "gpu-11: cooling and InfiniBand switch failures cause 22 simultaneous faults",
     watch: "the dashboard shows the most severe fault first; open gpu-11 to see all 22",
     seconds: 30,
@@ -164,7 +164,7 @@ export const scenes: readonly Scene[] = [
       return () => host.repair();
     },
   },
-  {
+  partition: {
     title: "gpu-07 to gpu-10: a switch failure disconnects 4 nodes",
     watch: "the status reports that 4 of 12 agents stopped responding together; no node is marked down",
     seconds: 20,
@@ -177,7 +177,7 @@ export const scenes: readonly Scene[] = [
       };
     },
   },
-  {
+  quorum: {
     title: "Two of three servers are killed",
     watch: "the remaining server reports quorum loss and no leader, and marks no nodes as down",
     seconds: 20,
@@ -190,4 +190,4 @@ export const scenes: readonly Scene[] = [
       };
     },
   },
-];
+};
