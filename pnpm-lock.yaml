@@ -57,6 +57,9 @@ catalogs:
     fast-check:
       specifier: ^5.0.1
       version: 5.0.1
+    fast-string-width:
+      specifier: ^3.0.2
+      version: 3.0.2
     github-slugger:
       specifier: ^2.0.0
       version: 2.0.0
@@ -166,6 +169,9 @@ importers:
       eventsource-parser:
         specifier: 'catalog:'
         version: 4.1.5
+      fast-string-width:
+        specifier: 'catalog:'
+        version: 3.0.2
       systeminformation:
         specifier: 'catalog:'
         version: 6.8.2

@@ -49,6 +49,8 @@ catalog:
   eventsource-parser: ^4.1.5
   croner: ^11.2.2
   fast-check: ^5.0.1
+  # string-width adds 45 ms to the start of the CLI, and measures a large table 9 times slower.
+  fast-string-width: ^3.0.2
   github-slugger: ^2.0.0
   # The exports of `endpoints` accept and return Hono applications, so the packed library must share a caller's Hono 4.
   hono: ^4.13.19 || ^5.0.8

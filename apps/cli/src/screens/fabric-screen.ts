@@ -1,5 +1,5 @@
 import { type FabricMatrix, type FabricRow, fabricLegend } from "@ringrift/presentation/internal";
-import { screenWidth, signed, tint, wrap } from "./table.ts";
+import { pad, screenWidth, signed, textWidth, tint, wrap } from "./table.ts";
 import { outcomeTones } from "./validation-screen.ts";
 
 const maxCleanRows = 10;
@@ -26,7 +26,7 @@ export function fabricScreen(matrix: FabricMatrix, isShort: boolean, width: numb
 
 /** Rails that do not fit continue in another table. */
 function railTables(rows: readonly FabricRow[], rails: readonly number[], width: number): readonly string[] {
-  const nameWidth = Math.max(2, ...rows.map(({ node }) => node.length));
+  const nameWidth = Math.max(2, ...rows.map(({ node }) => textWidth(node)));
   const indent = nameWidth + 4;
   const widths = rails.map((rail, at) =>
     Math.max(`RAIL ${rail}`.length, ...rows.map(({ cells }) => (cells[at]?.text.length ?? 0) + 2)),
@@ -50,7 +50,7 @@ function railTables(rows: readonly FabricRow[], rails: readonly number[], width:
             ? signed(outcomeTones[cells[at].outcome], cells[at].text.padEnd(size - 2))
             : "-".padEnd(size),
         );
-        const name = signed(outcome === null ? "unknown" : outcomeTones[outcome], node.padEnd(nameWidth));
+        const name = signed(outcome === null ? "unknown" : outcomeTones[outcome], pad(node, nameWidth));
         return `${name}  ${reason === "" ? values : wrap(reason, indent, width).trimStart()}`.trimEnd();
       });
     return [tint(heading.trimEnd(), "dim"), ...lines].join("\n");

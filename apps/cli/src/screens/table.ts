@@ -1,5 +1,6 @@
 import { stripVTControlCharacters, styleText } from "node:util";
 import { durationText, type StateTone, signs, stateText, stateTone } from "@ringrift/protocol";
+import stringWidth from "fast-string-width";
 
 export type Tone = "ok" | "warn" | "bad" | "dim";
 
@@ -52,19 +53,37 @@ export function screenWidth(): number {
     : Number.POSITIVE_INFINITY;
 }
 
-const visible = (text: string): number => stripVTControlCharacters(text).length;
+/** Terminal columns. Most cells of a large table are ASCII, which needs no lookup. */
+export function textWidth(text: string): number {
+  return /[^ -~]/.test(text) ? stringWidth(text) : text.length;
+}
+
+/** `padEnd` by terminal columns: a CJK character or an emoji takes 2, and a combining mark none. */
+export function pad(text: string, width: number): string {
+  return text + " ".repeat(Math.max(0, width - textWidth(text)));
+}
+
+/** The longest prefix of uncolored text that fits into `width` columns without splitting a character. */
+function fittingPrefix(text: string, width: number): string {
+  let used = 0;
+  for (const { segment, index } of new Intl.Segmenter().segment(text)) {
+    used += textWidth(segment);
+    if (used > width) return text.slice(0, index);
+  }
+  return text;
+}
 
 /** As much of a line as fits into so many columns, in its colours; "…" stands for the rest. */
 export function cut(line: string, width: number): string {
-  if (visible(line) <= width) return line;
-  let used = 0;
-  // What ends a colour must stay, also behind the last letter that fits.
-  return line.replace(/\p{Cc}\[[\d;]*m|./gsu, (part) => {
-    if (part.startsWith("\u001b")) return part;
-    const isFirstLeftOut = used < width;
-    used += part.length;
-    if (used < width) return part;
-    return isFirstLeftOut ? "…" : "";
+  if (textWidth(line) <= width) return line;
+  let room = width - 1;
+  // Color codes are kept after the cut, so that every color is reset.
+  return line.replace(/(\p{Cc}\[[\d;]*m)|\P{Cc}+/gu, (part, color) => {
+    if (color !== undefined) return part;
+    if (room < 0) return "";
+    const kept = textWidth(part) <= room ? part : `${fittingPrefix(part, room)}…`;
+    room -= textWidth(part);
+    return kept;
   });
 }
 
@@ -98,7 +117,7 @@ export function hasRoom(
   rows: readonly (readonly string[])[],
   width: number = screenWidth(),
 ): boolean {
-  return startWidth([heading, ...rows]) + narrowest <= width;
+  return startWidth(columnWidths([heading, ...rows])) + narrowest <= width;
 }
 
 /** One column of a table that shows what the screen has room for. */
@@ -129,12 +148,10 @@ export function columnTable<Row>(columns: readonly Column<Row>[], rows: readonly
 /** Each row as text, the heading first. */
 function tableRows(rows: readonly (readonly string[])[], width: number): readonly string[] {
   const widths = columnWidths(rows);
-  const before = startWidth(rows);
+  const before = startWidth(widths);
   const room = Math.max(narrowest, width - before);
   return rows.map((cells, at) => {
-    const start = cells
-      .slice(0, -1)
-      .map((cell, column) => `${cell}${" ".repeat(Math.max(0, (widths[column] ?? 0) - visible(cell)))}  `);
+    const start = cells.slice(0, -1).map((cell, column) => `${pad(cell, widths[column] ?? 0)}  `);
     const [first = "", ...more] = (cells.at(-1) ?? "").split("\n").flatMap((text) => wordLines(text, room));
     const line = `${start.join("")}${first}`.trimEnd();
     return [at === 0 ? tint(line, "dim") : line, ...more.map((text) => " ".repeat(before) + text)].join("\n");
@@ -142,8 +159,8 @@ function tableRows(rows: readonly (readonly string[])[], width: number): readonl
 }
 
 /** Columns of the screen before the last one of the table. */
-function startWidth(rows: readonly (readonly string[])[]): number {
-  return columnWidths(rows).reduce((sum, one) => sum + one + 2, 0);
+function startWidth(widths: readonly number[]): number {
+  return widths.reduce((sum, one) => sum + one + 2, 0);
 }
 
 /** Of all columns but the last one. */
@@ -151,7 +168,7 @@ function columnWidths(rows: readonly (readonly string[])[]): readonly number[] {
   const [heading = []] = rows;
   return heading
     .slice(0, -1)
-    .map((_, column) => rows.reduce((most, row) => Math.max(most, visible(row[column] ?? "")), 0));
+    .map((_, column) => rows.reduce((most, row) => Math.max(most, textWidth(row[column] ?? "")), 0));
 }
 
 /** Text in lines that fit on the screen, each after so many blanks. */
@@ -164,17 +181,18 @@ export function wrap(text: string, indent: number, width: number = screenWidth()
 
 /** Lines of whole words; one that is longer than a line is cut into pieces. */
 function wordLines(text: string, room: number): string[] {
-  if (visible(text) <= room) return [text];
+  if (textWidth(text) <= room) return [text];
   const lines: string[] = [];
   let line = "";
   for (const word of text.split(" ")) {
-    if (line !== "" && visible(line) + 1 + visible(word) > room) {
+    if (line !== "" && textWidth(line) + 1 + textWidth(word) > room) {
       lines.push(line);
       line = word;
     } else line = line === "" ? word : `${line} ${word}`;
-    while (visible(line) > room && line === stripVTControlCharacters(line)) {
-      lines.push(line.slice(0, room));
-      line = line.slice(room);
+    while (textWidth(line) > room && line === stripVTControlCharacters(line)) {
+      const piece = fittingPrefix(line, room) || line;
+      lines.push(piece);
+      line = line.slice(piece.length);
     }
   }
   return line === "" ? lines : [...lines, line];
