@@ -51,7 +51,8 @@ export async function packDebian(
   mkdirSync(join(tree, "usr/bin"));
   for (const command of commands) {
     symlinkSync(`../libexec/ringrift/bin/${command}`, join(tree, "usr/bin", command));
-    write(`usr/share/man/man1/${command}.1.gz`, manPage(command, version, await output(command, "--help")));
+    const help = await output(command, "--help", ...(command === "ringrift" ? ["--all"] : []));
+    write(`usr/share/man/man1/${command}.1.gz`, manPage(command, version, help));
   }
   for (const [shell, path] of Object.entries(completions))
     write(path, await output("ringrift", "completion", shell));

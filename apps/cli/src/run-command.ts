@@ -48,11 +48,12 @@ import { addDown, addUp } from "./commands/up.ts";
 import { addUsage } from "./commands/usage.ts";
 import { addValidate } from "./commands/validate.ts";
 import { addVersion } from "./commands/version.ts";
+import { everydayGroup, shortHelp } from "./short-help.ts";
 import { version } from "./version.ts";
 
 /** In the order of the help text. */
 const commandGroups = {
-  "Everyday commands:": [
+  [everydayGroup]: [
     addStatus,
     addAlerts,
     addAck,
@@ -64,8 +65,9 @@ const commandGroups = {
     addDrain,
     addUndrain,
     addRepair,
+    addUsage,
   ],
-  "Monitoring:": [addTop, addGpus, addResources, addUsage, addEvents],
+  "Monitoring:": [addTop, addGpus, addResources, addEvents],
   "Alerting:": [addSilences, addUnsilence, addNotify, addDrill],
   "Node maintenance:": [addValidate, addAutomation, addRetire, addUnretire, addForget, addAccept],
   "Diagnostics:": [addDiagnose, addCheck, addScan, addSaveDriveHealth, addDoctor, addBundle],
@@ -91,28 +93,29 @@ Value formats:
   Dates      2026-12-17   '2026-12-17 03:00' (local time)   2026-12-17T03:00Z
   Addresses  host   host:8790   '[fd00::1]:8790'   https://host/ringrift`;
 
+const mainExamples = examples(
+  "ringrift status                  show what needs attention",
+  "ringrift job 4711                find out why a job is slow, stuck or dead",
+  "ringrift drain gpu-7 --reason 'new fans'",
+  "ringrift nodes --server http://10.0.0.1:8790 --json",
+  "ringrift leader --server https://10.0.0.1:8790 --mesh-tls-ca-file ca.pem",
+  "sudo ringrift up                 install a server and agent on this host",
+  "ringrift manual                  list the manual's pages and tutorials",
+);
+
 /** The command tree, from which the CLI reference is also generated. */
-export function createProgram(): Command {
+export function createProgram(args: readonly string[] = process.argv): Command {
+  // As a global option, `--all` would be taken away from `status` and other commands.
+  const showsAll = args.includes("--all");
   const program = new Command("ringrift")
     .description("Health monitoring and alerting for GPU training clusters.")
     .version(version, "-V, --version", "Print the version")
     .helpOption("-h, --help", "Print this help")
-    .addHelpText("after", valueFormats)
-    .addHelpText(
-      "after",
-      examples(
-        "ringrift status                  show what needs attention",
-        "ringrift job 4711                find out why a job is slow, stuck or dead",
-        "ringrift drain gpu-7 --reason 'new fans'",
-        "ringrift nodes --server http://10.0.0.1:8790 --json",
-        "ringrift leader --server https://10.0.0.1:8790 --mesh-tls-ca-file ca.pem",
-        "sudo ringrift up                 install a server and agent on this host",
-        "ringrift manual                  list the manual's pages and tutorials",
-      ),
-    )
+    .addHelpText("after", showsAll ? `${valueFormats}\n${mainExamples}` : "")
     .configureHelp({
       showGlobalOptions: true,
       formatHelp: (command, helper) => {
+        if (command.parent === null && !showsAll) return shortHelp(command);
         const text = Help.prototype.formatHelp.call(helper, command, helper);
         // The main help starts with its commands.
         return command.parent === null ? text.replace(/^(Options:\n.*?\n)\n(.*)/ms, "$2\n$1") : text;
@@ -124,14 +127,14 @@ export function createProgram(): Command {
       writeOut: (text) => process.stdout.write(typed(text)),
       writeErr: (text) => process.stderr.write(typed(text)),
     })
-    .showHelpAfterError("See ringrift --help.")
+    .showHelpAfterError("See ringrift help COMMAND, or ringrift help --all.")
     .exitOverride();
   const line = new CommandLine(program);
   for (const [heading, commands] of Object.entries(commandGroups)) {
     program.commandsGroup(heading);
     for (const add of commands) add(program, line);
   }
-  program.helpCommand("help [command]", "Print help for a command");
+  program.helpCommand("help [command]", "Print help for a command, or with --all, list all commands");
   warnOnRepeatedOptions(program);
   return program;
 }
