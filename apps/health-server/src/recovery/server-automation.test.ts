@@ -137,7 +137,7 @@ it("does not reboot a node that has left the scope since its drain", async () =>
 it.each([
   ["label: rack=r2, severity: info", "limits only recovery"],
   ["recovery: repair, elsewhere: act", "requires nodes or label"],
-  ["recovery: act, nodes: a, elsewhere: repair", "expected advise or act"],
+  ["recovery: act, nodes: a, elsewhere: repair", "expected advise or drain"],
   ["recovery: repair, label: r2", "expected a label"],
   ["recovery: repair, nodes: ''", "must be a string"],
 ])("rejects the policy %s", async (fields, message) => {

@@ -24,7 +24,7 @@ async function faultOf(
 it("names the line, the key and the accepted values", async () => {
   const fault = await faultOf("faults:\n  gpu_lost: { recovery: repiar }\nrequeue: x\n");
   expect(fault?.evidence).toMatch(
-    /file\.yaml:2:\d+: faults\.gpu_lost\.recovery is \[redacted\]; expected advise, act or repair\. The log lists 1 more\./,
+    /file\.yaml:2:\d+: faults\.gpu_lost\.recovery is \[redacted\]; expected advise, drain or repair\. The log lists 1 more\./,
   );
 });
 

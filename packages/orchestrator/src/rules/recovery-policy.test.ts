@@ -19,15 +19,23 @@ it.each([
   expect(policies).toEqual([["gpu_lost", drains, reboots]]);
 });
 
+it("reads drain as act, which is the only name that older servers know", () => {
+  const scoped = (name: string): AlertRules =>
+    parse(`gpu_lost: { recovery: repair, label: rack=r2, elsewhere: ${name} }`);
+  expect(parse("gpu_lost: { recovery: drain }")).toEqual(parse("gpu_lost: { recovery: act }"));
+  expect(scoped("drain")).toEqual(scoped("act"));
+  expect(scoped("drain").faults.get("gpu_lost")?.scope?.elsewhere).toBe("act");
+});
+
 it.each(["true", "false", "reboot", "Repair", '""', "[repair]"])("rejects the policy %s", (policy) => {
   expect(() => parse(`gpu_lost: { recovery: ${policy} }`)).toThrow(RulesError);
 });
 
 it.each(["node_down", "drill", "job_stuck", "repair_failed", "node_rebooting"])(
-  "allows only advice for %s, which a drain does not remediate",
+  "allows only advice for %s, which a drain does not help against",
   (kind) => {
     expect(parse(`${kind}: { recovery: advise }`).faults.has(kind)).toBe(true);
-    for (const policy of ["act", "repair"])
+    for (const policy of ["drain", "act", "repair"])
       expect(() => parse(`${kind}: { recovery: ${policy} }`)).toThrow(RulesError);
   },
 );

@@ -133,28 +133,33 @@ function readScope(
     if (others !== undefined) places.mistake(others, "requires nodes or label");
     return {};
   }
-  if (recovery === undefined) places.mistake(first, "limits only recovery; add recovery: act or repair");
+  if (recovery === undefined) places.mistake(first, "limits only recovery; add recovery: drain or repair");
   // With `advise`, the operator may mean an exception from a policy that does not exist.
   else if (recovery.text === "advise") places.warn(first, "has no effect: recovery is advise on all nodes");
   else if (severity ?? after)
     places.warn(first, "limits only recovery; severity and after apply to all nodes");
-  if (others !== undefined && others.text !== "act" && others.text !== "advise")
-    places.mistake(others, `${said(others)}; expected advise or act`);
+  if (others !== undefined && !isDrain(others) && others.text !== "advise")
+    places.mistake(others, `${said(others)}; expected advise or drain`);
   return {
     scope: {
       nodes: nodes === undefined ? null : readNodes(places, nodes),
       label: label === undefined ? null : readLabel(places, label),
-      elsewhere: others?.text === "act" ? "act" : "advise",
+      elsewhere: isDrain(others) ? "act" : "advise",
     },
   };
 }
 
+/** `act` is the older name, and the only one that the API and the mesh use. */
+function isDrain(entry: YamlEntry | undefined): boolean {
+  return entry?.text === "drain" || entry?.text === "act";
+}
+
 function readRecovery(places: YamlPlaces, entry: YamlEntry, kind: string): boolean {
   const { text } = entry;
-  const drains = text === "act" || text === "repair";
-  if (!drains && text !== "advise") places.mistake(entry, `${said(entry)}; expected advise, act or repair`);
+  const drains = isDrain(entry) || text === "repair";
+  if (!drains && text !== "advise") places.mistake(entry, `${said(entry)}; expected advise, drain or repair`);
   else if (drains && [...ofNoNode, "repair_failed", "node_rebooting"].includes(kind))
-    places.mistake(entry, `is "${text}", but draining does not remediate ${kind}`);
+    places.mistake(entry, `is "${text}", but draining does not help against ${kind}`);
   return drains;
 }
 
