@@ -42,7 +42,7 @@ servers:
   storageClass: null # If null, uses the default StorageClass
   readNodes: true # Allow the servers to get, list and watch nodes, so that they discover topology labels and recognize nodes that are scaled down or deleted
   readPods: true # Allow the servers to list and watch pods, so that GPU usage includes idle allocations. Requires readNodes
-  drain: false # Allow the servers to cordon nodes
+  drain: false # Allow the servers to cordon nodes, for manual and automatic drains
   nodeConditions: false # Publish the node condition RingRiftDrainRecommended and an Event per alert
   publicUrl: "" # External dashboard URL, such as an Ingress address
   rules: "" # Contents of an alert rules file. See `ringrift manual rules`

@@ -23,7 +23,7 @@ tests:
           - exp_labels: { severity: critical, node: gpu-1 }
             exp_annotations:
               summary: "GPU lost: gpu-1"
-              description: "The GPU is not responding. It fell off the bus, or nvidia-smi no longer lists it. Remediation: Drain the node, then reboot it. If the GPU is still missing, have it inspected. If it was removed intentionally, run `ringrift accept NODE`."
+              description: "The GPU is not responding. It fell off the bus, or nvidia-smi no longer lists it. Recommended action: Drain the node, then reboot it. If the GPU is still missing, have it inspected. If it was removed intentionally, run `ringrift accept NODE`."
               runbook_url: http://ringrift:8790/runbooks/gpu_lost
 
   - name: Each kind of fault fires for what it is about

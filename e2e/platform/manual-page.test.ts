@@ -58,9 +58,9 @@ it("shows where a section has moved only to a reader who asks for it", async () 
 
 it("leads on a phone from a runbook to the manual, its picture and the live page, without internet", async () => {
   const { page, complaints, origins } = await openPage(browser, `${url}/runbooks/gpu_lost`, phone);
-  const advice = await page.getByRole("heading", { name: "Remediation" }).boundingBox();
+  const advice = await page.getByRole("heading", { name: "Recommended action" }).boundingBox();
   expect(advice?.y).toBeLessThan(phone.viewport.height);
-  await page.getByRole("link", { name: "Draining and automated remediation" }).click();
+  await page.getByRole("link", { name: "Draining and automation" }).click();
   await page.waitForURL(`${url}/manual/recovery`);
   await page.getByRole("contentinfo").getByRole("link", { name: "Manual" }).click();
   await page.getByRole("link", { name: "About RingRift Health" }).click();

@@ -28,7 +28,7 @@ it("A rule names its part, says what to do and links to the runbook", () => {
         labels: { severity: warning }
         annotations:
           summary: "Disk filling up: {{ $labels.mount }} on {{ $labels.node }}"
-          description: "A file system is projected to fill up within 4 hours, based on its growth over the last hour. Remediation: Identify the writing process (du, lsof +D) and free up space."
+          description: "A file system is projected to fill up within 4 hours, based on its growth over the last hour. Recommended action: Identify the writing process (du, lsof +D) and free up space."
           runbook_url: http://ringrift:8790/runbooks/disk_filling
 `);
 });

@@ -41,7 +41,7 @@ function ruleText({ kind, part, expr, forSeconds }: FaultExpression): string {
         labels: { severity: ${severity} }
         annotations:
           summary: ${quoted(`${runbookOf(kind).title}: ${where}`)}
-          description: ${quoted(`${meaning} Remediation: ${action}`)}
+          description: ${quoted(`${meaning} Recommended action: ${action}`)}
           runbook_url: ${server}/runbooks/${kind}`;
 }
 

@@ -35,6 +35,7 @@ export {
 export { manualName } from "./manual/page-name.ts";
 export { createTextSearch, type SearchSection } from "./manual/text-search.ts";
 export {
+  automationNames,
   automationWarnings,
   noAutomationText,
   pauseAlternative,

@@ -58,7 +58,7 @@ export class ServerAutomation {
       isEnabled && !isKnown && "The leader has no data from a scheduler, so it cannot drain nodes.",
       requeue.mode === "act" &&
         overview.ownerState()?.since == null &&
-        "No owner receiver is configured, so job owners are not notified of restarts.",
+        "No owner receiver is configured, so job owners are not notified of automatic job restarts.",
       requeue.reservations === false &&
         "Reserving the nodes of restarted jobs requires all servers to be upgraded. Jobs are restarted without a reservation.",
       ...(requeue.warnings ?? []).map((text) => `${text} See \`ringrift doctor\`.`),
@@ -87,7 +87,7 @@ export class ServerAutomation {
 
   families(): MetricFamily[] {
     const value = Number(this.#parts.overview.operatorDecisions().pause !== undefined);
-    const help = "1 while an operator has paused automatic actions.";
+    const help = "1 while an operator has paused automation.";
     return [{ name: "ringrift_automation_paused", type: "gauge", help, samples: [{ labels: {}, value }] }];
   }
 
@@ -109,7 +109,7 @@ export class ServerAutomation {
       answers: { 200: automationAnswerSchema, ...refusedOrUndecided },
     } as const;
     addRoute("GET /v1/automation", {
-      does: "Lists the enabled automatic actions, the pause and the repairs in progress.",
+      does: "Lists the enabled automations, the pause and the repairs in progress.",
       role: "viewer",
       answers: { 200: automationAnswerSchema },
       handle: response,
@@ -133,7 +133,7 @@ export class ServerAutomation {
     });
     addRoute("POST /v1/automation/resume", {
       ...change,
-      does: "Resumes automatic actions.",
+      does: "Resumes automation.",
       audit: () => "Resume automation",
       body: emptyBody,
       handle: async () => {

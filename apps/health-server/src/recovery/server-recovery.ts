@@ -206,7 +206,7 @@ export class ServerRecovery {
       term.assertMayAct();
       // The safety limits count earlier actions. With several servers, the others also have that record.
       if (isStateUnreadable() && mesh.servers().length <= 1)
-        throw new SchedulerError("Automatic actions are suspended until the server can read cluster.json.", {
+        throw new SchedulerError("Automation is suspended until the server can read cluster.json.", {
           code: "STATE_UNREADABLE",
         });
     };

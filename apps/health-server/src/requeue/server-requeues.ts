@@ -137,7 +137,7 @@ export class ServerRequeues {
       automation,
       assertLeader: assertMayAct,
       candidates: () => (isActive() ? candidates() : []),
-      onError: (job, error) => this.#onError(task, `Automatic restart of job ${job}`, error),
+      onError: (job, error) => this.#onError(task, `Automatic job restart of ${job}`, error),
     };
     const [decisions, open] = [new LeaderRequeues(links), new OpenRequeues(links)];
     const reservations = new ReservationCleanup(links);
@@ -157,7 +157,7 @@ export class ServerRequeues {
           jobTracker.decline(attempt);
       if (overview.areDecisionsCurrent()) await open.report();
     };
-    return { tick: () => tick().catch((error) => this.#onError(task, "Automatic restarts", error)) };
+    return { tick: () => tick().catch((error) => this.#onError(task, "Automatic job restarts", error)) };
   }
 
   async #publishPolicy(): Promise<RequeuePolicy> {

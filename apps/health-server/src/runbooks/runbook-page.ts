@@ -12,7 +12,7 @@ const manualTitles = {
   daemons: "Process supervision",
   "custom-checks": "Custom checks",
   rules: "Alert rules",
-  recovery: "Draining and automated remediation",
+  recovery: "Draining and automation",
   checks: "Checks and metrics",
   alerts: "Alerts and silences",
 } as const;
@@ -40,7 +40,7 @@ function customRunbook(name: string): Runbook {
         text: `Run \`ringrift node NODE\` for details. If the output lists the \`custom.${name}\` check, that check raised the fault. Otherwise, it was raised by the \`${name}\` rule in the servers' rules file.`,
       },
       {
-        heading: "Remediation",
+        heading: "Recommended action",
         text: "Follow the alert's recommended action. If there is none, review the check or rule, or contact its author. Rules can specify one in the `action` field.",
       },
     ],

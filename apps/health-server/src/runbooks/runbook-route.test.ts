@@ -10,7 +10,7 @@ const request = async (path: string) => {
   return { status: response.status, headers: response.headers, html: await response.text() };
 };
 
-it("A runbook explains the fault and its remediation, without scripts", async () => {
+it("A runbook explains the fault and its recommended action, without scripts", async () => {
   const { status, headers, html } = await request("/runbooks/gpu_lost");
   expect(status).toBe(200);
   expect(headers.get("content-type")).toMatch(/^text\/html/);

@@ -12,10 +12,10 @@ let lastJobId = 99_000;
 
 /** Simulates only the job and Slurm. The leader decides on the restart, and runs scontrol. */
 export const restartScene: Scene = {
-  title: `${node}: job ${name} hangs, and its owner has opted in to automatic restarts`,
-  watch: `after 2 minutes, the job is requeued; its page and \`job ${name}\` show both attempts and the time lost`,
+  title: `${node}: job ${name} hangs, and its owner has opted in to automatic job restarts`,
+  watch: `after 2 minutes, the job is restarted; its page and \`job ${name}\` show both attempts and the time lost`,
   seconds: 300,
-  over: `job ${name} ended; automatic restarts disabled again`,
+  over: `job ${name} ended; automatic job restarts disabled again`,
   begin: (stage) => {
     stage.setRules({ requeue: "act" });
     return () => stage.setRules({});

@@ -27,7 +27,7 @@ export function automationLines(alerts: readonly Alert[]): readonly string[] {
     if (alert.automation !== undefined) return alert.automation.text;
     if (alert.severity !== "critical" || isDrill(alert) || isGroupAlert(alert) || alert.explainedBy !== null)
       return "";
-    if (alert.kind === "job_stuck") return "Automatic restarts are not enabled for this job.";
+    if (alert.kind === "job_stuck") return "Automatic job restarts are not enabled for this job.";
     return alert.node !== null && asksForDrain(alert)
       ? "No automatic drain or repair is enabled for this fault."
       : "";

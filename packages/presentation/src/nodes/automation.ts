@@ -2,8 +2,15 @@
 import type { Automation, AutomationPause, RecoveryPolicy, RepairAnswer } from "@ringrift/protocol/internal";
 import { runOnText, shellWord } from "@ringrift/protocol/internal";
 
+/** The display names of the three automations. Settings and JSON keep `recovery` and `requeue`. */
+export const automationNames = {
+  drain: "Automatic drain",
+  repair: "Automatic repair",
+  restart: "Automatic job restart",
+} as const;
+
 export const pauseAlternative =
-  "To stop automatic drains, reboots and job restarts now, set `requeue` and every `recovery` to `advise` in the rules file of each server, and reload them with SIGHUP.";
+  "To stop automatic drains, repairs and job restarts now, set `requeue` and every `recovery` to `advise` in the rules file of each server, and reload them with SIGHUP.";
 
 export function pauseText(
   { by, reason, at }: AutomationPause,
@@ -17,9 +24,9 @@ export const noAutomationText = "No automatic drains, repairs or job restarts ar
 
 const requeueTexts = {
   off: [],
-  advise: ["Job restarts are only advised (requeue: advise)"],
-  act: ["Automatic restart of Slurm jobs whose owners opt in (requeue: act)"],
-} as const;
+  advise: [`${automationNames.restart} is only advised (requeue: advise)`],
+  act: [`${automationNames.restart} in Slurm, if the owner opts in (requeue: act)`],
+};
 
 /** One line for each enabled policy. */
 export function policyTexts({ policies, requeue }: Automation): readonly string[] {
@@ -29,12 +36,13 @@ export function policyTexts({ policies, requeue }: Automation): readonly string[
 }
 
 export function automationWarnings({ warnings, requeue }: Automation): readonly string[] {
-  return requeue?.problem ? [...warnings, `Job restarts are unavailable: ${requeue.problem}`] : warnings;
+  if (!requeue?.problem) return warnings;
+  return [...warnings, `${automationNames.restart} is unavailable: ${requeue.problem}`];
 }
 
 function policyText({ kinds, recovery, scope, matched }: RecoveryPolicy): string {
   const count = matched === undefined ? "" : ` (${matched} ${matched === 1 ? "node" : "nodes"})`;
-  return `Automatic ${recovery === "act" ? "drain" : recovery} on ${scope}${count}: ${kinds.join(", ")}`;
+  return `${automationNames[recovery === "act" ? "drain" : "repair"]} on ${scope}${count}: ${kinds.join(", ")}`;
 }
 
 export function repairAnswerText({ node, changed, drain, warnings = [] }: RepairAnswer): string {

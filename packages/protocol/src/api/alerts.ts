@@ -59,7 +59,7 @@ export const alertRowSchema = faultSchema
     recurrence: recurrenceSchema,
     automation: alertAutomationSchema
       .optional()
-      .describe("Absent if no automatic action is enabled for the alert, and while there is no leader."),
+      .describe("Absent if no automation is enabled for the alert, and while there is no leader."),
     explainedBy: z
       .string()
       .nullable()

@@ -40,7 +40,7 @@ export const jobFaults = faultsOfPart({
     title: "Job restart stalled",
     severity: "warning",
     meaning:
-      "The automatic restart of a Slurm job has not finished after 5 minutes, so the job may be unable to start. Usually a process cannot be killed or an epilog hangs, and the job remains COMPLETING. Otherwise, the leader cannot use Slurm, or cannot make the job wait for a copy that it submitted. The leader keeps trying to finish the restart.",
+      "An automatic job restart in Slurm has not finished after 5 minutes, so the job may be unable to start. Usually a process cannot be killed or an epilog hangs, and the job remains COMPLETING. Otherwise, the leader cannot use Slurm, or cannot make the job wait for a copy that it submitted. The leader keeps trying to finish the restart.",
     howToTell:
       "`squeue --states=COMPLETING` lists the nodes that have not finished. The leader logs errors from Slurm.",
     remedy: [

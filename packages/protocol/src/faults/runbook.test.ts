@@ -8,7 +8,12 @@ describe("a runbook", () => {
   it("says what a fault means, how to confirm it, what to do and how urgent it is", () => {
     const { title, parts } = runbookOf("gpus_missing");
     expect(title).toBe("GPUs missing");
-    expect(parts.map(({ heading }) => heading)).toEqual(["Meaning", "Diagnosis", "Remediation", "Severity"]);
+    expect(parts.map(({ heading }) => heading)).toEqual([
+      "Meaning",
+      "Diagnosis",
+      "Recommended action",
+      "Severity",
+    ]);
     expect(parts.at(-1)?.text).toBe(
       "Critical: needs immediate attention. The fault is confirmed after 2 consecutive check runs, at most 5 s apart. The alert fires after the fault has persisted for 60 s. The node is marked unhealthy as soon as the fault is confirmed. A scheduler can still start jobs on it until it is drained.",
     );

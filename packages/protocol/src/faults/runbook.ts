@@ -27,7 +27,7 @@ export function runbookOf(kind: FaultKind): Runbook {
     parts: [
       { heading: "Meaning", text: meaning },
       { heading: "Diagnosis", text: howToTell },
-      { heading: "Remediation", text: action },
+      { heading: "Recommended action", text: action },
       ...procedureOf(fault),
       { heading: "Severity", text: urgencyText(kind, fault) },
       ...follows,

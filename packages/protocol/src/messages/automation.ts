@@ -13,7 +13,7 @@ export interface AutomationPause extends Shape<typeof automationPauseSchema> {}
 export const recoveryPolicySchema = z
   .object({
     kinds: z.array(z.string()).describe("Fault kinds."),
-    recovery: z.string().describe("`act` drains. `repair` also reboots and validates."),
+    recovery: z.string().describe("`act` for automatic drain, or `repair` for automatic repair."),
     scope: z.string().describe("The nodes to which it applies, in words."),
     matched: z.int().optional().describe("Number of nodes that a limited policy currently matches."),
   })
@@ -22,7 +22,7 @@ export interface RecoveryPolicy extends Shape<typeof recoveryPolicySchema> {}
 
 export const automationSchema = z
   .object({
-    pause: automationPauseSchema.nullable().describe("Null unless automatic actions are paused."),
+    pause: automationPauseSchema.nullable().describe("Null unless automation is paused."),
     policies: z.array(recoveryPolicySchema).describe("The actions that the leader's rules file enables."),
     requeue: requeuePolicySchema.optional(),
     obstacle: z

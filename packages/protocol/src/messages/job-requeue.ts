@@ -83,7 +83,7 @@ export const requeueRecordSchema = interruptedAttempt
   })
   .meta({
     id: "RequeueRecord",
-    description: "A decision or step concerning the automatic restart of a job.",
+    description: "A decision or step of an automatic job restart.",
   });
 export interface RequeueRecord extends Shape<typeof requeueRecordSchema> {}
 

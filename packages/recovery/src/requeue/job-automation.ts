@@ -30,9 +30,9 @@ const retrySeconds = 60;
 /** These get one retry. */
 const briefObstacles: readonly string[] = ["unsaved", "slow_scheduler"];
 const paused = notHandling(notice("waiting", { reason: "paused" }).text);
-const overdue = notHandling("The automatic restart is overdue. Check whether Slurm is responding.");
+const overdue = notHandling("The automatic job restart is overdue. Check whether Slurm is responding.");
 
-/** What the automatic restart does about the alert of a hung Slurm job. */
+/** What the automatic job restart does about the alert of a hung Slurm job. */
 export function jobAutomation(alert: Alert, facts: JobAutomationFacts): AutomationVerdict {
   const { intent, hang, watched } = facts;
   if (intent !== undefined) return ofIntent(intent, facts);
@@ -74,8 +74,8 @@ function ofIntent(intent: RequeueIntent, { isPaused, wallSeconds }: JobAutomatio
   const record = intentRecord(intent, wallSeconds);
   if (record !== null)
     return record.state === "stalled"
-      ? notHandling(`The automatic restart has stalled. ${record.text}`)
+      ? notHandling(`The automatic job restart has stalled. ${record.text}`)
       : handling(record.text);
   if (wallSeconds - intent.at >= overdueSeconds) return overdue;
-  return isPaused ? paused : planned("The job is being requeued.");
+  return isPaused ? paused : planned("The job is being restarted.");
 }

@@ -17,14 +17,14 @@ export function restartWarnings(config: string, uid: number): readonly RestartWa
   if (ageSeconds > 0 && ageSeconds < decisionSeconds)
     warnings.push({
       setting: "MinJobAge",
-      problem: `With MinJobAge=${ageSeconds}, Slurm can purge a failed job before its automatic restart, which can take ${decisionSeconds} s.`,
+      problem: `With MinJobAge=${ageSeconds}, Slurm can purge a failed job before its automatic job restart, which can take ${decisionSeconds} s.`,
       nextStep: `Set MinJobAge to at least ${decisionSeconds} in slurm.conf.`,
     });
   const limit = parseRateLimit(config, uid);
   if (limit !== null && isTooLow(limit))
     warnings.push({
       setting: "rl_enable",
-      problem: `Slurm's rate limit (${rateLimitText(limit)}) is too low for reliable automatic restarts.`,
+      problem: `Slurm's rate limit (${rateLimitText(limit)}) is too low for reliable automatic job restarts.`,
       nextStep:
         "Set at least rl_bucket_size=30 and rl_refill_rate=2, with rl_refill_period=1, in SlurmctldParameters. Or run the servers as SlurmUser, which is exempt.",
     });
