@@ -145,7 +145,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   overheat: {
     title: "gpu-06: GPU 2 overheats",
     watch: "the dashboard shows gpu-06 with its GPU temperature and throttling threshold",
-    seconds: 30,
+    seconds: 80,
     over: "GPU temperature back to normal",
     begin: (stage) => {
       const { host } = actor(stage, 6);
@@ -156,7 +156,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   "many-faults": {
     title: "gpu-11: cooling and InfiniBand switch failures cause 22 simultaneous faults",
     watch: "the dashboard shows the most severe fault first; open gpu-11 to see all 22",
-    seconds: 30,
+    seconds: 60,
     over: "host repaired",
     begin: (stage) => {
       const { host } = actor(stage, 11);
