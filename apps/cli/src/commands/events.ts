@@ -185,7 +185,7 @@ function readNames(text: string, before: readonly string[] = []): readonly strin
   const names = text
     .split(",")
     .map((name) => name.trim().toUpperCase())
-    .map((name) => titled.get(name) ?? name);
+    .map((name) => titled.get(name) ?? name.replaceAll(" ", "_"));
   for (const name of names)
     if (!known.includes(name)) {
       const near = nearestName(name, known);

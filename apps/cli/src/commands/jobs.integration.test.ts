@@ -135,6 +135,9 @@ it("drops the advice to resubmit a job that was requeued, and says if that is un
   expect(text.stdout + json.stdout).not.toContain("Resubmit");
   expect(JSON.parse(json.stdout)).toMatchObject({ attempts: [{ decision: { state: "released" } }] });
   expect(old.stdout).toContain("Resubmit it.");
-  expect(old.stdout).not.toContain("Automatic restart");
-  expect(unknown).toMatchObject({ code: 0, stdout: expect.stringContaining("Automatic restart: Unknown") });
+  expect(old.stdout).not.toContain("Automatic job restart");
+  expect(unknown).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("Automatic job restart: Unknown"),
+  });
 });

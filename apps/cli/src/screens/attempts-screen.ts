@@ -9,7 +9,7 @@ import { adviceText } from "./job-screen.ts";
 import { dateTime, signed, tint, wrap } from "./table.ts";
 
 export function coverageScreen({ state, text, advice }: RequeueCoverage): string {
-  const summary = `Automatic restart: ${text}`;
+  const summary = `Automatic job restart: ${text}`;
   if (state === "off") return tint(wrap(summary, 0), "dim");
   const lines = [signed(coverageTones[state], wrap(summary, 2).trimStart()), adviceText(advice, "", 2)];
   return lines.filter(Boolean).join("\n");

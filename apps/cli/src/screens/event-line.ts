@@ -1,6 +1,6 @@
 import { eventLabel } from "@ringrift/presentation/internal";
 import { type CloudEvent, occurrenceText, readOccurrence } from "@ringrift/protocol";
-import { dateTime, screenWidth, tint, wrap } from "./table.ts";
+import { dateTime, pad, screenWidth, textWidth, tint, wrap } from "./table.ts";
 
 const nameWidth = "PIPELINE_STAGE_OVERDUE".length;
 const nodeWidth = 12;
@@ -12,10 +12,10 @@ export function eventLine(event: CloudEvent, width: number = screenWidth()): str
   const node = typeof nodeId === "string" ? nodeId : typeof leaderId === "string" ? leaderId : "cluster";
   const time = event.time.replace(/\.\d+Z$/, "Z");
   const indent = time.length + 2;
-  const start = `${eventLabel(name).padEnd(nameWidth)}  ${node.padEnd(nodeWidth)}`;
+  const start = `${eventLabel(name).padEnd(nameWidth)}  ${pad(node, nodeWidth)}`;
   const text = eventText(name, event);
   const line = `${start}  ${text}`.trimEnd();
-  if (indent + line.length <= width) return `${tint(time, "dim")}  ${line}`;
+  if (indent + textWidth(line) <= width) return `${tint(time, "dim")}  ${line}`;
   const below = `${wrap(start, indent, width)}\n${wrap(text, indent, width)}`.replace(/ +$/gm, "");
   return `${tint(time, "dim")}${below.slice(time.length)}`;
 }

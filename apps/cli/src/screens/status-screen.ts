@@ -28,7 +28,7 @@ import { firstRunBlocks } from "./first-run-screen.ts";
 import { mostShown } from "./row-filter.ts";
 import { daemonsTable, nodesTable } from "./screens.ts";
 import { setupNoteBlocks } from "./setup-note.ts";
-import { dateTime, glyphs, type Tone, tint, wrap } from "./table.ts";
+import { dateTime, glyphs, pad, type Tone, textWidth, tint, wrap } from "./table.ts";
 
 export interface StatusScreenOptions {
   /** Addresses that were asked first and did not answer. */
@@ -145,10 +145,10 @@ function handledText(row: AlertRow | null): string {
 }
 
 function rowText({ name, fault, what: text, handled, ...more }: Row, rows: readonly Row[]): string {
-  const width = Math.max(...rows.map((row) => row.name.length));
+  const width = Math.max(...rows.map((row) => textWidth(row.name)));
   const tone: Tone = handled === "" ? faultTone(fault) : "dim";
-  const mark = `${glyphs[tone]} ${name.padEnd(width)}  `;
-  const what = wrap(text, mark.length).trimStart();
+  const mark = `${glyphs[tone]} ${pad(name, width)}  `;
+  const what = wrap(text, textWidth(mark)).trimStart();
   if (handled !== "") return tint(`${mark}${what}\n${wrap(handled, mark.length)}`, tone);
   const remarks = more.remarks.filter((text) => text !== "").map((text) => wrap(text, mark.length));
   const commands = more.commands.map((text) => " ".repeat(mark.length) + text);

@@ -5,18 +5,23 @@ import {
   policyTexts,
 } from "@ringrift/presentation/internal";
 import type { JSX } from "preact";
+import { isUtcPage } from "./address.ts";
 import { Advice } from "./advice.tsx";
 import { change } from "./ask.ts";
 import { summary } from "./live.ts";
 import { openRequestDialog } from "./request-dialog.tsx";
 import { timeText } from "./words.ts";
 
+const utcText = (at: number): string =>
+  `${new Date(at * 1000).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+
 /** On every page, so that a pause is not forgotten. */
 export function PauseBanner(): JSX.Element | null {
   const { pause, warnings = [] } = summary.value?.automation ?? {};
   return pause == null ? null : (
     <p class="say">
-      {pauseText(pause, timeText)} <Advice text={warnings.join(" ")} /> <PauseButton isPaused />
+      {pauseText(pause, isUtcPage.value ? utcText : timeText)} <Advice text={warnings.join(" ")} />{" "}
+      <PauseButton isPaused />
     </p>
   );
 }

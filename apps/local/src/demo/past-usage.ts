@@ -9,7 +9,7 @@ import {
   UsageStore,
 } from "@ringrift/usage/internal";
 import { driverRollout, interruptedAttempt, olderFaults, olderJob, type PastOutage } from "./past-faults.ts";
-import { outcomesOf, pastJobPlans, runningJobPlan } from "./past-jobs.ts";
+import { hangOf, outcomesOf, pastJobPlans, runningJobPlan } from "./past-jobs.ts";
 
 const weekHours = 7 * 24 + 1;
 /** A month, and the one that a reliability report compares it with. */
@@ -62,7 +62,9 @@ export async function writePastUsage(
     await recorder.flush();
     await compact(store, at);
   }
-  const ended = pastJobPlans.map((plan) => composePastJob(outcomesOf(plan, now), diagnoseJob));
+  const ended = pastJobPlans.map((plan) =>
+    composePastJob(outcomesOf(plan, now), (ends) => diagnoseJob(ends, hangOf(plan, now) ?? undefined)),
+  );
   for (const [hour, jobs] of Map.groupBy(ended, ({ endedAt }) => hourOf(endedAt)))
     await recorder.setEndedJobs(hour, jobs);
   await recorder.flush();

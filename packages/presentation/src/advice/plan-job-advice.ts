@@ -84,7 +84,7 @@ function restartBlock(
   // A waiting restart can be blocked for long, so an operator may restart a running job instead.
   const mayOverride = isRunning && audience === "operator";
   if (decision?.state === "scheduled" || (decision?.state === "waiting" && !mayOverride))
-    return { omits, replacement: ownerStep("wait", "Wait for the automatic restart.") };
+    return { omits, replacement: ownerStep("wait", "Wait for the automatic job restart.") };
   if (decision?.state !== "refused" || !harmfulRefusals.includes(decision.reason)) return null;
   const text =
     "Check whether the training has finished, or continues in another job. A restart could repeat it.";

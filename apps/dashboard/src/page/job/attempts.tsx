@@ -87,12 +87,12 @@ export function Coverage({
   if (state === "off")
     return (
       <p class="dim">
-        Automatic restart: <Advice text={text} />
+        Automatic job restart: <Advice text={text} />
       </p>
     );
   return (
     <section class="card" aria-labelledby="coverage">
-      <h2 id="coverage">Automatic restart</h2>
+      <h2 id="coverage">Automatic job restart</h2>
       <p>
         <Sign tone={coverageTones[state]} /> <Advice text={text} />
       </p>
