@@ -15,6 +15,7 @@ export {
   planJobAdvice,
   plannedJobAdvice,
 } from "./advice/plan-job-advice.ts";
+export { type Cell, csvLine } from "./csv-line.ts";
 export { describeElection, isQuorumAtRisk } from "./election-status.ts";
 export { eventLabel } from "./event-label.ts";
 export { type EventRow, eventRows, membersOf, withoutMembers } from "./incident-rows.ts";

@@ -1,3 +1,4 @@
+import { type Cell, csvLine } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import { type UsageAmounts, type UsageGrouping, usageClasses } from "@ringrift/protocol/internal";
 import type { Period } from "../ledger/periods.ts";
@@ -7,7 +8,6 @@ import { pagesOf, rankKeys, readPage } from "../store/ranking.ts";
 import { sumScope } from "../store/scan.ts";
 import type { UsageStore } from "../store/usage-store.ts";
 import { amountsOf, rowOf } from "./amounts.ts";
-import { type Cell, csvLine } from "./csv-line.ts";
 import { faultRows, select, type UsageQuery } from "./selection.ts";
 
 const keyHeadings: Readonly<Record<UsageGrouping | "time", readonly string[]>> = {
