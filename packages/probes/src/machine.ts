@@ -80,6 +80,15 @@ function start(options: MachineOptions & Clock): Started {
     identity === null ? null : hostProfile(identity, parts, latest.peek()?.report ?? null);
   parts.setProfile(() => profileParts(profile()));
   let waitsForGpus = false;
+  const knownCards = () => parts.known("infiniband").map(({ id }) => id.split(/[/:]/)[0] ?? "");
+  const knownVbios = () =>
+    Object.fromEntries(latest.peek()?.report?.gpus.map((gpu) => [gpu.uuid, gpu.vbios]) ?? []);
+  let reported: { cards: string; vbios: Record<string, string> } | null = null;
+  /** Other checks can find an adapter or a GPU long before this one is due again. */
+  const hasNews = (): boolean =>
+    reported !== null &&
+    (knownCards().join() !== reported.cards ||
+      Object.entries(knownVbios()).some(([uuid, vbios]) => reported?.vbios[uuid] !== vbios));
 
   async function readIdentity(cards: readonly string[], signal: AbortSignal): Promise<HostIdentity> {
     const read = async (...path: string[]) => (await readIfPossible(join(...path), signal))?.trim() ?? "";
@@ -101,10 +110,11 @@ function start(options: MachineOptions & Clock): Started {
   }
 
   return {
-    isOutdated: () => waitsForGpus && latest.peek() !== null,
+    isOutdated: () => (waitsForGpus && latest.peek() !== null) || hasNews(),
     async check(signal) {
       waitsForGpus = latest.peek() === null;
-      const cards = parts.known("infiniband").map(({ id }) => id.split(/[/:]/)[0] ?? "");
+      const [cards, vbios] = [knownCards(), knownVbios()];
+      reported = { cards: cards.join(), vbios };
       const isOld = cards.join() !== cardNames || Math.abs(nowSeconds() - identityAt) >= firmwareEverySeconds;
       if (identity === null || isOld) {
         identity = await readIdentity(cards, signal);
@@ -114,7 +124,8 @@ function start(options: MachineOptions & Clock): Started {
       const osRelease = await readIfPossible(followLinks(hostRoot, join(etcRoot, "os-release")), signal);
       const distribution = parseDistribution(osRelease ?? "");
       const judgement = judgeMachine({ distribution, kernel, architecture: arch(), cpuModel, hardware });
-      return { judgement: { ...judgement, details: { ...judgement.details, profile: profile() } } };
+      const details = { ...judgement.details, profile: profile(), vbios, adapters: identity.cards };
+      return { judgement: { ...judgement, details } };
     },
   };
 }
