@@ -33,6 +33,7 @@ import { countsOn, isAgentRefused, isAgentStopped, nodeHealth, noFullReportSecon
 import { withPodAdvice } from "./pod-advice.ts";
 import { eventReason } from "./reason.ts";
 import { inspectionFaults, withRepairFault, withStallDelay } from "./repair-fault.ts";
+import { ReportedHardware } from "./reported-hardware.ts";
 import { RetiredNodes } from "./retired-nodes.ts";
 import type { AlertRules } from "./rules/alert-rule.ts";
 import { RuleFaults } from "./rules/rule-faults.ts";
@@ -87,6 +88,8 @@ export class HealthCheckOrchestrator {
   readonly rules: RuleFaults = new RuleFaults(() => this.#changed());
   /** @internal */
   readonly boots: NodeBoots = new NodeBoots();
+  /** @internal */
+  readonly hardware: ReportedHardware = new ReportedHardware();
   readonly #thresholds: ThresholdValues;
   readonly #sink: OrchestratorOptions["emit"];
   readonly #isInPod: boolean;
@@ -221,6 +224,7 @@ export class HealthCheckOrchestrator {
     const cause = this.boots.applyCause(record);
     if (cause !== null) this.#emit(cause);
     this.#likeHosts.take(nodeId, report);
+    this.hardware.applyReport(nodeId, record.gpus, report);
     const { checks, full } = report;
     this.rules.judge(record, { checks, full, pendingChecks: record.pendingChecks }, nowSeconds);
     // Only this node: going over all of them at each report would cost nodes times reports.
@@ -538,6 +542,7 @@ export class HealthCheckOrchestrator {
     this.rules.keepOnly(isKnown);
     this.boots.keepOnly(isKnown);
     this.#likeHosts.keepOnly(isKnown);
+    this.hardware.keepOnly(isKnown);
   }
 
   #emit(occurrence: EventOccurrence): void {

@@ -51,6 +51,15 @@ export {
   faultSections,
   pastFaultCells,
 } from "./nodes/fault-history.ts";
+export {
+  groupInventory,
+  hasValue,
+  inventoryFlag,
+  inventoryGroupText,
+  inventoryNodesText,
+  inventoryValues,
+  parseInventoryFilter,
+} from "./nodes/inventory.ts";
 export { labelTexts } from "./nodes/labels.ts";
 export { loadUndrainWarnings } from "./nodes/load-undrain-warnings.ts";
 export { byNodeSeverity } from "./nodes/node-order.ts";

@@ -38,6 +38,7 @@ export {
   type PastFault,
 } from "./api/fault-history.ts";
 export { type ForgetAnswer, forgetAnswerSchema, forgetSchemaName } from "./api/forget.ts";
+export type { InventoryEntry, InventoryGroup, NodeInventory } from "./api/inventory.ts";
 export type { JobArray } from "./api/job-array.ts";
 export { type JobRequeueAnswer, jobRequeueAnswerSchema, type RequeueCoverage } from "./api/job-requeue.ts";
 export { jobRasSchema, type RasFinding } from "./api/nccl-ras.ts";
@@ -61,6 +62,7 @@ export {
   revocationAnswerSchema,
   revocationSchemaName,
 } from "./api/revocation.ts";
+export { type SearchHit, type SearchResults, searchResultsSchema } from "./api/search.ts";
 export type { SetupNote } from "./api/setup-note.ts";
 export {
   type JobStacks,
@@ -296,6 +298,11 @@ export { hangText } from "./words/attempt-text.ts";
 export { pendingFaultText } from "./words/concerns.ts";
 export { runOnText } from "./words/drain-text.ts";
 export { rankEnds } from "./words/end-text.ts";
+export {
+  type InventoryAttribute,
+  inventoryAttributes,
+  inventoryTitles,
+} from "./words/inventory-attributes.ts";
 export {
   endedJobState,
   type JobStateName,

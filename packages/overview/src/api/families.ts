@@ -2,6 +2,7 @@
 import type { RunningJob } from "@ringrift/jobs";
 import type { MeshStatus } from "@ringrift/mesh";
 import { type MetricFamily, type MetricSample, stateSet } from "@ringrift/metrics";
+import { inventoryValues } from "@ringrift/presentation/internal";
 import {
   daemonStates,
   type HealthCheckResult,
@@ -12,6 +13,7 @@ import {
   type StatusDaemon,
   type StatusDocument,
 } from "@ringrift/protocol";
+import type { NodeInventory } from "@ringrift/protocol/internal";
 import { meshFamilies } from "./mesh-view.ts";
 import { counter, gauge, one } from "./samples.ts";
 
@@ -24,6 +26,7 @@ export function* statusFamilies(
   dropped: Readonly<Record<string, number>>,
   jobs: Iterable<RunningJob>,
   nowSeconds: number,
+  inventoryOf: (node: NodeHealth) => NodeInventory,
 ): Generator<MetricFamily, void> {
   const { cluster } = status;
   const inUse = nodes.filter((node) => node.retired === null);
@@ -54,6 +57,18 @@ export function* statusFamilies(
       value: node.link === "alive" || node.link === "suspect" ? 1 : 0,
     })),
   );
+  const samples = inUse.flatMap((node) => {
+    const labels: Record<string, string> = { node: node.id };
+    for (const [name, entries] of Object.entries(inventoryOf(node)))
+      labels[name] = inventoryValues(entries).sort().join().slice(0, 200);
+    return node.role === "agent" ? { labels, value: 1 } : [];
+  });
+  yield {
+    name: "ringrift_node_inventory_info",
+    type: "info",
+    help: "The node's GPU model and versions.",
+    samples,
+  };
   yield gauge(
     "ringrift_leader",
     "1 for the current leader. Absent if there is no leader.",

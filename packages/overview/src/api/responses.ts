@@ -22,11 +22,13 @@ import {
   type JobList,
   type JobOwner,
   type JobRow,
+  jobText,
   joinGpuFaults,
   type ListedEvent,
   type LiveSummary,
   type NodeDetail,
   type NodeHealth,
+  type NodeList,
   type PastJobList,
   pastJobListSchemaName,
   type ResourceList,
@@ -47,8 +49,10 @@ import { adviceState } from "./advice-state.ts";
 import { AlertedFaults } from "./alerted-faults.ts";
 import { statusFamilies } from "./families.ts";
 import { composeFirstRun } from "./first-run/first-run.ts";
+import { gpuCsv } from "./gpu-csv.ts";
 import { composeHeadline, waitingHeadline } from "./headline.ts";
 import { composeJobDetail } from "./job-detail.ts";
+import { isSilent } from "./live/live-node.ts";
 import { createLiveResponses, type LiveResponses, receiversOf } from "./live/live-responses.ts";
 import { composeLiveSummary } from "./live/live-summary.ts";
 import { statusMember } from "./mesh-view.ts";
@@ -61,7 +65,7 @@ import {
   type StatusParts,
   statusCluster,
   statusDaemons,
-  statusNodes,
+  statusNode,
   statusPipeline,
 } from "./status.ts";
 
@@ -69,7 +73,9 @@ import {
 export interface Responses extends LiveResponses {
   /** The part of the status that needs no nodes, so its cost does not depend on their number. */
   cluster(): StatusCluster;
-  nodes(): StatusDocument["nodes"];
+  nodes(): NodeList["nodes"];
+  /** @internal */
+  gpuCsv(): string;
   node(id: string): NodeHealth | null;
   /** @internal The recommended actions for each fault of a node. */
   advice(node: NodeHealth): NodeDetail["advice"];
@@ -226,7 +232,17 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
   const { jobs: tracker } = store;
   return {
     cluster,
-    nodes: () => statusNodes(shownNodes()),
+    nodes: () =>
+      shownNodes().map((node) => ({
+        ...statusNode(node),
+        rack: node.labels.rack,
+        ...(node.role === "agent" &&
+          node.retired === null && {
+            jobs: isSilent(node) ? null : (node.jobs?.map(jobText) ?? null),
+            inventory: orchestrator.hardware.inventoryOf(node),
+          }),
+      })),
+    gpuCsv: () => gpuCsv(store.ownNodes(), orchestrator.hardware),
     node: (id) => {
       const node = store.ownNodes().find((each) => each.id === id);
       if (node === undefined) return null;
@@ -340,6 +356,7 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
         },
         isServer ? tracker.snapshot().running().values() : [],
         nowSeconds(),
+        (node) => orchestrator.hardware.inventoryOf(node),
       );
     },
   };

@@ -176,7 +176,7 @@ function statusStage({ id, link, circuits }: NodeHealth, report: StageReport): S
 /** The node details endpoint returns more. */
 const maxGpuErrors = 8;
 
-function statusNode(node: NodeHealth): StatusNode {
+export function statusNode(node: NodeHealth): StatusNode {
   const notMonitored = unmonitoredSources(node.checks);
   return {
     id: node.id,

@@ -7,6 +7,7 @@ import { repairSchema } from "../messages/repair.ts";
 import type { Shape } from "../shape.ts";
 import { adviceStepSchema } from "./advice.ts";
 import { answer } from "./answer.ts";
+import { inventoryGroupSchema, nodeInventorySchema } from "./inventory.ts";
 import { statusRetirementSchema } from "./mesh.ts";
 
 const maybeNumber = z.number().nullable();
@@ -84,7 +85,18 @@ export interface ClusterHealthSummary extends Shape<typeof summary> {}
 
 export const nodeListSchemaName = "ringrift.nodes/1";
 export const nodeListSchema = answer("NodeList", nodeListSchemaName, {
-  nodes: z.array(statusNodeSchema),
+  nodes: z.array(
+    statusNodeSchema.extend({
+      rack: z.string().optional(),
+      jobs: z
+        .array(z.string())
+        .nullish()
+        .describe("The jobs on its GPUs, such as `job 88121`. Null if unknown."),
+      inventory: nodeInventorySchema.optional(),
+    }),
+  ),
+  groups: z.array(inventoryGroupSchema).optional().describe("Only with `by`. `nodes` is then empty."),
+  where: z.string().optional().describe("The conditions that were applied. Older servers ignore them."),
   label: z
     .string()
     .optional()
@@ -101,6 +113,7 @@ export interface NodeList extends Shape<typeof nodeListSchema> {}
 export const nodeDetailSchemaName = "ringrift.node/1";
 export const nodeDetailSchema = answer("NodeDetail", nodeDetailSchemaName, {
   node: nodeHealth,
+  inventory: nodeInventorySchema.optional(),
   // Older servers do not tell it.
   drain: drainSchema
     .nullable()
