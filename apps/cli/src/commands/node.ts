@@ -15,7 +15,7 @@ export function addNode(program: Command, line: CommandLine): void {
     .command("node [nodes...]")
     .addOption(labelOption())
     .description("Show a node's current and past faults, GPUs, serial numbers, validation and repair")
-    .option("--all", "Include passing checks, older faults, GPU processes, bus IDs and GPU models")
+    .option("--all", "Include passing checks, older faults, GPU processes, bus IDs, GPU models and versions")
     .addHelpText("after", examples("ringrift node gpu-7"))
     .action((nodes: readonly string[], { all = false, label }: LabelOption & { readonly all?: boolean }) =>
       forEachNode(line, nodes, { label }, async (id, index) => {

@@ -4,7 +4,7 @@ import { byNodeSeverity } from "@ringrift/presentation/internal";
 import { isDrill, type StatusNode } from "@ringrift/protocol";
 
 /** The same order as the dashboard's node table. */
-export function worstNodesFirst(nodes: readonly StatusNode[]): readonly StatusNode[] {
+export function worstNodesFirst<Node extends StatusNode>(nodes: readonly Node[]): readonly Node[] {
   return nodes
     .map((node) => ({
       node,

@@ -1,4 +1,6 @@
 import {
+  groupInventory,
+  inventoryGroupText,
   labelTexts,
   planAdvice,
   schedulingText,
@@ -32,7 +34,7 @@ import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "
  * @param runbooks Addresses. They are not wrapped, so that a terminal can open them.
  */
 export function nodeScreen(
-  detail: Pick<NodeDetail, "advice" | "remedies" | "node" | "drain" | "repair" | "schedulable">,
+  detail: Pick<NodeDetail, "advice" | "inventory" | "remedies" | "node" | "drain" | "repair" | "schedulable">,
   all: boolean,
   runbooks: readonly string[] = [],
 ): string {
@@ -58,6 +60,7 @@ export function nodeScreen(
     gpusText(node, all),
     wrap(renumberingNote(node.gpus ?? []), 0),
     serialsText(node),
+    all ? inventoryText(detail.inventory) : "",
     workText(node, all),
     checksText(checks),
     all || others.length === 0
@@ -157,6 +160,14 @@ function gpusText({ gpus, jobs }: NodeHealth, all: boolean): string {
     sorted.map((gpu) => [gpuName(gpu), gpu.busId, powerText(gpu), gpu.name, gpu.reason]),
   );
   return `${short}\n\n${parts}`;
+}
+
+function inventoryText(inventory: NodeDetail["inventory"]): string {
+  const rows = groupInventory([{ id: "", inventory }], "all").map((group) => [
+    group.attribute,
+    inventoryGroupText(group) + (group.lastKnown.length > 0 ? ", last known" : ""),
+  ]);
+  return rows.length === 0 ? "" : table(["INVENTORY", "VALUE"], rows);
 }
 
 function serialsText({ gpus }: NodeHealth): string {

@@ -30,6 +30,15 @@ describe("the table of nodes", () => {
     expect(table.match(/Drained/g)).toHaveLength(1);
   });
 
+  it("shows racks, jobs and the filtered attribute", () => {
+    const inventory = { driver: [{ value: "570.86.10" }] };
+    const busy = { ...node("gpu-1"), rack: "r1", jobs: ["job 1", "job 2", "job 3"], inventory };
+    const silent = { ...node("gpu-2"), jobs: null, inventory: { driver: [{ value: null }] } };
+    expect(nodesTable([busy, silent], { drains: [] }, "driver!=580*")).toMatch(
+      /RACK +JOBS +DRIVER +REASON\n.* r1 +1,2 \+1 +570\.86\.10\n.* \? +unknown$/,
+    );
+  });
+
   it("begins with the nodes that need a person", () => {
     const states = ["healthy", "unknown", "degraded", "offline", "unhealthy"] as const;
     const table = nodesTable(

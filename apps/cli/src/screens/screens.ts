@@ -1,4 +1,4 @@
-import { schedulingText } from "@ringrift/presentation/internal";
+import { inventoryValues, schedulingText } from "@ringrift/presentation/internal";
 import {
   durationText,
   joinGpuFaults,
@@ -8,19 +8,20 @@ import {
   type StatusRetirement,
   worstFaultText,
 } from "@ringrift/protocol";
-import { pendingFaultText } from "@ringrift/protocol/internal";
+import { inventoryAttributes, pendingFaultText } from "@ringrift/protocol/internal";
 import { gpusText } from "./gpu-cells.ts";
 import { worstNodesFirst } from "./node-order.ts";
-import { age, dateTime, hasRoom, megabytes, stateWord, table } from "./table.ts";
+import { age, columnTable, dateTime, megabytes, stateWord, table } from "./table.ts";
 
 type Scheduling = Pick<NodeList, "drains" | "schedulable">;
+type Node = NodeList["nodes"][number];
 
-/** Those that count and, apart from them, those that an operator retired. */
-export function nodesTable(nodes: readonly StatusNode[], scheduling: Scheduling): string {
+/** Retired nodes are listed separately. Each attribute in the `where` conditions gets a column. */
+export function nodesTable(nodes: readonly Node[], scheduling: Scheduling, where: string = ""): string {
   if (nodes.length === 0) return "No nodes have reported yet.";
   const inUse = worstNodesFirst(nodes).filter(({ retired }) => retired == null);
   const retired = nodes.flatMap((node) => (node.retired == null ? [] : [retiredRow(node, node.retired)]));
-  const blocks = inUse.length === 0 ? [] : [tableInUse(inUse, scheduling)];
+  const blocks = inUse.length === 0 ? [] : [tableInUse(inUse, scheduling, where)];
   if (retired.length > 0) blocks.push(table(["RETIRED", "SINCE", "CONNECTION", "SEEN", "REASON"], retired));
   return blocks.join("\n\n");
 }
@@ -29,25 +30,39 @@ function retiredRow(node: StatusNode, { at, reason }: StatusRetirement): readonl
   return [node.id, dateTime(at), node.link, age(node.lastSeenSeconds), reason];
 }
 
-/** Every value where the screen is wide enough, else those that say whether a node needs a person. */
-function tableInUse(nodes: readonly StatusNode[], scheduling: Scheduling): string {
-  const heading = ["NODE", "ROLE", "CONNECTION", "STATE", "SCORE", "GPUS", "SEEN", "REASON"];
-  const rows = nodes.map((node) => [
-    node.id,
-    node.role,
-    stateWord(node.link),
-    stateWord(node.state),
-    // A server reports no host of its own; a question mark would ask for something that nobody expects.
-    node.role === "server" ? "" : String(node.score ?? "?"),
-    gpusText(node),
-    age(node.lastSeenSeconds),
-    whyText(node, scheduling),
-  ]);
-  if (hasRoom(heading, rows)) return table(heading, rows);
-  return table(
-    ["NODE", "STATE", "GPUS", "REASON"],
-    nodes.map((node) => [node.id, stateWord(node.state), gpusText(node), whyText(node, scheduling)]),
+/** Narrow terminals omit the less important columns. */
+function tableInUse(nodes: readonly Node[], scheduling: Scheduling, where: string): string {
+  const filtered = inventoryAttributes.filter((name) => new RegExp(`(^|,)\\s*${name}`, "i").test(where));
+  return columnTable<Node>(
+    [
+      { heading: "NODE", cell: ({ id }) => id },
+      { heading: "ROLE", cell: ({ role }) => role, spare: 3 },
+      { heading: "CONNECTION", cell: ({ link }) => stateWord(link), spare: 4 },
+      { heading: "STATE", cell: ({ state }) => stateWord(state) },
+      // Servers do not report on their host.
+      {
+        heading: "SCORE",
+        cell: ({ role, score }) => (role === "server" ? "" : String(score ?? "?")),
+        spare: 6,
+      },
+      { heading: "GPUS", cell: gpusText },
+      { heading: "SEEN", cell: ({ lastSeenSeconds }) => age(lastSeenSeconds), spare: 5 },
+      { heading: "RACK", cell: ({ rack }) => rack ?? "", spare: 1 },
+      { heading: "JOBS", cell: jobsText, spare: 2 },
+      ...filtered.map((name) => ({
+        heading: name.toUpperCase(),
+        cell: ({ inventory }: Node) => inventoryValues(inventory?.[name] ?? []).join(),
+      })),
+      { heading: "REASON", cell: (node) => whyText(node, scheduling) },
+    ],
+    nodes,
   );
+}
+
+function jobsText({ jobs = [] }: Node): string {
+  if (jobs === null) return "?";
+  const shown = jobs.slice(0, 2).map((job) => job.replace(/^job /, ""));
+  return shown.join() + (jobs.length > 2 ? ` +${jobs.length - 2}` : "");
 }
 
 /** Why its state is what it is, and whether it is drained; of its faults the worst, since the screen of the node has all. */
