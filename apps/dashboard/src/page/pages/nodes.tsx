@@ -1,13 +1,16 @@
 import { computed } from "@preact/signals";
 import { byNodeSeverity } from "@ringrift/presentation/internal";
-import { type LiveNode, stateText } from "@ringrift/protocol";
+import { type LiveNode, type NodeList, stateText } from "@ringrift/protocol";
 import type { JSX } from "preact";
-import { nodeLink } from "../address.ts";
+import { useMemo } from "preact/hooks";
+import { nodeLink, view } from "../address.ts";
+import { useAnswer } from "../ask.ts";
 import { useTitle } from "../frame/tab.ts";
 import { fleet, fleetChange, summary } from "../live.ts";
 import { BulkActions, NodeCheckbox } from "../node-actions/selection.tsx";
 import { Sign, State } from "../sign.tsx";
 import { type Column, type Filter, Table } from "../table.tsx";
+import { Inventory, inventoryKeys } from "./inventory.tsx";
 
 const values = (node: LiveNode, index: 0 | 1 | 3): readonly number[] =>
   (node.gpus ?? []).map((gpu) => gpu[index]).filter((value) => value !== null);
@@ -101,18 +104,35 @@ function labelTexts({ labels }: LiveNode): readonly string[] {
 export function NodesPage(): JSX.Element {
   fleetChange.value;
   useTitle("Nodes");
+  const answer = useAnswer<NodeList>("v1/nodes?by=all", 10);
+  const groups = answer.value?.groups;
+  const problem = answer.value && !groups ? "Upgrade this server to see the inventory." : answer.problem;
+  const inventory = useMemo((): Filter<LiveNode> => {
+    const pairs = (groups ?? []).flatMap((group) => group.nodes.map((id) => ({ id, group })));
+    const byNode = Map.groupBy(pairs, ({ id }) => id);
+    return {
+      name: "Inventory",
+      options: [...new Set(groups?.flatMap(inventoryKeys))],
+      values: ({ id }) => byNode.get(id)?.flatMap(({ group }) => inventoryKeys(group)) ?? [],
+    };
+  }, [groups]);
   return (
     <section class="card">
       <h1 class="title">Nodes</h1>
-      <Table
-        label="nodes"
-        columns={columns}
-        rows={[...fleet.values()].sort(byNodeSeverity)}
-        filters={filters}
-        toolbar={(rows) => <BulkActions ids={rows.map(({ id }) => id)} />}
-        keyOf={({ id }) => id}
-        empty="No agents have connected yet."
-      />
+      <Inventory groups={groups ?? []} problem={problem} />
+      {view.value.query.inventory && !groups ? (
+        problem === "" && <p class="dim">Loading…</p>
+      ) : (
+        <Table
+          label="nodes"
+          columns={columns}
+          rows={[...fleet.values()].sort(byNodeSeverity)}
+          filters={[...filters, inventory]}
+          toolbar={(rows) => <BulkActions ids={rows.map(({ id }) => id)} />}
+          keyOf={({ id }) => id}
+          empty="No agents have connected yet."
+        />
+      )}
     </section>
   );
 }
