@@ -94,7 +94,7 @@ export const suites: readonly Suite[] = [
     name: "dashboard-pages",
     tier: "full",
     include: platform(
-      "page home-page-layouts alerts-page job-page usage-page validation-page manual-page manual-addresses demo",
+      "page home-page-layouts alerts-page job-page search-page usage-page validation-page manual-page manual-addresses demo",
     ),
     needs: ["chromium", "nginx", "prometheus"],
   },

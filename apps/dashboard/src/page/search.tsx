@@ -1,50 +1,108 @@
 import { signal } from "@preact/signals";
+import type { SearchHit, SearchResults } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
-import { go, link, nodeLink } from "./address.ts";
+import { useEffect } from "preact/hooks";
+import { go, link, localLink, nodeLink } from "./address.ts";
+import { useAnswer } from "./ask.ts";
 import { fleet, summary } from "./live.ts";
-
-interface Hit {
-  readonly text: string;
-  readonly more: string;
-  readonly target: string;
-}
+import { searchTerm, textMatcher } from "./search-text.ts";
 
 const words = signal("");
-const chosen = signal(0);
-const mostHits = 8;
+/** The term after debouncing. */
+const requested = signal("");
+/** The result selected with the arrow keys, by its key, because the server's results change the order. */
+const chosen = signal("");
+/** Enter was pressed before the server responded. */
+const isSubmitted = signal(false);
+/** Part of the request path, so that a repeated search does not use the previous response. */
+let searches = 0;
+const maxHits = 8;
+const debounceMs = 200;
 const usageTerms = "usage gpu-hours hours costs price idle losses accounting repeat offenders csv".split(" ");
 export const searchId = "search";
+const keyOf = (hit: SearchHit): string => hit.link + hit.text;
 
-/** Nodes by name, label, job and fault, then what needs a person. */
-function findAll(text: string): readonly Hit[] {
-  const parts = text.toLowerCase().split(/\s+/).filter(Boolean);
-  if (parts.length === 0) return [];
-  const hits: Hit[] = [];
-  const fits = (line: string): boolean => parts.every((part) => line.toLowerCase().includes(part));
-  for (const { id, labels, jobs, fault } of fleet.values()) {
-    if (hits.length >= mostHits) return hits;
-    const more = fault?.summary ?? jobs.join(", ");
-    if (fits([id, more, ...Object.values(labels), ...jobs].join(" ")))
-      hits.push({ text: id, more, target: nodeLink(id) });
+/** Searches the live data: nodes, labels, Xids and faults. */
+function localHits(term: string): readonly SearchHit[] {
+  const text = term.toLowerCase();
+  const hits: SearchHit[] = [];
+  const add = (name: string, detail: string, target: string, isExact = false): unknown =>
+    hits.push({ text: name, detail, link: target, isExact });
+  const xid = /^\d{1,3}$/.test(term) ? `Xid ${term}` : /^S?Xid \d+$/.exec(term)?.[0];
+  const fits = textMatcher(xid === term ? `"${xid}"` : term);
+  const labels = new Set<string>();
+  for (const node of fleet.values()) {
+    const detail = node.fault?.summary ?? node.jobs.join(", ");
+    if (fits([node.id, detail, ...Object.values(node.labels), ...node.jobs].join(" ")))
+      add(node.id, detail, nodeLink(node.id), node.id.toLowerCase() === text);
+    for (const label of Object.entries(node.labels)) labels.add(label.join("="));
   }
+  for (const label of labels)
+    if (
+      [label, label.replace("=", " "), label.replace(/.*?=/, "")].some((form) => form.toLowerCase() === text)
+    )
+      add(label.replace("=", " "), "Nodes", link(["nodes"], { label }), true);
+  if (xid) add(xid, "GPU error events", link(["events"], { event: "GPU_ERROR", q: `"${xid}"` }), true);
   for (const { node, fault } of summary.value?.needs ?? [])
     if (node === null && fits(fault.summary))
-      hits.push({ text: "cluster", more: fault.summary, target: link(["alerts"], { q: fault.summary }) });
-  if (parts.every((part) => usageTerms.some((term) => term.startsWith(part))))
-    hits.push({ text: "Usage", more: "GPU-hours, losses and cost", target: link(["usage"]) });
-  return hits.length > 0
-    ? hits
-    : [{ text: "Events", more: `matching "${text}"`, target: link(["events"], { q: text }) }];
+      add("cluster", fault.summary, link(["alerts"], { q: fault.summary }));
+  if (text.split(" ").every((part) => usageTerms.some((each) => each.startsWith(part))))
+    add("Usage", "GPU-hours, losses and cost", link(["usage"]));
+  return hits;
+}
+
+function setWords(text: string): void {
+  if (text === "") searches += 1;
+  words.value = text;
+  chosen.value = "";
+  isSubmitted.value = false;
+}
+
+function open(hit: SearchHit | undefined): void {
+  if (hit === undefined) return;
+  setWords("");
+  document.getElementById(searchId)?.blur();
+  go(hit.link);
 }
 
 export function Search(): JSX.Element {
-  const hits = findAll(words.value);
-  const open = (hit: Hit | undefined): void => {
-    if (hit === undefined) return;
-    words.value = "";
-    document.getElementById(searchId)?.blur();
-    go(hit.target);
-  };
+  const term = searchTerm(words.value);
+  const path =
+    term !== "" && requested.value === term ? `v1/live/search?q=${encodeURIComponent(term)}#${searches}` : "";
+  const { value, problem } = useAnswer<SearchResults>(path, 30);
+  const local = term === "" ? [] : localHits(term);
+  const remote = value?.hits.map((hit) => ({ ...hit, link: localLink(hit.link) })) ?? [];
+  const node = local.find((hit) => hit.isExact && fleet.has(hit.text));
+  // A number is a job ID rather than an Xid, and a node wins over a job with its name.
+  const exact = [...(node ? [node] : []), ...remote, ...local].filter(({ isExact }) => isExact);
+  const found = [...new Set([...exact, ...local, ...remote])];
+  if (found.length === 0 && value !== null)
+    found.push({
+      text: "Events",
+      detail: `matching "${term}"`,
+      link: link(["events"], { q: term }),
+      isExact: false,
+    });
+  const hits = found.slice(0, maxHits);
+  const index = Math.max(0, hits.map(keyOf).indexOf(chosen.value));
+  const notes = [
+    problem !== "" && `Failed to search jobs, GPUs and versions. ${problem}`,
+    term !== "" && value === null && problem === "" && "Searching…",
+    value?.incomplete && "Part of the job history is unavailable.",
+    (found.length > maxHits || value?.truncated) && `Showing the first ${maxHits} results.`,
+  ].filter(Boolean);
+  useEffect(() => {
+    const timer = setTimeout(() => {
+      requested.value = term;
+    }, debounceMs);
+    return () => clearTimeout(timer);
+  }, [term]);
+  useEffect(() => {
+    if (!isSubmitted.value || term !== searchTerm(words.value)) return;
+    if (value !== null || node || chosen.value !== "") open(hits[index]);
+    // After a failure, the first result may not be the intended one. A second Enter opens it.
+    else if (problem !== "") isSubmitted.value = false;
+  });
   return (
     <div class="search">
       <svg viewBox="0 0 20 20" aria-hidden="true">
@@ -55,41 +113,50 @@ export function Search(): JSX.Element {
         id={searchId}
         role="combobox"
         aria-expanded={hits.length > 0}
-        aria-controls="hits"
-        aria-label="Search nodes, jobs and faults"
+        aria-controls="hit-list"
+        aria-label="Search nodes, jobs, users, serial numbers and faults"
         placeholder="Search"
         value={words.value}
         autocomplete="off"
-        onInput={(event) => {
-          words.value = event.currentTarget.value;
-          chosen.value = 0;
+        onInput={(event) => setWords(event.currentTarget.value)}
+        onBlur={() => {
+          isSubmitted.value = false;
         }}
         onKeyDown={(event) => {
           const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
           if (step !== undefined) {
             event.preventDefault();
-            chosen.value = Math.min(hits.length - 1, Math.max(0, chosen.value + step));
-          } else if (event.key === "Enter") open(hits[chosen.value]);
-          else if (event.key === "Escape") {
-            words.value = "";
+            const next = hits[index + step] ?? hits[index];
+            chosen.value = next ? keyOf(next) : "";
+          } else if (event.key === "Enter" && problem !== "") open(hits[index]);
+          else if (event.key === "Enter") {
+            requested.value = searchTerm(words.value);
+            isSubmitted.value = true;
+          } else if (event.key === "Escape") {
+            setWords("");
             event.currentTarget.blur();
           }
         }}
       />
       <kbd title="Search shortcut">/</kbd>
-      <div id="hits" role="listbox" aria-label="Search results" class="card" hidden={hits.length === 0}>
-        {hits.map((hit, index) => (
-          // biome-ignore lint/a11y/useKeyWithClickEvents: the field above takes the keys.
-          <div
-            key={hit.target}
-            role="option"
-            tabIndex={-1}
-            aria-selected={index === chosen.value}
-            onClick={() => open(hit)}
-          >
-            <b>{hit.text}</b> <span class="dim">{hit.more}</span>
-          </div>
-        ))}
+      <div id="hits" class="card" hidden={term === ""}>
+        <span id="hit-list" role="listbox" aria-label="Search results" hidden={hits.length === 0}>
+          {hits.map((hit, at) => (
+            // biome-ignore lint/a11y/useKeyWithClickEvents: the field above takes the keys.
+            <div
+              key={keyOf(hit)}
+              role="option"
+              tabIndex={-1}
+              aria-selected={at === index}
+              onClick={() => open(hit)}
+            >
+              <b>{hit.text}</b> <span class="dim">{hit.detail}</span>
+            </div>
+          ))}
+        </span>
+        <p role="status" class={problem === "" ? "dim" : "critical"} hidden={notes.length === 0}>
+          {notes.join(" ")}
+        </p>
       </div>
     </div>
   );

@@ -3,6 +3,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import { setQuery, type View, view } from "./address.ts";
+import { textMatcher } from "./search-text.ts";
 import { count } from "./words.ts";
 
 export interface Column<Row> {
@@ -169,16 +170,13 @@ function filtered<Row>(
   filters: readonly Filter<Row>[],
   query: View["query"],
 ): readonly Row[] {
-  const words = (query.q ?? "").toLowerCase().split(/\s+/).filter(Boolean);
+  const { q = "" } = query;
+  const matches = textMatcher(q);
   const chosen = filters.filter((filter) => (query[queryKey(filter)] ?? "") !== "");
-  if (words.length === 0 && chosen.length === 0) return rows;
+  if (q === "" && chosen.length === 0) return rows;
   return rows.filter((row) => {
     if (chosen.some((filter) => !filter.values(row).includes(query[queryKey(filter)] ?? ""))) return false;
-    const text = columns
-      .map((column) => column.value(row) ?? "")
-      .join(" ")
-      .toLowerCase();
-    return words.every((word) => text.includes(word));
+    return matches(columns.map((column) => column.value(row) ?? "").join(" "));
   });
 }
 

@@ -15,7 +15,7 @@ import {
 import { endedJobState, jobUser } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { jobLink, nodeLink } from "../address.ts";
+import { jobLink, nodeLink, setQuery, view } from "../address.ts";
 import { useAnswer } from "../ask.ts";
 import { Incomplete } from "../incomplete.tsx";
 import { LogSource, UsualRate } from "../job/value-notes.tsx";
@@ -217,7 +217,7 @@ export function JobsPage(): JSX.Element {
 
 function PastJobs(): JSX.Element {
   const [job, setJob] = useState("");
-  const [user, setUser] = useState("");
+  const { user = "" } = view.value.query;
   const [onlyFailed, setOnlyFailed] = useState(false);
   const query = new URLSearchParams({
     limit: "100",
@@ -250,7 +250,9 @@ function PastJobs(): JSX.Element {
           type="search"
           aria-label="Filter ended jobs by user or namespace"
           placeholder="User or namespace"
-          onChange={({ currentTarget }) => setUser(currentTarget.value.trim())}
+          key={user}
+          defaultValue={user}
+          onChange={({ currentTarget }) => setQuery({ user: currentTarget.value.trim() })}
         />
         <button type="button" aria-pressed={onlyFailed} onClick={() => setOnlyFailed(!onlyFailed)}>
           Failed only
