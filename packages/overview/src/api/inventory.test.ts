@@ -172,7 +172,7 @@ describe("search", () => {
     const jobs = [
       { id: "47", name: "PreTrain", user: "ada" },
       { id: "900", name: "sweep", arrayId: "900_2" },
-      ...Array.from({ length: 9 }, (_, index) => ({ id: `47${index}`, name: "eval" })),
+      ...Array.from({ length: 9 }, (_, index) => ({ id: `47${index}`, name: "eval-570.2" })),
     ];
     for (const [index, job] of jobs.entries()) {
       const data = jobOutcome("n1", start - 100 + index);
