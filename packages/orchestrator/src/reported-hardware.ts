@@ -1,6 +1,6 @@
 // core: pure
 import type { GpuStatus, NodeHealth, NodeReport } from "@ringrift/protocol";
-import type { InventoryAttribute, InventoryEntry } from "@ringrift/protocol/internal";
+import { gpuModelName, type InventoryAttribute, type InventoryEntry } from "@ringrift/protocol/internal";
 
 /** Undefined until the node has reported it. */
 interface Hardware {
@@ -63,7 +63,7 @@ export class ReportedHardware {
     const isHostOld = detailsOf(node, "machine").kernel === undefined;
     const named = gpus?.some(({ name }) => name !== "") ? gpus.filter(({ name }) => name !== "") : gpus;
     const boards = named?.map(({ name, uuid }) => ({
-      model: textOf(name.replace(/^NVIDIA /, "")),
+      model: textOf(gpuModelName(name)),
       value: textOf(vbios?.size ? vbios.get(uuid) : oldestVbios),
     }));
     return {

@@ -299,6 +299,7 @@ export { pendingFaultText } from "./words/concerns.ts";
 export { runOnText } from "./words/drain-text.ts";
 export { rankEnds } from "./words/end-text.ts";
 export {
+  gpuModelName,
   type InventoryAttribute,
   inventoryAttributes,
   inventoryTitles,

@@ -47,7 +47,7 @@ export async function writePastUsage(
   const recorder = new UsageRecorder(store);
   const sampled = (id: string, index: number, ago: number): NodeSample => ({
     ...nodeAt(id, gpus, ago, now),
-    profile: { rack: `r${Math.floor(index / 4) + 1}`, model: "NVIDIA H100 80GB HBM3" },
+    profile: { rack: `r${Math.floor(index / 4) + 1}`, model: "H100 80GB HBM3" },
   });
   for (const ago of sampleHours()) {
     const at = now - Math.round(ago * 3600);

@@ -11,3 +11,7 @@ export const inventoryTitles = {
 } as const;
 export type InventoryAttribute = keyof typeof inventoryTitles;
 export const inventoryAttributes = Object.keys(inventoryTitles) as readonly InventoryAttribute[];
+
+export function gpuModelName(name: string): string {
+  return name.replace(/^NVIDIA /, "");
+}

@@ -1,5 +1,6 @@
 // core: pure
 import type { NodeHealth } from "@ringrift/protocol";
+import { gpuModelName } from "@ringrift/protocol/internal";
 
 /** What a reliability report groups by. A text is empty if it is unknown. */
 export interface NodeProfile {
@@ -9,7 +10,7 @@ export interface NodeProfile {
 }
 
 export function profileOf(node: Pick<NodeHealth, "labels" | "gpus" | "expectedGpus">): NodeProfile {
-  const models = new Set(node.gpus?.map(({ name }) => name).filter(Boolean));
+  const models = new Set(node.gpus?.map(({ name }) => gpuModelName(name)).filter(Boolean));
   return {
     rack: node.labels.rack ?? "",
     model: [...models].sort().join(" + "),
