@@ -251,6 +251,7 @@ describe("the page", () => {
     await pressShortcut(page, "/");
     await page.keyboard.type("fell off");
     await page.keyboard.press("Enter");
+    await page.waitForURL(/#\/nodes\/gpu-02/);
     await page.getByRole("heading", { name: "gpu-02" }).waitFor();
     await page.keyboard.press("h");
     await page.getByRole("link", { name: "Configure notifications" }).waitFor();
