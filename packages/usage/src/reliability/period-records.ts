@@ -127,7 +127,8 @@ function nodeTimes(rows: PeriodRows, currentProfile: (node: string) => NodeProfi
     nodeOfRow,
   );
   // For a departed node of version 0.3.0, the GPU count of the largest node is the best estimate.
-  const largest = Math.ceil(Math.max(...rows.node.map(gpuSeconds)) / rows.recordedSeconds - 0.01);
+  const mostSeconds = rows.node.reduce((most, row) => Math.max(most, gpuSeconds(row)), 0);
+  const largest = Math.ceil(mostSeconds / rows.recordedSeconds - 0.01);
   return rows.node.map((row) => {
     const [stored, current] = [readProfile(row.label), currentProfile(row.key)];
     const gpus = stored?.gpus || current?.gpus || largest || 1;
