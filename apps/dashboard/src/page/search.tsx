@@ -19,6 +19,7 @@ let searches = 0;
 const maxHits = 8;
 const debounceMs = 200;
 const usageTerms = "usage gpu-hours hours costs price idle losses accounting repeat offenders csv".split(" ");
+const reliabilityTerms = "reliability report availability uptime mtbf mttr".split(" ");
 export const searchId = "search";
 const keyOf = (hit: SearchHit): string => hit.link + hit.text;
 
@@ -46,8 +47,11 @@ function localHits(term: string): readonly SearchHit[] {
   for (const { node, fault } of summary.value?.needs ?? [])
     if (node === null && fits(fault.summary))
       add("cluster", fault.summary, link(["alerts"], { q: fault.summary }));
-  if (text.split(" ").every((part) => usageTerms.some((each) => each.startsWith(part))))
-    add("Usage", "GPU-hours, losses and cost", link(["usage"]));
+  const isAbout = (terms: readonly string[]): boolean =>
+    text.split(" ").every((part) => terms.some((each) => each.startsWith(part)));
+  if (isAbout(usageTerms)) add("Usage", "GPU-hours, losses and cost", link(["usage"]));
+  if (isAbout(reliabilityTerms))
+    add("Reliability", "Availability and fault rates", link(["usage", "reliability"]));
   return hits;
 }
 
