@@ -85,3 +85,12 @@ it("reports a failed search, and does not reuse an earlier response", async () =
   await page.getByText("Failed to search jobs").waitFor();
   expect(await page.getByRole("listbox").getByRole("option").count()).toBe(0);
 });
+
+it("opens the best result when Enter follows the response", async () => {
+  const page = await openNodes();
+  await page.getByLabel("Search nodes, jobs").fill("4711");
+  await page.getByRole("option", { name: "job 4711" }).first().waitFor();
+  await page.getByText("Searching…").waitFor({ state: "hidden" });
+  await page.keyboard.press("Enter");
+  await page.waitForURL(/#\/jobs\/4711$/, { timeout: 500 });
+});

@@ -29,13 +29,15 @@ function localHits(term: string): readonly SearchHit[] {
   const hits: SearchHit[] = [];
   const add = (name: string, detail: string, target: string, isExact = false): unknown =>
     hits.push({ text: name, detail, link: target, isExact });
-  const xid = /^\d{1,3}$/.test(term) ? `Xid ${term}` : /^S?Xid \d+$/.exec(term)?.[0];
+  const xid = /^1?\d{1,2}$/.test(term) ? `Xid ${term}` : /^S?Xid \d+$/.exec(term)?.[0];
   const fits = textMatcher(xid === term ? `"${xid}"` : term);
   const labels = new Set<string>();
   for (const node of fleet.values()) {
     const detail = node.fault?.summary ?? node.jobs.join(", ");
-    if (fits([node.id, detail, ...Object.values(node.labels), ...node.jobs].join(" ")))
-      add(node.id, detail, nodeLink(node.id), node.id.toLowerCase() === text);
+    // A pasted host name can include the domain.
+    const isNamed = `${text}.`.startsWith(`${node.id.toLowerCase()}.`);
+    if (isNamed || fits([node.id, detail, ...Object.values(node.labels), ...node.jobs].join(" ")))
+      add(node.id, detail, nodeLink(node.id), isNamed);
     for (const label of Object.entries(node.labels)) labels.add(label.join("="));
   }
   for (const label of labels)
@@ -95,6 +97,8 @@ export function Search(): JSX.Element {
     value?.incomplete && "Part of the job history is unavailable.",
     (found.length > maxHits || value?.truncated) && `Showing the first ${maxHits} results.`,
   ].filter(Boolean);
+  // Only a signal that is read while rendering causes another render.
+  const shouldOpen = isSubmitted.value;
   useEffect(() => {
     const timer = setTimeout(() => {
       requested.value = term;
@@ -102,7 +106,7 @@ export function Search(): JSX.Element {
     return () => clearTimeout(timer);
   }, [term]);
   useEffect(() => {
-    if (!isSubmitted.value || term !== searchTerm(words.value)) return;
+    if (!shouldOpen || !isSubmitted.value || term !== searchTerm(words.value)) return;
     if (value !== null || node || chosen.value !== "") open(hits[index]);
     // After a failure, the first result may not be the intended one. A second Enter opens it.
     else if (problem !== "") isSubmitted.value = false;
