@@ -1,10 +1,17 @@
 // core: pure
 import type { GpuStatus, NodeHealth, NodeReport } from "@ringrift/protocol";
-import { gpuModelName, type InventoryAttribute, type InventoryEntry } from "@ringrift/protocol/internal";
+import {
+  type GpuInventory,
+  gpuModelName,
+  type InventoryAttribute,
+  type InventoryEntry,
+} from "@ringrift/protocol/internal";
+
+type KnownGpu = Pick<GpuStatus, "index" | "busId" | "uuid" | "serial" | "name">;
 
 /** Undefined until the node has reported it. */
 interface Hardware {
-  gpus?: readonly GpuStatus[];
+  gpus?: readonly KnownGpu[];
   driver?: string | undefined;
   kernel?: string | undefined;
   /** By GPU UUID. */
@@ -50,8 +57,19 @@ export class ReportedHardware {
         .map(({ type, firmware }) => ({ model: textOf(type) ?? "RDMA", value: textOf(firmware) }));
   }
 
+  /** Fills in a node that has not reported its GPUs since this server started. */
+  restore(id: string, { driver, gpus }: GpuInventory): void {
+    const known = this.#nodes.get(id) ?? {};
+    known.driver ??= textOf(driver);
+    known.gpus ??= gpus.map(({ index, busId, uuid, serial, model }) => ({
+      ...{ index, busId, uuid: uuid ?? "", name: model ?? "" },
+      ...(serial !== null && { serial }),
+    }));
+    this.#nodes.set(id, known);
+  }
+
   /** Includes lost GPUs, and those of an offline node. Undefined if unknown. */
-  gpusOf(id: string): readonly (GpuStatus & { readonly vbios: string | undefined })[] | undefined {
+  gpusOf(id: string): readonly (KnownGpu & { readonly vbios: string | undefined })[] | undefined {
     const { gpus, vbios } = this.#nodes.get(id) ?? {};
     return gpus?.map((gpu) => ({ ...gpu, vbios: textOf(vbios?.get(gpu.uuid)) }));
   }

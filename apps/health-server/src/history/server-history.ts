@@ -7,6 +7,7 @@ import type { DiskBudget } from "../storage/disk-budget.ts";
 import type { ServerStorage } from "../storage/server-storage.ts";
 import type { TaskRunner } from "../tasks/task-runner.ts";
 import { MinuteAverages } from "./minute-averages.ts";
+import { hardwareRestorer } from "./restore-hardware.ts";
 
 /** How often servers compare their event logs. */
 const syncIntervalMs = 5000;
@@ -69,6 +70,7 @@ export function startHistory({ storage, mesh, overview, budget, tasks }: History
     storage.jobs.update().catch(task.reportFailure),
   );
   void events.opened.then(jobIndex.runNow);
+  tasks.every("hardware_history", sampleIntervalMs, hardwareRestorer(overview));
   tasks.every("metric_history", sampleIntervalMs, () => {
     const nodes = overview.orchestrator.getNodes();
     const minute = averages.sample(nodes, overview.decided(), wallSeconds());

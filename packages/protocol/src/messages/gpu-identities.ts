@@ -4,7 +4,9 @@ import { gpuNumbers } from "./gpu-numbers.ts";
 import type { GpuStatus } from "./node-report.ts";
 
 /** Sorted by bus ID, and unaffected by the loss of a GPU. */
-export function gpuIdentities(gpus: readonly GpuStatus[]): InventoryGpu[] {
+export function gpuIdentities(
+  gpus: readonly Pick<GpuStatus, "index" | "busId" | "uuid" | "serial" | "name">[],
+): InventoryGpu[] {
   const numbers = gpuNumbers(gpus);
   return gpus
     .map(({ busId, uuid, serial = null, name }) => ({
