@@ -100,6 +100,7 @@ async function writeEvents(store: SqliteStore, now: number, gpusPerNode: number)
   const log = new EventLog({ emitter: "server-1", start: time * 1000, store, wallSeconds: () => time });
   await log.open();
   const oldestFirst = outages.toSorted((a, b) => b.hoursAgo - a.hoursAgo);
+  const hangs = pastJobPlans.flatMap((plan) => hangOf(plan, now) ?? []);
   for (const [index, { hoursAgo, minutes: long, nodes, fault }] of oldestFirst.entries()) {
     const { kind, subject, severity, summary, action } = fault;
     const [nodeId = ""] = nodes;
@@ -109,6 +110,8 @@ async function writeEvents(store: SqliteStore, now: number, gpusPerNode: number)
       ...{ kind, subject, severity, summary, action, returns: 0 },
     };
     time = now - hoursAgo * 3600;
+    for (const data of hangs.splice(0, hangs.filter(({ detectedAt }) => detectedAt < time).length))
+      log.record({ name: "JOB_HUNG", data }, data.detectedAt, "0.1");
     if (kind === "gpu_lost") {
       log.record(
         { name: "GPU_INVENTORY", data: { nodeId, ...inventoryOf(createGpus(nodeId, gpusPerNode)) } },
@@ -125,8 +128,6 @@ async function writeEvents(store: SqliteStore, now: number, gpusPerNode: number)
     time += long * 60;
     log.record({ name: "ALERT_RESOLVED", data: { ...alert, durationSeconds: long * 60 } }, time, "0.1");
   }
-  for (const data of pastJobPlans.flatMap((plan) => hangOf(plan, now) ?? []))
-    log.record({ name: "JOB_HUNG", data }, data.detectedAt, "0.1");
   for (const data of pastJobPlans.flatMap((plan) => outcomesOf(plan, now)))
     log.record({ name: "JOB_OUTCOME", data }, data.endedAt, "0.1");
 }
