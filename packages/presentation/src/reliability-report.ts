@@ -34,13 +34,14 @@ export const reliabilityHints = {
     "A fault is one unplanned outage of one node: it is down or unhealthy, has a critical GPU fault, or was drained for a fault.",
   planned:
     "Planned work is a drain or clean shutdown of a node without a fault. Planned and unmonitored time count neither as in service nor as down.",
-  sample: `Averages, medians and shares need a sample of at least ${minReliabilitySample}. Tables show a dash otherwise.`,
+  sample: `Averages, medians and shares need a sample of at least ${minReliabilitySample}, and rates also 1 node-day. Tables show a dash otherwise.`,
 } as const;
 
 export const reliabilityGroupNames: Readonly<Record<ReliabilityGrouping, string>> = {
   fault: "fault kind",
   rack: "rack",
   model: "GPU model",
+  node: "node",
 };
 
 function counted(amount: number, noun: string): string {
@@ -68,7 +69,8 @@ const percentText = (ratio: number | null): string | null => (ratio === null ? n
 const definitions: readonly FigureDefinition[] = [
   {
     name: "Availability",
-    definition: "GPU time in service, divided by that plus the GPU time that faults made unavailable.",
+    definition:
+      "The share of GPU time in service. A fault counts as downtime while the node is drained or off, or for its faulty GPUs.",
     value: ({ availability }) => availabilityText(availability),
     sample: ({ gpuHours }) => [counted(gpuHours.inService + gpuHours.down, "GPU-hour")],
   },
@@ -118,8 +120,10 @@ const definitions: readonly FigureDefinition[] = [
     name: "Interruptions resolved by automation",
     definition: "The share of job interruptions that an automatic job restart followed.",
     value: ({ restartShare }) => percentText(restartShare),
-    sample: ({ restarts, restartSample }) => [
+    sample: ({ restarts, restartSample, otherRestarts }) => [
       `${amountText(restarts)} of ${counted(restartSample, "interruption")}`,
+      otherRestarts > 0 &&
+        `${counted(otherRestarts, "more restart")} after hangs or failures with other causes`,
     ],
   },
 ];

@@ -50,7 +50,7 @@ it.each([
   ["usage --price $2", 'Invalid --price "$2"'],
   ["usage --since 1d --until 2d", "--since must be earlier"],
   ["usage --reliability", "does not support reliability reports"],
-  ["usage --reliability --by user", "expected fault, rack or model"],
+  ["usage --reliability --by user", "expected fault, rack, model or node"],
   ["usage --by rack --csv", "does not support --csv"],
   ["usage --csv --json", "cannot be used together"],
 ])("explains why `%s` fails", async (args, message) => {

@@ -116,7 +116,7 @@ function reliabilityConflict(options: Options): string | null {
   if (unsupported !== undefined) return `The reliability report does not support --${unsupported}.`;
   return reliabilityGroupings.some((each) => each === (options.by ?? each))
     ? null
-    : `The reliability report cannot be grouped by ${options.by}: expected fault, rack or model.`;
+    : `The reliability report cannot be grouped by ${options.by}: expected fault, rack, model or node.`;
 }
 
 function conflictOf({ since, until, by = "job", job, csv, limit }: Options, asJson: boolean): string | null {

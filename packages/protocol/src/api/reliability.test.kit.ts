@@ -32,7 +32,14 @@ const scarce: ReliabilityFigures = {
     automaticShare: null,
   },
 };
-const jobs = { plannedOutages: 1, undiagnosedFailures: 0, restartSample: 3, restarts: 1, restartShare: null };
+const jobs = {
+  plannedOutages: 1,
+  undiagnosedFailures: 0,
+  restartSample: 3,
+  restarts: 1,
+  otherRestarts: 0,
+  restartShare: null,
+};
 const table = (name: string, figures: ReliabilityFigures): Reliability["by"]["rack"] => ({
   rows: [{ name, ...figures }],
   omittedRows: 2,
@@ -44,7 +51,12 @@ export const clusterReliability: Reliability = {
   current: { from, to: from + 3 * day, ...enough, ...jobs },
   previous: { from: from - 3 * day, to: from, ...scarce, ...jobs },
   openOutages: 1,
-  by: { fault: table("Xid 79", enough), rack: table("<b>r1</b>", scarce), model: table("H100", enough) },
+  by: {
+    fault: table("Xid 79", enough),
+    rack: table("<b>r1</b>", scarce),
+    model: table("H100", enough),
+    node: table("gpu-1", enough),
+  },
   stepSeconds: day,
   series: [
     { at: from, availability: 0.98, faults: 5 },

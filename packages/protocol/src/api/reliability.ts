@@ -40,6 +40,7 @@ const period = figures
     undiagnosedFailures: z.int().describe("Job attempts that failed with the verdict `unknown`."),
     restartSample: z.int().describe("The `interruptions` of which it is known whether they were restarted."),
     restarts: z.int().describe("Those that an automatic job restart followed."),
+    otherRestarts: z.int().describe("Automatic job restarts after hangs and failures with other verdicts."),
     restartShare: estimate("`restarts` divided by `restartSample`."),
   })
   .meta({ id: "ReliabilityPeriod" });
@@ -63,8 +64,10 @@ export const reliabilitySchema = answer("Reliability", reliabilitySchemaName, {
   previous: period.nullable().describe("The preceding period of equal length, or as many calendar months."),
   openOutages: z.int().nullable().describe("Nodes that still have a fault. Null unless the period ends now."),
   by: z
-    .object({ fault: breakdown, rack: breakdown, model: breakdown })
-    .describe("A fault's row has only its own `down` time, and the cluster's `inService` and `nodeDays`."),
+    .object({ fault: breakdown, rack: breakdown, model: breakdown, node: breakdown })
+    .describe(
+      "A fault's row has only its own `down` time, and the cluster's `inService` and `nodeDays`. Only nodes with faults, downtime or interruptions are listed.",
+    ),
   stepSeconds: z.number().describe("Width of one point of `series`: an hour, a UTC day or 7 days."),
   series: z
     .array(z.object({ at: z.number(), availability: z.number().nullable(), faults: z.int().nullable() }))

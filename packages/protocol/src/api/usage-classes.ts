@@ -10,7 +10,7 @@ export const usageGroupings = ["job", "user", "node", "fault"] as const;
 
 export type UsageGrouping = (typeof usageGroupings)[number];
 
-export const reliabilityGroupings = ["fault", "rack", "model"] as const;
+export const reliabilityGroupings = ["fault", "rack", "model", "node"] as const;
 
 export type ReliabilityGrouping = (typeof reliabilityGroupings)[number];
 

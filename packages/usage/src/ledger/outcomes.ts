@@ -38,8 +38,7 @@ export class HourOutcomes {
     if (job.failed === true)
       for (const row of [rows.cluster(), rows.row("verdict", verdict), ...rows.ofOwner(job)])
         addLostWork(row, job);
-    if (job.failed === true && interruptionVerdicts.includes(verdict))
-      rows.interrupted(isRestarted).failed += 1;
+    this.#countRestart(job.failed === true && interruptionVerdicts.includes(verdict), isRestarted);
     if (verdict === "job" || verdict === "scheduler") return;
     if (job.failed === true && node !== null) {
       if (verdict === "node") {
@@ -49,6 +48,11 @@ export class HourOutcomes {
       if (isShared || !this.#countFailure(node, job)) return;
     }
     for (const id of job.nodes) addExposure(rows.row("node", id), job);
+  }
+
+  #countRestart(isInterruption: boolean, isRestarted: boolean): void {
+    if (isInterruption) this.#rows.restarts(isRestarted ? "restarted" : "notRestarted").failed += 1;
+    else if (isRestarted) this.#rows.restarts("otherRestart").failed += 1;
   }
 
   /** @returns False if it only repeats an earlier failure. */

@@ -4,7 +4,7 @@ import { jobOwnerOf, usageClasses } from "@ringrift/protocol/internal";
 
 /**
  * Each section is a separate breakdown of the same time. Stored by index.
- * `detail` holds the rows of `unconfirmed`, `returned` and `interrupted`. Version 0.3.0 drops unknown sections when it
+ * `detail` holds the rows of `unconfirmed`, `returned` and `restarts`. Version 0.3.0 drops unknown sections when it
  * copies a block, but keeps this one, and reads only its rows with `jobs`.
  */
 export const sections = ["cluster", "node", "user", "job", "fault", "verdict", "detail"] as const;
@@ -46,7 +46,10 @@ export interface Row extends Amounts {
 
 export type ReturnKey = readonly [node: string, fault: string, seconds: number, isAutomatic: boolean];
 
-export const interruptionKey = (isRestarted: boolean): string => JSON.stringify(["", isRestarted]);
+/** Job interruptions with and without an automatic restart, and the restarts of all other attempts. */
+export type RestartOutcome = "restarted" | "notRestarted" | "otherRestart";
+
+export const restartKey = (outcome: RestartOutcome): string => JSON.stringify(["", outcome]);
 
 type OwnerRows = readonly [job: Row, user: Row];
 
@@ -106,9 +109,9 @@ export class Rows {
     return this.row("detail", JSON.stringify(key));
   }
 
-  /** Counts the job interruptions, in `failed`. */
-  interrupted(isRestarted: boolean): Row {
-    return this.row("detail", interruptionKey(isRestarted));
+  /** Counts attempts, in `failed`. */
+  restarts(outcome: RestartOutcome): Row {
+    return this.row("detail", restartKey(outcome));
   }
 
   /** The rows that may differ from the last save. */

@@ -10,14 +10,7 @@ import { type NodeProfile, readProfile } from "../ledger/node-profile.ts";
 import { isPlanned } from "../ledger/outages.ts";
 import { interruptionVerdicts } from "../ledger/outcomes.ts";
 import type { Period } from "../ledger/periods.ts";
-import {
-  gpuSeconds,
-  interruptionKey,
-  nodeOfRow,
-  overflowKey,
-  type ReturnKey,
-  type Row,
-} from "../ledger/rows.ts";
+import { gpuSeconds, nodeOfRow, overflowKey, type ReturnKey, type Row, restartKey } from "../ledger/rows.ts";
 import { incidentsOf } from "../report/amounts.ts";
 import { figuresOf, type NodeFault, perSample, type Return, sum, type Times } from "./figures.ts";
 
@@ -32,7 +25,7 @@ interface NodeTimes extends Times, NodeProfile {
   readonly node: string;
 }
 
-const unknownNames = { rack: "(no rack label)", model: "(unknown model)" } as const;
+const unknownNames = { rack: "(no rack label)", model: "(unknown model)", node: "(other nodes)" } as const;
 
 /** The reliability of one period, as a whole and by group. */
 export class PeriodRecords {
@@ -66,8 +59,8 @@ export class PeriodRecords {
     const { from, to, fault, verdict, detail } = this.#rows;
     const failed = (rows: readonly Row[], keys: readonly string[]): number =>
       sum(rows, (row) => (keys.includes(row.key) ? row.failed : 0));
-    const restarts = failed(detail, [interruptionKey(true)]);
-    const restartSample = restarts + failed(detail, [interruptionKey(false)]);
+    const restarts = failed(detail, [restartKey("restarted")]);
+    const restartSample = restarts + failed(detail, [restartKey("notRestarted")]);
     return {
       from,
       to,
@@ -77,6 +70,7 @@ export class PeriodRecords {
       undiagnosedFailures: failed(verdict, ["unknown"]),
       restartSample,
       restarts,
+      otherRestarts: failed(detail, [restartKey("otherRestart")]),
       restartShare: perSample(restarts, restartSample),
     };
   }
@@ -114,7 +108,8 @@ export class PeriodRecords {
     const groups = new Map(this.#nodes.map((node) => [node.node, node[by]]));
     const groupOf = ({ node }: { readonly node: string }): string => groups.get(node) ?? "";
     const [faults, returns] = [Map.groupBy(this.#faults, groupOf), Map.groupBy(this.#returns, groupOf)];
-    return Array.from(Map.groupBy(this.#nodes, groupOf), ([name, nodes]) => ({
+    const listed = by === "node" ? this.#nodes.filter(({ node }) => faults.has(node)) : this.#nodes;
+    return Array.from(Map.groupBy(listed, groupOf), ([name, nodes]) => ({
       name: name || unknownNames[by],
       ...figuresOf(totalTimes(nodes), faults.get(name) ?? [], returns.get(name) ?? []),
     }));

@@ -217,6 +217,7 @@ it("gives rates and durations from 5 faults, without planned and unmonitored tim
     ["r1", 6, 8 / 24],
     ["r2", 0, 1],
   ]);
+  expect(by.node.rows.map(({ name, faults }) => [name, faults])).toEqual([["gpu-1", 6]]);
   expect(by.model.rows.map(({ name, faults }) => [name, faults])).toEqual([["H100", 6]]);
   expect(series.slice(0, 2).map(({ availability }) => availability)).toEqual([0.5, 1]);
   expect(series[22]?.availability).toBe(1);
@@ -265,12 +266,18 @@ it("counts interruptions by their cause, and those that were restarted", async (
   for (const [id, verdict] of (
     ["node", "node", "node", "network", "storage", "job", "unknown", null] as const
   ).entries())
-    outcomes.add(endedJob(id, 1.5, verdict), false, id < 2);
+    outcomes.add(endedJob(id, 1.5, verdict), false, id < 2 || verdict === "job");
   const recorder = new UsageRecorder(store);
   await recorder.setOutcomes(at(1), outcomes);
   await recorder.flush();
   const { current, by } = await reliability(store, 3);
-  expect(current).toMatchObject({ interruptions: 5, undiagnosedFailures: 1, restarts: 2, restartShare: 0.4 });
+  expect(current).toMatchObject({
+    interruptions: 5,
+    undiagnosedFailures: 1,
+    restarts: 2,
+    otherRestarts: 1,
+    restartShare: 0.4,
+  });
   expect(by.rack).toMatchObject({ rows: [{ name: "r1", interruptions: 3 }, {}], otherInterruptions: 2 });
   expect(by.fault.rows).toMatchObject([{ name: "Network port down", interruptions: 3 }]);
 });

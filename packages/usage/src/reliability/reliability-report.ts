@@ -45,6 +45,7 @@ export function reliabilityReport(store: UsageStore, query: ReliabilityQuery): P
         fault: records.breakdown("fault", limit),
         rack: records.breakdown("rack", limit),
         model: records.breakdown("model", limit),
+        node: records.breakdown("node", limit),
       },
       ...(await trendOf(reader, selection)),
       notes: [

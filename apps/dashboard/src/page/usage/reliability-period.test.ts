@@ -13,6 +13,10 @@ it("reads the last calendar month, inclusive UTC dates and durations", () => {
   expect(readPeriod({}, now)).toMatchObject({ since: "30d", pastSeconds: 30 * 86_400 });
 });
 
+it("refuses a start in the future", () => {
+  expect(readPeriod({ from: "2027-02-01" }, now).problem).toContain("future");
+});
+
 it.each([{ since: "soon" }, { from: "2026-02-30" }, { until: "x" }])(
   "falls back to 30 days for %o, and says so",
   (query) => {

@@ -31,6 +31,8 @@ export function readPeriod(query: Readonly<Record<string, string>>, now: number)
   const invalid = [from, until].find((date) => date !== undefined && !(midnightOf(date) >= 0));
   if (invalid !== undefined)
     return { ...fallback, problem: `Invalid date "${invalid}": expected YYYY-MM-DD.` };
+  if (from !== undefined && midnightOf(from) > now)
+    return { ...fallback, problem: "The start date must not be in the future." };
   const end = until === undefined ? now : midnightOf(until) + daySeconds;
   const parameters = [from && `from=${midnightOf(from)}`, end < now && `to=${end}`];
   return { since, parameters: parameters.filter(Boolean).join("&") };

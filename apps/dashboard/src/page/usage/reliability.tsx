@@ -16,7 +16,7 @@ import { Advice } from "../advice.tsx";
 import { useAnswer } from "../ask.ts";
 import { Choices } from "../choices.tsx";
 import { useTitle } from "../frame/tab.ts";
-import { dataTime } from "../live.ts";
+import { dataTime, summary } from "../live.ts";
 import { capitalized } from "../words.ts";
 import { readPeriod } from "./reliability-period.ts";
 import { ReportTabs } from "./report-tabs.tsx";
@@ -34,7 +34,7 @@ const periods = Object.entries({
 export function ReliabilityPage(): JSX.Element {
   useTitle("Reliability");
   const { since, parameters, pastSeconds, problem } = readPeriod(view.value.query, dataTime.peek());
-  const answer = useAnswer<Reliability>(`v1/usage/reliability?limit=1000&${parameters}`, 60, pastSeconds);
+  const answer = useAnswer<Reliability>(`v1/usage/reliability?limit=100&${parameters}`, 60, pastSeconds);
   const report = answer.value;
   const failure = answer.isNotFound
     ? "This server does not support reliability reports. Upgrade it."
@@ -48,6 +48,7 @@ export function ReliabilityPage(): JSX.Element {
           <h1>Reliability</h1>
           <p class="dim">
             {report === null && failure === "" && "Loading…"}
+            {current && `Cluster ${summary.value?.clusterId ?? "unknown"}, `}
             {current && periodText(current.from, current.to)}
             {current && <br />}
             {current &&
@@ -55,8 +56,10 @@ export function ReliabilityPage(): JSX.Element {
           </p>
         </div>
         <Choices name="since" label="Period" of={periods} chosen={since} clears={["from", "until"]} />
-        <DateInput name="from" />
-        <DateInput name="until" />
+        <div class="reliability-dates">
+          <DateInput name="from" />
+          <DateInput name="until" />
+        </div>
       </div>
       {[problem, failure].filter(Boolean).map((text) => (
         <p key={text} role="alert" class="say bad">

@@ -5,7 +5,7 @@ import { link, view } from "../address.ts";
 export function ReportTabs(): JSX.Element {
   const isReliability = view.value.path[1] === "reliability";
   return (
-    <nav class="usage-tabs" aria-label="Reports">
+    <div class="usage-tabs">
       <a href={link(["usage"])} aria-current={!isReliability}>
         GPU-hours
       </a>
@@ -17,6 +17,6 @@ export function ReportTabs(): JSX.Element {
           Print
         </button>
       )}
-    </nav>
+    </div>
   );
 }
