@@ -160,6 +160,7 @@ it.each(looks)("shows and prints the reliability report (%s, %i pixels)", async 
   ])
     await page.getByText(text).first().waitFor();
   expect(await findFaults(page)).toEqual({ violations: [], wide: 0 });
+  await page.setViewportSize({ width: 720, height: 1000 });
   await page.emulateMedia({ media: "print" });
   expect(await page.locator("nav:visible, button:visible, input:visible").count()).toBe(0);
   expect(await findFaults(page)).toEqual({ violations: [], wide: 0 });

@@ -129,7 +129,11 @@ function Report({ report, current }: { report: Reliability; current: Reliability
 function PlainTable({ table, isWide }: { table: TextTable; isWide?: boolean }): JSX.Element {
   const { heading, rows, remarks } = table;
   return (
-    <div class={isWide ? "scroll" : ""}>
+    <section
+      class={isWide ? "scroll" : ""}
+      tabIndex={isWide ? 0 : undefined}
+      aria-label={`Table by ${heading[0]}`}
+    >
       <table class="usage-totals" hidden={rows.length === 0}>
         <thead>
           <tr>
@@ -151,6 +155,6 @@ function PlainTable({ table, isWide }: { table: TextTable; isWide?: boolean }): 
         </tbody>
       </table>
       {remarks.length > 0 && <p class="dim">{remarks.join(" ")}</p>}
-    </div>
+    </section>
   );
 }
