@@ -110,8 +110,6 @@ async function writeEvents(store: SqliteStore, now: number, gpusPerNode: number)
       ...{ kind, subject, severity, summary, action, returns: 0 },
     };
     time = now - hoursAgo * 3600;
-    for (const data of hangs.splice(0, hangs.filter(({ detectedAt }) => detectedAt < time).length))
-      log.record({ name: "JOB_HUNG", data }, data.detectedAt, "0.1");
     if (kind === "gpu_lost") {
       log.record(
         { name: "GPU_INVENTORY", data: { nodeId, ...inventoryOf(createGpus(nodeId, gpusPerNode)) } },
@@ -126,6 +124,8 @@ async function writeEvents(store: SqliteStore, now: number, gpusPerNode: number)
     }
     log.record({ name: "ALERT_FIRING", data: { ...alert, durationSeconds: 10 } }, time, "0.1");
     time += long * 60;
+    for (const data of hangs.splice(0, hangs.filter(({ detectedAt }) => detectedAt < time).length))
+      log.record({ name: "JOB_HUNG", data }, data.detectedAt, "0.1");
     log.record({ name: "ALERT_RESOLVED", data: { ...alert, durationSeconds: long * 60 } }, time, "0.1");
   }
   for (const data of pastJobPlans.flatMap((plan) => outcomesOf(plan, now)))

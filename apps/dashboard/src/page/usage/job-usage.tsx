@@ -18,7 +18,7 @@ export function JobUsage({ usage }: { usage: Usage | null }): JSX.Element | null
       <div class="head">
         <h2 id="job-usage">GPU usage</h2>
         <span class="dim">
-          {dateTimeText(Math.max(from, series[0]?.at ?? 0))} to{" "}
+          between {dateTimeText(Math.max(from, series[0]?.at ?? 0))} and{" "}
           {dateTimeText(Math.min(to, (series.at(-1)?.at ?? to) + stepSeconds))}
         </span>
         <a class="right" href={link(["usage"])}>
