@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { settings } from "@ringrift/config";
 import { thresholds } from "@ringrift/protocol";
@@ -15,6 +15,7 @@ import { checksPage } from "./manual/checks-page.ts";
 import { diagnosePage } from "./manual/diagnose-page.ts";
 import { faultsPage } from "./manual/faults-page.ts";
 import { settingsPage, thresholdsPage } from "./manual/settings-pages.ts";
+import { pageWithCodeValues } from "./manual/source-constants.ts";
 import { xidPage } from "./manual/xid-page.ts";
 import { repositoryRoot } from "./workspace.ts";
 
@@ -49,6 +50,7 @@ async function* generatedPages(): AsyncGenerator<GeneratedPage> {
   yield* [clusterDashboard, nodeDashboard, gpuDashboard].map(dashboardPage);
   const { commandsPage } = await import("./manual/commands-page.ts");
   yield commandsPage();
+  for (const path of globSync("docs/**/*.md", { cwd: repositoryRoot })) yield await pageWithCodeValues(path);
 }
 
 async function main(check: boolean): Promise<void> {

@@ -14,7 +14,7 @@ const beginsBlock = /^ *(?:$|```|#{1,6} |\||<!--|(?:[-*]|\d+\.) )/;
 
 /** Reads as much of Markdown as the manual uses, and leaves out its comments. */
 export function blocksOf(markdown: string): readonly Block[] {
-  const lines = markdown.split("\n");
+  const lines = markdown.replace(/(?<=\S)<!--.*?-->/g, "").split("\n");
   const takeUntil = (isEnd: (line: string) => boolean): string[] => {
     const end = lines.findIndex(isEnd);
     return lines.splice(0, end === -1 ? lines.length : end);

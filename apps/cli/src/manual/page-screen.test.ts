@@ -8,6 +8,7 @@ const screen = (markdown: string): string =>
 
 it.each([
   ["leaves out comments", "<!-- a\n\nb -->\nText\n<!-- c -->", "Text"],
+  ["leaves out a comment within a line", "After 5 s<!--a#b-->, or 1<!--a#c--> day", "After 5 s, or 1 day"],
   ["underlines a heading", "# The `gpu`\nText", "The gpu\n=======\n\nText"],
   ["says where a link leads", "[`a[0]`](b.md), [c](#d), ![e](f)", "`a[0]` (see b.md), c, Image: e (see f)"],
   ["names a fault once", "[`gpu_lost`](faults.md#gpu_lost)", "`gpu_lost`"],
