@@ -5,7 +5,7 @@ import {
   durationText,
   faultsByPart,
 } from "@ringrift/protocol";
-import { directReportText, procedureOf } from "@ringrift/protocol/internal";
+import { directReportText, procedureOf, procedures } from "@ringrift/protocol/internal";
 import { type GeneratedPage, manualPage } from "../generated-page.ts";
 
 const introduction = [
@@ -28,6 +28,12 @@ export function faultsPage(): GeneratedPage {
         .join(", "),
       ...Object.entries(faults).map(([kind, fault]) => faultEntry(kind, fault)),
     ]),
+    "## Repair procedure",
+    `${procedures.repair} ${procedures.ticket}`,
+    "## Drain procedure",
+    `${procedures.drain} ${procedures.ticket}`,
+    "## Fallback procedure",
+    `This procedure needs no scheduler access from the servers. ${procedures.withoutScheduler}`,
   ]);
 }
 
@@ -38,9 +44,17 @@ function faultEntry(kind: string, fault: CatalogedFault): string {
     `**${urgencyText(kind, fault)}.** ${meaning}`,
     ...directReportText(kind, fault),
     `**Diagnosis:** ${howToTell}`,
-    `**Recommended action:** ${action}`,
-    ...procedureOf(fault).map(({ heading, text }) => `**${heading}:** ${text}`),
+    `**Recommended action:** ${[action, ...procedureLinks(fault)].join(" ")}`,
   ].join("\n\n");
+}
+
+function procedureLinks(fault: CatalogedFault): string[] {
+  const procedure = procedureOf(fault);
+  if (procedure === null) return [];
+  return [
+    ...(fault.needsInspection ? [procedures.inspection] : []),
+    `Follow the [${procedure} procedure](#${procedure}-procedure), or the [fallback](#fallback-procedure) without scheduler access.`,
+  ];
 }
 
 function urgencyText(kind: string, fault: CatalogedFault): string {

@@ -115,7 +115,7 @@ export { blocksVoting, gpuIndexOf, xidOf } from "./faults/legacy-summary.ts";
 export { isNvlinkXid } from "./faults/nvlink-xid.ts";
 export { adviceOf, type FaultAdvice, remedyOf } from "./faults/remedy.ts";
 export { advise, isRestart, type Remedy, type RemedyStep, remedyText } from "./faults/remedy-step.ts";
-export { directReportText, procedureOf } from "./faults/runbook.ts";
+export { directReportText, procedureOf, procedures } from "./faults/runbook.ts";
 export { isSchedulerFault } from "./faults/scheduler-faults.ts";
 export {
   domainLabels,

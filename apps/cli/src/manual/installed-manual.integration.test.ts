@@ -47,9 +47,17 @@ it.each([
 
 it("prints the section of a fault or a check, and no other", () => {
   for (const kind of Object.keys(faultCatalog))
-    expect(manual.text(kind).match(/^.+(?=\n[=.-]+$)/gm)).toEqual([kind]);
+    expect(manual.text(kind).match(/^.+(?<!procedure)(?=\n[=.-]+$)/gm)).toEqual([kind]);
   expect(manual.text("cpu")).toContain("ringrift_cpu_cores");
   expect(manual.text("cpu")).not.toContain("ringrift_load_average");
+});
+
+it("prints a runbook with the shared procedures that apply to it", () => {
+  expect(manual.text("gpu_lost")).toMatch(/`ringrift repair NODE`.*scontrol update/s);
+  expect(manual.text("gpu_broken")).toMatch(/A reboot can hide.*`ringrift undrain NODE`/s);
+  expect(manual.text("gpu_broken")).not.toContain("ringrift repair");
+  expect(manual.text("disk_full")).not.toContain("scontrol");
+  expect(manual.text("runbooks").match(/kubectl cordon NODE/g)).toHaveLength(1);
 });
 
 it("prints a file to copy as it is, and the files of a folder with their place", async () => {

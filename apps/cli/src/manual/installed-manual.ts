@@ -41,14 +41,15 @@ export class InstalledManual {
 
   /** The pages in the order of the index, and where they are on this host. */
   contents(): string {
-    const groups = this.#blocksOf("index").flatMap((block) => {
-      if (block.form === "heading" && block.depth === 2) return `${block.text}:`;
-      if (block.form !== "table") return [];
-      const names = block.rows.flatMap(([link = ""]) => /\]\((.*)\)/.exec(link)?.[1] ?? []);
-      const lines = names
+    const index = this.#blocksOf("index");
+    const groups = anchorsOf(index, 2).map((anchor) => {
+      const [title = "", ...items] = sectionOf(index, anchor).map((block) =>
+        "text" in block ? block.text : "",
+      );
+      const lines = linksIn(items.join(" "))
         .map((target) => nameOf(join("docs", target)))
         .map((name) => `  ${name.padEnd(22)} ${this.#titleOf(name)}`);
-      return `${lines.join("\n")}\n`;
+      return `${title}:\n${lines.join("\n")}\n`;
     });
     const places = [
       ["Markdown sources", "docs"],
@@ -120,7 +121,14 @@ export class InstalledManual {
         code: "NO_SUCH_PAGE",
         nextStep: `Available sections: ${anchorsOf(all, 2).join(", ")}.`,
       });
-    return pageScreen(blocks, (target) => this.#wayTo(name, target));
+    // A single runbook includes its shared procedures, so that it is complete during an incident.
+    const links = blocks.flatMap((block) => (block.form === "paragraph" ? linksIn(block.text) : []));
+    const isRunbook = name === "runbooks" && anchorsOf(blocks).length === 1;
+    const shared = isRunbook ? links.filter((link) => /^#.*-procedure$/.test(link)) : [];
+    const procedures = shared.flatMap((link) => sectionOf(all, link.slice(1)));
+    return pageScreen([...blocks, ...procedures], (target) =>
+      shared.includes(target) ? null : this.#wayTo(name, target),
+    );
   }
 
   #wayTo(page: string, target: string): string | null {
@@ -160,4 +168,8 @@ export class InstalledManual {
 /** `rules` of `docs/operators/rules.md` and of `/manual/rules`, also with the full stop of the sentence that it was copied from. */
 function nameOf(path: string): string {
   return manualName(path.toLowerCase().replace(/^\/?(?:manual\/)?|\.$/g, ""));
+}
+
+function linksIn(markdown: string): string[] {
+  return markdown.match(/(?<=\]\()[^)]*/g) ?? [];
 }

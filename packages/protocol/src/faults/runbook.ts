@@ -28,7 +28,7 @@ export function runbookOf(kind: FaultKind): Runbook {
       { heading: "Meaning", text: meaning },
       { heading: "Diagnosis", text: howToTell },
       { heading: "Recommended action", text: action },
-      ...procedureOf(fault),
+      ...procedureParts(fault),
       { heading: "Severity", text: urgencyText(kind, fault) },
       ...follows,
     ],
@@ -40,26 +40,30 @@ const followText = {
   nodes: "This alert inhibits the alerts for the individual nodes.",
 } as const;
 
-/** The commands for a fault that takes its node out of service. */
-export function procedureOf({
-  drainAdvice,
-  rebootMayFix,
-  needsInspection,
-}: CatalogedFault): Runbook["parts"] {
-  if (drainAdvice !== "drain") return [];
-  const steps = rebootMayFix
-    ? "Unless the alert is part of a shared incident or asks for an inspection, run `ringrift repair NODE`. It drains the node, waits for its jobs, saves a support bundle, then reboots and validates it. To only stop new jobs, run `ringrift drain NODE --reason TEXT`."
-    : "Run `ringrift drain NODE --reason TEXT`, and save the evidence with `sudo ringrift bundle` on the node before any reboot. After the fix, run `ringrift validate NODE`, then `ringrift undrain NODE`.";
-  const caution = needsInspection ? " A reboot can hide this fault, but does not fix it." : "";
+/** The commands for a fault that takes its node out of service, and the notes that go with them. */
+export const procedures = {
+  repair:
+    "Unless the alert is part of a shared incident or asks for an inspection, run `ringrift repair NODE`. It drains the node, waits for its jobs, saves a support bundle, then reboots and validates it. To only stop new jobs, run `ringrift drain NODE --reason TEXT`.",
+  drain:
+    "Run `ringrift drain NODE --reason TEXT`, and save the evidence with `sudo ringrift bundle` on the node before any reboot. After the fix, run `ringrift validate NODE`, then `ringrift undrain NODE`.",
+  inspection: "A reboot can hide this fault, but does not fix it.",
+  ticket: "For a vendor ticket, see `ringrift manual incident-guide`.",
+  withoutScheduler:
+    "Drain with `scontrol update nodename=NODE state=drain reason=TEXT` or `kubectl cordon NODE`. On the node, run `sudo ringrift bundle` before any reboot, and `sudo ringrift validate --local` after the fix.",
+} as const;
+
+export function procedureOf({ drainAdvice, rebootMayFix }: CatalogedFault): "repair" | "drain" | null {
+  if (drainAdvice !== "drain") return null;
+  return rebootMayFix ? "repair" : "drain";
+}
+
+function procedureParts(fault: CatalogedFault): Runbook["parts"] {
+  const procedure = procedureOf(fault);
+  if (procedure === null) return [];
+  const caution = fault.needsInspection ? ` ${procedures.inspection}` : "";
   return [
-    {
-      heading: "Procedure",
-      text: `${steps}${caution} For a vendor ticket, see \`ringrift manual incident-guide\`.`,
-    },
-    {
-      heading: "Without scheduler access",
-      text: "Drain with `scontrol update nodename=NODE state=drain reason=TEXT` or `kubectl cordon NODE`. On the node, run `sudo ringrift bundle` before any reboot, and `sudo ringrift validate --local` after the fix.",
-    },
+    { heading: "Procedure", text: `${procedures[procedure]}${caution} ${procedures.ticket}` },
+    { heading: "Without scheduler access", text: procedures.withoutScheduler },
   ];
 }
 
