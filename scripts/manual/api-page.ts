@@ -15,9 +15,8 @@ export async function apiPage(): Promise<GeneratedPage> {
       tags: operation.tags,
       row: [
         `\`${method.toUpperCase()} ${path}\``,
-        operation.summary,
         operation["x-role"],
-        inputsOf(operation, document),
+        `${operation.summary} ${inputsOf(operation, document)}`.trim(),
       ],
     })),
   );
@@ -28,7 +27,7 @@ export async function apiPage(): Promise<GeneratedPage> {
       `## Endpoints: ${name}`,
       description,
       markdownTable(
-        ["Endpoint", "Description", "Role", "Parameters"],
+        ["Endpoint", "Role", "Description"],
         routes.filter(({ tags }) => tags.includes(name)).map(({ row }) => row),
       ),
     ]),

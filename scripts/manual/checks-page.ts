@@ -1,6 +1,6 @@
 import type { CatalogedReading } from "@ringrift/protocol";
 import type { Check } from "../../packages/probe-kit/src/check.ts";
-import { capitalized, type GeneratedPage, markdownTable, pageWithReference } from "../generated-page.ts";
+import { capitalized, type GeneratedPage, pageWithReference } from "../generated-page.ts";
 
 /** All checks of a host: what each reads, which faults it finds and which metrics it gives. */
 export function checksPage(checks: readonly Check<never>[]): GeneratedPage {
@@ -14,14 +14,14 @@ function checkEntry(check: Check<never>): string {
   const every = `${intervalSeconds} s${keepsInterval === true ? " (fixed)" : ""}`;
   return [
     `## \`${name}\``,
-    `**${title}**`,
-    `- Source: ${reads}\n- Interval: ${every}; timeout: ${timeoutSeconds} s\n- Cost: ${cost}`,
+    `**${title}.** Source: ${reads}.`,
+    `Interval: ${every}. Timeout: ${timeoutSeconds} s. Cost: ${cost}.`,
     ...(check.notes === undefined ? [] : [check.notes]),
     ...(links.length === 0 ? [] : [`Faults: ${links.join(", ")}.`]),
-    ...(readings.length === 0 ? [] : [markdownTable(["Metric", "Description"], readings.map(metricRow))]),
+    ...(readings.length === 0 ? [] : [readings.map(metricItem).join("\n")]),
   ].join("\n\n");
 }
 
-function metricRow({ name, labels, meaning }: CatalogedReading): string[] {
-  return [`\`ringrift_${name}${labels.length === 0 ? "" : `{${labels}}`}\``, capitalized(meaning)];
+function metricItem({ name, labels, meaning }: CatalogedReading): string {
+  return `- \`ringrift_${name}${labels.length === 0 ? "" : `{${labels}}`}\`: ${capitalized(meaning)}`;
 }

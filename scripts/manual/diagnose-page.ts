@@ -1,18 +1,28 @@
 import { logRules } from "../../packages/diagnosis/src/core/rules/catalog.ts";
-import { type GeneratedPage, manualPage, markdownTable } from "../generated-page.ts";
+import { type GeneratedPage, manualPage } from "../generated-page.ts";
 
-/** Every log rule, with the verdict that it gives and its next step. */
+const roleHeadings = {
+  symptom: "Symptoms",
+  consequence: "Consequences",
+  exit: "Exits",
+  success: "Success",
+} as const;
+
+/** Every log rule and its next step, grouped by its role and verdict. */
 export function diagnosePage(): GeneratedPage {
-  const rows = logRules.map(({ id, role, verdict, isWeak, summary, action }) => [
-    `\`${id}\``,
-    isWeak ? "weak cause" : role,
-    verdict ?? (role === "success" ? "none" : "unknown"),
-    summary,
-    action,
-  ]);
+  const groups = Map.groupBy(logRules, ({ role, verdict }) =>
+    role === "cause" ? `Causes with the verdict \`${verdict}\`` : roleHeadings[role],
+  );
+  const isCause = (heading: string): number => Number(heading.startsWith("Causes"));
   return manualPage("docs/reference/log-rules.md", "the rules in packages/diagnosis", [
     "# Log rules",
-    "These rules recognize errors in a job's output, for [`ringrift diagnose`](../job-owners/diagnose.md) and for the verdicts of [failed jobs](../job-owners/job-failures.md). See [Order of evidence](../job-owners/diagnose.md#order-of-evidence) for the roles.",
-    markdownTable(["Rule", "Role", "Verdict", "Meaning", "Next step"], rows),
+    "These rules recognize errors in a job's output, for [`ringrift diagnose`](../job-owners/diagnose.md) and for the verdicts of [failed jobs](../job-owners/job-failures.md). A symptom, consequence or exit alone gives the verdict `unknown`. See [Order of evidence](../job-owners/diagnose.md#order-of-evidence) for these roles and for weak causes.",
+    ...[...groups]
+      .sort(([a], [b]) => isCause(b) - isCause(a))
+      .flatMap(([heading, rules]) => [`## ${heading}`, rules.map(ruleItem).join("\n")]),
   ]);
+}
+
+function ruleItem({ id, isWeak, summary, action }: (typeof logRules)[number]): string {
+  return `- **\`${id}\`**${isWeak ? " (weak)" : ""}: ${summary}. ${action}`;
 }

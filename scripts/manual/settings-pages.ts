@@ -28,7 +28,7 @@ const topics: Readonly<Record<string, RegExp>> = {
 const programNames = { "health-server": "server", "node-agent": "agent", cli: "CLI" } as const;
 
 /** The meaning of such a setting says what it takes. */
-const plainKinds: readonly Setting["kind"][] = ["file", "directory", "flag"];
+const plainKinds: readonly Setting["kind"][] = ["file", "directory", "flag", "program"];
 
 /** Every setting that is not a threshold, with the programs that read it. */
 export function settingsPage(table: readonly Setting[]): GeneratedPage {
@@ -54,9 +54,11 @@ function topicOf({ key }: Setting): string {
 
 function settingRow(setting: Setting): string[] {
   const { key, env, flag, programs, meaning, kind } = setting;
+  // The introduction says that every time setting accepts a duration.
+  const accepted = kind === "number" ? `${setting.min} to ${setting.max}` : acceptedText(setting);
   return [
     `**\`${key}\`**<br>\`${env}\`<br>\`--${flag}\``,
-    `${capitalized(meaning)}.${plainKinds.includes(kind) ? "" : ` Accepts ${acceptedText(setting)}.`}`,
+    `${capitalized(meaning)}.${plainKinds.includes(kind) ? "" : ` Accepts ${accepted}.`}`,
     setting.default === null ? (setting.defaultText ?? "") : `\`${setting.default}\``,
     programs.map((program) => programNames[program]).join(", "),
   ];

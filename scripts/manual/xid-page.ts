@@ -11,6 +11,7 @@ const actionNames: Readonly<Record<ErrorAction, string>> = {
   inspect_hardware: "Inspect hardware",
 };
 const programAction = "Debug application";
+const inspectAdvice = "If the error recurs, have the GPU inspected.";
 
 /** Every Xid that the agent recognizes, with its recommended action. */
 export function xidPage(): GeneratedPage {
@@ -21,13 +22,15 @@ export function xidPage(): GeneratedPage {
   const codes = xidCatalog.map(({ code, name, action, advice = "", ofProgram }) => [
     `Xid ${code}`,
     capitalized(name),
-    ofProgram === true ? programAction : actionNames[action],
-    advice,
+    [ofProgram === true ? programAction : actionNames[action], ...(advice === "" ? [] : [advice])]
+      .join(". ")
+      .replace(`. ${inspectAdvice}`, " (†)"),
   ]);
   return pageWithReference("docs/reference/xid.md", "the Xid catalog in packages/kernel-log", [
     "## Recommended actions",
     markdownTable(["Action", "Procedure"], [...actions, [programAction, remedyText(programRemedy)]]),
     "## Xid codes",
-    markdownTable(["Code", "Description", "Action", "Notes"], codes),
+    `(†) ${inspectAdvice}`,
+    markdownTable(["Code", "Description", "Action"], codes),
   ]);
 }
