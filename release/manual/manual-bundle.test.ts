@@ -34,6 +34,30 @@ it("keeps the anchor of a moved section, with a link to its new page", () => {
   expect(html).toContain('id="old">This section has moved to <a href="/manual/b#new">B</a>');
 });
 
+it("keeps the anchors of a merged page on the page that replaces it", () => {
+  const { html } = manualWith("# A\n## Kept\n## New", {
+    "docs/security/b.md": "# B",
+    "docs/redirects.json": JSON.stringify({
+      old: "a",
+      "old#kept": "a#kept",
+      "old#renamed": "a#new",
+      "old#elsewhere": "b",
+    }),
+  });
+  expect(html.match(/ id="kept"/g)).toHaveLength(1);
+  expect(html).toContain('<span id="renamed"></span><h2 id="new">');
+  expect(html).toContain('id="elsewhere">This section has moved to <a href="/manual/b">B</a>');
+});
+
+it("groups the pages as the index does", () => {
+  const index =
+    "# Manual\n[Skip](operators/a.md)\n## Operators\n- [What's up](operators/a.md): all\n## Empty";
+  expect(manualWith("# A", { "docs/README.md": index }).groups).toEqual([
+    { title: "Operators", pages: [{ path: "/manual/a", title: "What's up" }] },
+    { title: "Empty", pages: [] },
+  ]);
+});
+
 it("gives headings the anchors that GitHub gives them", () => {
   const { pages } = manualWith("# A\n## Slurm & `kubectl`: who's [next](#a)?\n## Again\n## Again");
   expect(pages["/manual/a"]?.sections.map(({ id }) => id)).toEqual([

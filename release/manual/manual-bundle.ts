@@ -1,8 +1,13 @@
 import { globSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
-import { escapeHtml } from "../../apps/health-server/src/api/plain-page.ts";
-import type { Manual, ManualFile, ManualPage } from "../../apps/health-server/src/manual/manual.ts";
+import type {
+  Manual,
+  ManualFile,
+  ManualPage,
+  PageGroup,
+} from "../../apps/health-server/src/manual/manual.ts";
 import { markdownPage } from "./markdown-page.ts";
+import { keepMovedAnchors } from "./moved-anchors.ts";
 import { type Place, pictureTypes, placeOf } from "./places.ts";
 
 /** The manual of a repository as its servers show it: all pages of `docs/`, and what their links lead to. */
@@ -41,17 +46,26 @@ export function bundleManual(root: string = join(import.meta.dirname, "../..")):
       files[path] = { source, type: pictureTypes[extname(source)] ?? "text/plain; charset=UTF-8" };
   }
   const redirects: Manual["redirects"] = JSON.parse(read("docs/redirects.json"));
-  for (const [from, to] of Object.entries(redirects)) {
-    const [name, id] = from.split("#");
-    const page = pages[`/manual/${name}`];
-    if (page === undefined || id === undefined) continue;
-    // A server never sees the fragment of a URL, so the old page shows a link when the anchor is its target.
-    const title = escapeHtml(pages[`/manual/${to.replace(/#.*/, "")}`]?.title ?? to);
-    const note = `<p class="moved" id="${id}">This section has moved to <a href="/manual/${to}">${title}</a>.</p>\n`;
-    pages[`/manual/${name}`] = { ...page, html: note + page.html };
-  }
+  keepMovedAnchors(pages, redirects);
   // `docs/` contains the index and the runbooks.
-  return { pages: pages as Manual["pages"], files, redirects };
+  return {
+    pages: pages as Manual["pages"],
+    groups: groupsOf(pages["/manual"]?.html ?? ""),
+    files,
+    redirects,
+  };
+}
+
+/** The links below each heading of the index. */
+function groupsOf(index: string): PageGroup[] {
+  const textOf = (html = ""): string => html.replaceAll("&#39;", "'").replace(/<[^>]*>/g, "");
+  return [...index.matchAll(/<h2 [^>]*>(.*?)<\/h2>(.*?)(?=<h2 |$)/gs)].map(([, title, body = ""]) => ({
+    title: textOf(title),
+    pages: [...body.matchAll(/<a href="([^"]*)">(.*?)<\/a>/g)].map(([, path = "", text]) => ({
+      path,
+      title: textOf(text),
+    })),
+  }));
 }
 
 function namesIn(folder: string): string[] {

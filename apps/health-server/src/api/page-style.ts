@@ -28,6 +28,10 @@ main:only-child{grid-column:1/-1}
 .side{position:sticky;top:0;max-height:100vh;overflow-y:auto;padding:12px 4px;font-size:14px}
 .side h2{margin:18px 0 4px;font-size:14px}
 .side ul{margin:0;padding:0;list-style:none}
+.side ul ul{margin:2px 0 6px 2px;padding-left:12px;border-left:1px solid var(--line)}
+.side summary{padding:6px 0;font-weight:600;cursor:pointer}
+.side details>ul{margin:0 0 8px 15px}
+.side details li{margin:0}
 .side a{display:block;padding:4px 0;text-decoration:none}
 .side li a{color:var(--dim)}
 .side li a:hover,.side li [aria-current]{color:var(--text)}
@@ -78,7 +82,7 @@ dd{margin:0}
 @media (max-width:1000px){
 .sheet{display:block}
 .side{position:static;max-height:none;padding:0 16px}
-.side a{padding:11px 0}
+.side a,.side summary{padding:11px 0}
 .jump:not(:has(+.runbook)){display:block;float:right;margin:-11px 0 -11px 12px;padding:11px 0;color:var(--dim);font-size:14px}
 }
 @media (max-width:720px){

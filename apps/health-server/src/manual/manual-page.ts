@@ -1,15 +1,30 @@
 // core: pure
 import { escapeHtml, type PlainPage } from "../api/plain-page.ts";
-import type { Manual, ManualPage } from "./manual.ts";
+import type { Manual } from "./manual.ts";
 import { searchForm } from "./search-page.ts";
 
-/** A page of the manual with the list of its sections. @param above HTML that stands before its title. */
-export function manualPage({ title, sections, html }: ManualPage, above: string): PlainPage {
-  const links = sections.map(({ id, text }) => `<li><a href="#${id}">${escapeHtml(text)}</a></li>`);
+/** A page of the manual, beside the list of all pages. @param above HTML that precedes its title. */
+export function manualPage({ pages, groups }: Manual, path: string, above: string): PlainPage {
+  const { title, sections, html } = pages[path] ?? pages["/manual"];
+  const item = (href: string, text: string): string => `<li><a href="${href}">${escapeHtml(text)}</a></li>`;
+  const sectionList =
+    sections.length < 2 ? "" : `<ul>${sections.map(({ id, text }) => item(`#${id}`, text)).join("")}</ul>`;
+  const current = groups.find((group) => group.pages.some((page) => page.path === path));
+  const lists = groups.map((group) => {
+    const items = group.pages.map((page) =>
+      page.path === path
+        ? `<li><a href="${path}" aria-current="page">${escapeHtml(page.title)}</a>${sectionList}</li>`
+        : item(page.path, page.title),
+    );
+    const open = group === (current ?? groups[0]) ? " open" : "";
+    return `<details${open}><summary>${escapeHtml(group.title)}</summary><ul>${items.join("")}</ul></details>`;
+  });
+  // The index is the same list, and pages such as package READMEs are not in it.
+  const isUnlisted = current === undefined && path !== "/manual" && sectionList !== "";
   return {
     title,
     main: searchForm("") + above + html,
-    nav: links.length < 2 ? "" : `<h2>On this page</h2><ul>${links.join("")}</ul>`,
+    nav: `${isUnlisted ? `<h2>On this page</h2>${sectionList}` : ""}<h2>Manual</h2>${lists.join("")}`,
   };
 }
 

@@ -121,6 +121,13 @@ it.each([
   expect(await follow("", to)).toBeNull();
 });
 
+it("lists all pages beside each page, and opens the current group at its sections", async () => {
+  const side = /<nav class="side".*?<\/nav>/s.exec((await ask("manual/alerts")).html)?.[0] ?? "";
+  expect(side).toContain('href="../manual/install"');
+  expect(side.match(/<details open><summary>[^<]*/g)).toEqual(["<details open><summary>Operators"]);
+  expect(side).toMatch(/href="..\/manual\/alerts" aria-current="page">[^<]*<\/a><ul><li><a href="#/);
+});
+
 it("shows what changed, and none of its comments", () => {
   const html = reached.get("manual/changelog")?.html;
   expect(html).toContain("Before you upgrade");

@@ -61,12 +61,12 @@ async function sendManual(context: Context, path: string): Promise<Response> {
   const content = file === undefined ? null : await readManualFile(file);
   if (file !== undefined && content !== null)
     return context.body(content, 200, { "content-type": file.type, "cache-control": "no-cache" });
-  const page = manual.pages[path];
-  if (page !== undefined) return sendPage(context, manualPage(page, crumbs(manual, path)));
+  if (manual.pages[path] !== undefined)
+    return sendPage(context, manualPage(manual, path, crumbs(manual, path)));
   const address = addressOf(manual, path);
   // It is relative, so that it also works behind a proxy that adds a path.
   const toRoot = "../".repeat(new URL(context.req.url).pathname.split("/").length - 2);
   if (address !== null) return context.redirect(toRoot + address.slice(1));
   const why = notice(`Manual page \`${path.slice(0, 100)}\` not found.`);
-  return sendPage(context, manualPage(manual.pages["/manual"], why), 404);
+  return sendPage(context, manualPage(manual, "/manual", why), 404);
 }

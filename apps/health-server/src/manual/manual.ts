@@ -17,9 +17,16 @@ export interface ManualFile {
   readonly type: string;
 }
 
+/** A section of the index, with its pages in reading order. */
+export interface PageGroup {
+  readonly title: string;
+  readonly pages: readonly { readonly path: string; readonly title: string }[];
+}
+
 /** What `release/manual` makes of the Markdown files, by path on the server. */
 export interface Manual {
   readonly pages: Readonly<Record<string, ManualPage> & Record<"/manual" | "/runbooks", ManualPage>>;
+  readonly groups: readonly PageGroup[];
   readonly files: Readonly<Record<string, ManualFile>>;
   /** The current `PAGE` or `PAGE#SECTION` of each one that was renamed or moved. */
   readonly redirects: Readonly<Record<string, string>>;

@@ -34,5 +34,5 @@ export function addRunbookRoutes(app: EndpointsApp): void {
 }
 
 async function listPage(above: string): Promise<PlainPage> {
-  return manualPage((await readManual()).pages["/runbooks"], above);
+  return manualPage(await readManual(), "/runbooks", above);
 }
