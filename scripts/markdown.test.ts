@@ -22,7 +22,7 @@ function found(
 
 it("each source file that a page names is there", () => {
   const named = found(pages, /(?<=`)[\w./-]+\.tsx?(?=`)/g);
-  expect(named).toContainEqual({ page: "CONTRIBUTING.md", text: "scripts/layering.ts" });
+  expect(named).toContainEqual({ page: "packages/README.md", text: "scripts/layering.ts" });
   expect(named.filter(({ text }) => !files.some((file) => `/${file}`.endsWith(`/${text}`)))).toEqual([]);
 });
 

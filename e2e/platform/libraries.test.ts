@@ -20,7 +20,7 @@ let oldestNode = "";
 let alone: readonly string[] = [];
 const tarballOf = (name: string): string =>
   alone.find((path) => new RegExp(`/ringrift-${name}-\\d`).test(path)) ?? "";
-const libraries = readdirSync(join(root, "packages"));
+const libraries = readdirSync(join(root, "packages")).filter((name) => name !== "README.md");
 /** A project with all libraries. */
 let together = "";
 const programNames = ["health-server", "node-agent", "cli"];

@@ -34,7 +34,7 @@ it("the test script runs the suites of its tier", () => {
   );
 });
 
-it("CONTRIBUTING.md lists every suite", () => {
-  const page = read("CONTRIBUTING.md");
+it("e2e/README.md lists every suite", () => {
+  const page = read("e2e/README.md");
   expect(suites.map(({ name }) => name).filter((name) => !page.includes(`\n| \`${name}\` |`))).toEqual([]);
 });
