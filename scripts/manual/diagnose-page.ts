@@ -16,7 +16,7 @@ export function diagnosePage(): GeneratedPage {
   const isCause = (heading: string): number => Number(heading.startsWith("Causes"));
   return manualPage("docs/reference/log-rules.md", "the rules in packages/diagnosis", [
     "# Log rules",
-    "These rules recognize errors in a job's output, for [`ringrift diagnose`](../job-owners/diagnose.md) and for the verdicts of [failed jobs](../job-owners/job-failures.md). A symptom, consequence or exit alone gives the verdict `unknown`. See [Order of evidence](../job-owners/diagnose.md#order-of-evidence) for these roles and for weak causes.",
+    "These rules recognize errors in a job's output, for [`ringrift diagnose`](diagnose.md) and for the verdicts of [failed jobs](../job-owners/job-failures.md). A symptom, consequence or exit alone gives the verdict `unknown`. See [Order of evidence](../internals/job-algorithms.md#order-of-evidence) for these roles and for weak causes.",
     ...[...groups]
       .sort(([a], [b]) => isCause(b) - isCause(a))
       .flatMap(([heading, rules]) => [`## ${heading}`, rules.map(ruleItem).join("\n")]),

@@ -74,7 +74,7 @@ export function thresholdsPage(table: Readonly<Record<string, Threshold>>): Gene
   ]);
   return manualPage("docs/reference/thresholds.md", "packages/protocol/src/health/thresholds.ts", [
     "# Thresholds",
-    "Thresholds control node states, the health score and the training gate. Set them like any other [setting](settings.md), for example with `RINGRIFT_CLOCK_OFFSET=1`, or `clockOffset: 1` in the configuration file. To alert on a metric such as GPU temperature, use an [alert rule](../operators/rules.md) instead.",
+    "Thresholds control node states, the health score and the training gate. Set them like any other [setting](settings.md), for example with `RINGRIFT_CLOCK_OFFSET=1`, or `clockOffset: 1` in the configuration file. To alert on a metric such as GPU temperature, use an [alert rule](rules.md) instead.",
     'An out-of-range value causes exit code 78. "Above" and "below" are strict comparisons.',
     markdownTable(["Name and environment variable", "Default", "Range", "Description"], rows),
   ]);

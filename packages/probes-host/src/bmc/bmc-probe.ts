@@ -49,7 +49,7 @@ export const bmcCheck: Check<BmcOptions> = {
   cost: "2 subprocesses, and more after a change in the event log or the sensors",
   faults: ["power_supply_failed", "fan_failed"],
   readings: [],
-  notes: "It also finds the [cause of an unexpected reboot](../operators/bmc.md#reboot-causes).",
+  notes: "It also finds the [cause of an unexpected reboot](bmc.md#reboot-causes).",
   start,
 };
 

@@ -38,7 +38,7 @@ export const driveHealthCheck: Check<DriveHealthOptions> = {
   faults: ["drive_failing"],
   readings: [],
   notes:
-    "An agent without root reads the output that `ringrift-drive-health.timer` saves. Without smartctl 7 or nvme, [drives are not monitored](../operators/drive-health.md).",
+    "An agent without root reads the output that `ringrift-drive-health.timer` saves. Without smartctl 7 or nvme, [drives are not monitored](drive-health.md).",
   start: (options) => ((options.isRoot ?? process.getuid?.() === 0) ? queryDirectly : readSnapshots)(options),
 };
 
