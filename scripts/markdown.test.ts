@@ -36,3 +36,21 @@ it("the manual names no sources, which an installed host does not have", () => {
 it("each command of a page works where pnpm is not installed", () => {
   expect(found(pages, /(?<=`|^)pnpm [^`\n]*/gm)).toEqual([]);
 });
+
+it("the guide can be read in an evening", () => {
+  const guide = pages.filter((page) => /^docs\/(?!reference|internals)/.test(page));
+  const sizes = guide.map((page) => ({
+    page,
+    words: readFileSync(join(repositoryRoot, page), "utf8").match(/\S+/g)?.length ?? 0,
+  }));
+  const hint = "Move timers, limits and special cases to docs/reference";
+  expect(guide).toContain("docs/operators/alerts.md");
+  expect(
+    sizes.filter(({ words }) => words > 900),
+    hint,
+  ).toEqual([]);
+  expect(
+    sizes.reduce((sum, { words }) => sum + words, 0),
+    hint,
+  ).toBeLessThanOrEqual(21_000);
+});

@@ -33,7 +33,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The RingRift servers have no leader
-          description: Cluster state is not being updated, and no server sends alerts. Run `ringrift leader`, which shows the cause and the fix. With etcd, restore etcd or the servers' access to it. With the built-in election, a majority of servers must be running and able to reach each other; if half or more are permanently lost, see `ringrift manual backup`.
+          description: Cluster state is not being updated, and no server sends alerts. Run `ringrift leader`, which shows the cause and the fix. With etcd, restore etcd or the servers' access to it. With the built-in election, a majority of servers must be running and able to reach each other; if half or more are permanently lost, see `ringrift manual high-availability`.
           runbook_url: http://ringrift:8790/runbooks/no_leader
       - alert: RingriftAgentDown
         expr: label_replace(up{job="ringrift-agents"} == 0, "node", "$1", "instance", "(.*)")

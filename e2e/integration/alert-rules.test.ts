@@ -98,7 +98,7 @@ describe("alert rules of a user", () => {
   });
 
   it("have a guide whose example is accepted", async () => {
-    const guide = readFileSync(new URL("../../docs/operators/rules.md", import.meta.url), "utf8");
+    const guide = readFileSync(new URL("../../docs/reference/rules.md", import.meta.url), "utf8");
     const [, example = ""] = /```yaml\n(.*?)```/s.exec(guide) ?? [];
     expect(example).toContain("rules:");
     const file = join(directory, "example.yaml");

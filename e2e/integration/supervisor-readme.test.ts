@@ -10,7 +10,7 @@ function firstBlock(path: string, language: string): string {
   return new RegExp(`^\`{3}${language}\n(.*?)^\`{3}$`, "ms").exec(page)?.[1] ?? "";
 }
 const example = firstBlock("packages/daemon-supervisor/README.md", "js");
-const yaml = firstBlock("docs/operators/daemons.md", "yaml");
+const yaml = firstBlock("docs/reference/daemons.md", "yaml");
 
 // Within this package, so that the example finds the supervisor as an installed one would.
 const folder = mkdtempSync(fileURLToPath(new URL("../readme-", import.meta.url)));
@@ -59,7 +59,7 @@ describe("the README of the daemon supervisor", () => {
     await expect(fetch(`http://127.0.0.1:${port}/`)).rejects.toThrow();
   });
 
-  it("runs the file of docs/operators/daemons.md with the same manager", async () => {
+  it("runs the file of docs/reference/daemons.md with the same manager", async () => {
     writeFileSync(join(folder, "daemons.yaml"), yaml.replaceAll("8000", String(port)));
     const loader = example
       .replace("readDefinitions }", "loadDaemonsFile }")

@@ -47,7 +47,7 @@ describe("secure mode with several servers", { timeout: 300_000 }, () => {
 
 describe("certificates in secure mode", { timeout: 300_000 }, () => {
   it("rotates the CA", async () => {
-    await run("gpu-1", lineIn(await run("server-2", commandsOf("tls", "# Secure")[0] ?? "false")));
+    await run("gpu-1", lineIn(await run("server-2", commandsOf("security", "Secure mode")[0] ?? "false")));
     const [create, trustBoth, useNew = "", removeOld = ""] = commandsOf("tls", "CA rotation");
     await run("gpu-1", lineIn(await run("server-2", `${create}${trustBoth}`)));
     await run("server-2", useNew);

@@ -119,7 +119,7 @@ describe("the commands of docs/getting-started/install.md, on hosts without Node
     ["server-1", "server", "Offline limit", /forgetOfflineAfter\W+(?:1d|86400)/],
   ])("apply the autoscaling setting for %s", async (name, program, heading, setting) => {
     await host(name).run("cp -p /etc/ringrift/ringrift.yaml before.yaml");
-    await host(name).run(commandsOf("autoscaling", heading)[0] ?? "false");
+    await host(name).run(commandsOf("membership", heading)[0] ?? "false");
     const printed = await host(name).run(
       `ringrift ${program} config print --config /etc/ringrift/ringrift.yaml`,
     );
@@ -209,7 +209,7 @@ describe("the commands of the manual", () => {
     for (const name of ["custom-checks", "pipeline"])
       await hosts.run(["gpu-1"], /`(systemctl reload .*?)`/.exec(manualText(name))?.[1]);
     await logs(host("gpu-1"), "ringrift-agent", "reloaded");
-    await hosts.run(["server-3"], commandsOf("notifications", "HTTP proxy")[0]);
+    await hosts.run(["server-3"], commandsOf("receivers", "HTTP proxy")[0]);
     await wholeCluster();
     await server.run("ringrift notify add webhook https://alerts.invalid/x");
     expect(await server.run("ringrift notify test --server http://127.0.0.1:8790 || true")).toContain(

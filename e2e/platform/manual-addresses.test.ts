@@ -105,8 +105,9 @@ it("every section anchor of the last release still resolves in the CLI and on a 
     const current = await response.text();
     const name = path.replace(/.*\//, "");
     for (const [, id] of html.matchAll(/<h[2-6] id="([^"]+)"/g)) {
-      // A merged page redirects to its section.
-      if (!response.redirected) expect.soft(current.includes(` id="${id}"`), `${path}#${id}`).toBe(true);
+      // A page that became one section redirects to it. Any other redirect keeps the fragment.
+      if (!redirects[name]?.includes("#"))
+        expect.soft(current.includes(` id="${id}"`), `${path}#${id}`).toBe(true);
       if (response.redirected || `${name}#${id}` in redirects) await expectInManual(`${name}#${id}`);
     }
   }

@@ -49,7 +49,7 @@ describe("the image", { timeout: long }, () => {
 
   it("watches a host by the line of README, and is a server without root by that of the manual", async () => {
     const line = /^docker run .*\\\n.*/m.exec(
-      readFileSync(join(repository, "docs/getting-started/docker.md"), "utf8"),
+      readFileSync(join(repository, "docs/reference/docker.md"), "utf8"),
     )?.[0];
     const status = "curl --silent http://127.0.0.1:8790";
     await inDocker(`(${line}) >/dev/null 2>&1 &`);
@@ -172,7 +172,7 @@ describe("the Helm chart without values", { timeout: long }, () => {
 
   it("tells a pod whether it may train", async () => {
     const url = /`(http:\S+\/gate)`/.exec(
-      readFileSync(join(repository, "docs/job-owners/kubernetes-jobs.md"), "utf8"),
+      readFileSync(join(repository, "docs/reference/kubernetes-jobs.md"), "utf8"),
     )?.[1];
     const script = `import urllib.request; print(urllib.request.urlopen("${url}").read())`;
     expect(await run(`kubectl --namespace ml exec of-user-0 -- python3 -c '${script}'`)).toContain(

@@ -11,10 +11,7 @@ const gpuHost = (): DebianHost => hosts.host("gpu-1");
 const asUser = "setpriv --reuid 1001 --regid 1001 --clear-groups env -u HOME";
 
 function commands(heading: string, block = 0): string {
-  const found = commandsOf(
-    { Backup: "backup", "Disaster recovery": "backup", Rollback: "upgrades" }[heading] ?? "high-availability",
-    heading,
-  )[block];
+  const found = commandsOf(heading === "Rollback" ? "compatibility" : "high-availability", heading)[block];
   if (found === undefined) throw new Error(`${heading} has no block ${block}`);
   // A failure before `&&` does not end the shell.
   return `${found}[ $? = 0 ]`;

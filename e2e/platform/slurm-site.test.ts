@@ -6,7 +6,7 @@ import { startCommand, startProgram, waitFor } from "../harness/cluster/program.
 import { type RecoveryCluster, startRecoveryCluster } from "../harness/recovery/recovery-cluster.ts";
 
 const user = "daemon";
-const manual = readFileSync(new URL("../../docs/operators/slurm.md", import.meta.url), "utf8");
+const manual = readFileSync(new URL("../../docs/operators/schedulers.md", import.meta.url), "utf8");
 
 let all: RecoveryCluster;
 let server: Member;

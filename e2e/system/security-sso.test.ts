@@ -10,7 +10,7 @@ import { killLeftovers, startProgram } from "../harness/cluster/program.ts";
 import { Authority } from "../harness/services/certificates.ts";
 import { startNginx } from "../harness/services/nginx.ts";
 
-const manual = readFileSync(new URL("../../docs/security/sso.md", import.meta.url), "utf8");
+const manual = readFileSync(new URL("../../docs/reference/sso.md", import.meta.url), "utf8");
 const [settings = "", locations = "", tls = "", clientCertificate = ""] = [
   ...manual.matchAll(/```(?:yaml|nginx)\n(.*?)```/gs),
 ].map(([, text]) => text);

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "@ringrift/e2e/cluster";
 import { startCommand, waitFor } from "@ringrift/e2e/program";
-import type { ApiDocument, ApiOperation } from "../../apps/health-server/src/api/openapi-document.ts";
-import { type GeneratedPage, markdownTable, pageWithReference } from "../generated-page.ts";
+import type { ApiDocument } from "../../apps/health-server/src/api/openapi-document.ts";
+import { type GeneratedPage, pageWithReference } from "../generated-page.ts";
 import { repositoryRoot } from "../workspace.ts";
 
 /** Every route of the server and the agent. */
@@ -13,11 +13,7 @@ export async function apiPage(): Promise<GeneratedPage> {
   const routes = Object.entries(document.paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, operation]) => ({
       tags: operation.tags,
-      row: [
-        `\`${method.toUpperCase()} ${path}\``,
-        operation["x-role"],
-        `${operation.summary} ${inputsOf(operation, document)}`.trim(),
-      ],
+      item: `- \`${method.toUpperCase()} ${path}\` (${operation["x-role"]}): ${operation.summary}`,
     })),
   );
   return pageWithReference(
@@ -26,26 +22,12 @@ export async function apiPage(): Promise<GeneratedPage> {
     document.tags.flatMap(({ name, description }) => [
       `## Endpoints: ${name}`,
       description,
-      markdownTable(
-        ["Endpoint", "Role", "Description"],
-        routes.filter(({ tags }) => tags.includes(name)).map(({ row }) => row),
-      ),
+      routes
+        .filter(({ tags }) => tags.includes(name))
+        .map(({ item }) => item)
+        .join("\n"),
     ]),
   );
-}
-
-function inputsOf({ parameters, requestBody }: ApiOperation, { components }: ApiDocument): string {
-  const body = requestBody?.content["application/json"]?.schema?.$ref?.split("/").at(-1) ?? "";
-  const namesIn = (place: string): string[] =>
-    parameters.filter((one) => one.in === place).map(({ name }) => name);
-  return Object.entries({
-    Query: namesIn("query"),
-    Header: namesIn("header"),
-    Body: Object.keys(components.schemas[body]?.properties ?? {}),
-  })
-    .filter(([, names]) => names.length > 0)
-    .map(([place, names]) => `${place}: ${names.map((name) => `\`${name}\``).join(", ")}.`)
-    .join(" ");
 }
 
 /** Routes are declared as the server starts, so this briefly runs one on loopback. */

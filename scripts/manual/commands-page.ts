@@ -5,6 +5,8 @@ type Command = ReturnType<typeof createProgram>;
 
 /** An option that has the same description in this many commands is described once. */
 const sharedFrom = 3;
+/** The introduction describes durations and dates. */
+const valueSyntax = /: a (?:duration|delay) such as .*?(?=$| \(default)/;
 
 /** Every command with its arguments and options, grouped as in `--help`. */
 export function commandsPage(): GeneratedPage {
@@ -70,6 +72,9 @@ function optionsOf(command: Command): ReadonlyMap<string, string> {
   return new Map(
     command.options
       .filter(({ hidden }) => !hidden)
-      .map((one) => [`- \`${one.flags}\`: ${help.optionDescription(one)}`, one.long ?? one.flags]),
+      .map((one) => [
+        `- \`${one.flags}\`: ${help.optionDescription(one).replace(valueSyntax, "")}`,
+        one.long ?? one.flags,
+      ]),
   );
 }

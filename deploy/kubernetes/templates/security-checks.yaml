@@ -30,7 +30,7 @@
 {{- $serverSecret := include "ringrift.secret" . }}
 {{- $agentSecret := include "ringrift.agentSecret" . }}
 {{- if or (ne (not .Values.existingSecret) (not .Values.agent.existingSecret)) (has $agentSecret (list $serverSecret $tls.existingSecret)) }}
-{{- fail "With secure=true, agents need their own Secret. Set existingSecret and agent.existingSecret to different Secrets, or clear both to generate them. See `ringrift manual kubernetes-security`." }}
+{{- fail "With secure=true, agents need their own Secret. Set existingSecret and agent.existingSecret to different Secrets, or clear both to generate them. See `ringrift manual kubernetes-operations`." }}
 {{- end }}
 {{- if and .Values.existingSecret (not $tls.existingSecret) (not $hasCluster) }}
 {{- fail "Without access to the cluster, every render would generate a new CA. Set tls.existingSecret and tls.ca." }}

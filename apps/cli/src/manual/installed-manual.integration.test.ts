@@ -80,7 +80,7 @@ it.each([
 it.each([
   ["high availability", "high-availability"],
   ["firewall", "requirements#ports-and-firewall"],
-  ["stragglers", "outliers#slow-gpus-stragglers"],
+  ["stragglers", "inventory#slow-gpus-stragglers"],
   ["Xid 48", "xid#xid-codes"],
 ])("a search for %s finds %s first, and every result can be printed", (query, first) => {
   const addresses = manual.search(query).match(/(?<=^ringrift manual )\S+/gm) ?? [];

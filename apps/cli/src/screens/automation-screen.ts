@@ -50,7 +50,7 @@ export function automationNotice(automation: Automation): string {
 
 export function policyLines(automation: Automation): string[] {
   const texts = policyTexts(automation);
-  if (texts.length === 0) return [`${noAutomationText}: ringrift manual automation`];
+  if (texts.length === 0) return [`${noAutomationText}: ringrift manual recovery`];
   return texts.map((text) => wrap(text, 2).trimStart());
 }
 

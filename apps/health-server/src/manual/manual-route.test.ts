@@ -109,7 +109,7 @@ it.each([
   ["page", "manual/dashboard"],
   ["operating", "manual/index"],
   ["operators", "manual#operators"],
-  ["docs/comparing.md", "manual/outliers"],
+  ["docs/comparing.md", "manual/inventory"],
   ["runbooks", "runbooks"],
   ["runbooks/", "runbooks"],
   ["runbooks/gpu_lost", "runbooks/gpu_lost"],

@@ -7,12 +7,12 @@ const customKind = /^custom:([\w-]{1,50})$/;
 
 /** The manual pages that runbooks link to. */
 const manualTitles = {
-  training: "Instrumenting training jobs",
+  training: "Training progress",
   pipeline: "Pipeline stages",
   daemons: "Process supervision",
   "custom-checks": "Custom checks",
   rules: "Alert rules",
-  recovery: "Draining and automation",
+  recovery: "Draining, repair and automation",
   checks: "Checks and metrics",
   alerts: "Alerts and silences",
 } as const;

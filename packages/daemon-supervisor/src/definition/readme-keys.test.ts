@@ -10,7 +10,7 @@ interface Described {
   readonly default?: unknown;
 }
 
-/** Every key of one daemon as docs/operators/daemons.md writes it (`liveness.passes`), with its default where the schema has one. */
+/** Every key of one daemon as docs/reference/daemons.md writes it (`liveness.passes`), with its default where the schema has one. */
 function keysOf(schema: Described, path: string): { key: string; default: unknown }[] {
   const inner = schema.properties === undefined && schema.items?.properties ? schema.items : schema;
   const keys = Object.entries(inner.properties ?? {}).flatMap(([name, value]) =>
@@ -41,7 +41,7 @@ function defaultsOf(table: string): (readonly [string, string])[] {
 }
 
 const rows = new Map(
-  readFileSync(new URL("../../../../docs/operators/daemons.md", import.meta.url), "utf8")
+  readFileSync(new URL("../../../../docs/reference/daemons.md", import.meta.url), "utf8")
     .split("\n\n")
     .filter((block) => block.startsWith("| Key |"))
     .flatMap(defaultsOf),
@@ -53,11 +53,11 @@ it("finds the keys of the file at all", () => {
   );
 });
 
-it("has a line in docs/operators/daemons.md for every key, and none for a key that does not exist", () => {
+it("has a line in docs/reference/daemons.md for every key, and none for a key that does not exist", () => {
   expect([...rows.keys()].toSorted()).toEqual(keys.map(({ key }) => key).toSorted());
 });
 
-it("has the same defaults in docs/operators/daemons.md as in the schema", () => {
+it("has the same defaults in docs/reference/daemons.md as in the schema", () => {
   const plain = keys.filter((one) => ["number", "string", "boolean"].includes(typeof one.default));
   expect(plain.length).toBeGreaterThan(20);
   for (const { key, default: value } of plain) expect([key, rows.get(key)]).toEqual([key, String(value)]);

@@ -167,7 +167,7 @@ export const clusterFaults = faultsOfPart({
     remedy: [
       advise.task("Run `ringrift leader`, which shows the cause and the fix.", "ringrift leader"),
       advise.note(
-        "With etcd, restore etcd or the servers' access to it. With the built-in election, a majority of servers must be running and able to reach each other; if half or more are permanently lost, see `ringrift manual backup`.",
+        "With etcd, restore etcd or the servers' access to it. With the built-in election, a majority of servers must be running and able to reach each other; if half or more are permanently lost, see `ringrift manual high-availability`.",
       ),
     ],
     jobEffect: "none",

@@ -55,7 +55,7 @@ export const jobFaults = faultsOfPart({
     meaning:
       "A job's steps have taken at least 20% longer than usual for 3 minutes and 60 steps, and a cause was found: the data loader, CPU contention, a CPU quota, a throttled GPU, or a node fault that began with the slowdown. The job is never stopped, and no node is drained for it.",
     howToTell:
-      "`ringrift job ID` shows the current and the usual speed, the cause, and each rank's time in the data loader; see `ringrift manual slow-jobs`.",
+      "`ringrift job ID` shows the current and the usual speed, the cause, and each rank's time in the data loader; see `ringrift manual hangs`.",
     remedy: [advise.task("Inspect the job's ranks:", "ringrift job ID")],
     jobEffect: "none",
     alertAfterSeconds: 2,
