@@ -16,19 +16,18 @@ const topics: Readonly<Record<string, RegExp>> = {
   "Authentication and TLS": /^mesh|tls|token/i,
   "Single sign-on": /^proxy/,
   "Storage and logging": /^(?:dataDir|diskBudget|log)/,
-  "Health checks": /^(?:healthCheck|expectedGpus|hostRoot|managed|nvidiaSmi|kmsg|processPatterns)/,
+  "Health checks":
+    /^(?:healthCheck|expectedGpus|hostRoot|managed|nvidiaSmi|kmsg|processPatterns|maintenance)/,
   "Custom checks and rules": /^(?:checks|metrics|rules)/,
-  "Jobs, stages and daemons": /^(?:job|readJob|pySpy|nccl|runs|stages)|daemons/i,
-  "Validation and repair": /^maintenance/,
-  "Usage accounting": /^gpuHour/,
+  "Jobs, stages and daemons": /^(?:job|readJob|pySpy|nccl|runs|stages|gpuHour)|daemons/i,
   "Leader election": /^(?:elector|etcd)/,
   Schedulers: /^(?:scheduler|slurm)/,
   Kubernetes: /^kubernetes/,
 };
 const programNames = { "health-server": "server", "node-agent": "agent", cli: "CLI" } as const;
 
-/** The meaning of such a setting says what it takes. */
-const plainKinds: readonly Setting["kind"][] = ["file", "directory", "flag", "program"];
+/** The meaning of such a setting, or the introduction, says what it accepts. */
+const plainKinds: readonly Setting["kind"][] = ["file", "directory", "flag", "program", "name", "port"];
 
 /** Every setting that is not a threshold, with the programs that read it. */
 export function settingsPage(table: readonly Setting[]): GeneratedPage {
@@ -56,9 +55,10 @@ function settingRow(setting: Setting): string[] {
   const { key, env, flag, programs, meaning, kind } = setting;
   // The introduction says that every time setting accepts a duration.
   const accepted = kind === "number" ? `${setting.min} to ${setting.max}` : acceptedText(setting);
+  const isPlain = plainKinds.includes(kind) || (kind === "list" && setting.items === undefined);
   return [
     `**\`${key}\`**<br>\`${env}\`<br>\`--${flag}\``,
-    `${capitalized(meaning)}.${plainKinds.includes(kind) ? "" : ` Accepts ${accepted}.`}`,
+    `${capitalized(meaning)}.${isPlain ? "" : ` Accepts ${accepted}.`}`,
     setting.default === null ? (setting.defaultText ?? "") : `\`${setting.default}\``,
     programs.map((program) => programNames[program]).join(", "),
   ];
