@@ -28,10 +28,9 @@ main:only-child{grid-column:1/-1}
 .side{position:sticky;top:0;max-height:100vh;overflow-y:auto;padding:12px 4px;font-size:14px}
 .side h2{margin:18px 0 4px;font-size:14px}
 .side ul{margin:0;padding:0;list-style:none}
-.side ul ul{margin:2px 0 6px 2px;padding-left:12px;border-left:1px solid var(--line)}
-.side summary{padding:6px 0;font-weight:600;cursor:pointer}
+.side summary{padding:4px 0;cursor:pointer}
 .side details>ul{margin:0 0 8px 15px}
-.side details li{margin:0}
+.side li{margin:0}
 .side a{display:block;padding:4px 0;text-decoration:none}
 .side li a{color:var(--dim)}
 .side li a:hover,.side li [aria-current]{color:var(--text)}

@@ -6,25 +6,20 @@ import { searchForm } from "./search-page.ts";
 /** A page of the manual, beside the list of all pages. @param above HTML that precedes its title. */
 export function manualPage({ pages, groups }: Manual, path: string, above: string): PlainPage {
   const { title, sections, html } = pages[path] ?? pages["/manual"];
-  const item = (href: string, text: string): string => `<li><a href="${href}">${escapeHtml(text)}</a></li>`;
-  const sectionList =
-    sections.length < 2 ? "" : `<ul>${sections.map(({ id, text }) => item(`#${id}`, text)).join("")}</ul>`;
-  const current = groups.find((group) => group.pages.some((page) => page.path === path));
-  const lists = groups.map((group) => {
-    const items = group.pages.map((page) =>
-      page.path === path
-        ? `<li><a href="${path}" aria-current="page">${escapeHtml(page.title)}</a>${sectionList}</li>`
-        : item(page.path, page.title),
-    );
-    const open = group === (current ?? groups[0]) ? " open" : "";
-    return `<details${open}><summary>${escapeHtml(group.title)}</summary><ul>${items.join("")}</ul></details>`;
+  const item = (href: string, text: string): string =>
+    `<li><a href="${href}"${href === path ? ' aria-current="page"' : ""}>${escapeHtml(text)}</a></li>`;
+  const current = groups.find((group) => group.pages.some((page) => page.path === path)) ?? groups[0];
+  const pageList = groups.map((group) => {
+    const items = group.pages.map((page) => item(page.path, page.title)).join("");
+    return `<details${group === current ? " open" : ""}><summary>${escapeHtml(group.title)}</summary><ul>${items}</ul></details>`;
   });
-  // The index is the same list, and pages such as package READMEs are not in it.
-  const isUnlisted = current === undefined && path !== "/manual" && sectionList !== "";
+  const sectionItems = sections.map(({ id, text }) => item(`#${id}`, text)).join("");
+  // The sections of the index are the groups.
+  const hasSections = sections.length >= 2 && path !== "/manual";
   return {
     title,
     main: searchForm("") + above + html,
-    nav: `${isUnlisted ? `<h2>On this page</h2>${sectionList}` : ""}<h2>Manual</h2>${lists.join("")}`,
+    nav: `${hasSections ? `<h2>On this page</h2><ul>${sectionItems}</ul>` : ""}<h2>Manual</h2>${pageList.join("")}`,
   };
 }
 

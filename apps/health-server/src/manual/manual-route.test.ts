@@ -121,11 +121,11 @@ it.each([
   expect(await follow("", to)).toBeNull();
 });
 
-it("lists all pages beside each page, and opens the current group at its sections", async () => {
+it("lists all pages beside each page, and opens the group of the current one", async () => {
   const side = /<nav class="side".*?<\/nav>/s.exec((await ask("manual/alerts")).html)?.[0] ?? "";
   expect(side).toContain('href="../manual/install"');
   expect(side.match(/<details open><summary>[^<]*/g)).toEqual(["<details open><summary>Operators"]);
-  expect(side).toMatch(/href="..\/manual\/alerts" aria-current="page">[^<]*<\/a><ul><li><a href="#/);
+  expect(side.match(/href="[^"]*" aria-current/g)).toEqual(['href="../manual/alerts" aria-current']);
 });
 
 it("shows what changed, and none of its comments", () => {
