@@ -21,7 +21,9 @@ async function inScene(scene: string, takeScreenshots: (page: Page) => Promise<v
   const browser = await startBrowser();
   try {
     await waitFor("the scene", async () => (demo.output().includes(`[${scene}]`) ? true : null), demo.output);
-    await takeScreenshots((await openPage(browser, dashboard, { viewport: { width: 1366, height: 880 } })).page);
+    await takeScreenshots(
+      (await openPage(browser, dashboard, { viewport: { width: 1366, height: 880 } })).page,
+    );
   } finally {
     await browser.close();
     await demo.kill("SIGINT");

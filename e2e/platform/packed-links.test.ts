@@ -67,7 +67,13 @@ it.each([
   ["a library and its bundled siblings", ["pack:library", "elector-etcd", "--to"]],
   [
     "all libraries packed together",
-    ["pack:library", ...readdirSync(join(root, "packages")).filter((name) => name !== "README.md"), "dashboard", "--together", "--to"],
+    [
+      "pack:library",
+      ...readdirSync(join(root, "packages")).filter((name) => name !== "README.md"),
+      "dashboard",
+      "--together",
+      "--to",
+    ],
   ],
   ["the program packages", ["pack:library", "cli", "health-server", "node-agent", "--to"]],
   ["the ringrift package", ["pack:release"]],

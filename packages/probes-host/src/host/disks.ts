@@ -136,8 +136,7 @@ export const disksCheck: Check<DisksNeeds> = {
   intervalSeconds: 60,
   timeoutSeconds: 20,
   cost: "0.1 ms, plus 0.1 ms per mount in a worker thread",
-  notes:
-    "[File system errors](drive-health.md#file-system-errors) remain faults until they are repaired.",
+  notes: "[File system errors](drive-health.md#file-system-errors) remain faults until they are repaired.",
   // By then several looks have found the same call open, and the agent's threads free.
   isSaidOutright: ({ kind }) => kind === "disk_hung",
   faults: [
