@@ -15,7 +15,7 @@ import { checksPage } from "./manual/checks-page.ts";
 import { diagnosePage } from "./manual/diagnose-page.ts";
 import { faultsPage } from "./manual/faults-page.ts";
 import { settingsPage, thresholdsPage } from "./manual/settings-pages.ts";
-import { pageWithCodeValues } from "./manual/source-constants.ts";
+import { withSourceValues } from "./manual/source-constants.ts";
 import { xidPage } from "./manual/xid-page.ts";
 import { repositoryRoot } from "./workspace.ts";
 
@@ -50,7 +50,8 @@ async function* generatedPages(): AsyncGenerator<GeneratedPage> {
   yield* [clusterDashboard, nodeDashboard, gpuDashboard].map(dashboardPage);
   const { commandsPage } = await import("./manual/commands-page.ts");
   yield commandsPage();
-  for (const path of globSync("docs/**/*.md", { cwd: repositoryRoot })) yield await pageWithCodeValues(path);
+  for (const path of globSync("docs/**/*.md", { cwd: repositoryRoot }))
+    yield { path, text: await withSourceValues(readFileSync(join(repositoryRoot, path), "utf8")) };
 }
 
 async function main(check: boolean): Promise<void> {

@@ -33,12 +33,12 @@ it("ignores other comments", () => {
 it("reads a private constant from the source, and rejects a name that does not exist", () => {
   // Vitest has its own module loader, so this needs a plain Node.js process.
   const script = `
-    const { sourceConstant } = await import(${JSON.stringify(`${import.meta.dirname}/source-constants.ts`)});
+    const { withSourceValues } = await import(${JSON.stringify(`${import.meta.dirname}/source-constants.ts`)});
     for (const name of ["text-search#maxResults", "text-search#gone", "text-search#stopWords", "index#a"])
-      console.log(await sourceConstant(name).catch((error) => error.message));`;
+      console.log(await withSourceValues("1<!--" + name + "-->").catch((error) => error.message));`;
   const output = execFileSync(process.execPath, ["--input-type=module", "-e", script], { encoding: "utf8" });
   expect(output.trim().split("\n")).toEqual([
-    "15",
+    "15<!--text-search#maxResults-->",
     expect.stringContaining("failed to read gone"),
     expect.stringContaining("expected a number"),
     expect.stringContaining("expected one source file"),

@@ -1,8 +1,7 @@
-import { globSync, readFileSync } from "node:fs";
+import { globSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { GeneratedPage } from "../generated-page.ts";
 import { repositoryRoot } from "../workspace.ts";
 import { constantsIn, withCodeValues } from "./code-values.ts";
 
@@ -25,7 +24,7 @@ registerHooks({
  * @param constant `FILE#NAME`, where FILE is a unique ending of a source path, without `.ts`.
  * @throws Error if it is ambiguous, missing or not a number
  */
-export async function sourceConstant(constant: string): Promise<number> {
+async function sourceConstant(constant: string): Promise<number> {
   const [file, path = ""] = constant.split("#");
   const [name, ...keys] = path.split(".");
   const matches = sources.filter((source) => `/${source}`.endsWith(`/${file}.ts`));
@@ -42,14 +41,9 @@ export async function sourceConstant(constant: string): Promise<number> {
   return value;
 }
 
-/** A handwritten page, with the current value of each marked constant. */
-export async function pageWithCodeValues(path: string): Promise<GeneratedPage> {
-  const markdown = readFileSync(join(repositoryRoot, path), "utf8");
+/** A page with the current value of each marked constant. */
+export async function withSourceValues(markdown: string): Promise<string> {
   const values = new Map<string, number>();
-  try {
-    for (const constant of constantsIn(markdown)) values.set(constant, await sourceConstant(constant));
-    return { path, text: withCodeValues(markdown, values) };
-  } catch (cause) {
-    throw new Error(`Failed to update the values in ${path}.`, { cause });
-  }
+  for (const constant of constantsIn(markdown)) values.set(constant, await sourceConstant(constant));
+  return withCodeValues(markdown, values);
 }
