@@ -13,7 +13,7 @@ const shownSeconds = 40;
 
 export const slowScene: Scene = {
   title: `Job ${slowJob.id}: the data loader of rank 3 on gpu-11 slows down`,
-  watch: "after about 1 minute, the dashboard reports the job as slow and identifies rank 3",
+  watch: "after about 2 minutes, the dashboard reports the job as slow and identifies rank 3",
   seconds: 240,
   over: "data loader back to its usual speed",
   begin: () => () => run.delayLoader(3, 0),
