@@ -15,7 +15,7 @@ function checkEntry(check: Check<never>): string {
   return [
     `## \`${name}\``,
     `**${title}.** Source: ${reads}.`,
-    `Interval: ${every}. Timeout: ${timeoutSeconds} s. Cost: ${cost}.`,
+    `Interval: ${every}. Timeout: ${timeoutSeconds} s.${cost === "under 0.1 ms" ? "" : ` Cost: ${cost}.`}`,
     ...(check.notes === undefined ? [] : [check.notes]),
     ...(links.length === 0 ? [] : [`Faults: ${links.join(", ")}.`]),
     ...(readings.length === 0 ? [] : [readings.map(metricItem).join("\n")]),
