@@ -5,8 +5,8 @@ type Command = ReturnType<typeof createProgram>;
 
 /** An option that has the same description in this many commands is described once. */
 const sharedFrom = 3;
-/** The introduction describes durations and dates. */
-const valueSyntax = /: a (?:duration|delay) such as .*?(?=$| \(default)/;
+/** The introduction describes durations, dates and reasons. */
+const valueSyntax = /: a (?:duration|delay) such as .*?(?=$| \(default)| \(one line, up to 200 characters\)/;
 
 /** Every command with its arguments and options, grouped as in `--help`. */
 export function commandsPage(): GeneratedPage {

@@ -77,7 +77,11 @@ export function createTextSearch(sections: readonly SearchSection[]): (query: st
 
 /** Background material ranks below the guides and the reference. */
 function weightOf({ address }: SearchSection): number {
-  return /\b(?:changelog|compatibility|decisions|packages|apps|deploy)\b/.test(address) ? 0.25 : 1;
+  return /\b(?:changelog|compatibility|decisions|algorithms|benchmark-methods|packages|apps|deploy)\b/.test(
+    address,
+  )
+    ? 0.25
+    : 1;
 }
 
 function excerpt(line: string, terms: readonly string[]): string {
