@@ -84,6 +84,7 @@ it("gives each page one title, a way to the live page, a foot with the manual, a
 
 it.each([
   ["live-page.png", "docs/images/live-page.png", "image/png"],
+  ["deploy/prometheus/ringrift.rules.yml", "deploy/prometheus/ringrift.rules.yml", "text/plain"],
   ["deploy/prometheus/alertmanager.yml", "deploy/prometheus/alertmanager.yml", "text/plain"],
 ])("gives %s as it is in the repository", async (path, file, type) => {
   const { headers, body } = await ask(`manual/${path}`);
