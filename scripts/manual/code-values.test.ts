@@ -9,6 +9,7 @@ it.each([
   ["a 5-minute", "delaySeconds.critical", 600, "a 10-minute"],
   ["1 s", "pollMs", 1500, "1.5 s"],
   ["1 ms", "pollSeconds", 0.1, "100 ms"],
+  ["1 ms", "graceMsPerMember", 1.5, "1.5 ms"],
   ["1 day", "WARNING_DAYS", 30, "30 days"],
   ["1 KiB", "maxBytesPerFile", 65_536, "64 KiB"],
   ["1 GiB", "budgetMiB", 2048, "2 GiB"],

@@ -62,9 +62,9 @@ export function withCodeValues(markdown: string, values: ReadonlyMap<string, num
   );
 }
 
-/** The unit is in the last name that has one: `timeouts.replyMs`, or `delaySeconds.critical`. */
+/** The unit is in the last name that has one: `timeouts.replyMs`, `delaySeconds.critical` or `graceMsPerMember`. */
 function sizeOfName(constant: string): number {
-  const lastWords = constant.replace(/.*#/, "").match(/(?:MiB|[A-Z]?[a-z]+|[A-Z]+)(?=\.|$)/g) ?? [];
+  const lastWords = constant.replace(/.*#/, "").match(/(?:MiB|[A-Z]?[a-z]+|[A-Z]+)(?=\.|$|Per[A-Z])/g) ?? [];
   const unit = lastWords.map((word) => nameUnits[word.toLowerCase()]).findLast(Boolean);
   return unitSizes[unit ?? ""] ?? 1;
 }
