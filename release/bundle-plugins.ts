@@ -5,15 +5,10 @@ const root = join(import.meta.dirname, "..");
 export const yamlFile = "./yaml.cjs";
 const packageImport = /await import\("([\w@][^:"]*)"\)/g;
 
-/** A program may run on while its files are replaced, so other people's packages are loaded with it where they would be files of their own. */
+/** A process can outlive its files during an upgrade. A required package is in the importer's chunk, and still evaluated on first use. */
 export const packagesAtOnce: Plugin = {
   name: "packages-at-once",
-  transform: (code) => {
-    const names = new Set([...code.matchAll(packageImport)].map(([, name]) => name));
-    const imports = [...names].map((name, index) => `import * as package${index} from "${name}";`);
-    const text = code.replace(packageImport, (_, name) => `package${[...names].indexOf(name)}`);
-    return names.size === 0 ? null : `${imports.join("")}${text}`;
-  },
+  transform: (code) => code.replace(packageImport, 'require("$1")'),
 };
 
 export const bundledBeside = (beside: Readonly<Record<string, string>>): Plugin => ({

@@ -21,7 +21,7 @@ export async function createLog(name: string, level: LogLevel): Promise<Logger> 
 
 async function readable(output: Output): Promise<DestinationStream> {
   // Loaded for terminals alone: a service need not carry it in its memory.
-  const { prettyFactory } = (await import("pino-pretty")).default;
+  const { prettyFactory } = await import("pino-pretty");
   const pretty = prettyFactory({
     colorize: !process.env.NO_COLOR,
     ignore: "pid,hostname,name",

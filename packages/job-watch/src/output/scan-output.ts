@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { ScannedFinding } from "@ringrift/diagnosis";
+import { createLogScanner, type ScannedFinding } from "@ringrift/diagnosis";
 import { suspectNumbers, withReportedRule } from "@ringrift/diagnosis/internal";
 import { endOrder } from "@ringrift/protocol";
 import { type LogFinding, logFindingSchema } from "@ringrift/protocol/internal";
@@ -12,8 +12,6 @@ const reportedLength = 100;
 
 /** Applies the rules to a job's output. The schema strips the lines themselves from the result. */
 export async function scanOutput(text: string): Promise<readonly LogFinding[]> {
-  // An idle agent never loads the scanner.
-  const { createLogScanner } = await import("@ringrift/diagnosis");
   const scanner = createLogScanner({ isSingleRun: true });
   const bytes = Buffer.from(text);
   for (let at = 0; at < bytes.length; at += sliceBytes) {
