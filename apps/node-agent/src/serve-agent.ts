@@ -3,10 +3,12 @@ import {
   addAgentRoutes,
   createEndpoints,
   createLoopWatchdog,
+  type EndpointSources,
   type LoopWatchdog,
   listenOnceThere,
   type ReadinessCheck,
 } from "@ringrift/endpoints";
+import { createPolledRoutes } from "@ringrift/endpoints/internal";
 import { readTrainerModule } from "@ringrift/job-watch";
 import { MetricsPage, ProcessMetrics, ReadingsExporter } from "@ringrift/metrics";
 import { addReadingRoutes, type Overview } from "@ringrift/overview";
@@ -60,7 +62,7 @@ export async function serveAgent(
   host.on("change", () => page.clear());
   const beat = createLoopWatchdog(() => performance.now(), beatStaleMs);
   const access = agentAccess(config, log, mesh);
-  const app = createEndpoints({
+  const sources = {
     health: () => new HealthCheckResult({ status: "healthy", timestamp: clock.wallSeconds() }),
     gates: () => gates(overview, host, checks),
     parts: { mesh, history: memory.events, supervisor: host.daemons, checks },
@@ -75,7 +77,8 @@ export async function serveAgent(
     publicUrl,
     access: access.policy,
     onError: (error, path) => log.error({ err: error, path }, "request failed"),
-  });
+  } satisfies EndpointSources;
+  const app = createEndpoints(sources);
   addOwnPage(app, { status: () => overview.status(), servers, isClosed: tokenToRead });
   addReadingRoutes(app, overview);
   addAgentRoutes(app, {
@@ -94,7 +97,8 @@ export async function serveAgent(
     onStageReport: (stage, ok) => host.noteStage(stage, ok),
     clock,
   });
-  const options = { app, host: config.host, port: config.port, tls: loadAgentTls(config) };
+  const polledRoutes = createPolledRoutes(sources);
+  const options = { app, polledRoutes, host: config.host, port: config.port, tls: loadAgentTls(config) };
   const listening = await listenOnceThere({ ...options, isPlainOnLoopback: true }, (problem) => {
     if (problem !== null) log.error(problem);
     const summary = "The agent failed to bind its listen address";

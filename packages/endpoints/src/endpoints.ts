@@ -1,65 +1,20 @@
 import type { HttpBindings } from "@hono/node-server";
 import {
   errorText,
-  type HealthCheckResult,
   healthCheckResultSchema,
   type StatusDocument,
   statusDocumentSchema,
 } from "@ringrift/protocol";
 import { Hono } from "hono";
-import { isFromHere } from "./access/authenticate.ts";
-import { guard, mayRead } from "./access/authorize.ts";
-import { type AccessPolicy, policies, singleTokenPolicy } from "./access/policy.ts";
+import { guard } from "./access/authorize.ts";
+import { policies, singleTokenPolicy } from "./access/policy.ts";
+import { type EndpointSources, hostFilterOf, readinessFor } from "./endpoint-sources.ts";
 import type { EndpointsApp } from "./endpoints-app.ts";
 import { checkHost } from "./host-check.ts";
-import type { LoopWatchdog } from "./loop-watchdog.ts";
 import { problem } from "./problem.ts";
-import {
-  type ProgramParts,
-  type ReadinessCheck,
-  readiness,
-  readinessSchema,
-  readinessText,
-} from "./readiness.ts";
+import { readinessSchema, readinessText } from "./readiness.ts";
 import { routeAdder } from "./route.ts";
 import { sendBlocks } from "./send-blocks.ts";
-
-/** Where the answers come from. All of them are in memory: a handler never waits for a check. */
-export interface EndpointSources<Status extends object = StatusDocument> {
-  health(): HealthCheckResult;
-  gates(): readonly ReadinessCheck[];
-  /** Shown beside the gates. */
-  readonly parts?: ProgramParts;
-  /**
-   * The page for Prometheus in the format that the Accept header asks for, in blocks that are sent
-   * one after the other.
-   *
-   * @param withReadings False for a page without the readings of nodes.
-   */
-  metrics(
-    accept: string | undefined,
-    withReadings: boolean,
-  ): Promise<{
-    readonly contentType: string;
-    readonly blocks: readonly Uint8Array<ArrayBuffer>[];
-  }>;
-  status(): Status;
-  readonly beat: LoopWatchdog;
-  /** The address or name that this program listens on. */
-  readonly host?: string;
-  /** Callers may use the host names of these URLs, beside addresses and this host's own names. */
-  servers?(): readonly { readonly url: string }[];
-  /**
-   * The address where people open this program, when it is not its own. Its host name is accepted.
-   */
-  readonly publicUrl?: string | null;
-  /** Who reads needs this token; null where everybody may read. */
-  readonly readToken?: string | null;
-  /** Enforces the role of each route, instead of `readToken` and the routes' `token`. For RingRift's own applications. */
-  readonly access?: AccessPolicy;
-  /** Told of each handler that threw; the caller gets a problem without a stack trace. */
-  onError(error: unknown, path: string): void;
-}
 
 /** They show nothing of the cluster, and a page needs them before the sign-in. */
 const openPaths: ReadonlySet<string> = new Set([
@@ -131,16 +86,7 @@ export function createEndpoints(sources: EndpointSources<object>): EndpointsApp 
         },
       },
       handle: async ({ verbose }, context) => {
-        const isDenied = !(await mayRead(app, context));
-        // The reasons name servers and daemons.
-        const gates = sources
-          .gates()
-          .map((gate) =>
-            isDenied && !isFromHere(context, "any address")
-              ? { ...gate, reason: "details require a token" }
-              : gate,
-          );
-        const answer = readiness(gates, sources.parts, readToken == null && !isDenied);
+        const answer = await readinessFor(sources, context);
         const status = answer.ready ? 200 : 503;
         return verbose === undefined
           ? context.json(answer, status)
@@ -148,11 +94,7 @@ export function createEndpoints(sources: EndpointSources<object>): EndpointsApp 
       },
     });
   // The routes above answer under any host name: load balancers ask with names of their own.
-  const urls = (): readonly string[] => [
-    ...(sources.servers?.() ?? []).map(({ url }) => url),
-    ...(sources.publicUrl == null ? [] : [sources.publicUrl]),
-  ];
-  app.use(checkHost(sources.host ?? "localhost", urls));
+  app.use(checkHost(hostFilterOf(sources)));
 
   if (readToken != null) {
     const reading = guard(

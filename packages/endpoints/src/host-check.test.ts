@@ -1,11 +1,13 @@
 import { Hono } from "hono";
 import { expect, it, vi } from "vitest";
-import { checkHost } from "./host-check.ts";
+import { checkHost, createHostFilter } from "./host-check.ts";
 import * as names from "./leads-here.ts";
 
 it("remembers a name only for the address on which it counts", async () => {
   const leadsHere = vi.spyOn(names, "leadsHere").mockImplementation(async (_, at) => at === "10.244.0.5");
-  const app = new Hono().use(checkHost("0.0.0.0", () => [])).get("/", (context) => context.text("ok"));
+  const app = new Hono()
+    .use(checkHost(createHostFilter("0.0.0.0", () => [])))
+    .get("/", (context) => context.text("ok"));
   const statusAt = async (localAddress: string): Promise<number> =>
     (await app.request("http://ringrift.health:8790/", {}, { incoming: { socket: { localAddress } } }))
       .status;

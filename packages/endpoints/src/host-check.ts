@@ -6,23 +6,32 @@ import { problem } from "./problem.ts";
 
 const mostNames = 1000;
 
-/** Refuses calls whose `Host` is neither an address, nor a name of this host, nor `listenHost`, nor the host of one of these URLs. */
-export function checkHost(listenHost: string, urls: () => readonly string[]): MiddlewareHandler {
+/** @param calledAt The local address of the connection. */
+export type HostFilter = (host: string, calledAt: string | undefined) => Promise<boolean>;
+
+/** Allows a `Host` that is an address, a name of this host, `listenHost`, or the host of one of these URLs. */
+export function createHostFilter(listenHost: string, urls: () => readonly string[]): HostFilter {
   const names = new Set(["localhost", plainName(listenHost)]);
-  // Each with the address that was called: a name may count on one address and not on another.
+  // Each with the local address: a name can be valid on one address and not on another.
   const found = new Set<string>();
-  return async (context, next) => {
-    // Only HTTP/1.0 allows a call without Host, and no browser sends one. The URL then has the address listened on.
-    const host = context.req.header("host") ?? new URL(context.req.url).host;
-    if (isKnownHost(host, names) || isKnownHost(host, new Set(urls().map(nameInUrl)))) return next();
-    // Looked up only now, and again for each unknown name: the network may name this host after this program started.
+  return async (host, calledAt) => {
+    if (isKnownHost(host, names) || isKnownHost(host, new Set(urls().map(nameInUrl)))) return true;
+    // Resolved for each unknown name, because DNS can learn this host's name after the process has started.
     const name = plainName(/^([\w.-]{1,253})(?::\d+)?$/.exec(host)?.[1] ?? "");
-    const calledAt = (context.env as Partial<HttpBindings> | undefined)?.incoming?.socket.localAddress;
     const call = `${name} ${calledAt}`;
-    if (found.has(call) || (name !== "" && (await leadsHere(name, calledAt)))) {
-      if (found.size < mostNames) found.add(call);
-      return next();
-    }
+    const isAllowed = found.has(call) || (name !== "" && (await leadsHere(name, calledAt)));
+    if (isAllowed && found.size < mostNames) found.add(call);
+    return isAllowed;
+  };
+}
+
+/** Rejects requests whose `Host` the filter does not allow. */
+export function checkHost(isAllowed: HostFilter): MiddlewareHandler {
+  return async (context, next) => {
+    // Only HTTP/1.0 allows a request without Host, and no browser sends one. The URL then has the listen address.
+    const host = context.req.header("host") ?? new URL(context.req.url).host;
+    const calledAt = (context.env as Partial<HttpBindings> | undefined)?.incoming?.socket.localAddress;
+    if (await isAllowed(host, calledAt)) return next();
     const shown = host.slice(0, 100).replace(/[^ -~]/g, "?");
     return problem(context, {
       status: 421,

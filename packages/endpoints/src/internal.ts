@@ -7,3 +7,4 @@ export type { SessionClaim } from "./access/session.ts";
 export { TokenFiles } from "./access/token-files.ts";
 export type { TrustedProxy } from "./access/trusted-proxy.ts";
 export { ExportStreams, streamBody } from "./export-streams.ts";
+export { createPolledRoutes } from "./polled-routes.ts";

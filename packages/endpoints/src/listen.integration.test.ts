@@ -6,12 +6,14 @@ import { Hono } from "hono";
 import { expect, it, onTestFinished } from "vitest";
 import { isFromHere } from "./access/authenticate.ts";
 import type { EndpointsApp } from "./endpoints-app.ts";
-import { checkHost } from "./host-check.ts";
+import { checkHost, createHostFilter } from "./host-check.ts";
 import { listen } from "./listen.ts";
 
 const hasIpv6 = networkInterfaces().lo?.some(({ address }) => address === "::1") === true;
 const app: EndpointsApp = new Hono();
-app.use(checkHost("::", () => [])).get("/", (context) => context.text(`local: ${isFromHere(context)}`));
+app
+  .use(checkHost(createHostFilter("::", () => [])))
+  .get("/", (context) => context.text(`local: ${isFromHere(context)}`));
 
 it.each(hasIpv6 ? ["127.0.0.1", "::1"] : ["127.0.0.1"])(
   "a server on :: takes %s as a local caller, even without a Host header",

@@ -1,12 +1,12 @@
 import { constants } from "node:crypto";
-import type { IncomingMessage, Server } from "node:http";
+import { createServer, type IncomingMessage, type RequestListener, type Server } from "node:http";
 import { createServer as createTlsServer, type ServerOptions, Server as TlsServer } from "node:https";
 import { type AddressInfo, isIPv6 } from "node:net";
 import type { Duplex } from "node:stream";
-import { createAdaptorServer } from "@hono/node-server";
 import { RingRiftError } from "@ringrift/protocol";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import type { EndpointsApp } from "./endpoints-app.ts";
+import type { PolledRoutes } from "./polled-routes.ts";
 import { requireRemoteTls } from "./remote-tls.ts";
 
 /** A certificate with its key, and the authority that proves the clients' certificates; all PEM. */
@@ -28,6 +28,8 @@ export interface Listening {
 
 export interface ListenOptions {
   readonly app: EndpointsApp;
+  /** @internal Tried first. Hono's adapter is then loaded with the first request that they leave to the app. */
+  readonly polledRoutes?: PolledRoutes;
   /** `::` is every IPv4 and IPv6 address, and also works where IPv6 is disabled. */
   readonly host: string;
   readonly port: number;
@@ -72,21 +74,13 @@ function tlsOptions(
  * @throws RingRiftError `PORT_IN_USE`, `PORT_DENIED` or `LISTEN_FAILED`, naming host and port.
  */
 export async function listen(options: ListenOptions): Promise<Listening> {
-  const { app, host, port, opened = Promise.resolve() } = options;
-  let isOpen = false;
-  void opened.then(() => {
-    isOpen = true;
-  });
+  const { host, port } = options;
+  const onRequest = await requestListener(options);
   const server = await new Promise<Server>((resolve, reject) => {
-    const http = createAdaptorServer({
-      fetch: (request, env) =>
-        isOpen ? app.fetch(request, env) : opened.then(() => app.fetch(request, env)),
-      // Goes into the URL of an HTTP/1.0 request without a Host header, as load balancers send.
-      hostname: isIPv6(host) ? `[${host}]` : host,
-      ...(options.tls == null || options.isPlainOnLoopback === true
-        ? { serverOptions: { maxHeaderSize: maxHeaderBytes } }
-        : { createServer: createTlsServer, serverOptions: tlsOptions(options.tls, options) }),
-    });
+    const http =
+      options.tls == null || options.isPlainOnLoopback === true
+        ? createServer({ maxHeaderSize: maxHeaderBytes }, onRequest)
+        : createTlsServer(tlsOptions(options.tls, options), onRequest);
     const onError = (error: NodeJS.ErrnoException): void => reject(listenError(error, host, port));
     http.once("error", onError);
     http.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
@@ -96,7 +90,7 @@ export async function listen(options: ListenOptions): Promise<Listening> {
     // Without a host, Node binds `::` for both families, or 0.0.0.0 where IPv6 is disabled.
     http.listen(host === "::" ? { port } : { host, port }, () => {
       http.off("error", onError);
-      resolve(http as Server);
+      resolve(http);
     });
   });
   server.headersTimeout = 10_000;
@@ -122,6 +116,28 @@ export async function listen(options: ListenOptions): Promise<Listening> {
         server.close(() => resolve());
         server.closeAllConnections();
       }),
+  };
+}
+
+async function requestListener({ app, host, opened, polledRoutes }: ListenOptions): Promise<RequestListener> {
+  let isOpen = opened === undefined;
+  void opened?.then(() => {
+    isOpen = true;
+  });
+  async function loadAdapter(): Promise<RequestListener> {
+    const { getRequestListener } = await import("@hono/node-server");
+    return getRequestListener(
+      (request, env) => (isOpen ? app.fetch(request, env) : opened?.then(() => app.fetch(request, env))),
+      // Goes into the URL of an HTTP/1.0 request without a Host header, as load balancers send.
+      { hostname: isIPv6(host) ? `[${host}]` : host },
+    );
+  }
+  if (polledRoutes === undefined) return await loadAdapter();
+  let adapter: Promise<RequestListener> | undefined;
+  return async (incoming, outgoing) => {
+    if (isOpen && (await polledRoutes(incoming, outgoing))) return;
+    adapter ??= loadAdapter();
+    (await adapter)(incoming, outgoing);
   };
 }
 

@@ -1,4 +1,3 @@
-import { RESPONSE_ALREADY_SENT } from "@hono/node-server/utils/response";
 import type { Shape } from "@ringrift/protocol";
 import type { z } from "zod";
 import { changeRecord } from "./access/audit-record.ts";
@@ -180,6 +179,5 @@ function checkedParameters(
 }
 
 function isResponse(answered: unknown): answered is Response {
-  // That one was made before the server replaced the class.
-  return answered instanceof Response || answered === RESPONSE_ALREADY_SENT;
+  return answered instanceof Response;
 }

@@ -1,34 +1,45 @@
+import type { ServerResponse } from "node:http";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { HttpBindings } from "@hono/node-server";
-import { RESPONSE_ALREADY_SENT } from "@hono/node-server/utils/response";
 import type { Context } from "hono";
 
 const stalledMs = 30_000;
 
-/**
- * Answers with a long body. Between two blocks everything else in the program has its turn, however fast the reader is. Written to
- * the connection itself: through a stream of the web, megabytes take several times as long.
- */
+type Blocks = readonly Uint8Array<ArrayBuffer>[];
+
+/** Responds with a long body, directly on the connection: a web stream takes several times as long. */
 export async function sendBlocks(
   context: Context<{ Bindings: HttpBindings }>,
-  blocks: readonly Uint8Array<ArrayBuffer>[],
+  blocks: Blocks,
   headers: Readonly<Record<string, string>>,
 ): Promise<Response> {
-  const length = blocks.reduce((sum, block) => sum + block.length, 0);
-  const all = { ...headers, "content-length": String(length) };
   const { outgoing }: Partial<HttpBindings> = context.env ?? {};
-  // Called without a connection, as tests do.
-  if (outgoing === undefined) return context.body(Buffer.concat(blocks), 200, all);
-  // A reader that stands still would hold megabytes for ever.
+  // Hono's `app.request` has no connection.
+  if (outgoing === undefined) return context.body(Buffer.concat(blocks), 200, withLength(headers, blocks));
+  await writeBlocks(outgoing, blocks, headers);
+  const { RESPONSE_ALREADY_SENT } = await import("@hono/node-server/utils/response");
+  // The middleware adds headers to the response, so the shared one is copied.
+  return RESPONSE_ALREADY_SENT.clone();
+}
+
+/** Yields to the event loop after each block, however fast the client reads. */
+export async function writeBlocks(
+  outgoing: ServerResponse,
+  blocks: Blocks,
+  headers: Readonly<Record<string, string>>,
+): Promise<void> {
+  // A stalled client would hold megabytes forever.
   outgoing.setTimeout(stalledMs, () => outgoing.destroy());
-  outgoing.writeHead(200, { "x-content-type-options": "nosniff", ...all });
+  outgoing.writeHead(200, { "x-content-type-options": "nosniff", ...withLength(headers, blocks) });
   for (const block of blocks) {
     if (outgoing.destroyed) break;
-    // Not held back for a slow reader: the blocks are in memory anyway, and other readers share them.
+    // No backpressure: the blocks are in memory anyway, and other clients share them.
     outgoing.write(block);
     await nextTurn();
   }
   outgoing.end();
-  // Where a server ran before this module was loaded, Hono knows only a copy for an answer that was sent.
-  return RESPONSE_ALREADY_SENT.clone();
+}
+
+function withLength(headers: Readonly<Record<string, string>>, blocks: Blocks): Record<string, string> {
+  return { ...headers, "content-length": String(blocks.reduce((sum, block) => sum + block.length, 0)) };
 }

@@ -2,9 +2,9 @@ import { timingSafeEqual } from "node:crypto";
 import { TLSSocket } from "node:tls";
 import { isLoopbackAddress } from "@ringrift/protocol";
 import type { Actor } from "@ringrift/protocol/internal";
-import { getCookie } from "hono/cookie";
+import { parse as parseCookies } from "hono/utils/cookie";
 import { callingUser } from "../calling-user.ts";
-import type { RequestContext } from "../endpoints-app.ts";
+import type { RequestSource } from "../endpoints-app.ts";
 import { type AccessPolicy, hashToken, type TokenCredential } from "./policy.ts";
 import { type SessionClaim, sessionCookie, verifySession } from "./session.ts";
 import { isFromProxy, proxySecretHeader, proxyUser } from "./trusted-proxy.ts";
@@ -13,7 +13,7 @@ import { isFromProxy, proxySecretHeader, proxyUser } from "./trusted-proxy.ts";
 const proxyHeaders = ["forwarded", "x-forwarded-for", "x-real-ip", "via", proxySecretHeader];
 
 /** The caller's identity. An unknown bearer token does not hide other credentials, because a proxy may add its own. */
-export async function authenticate(policy: AccessPolicy, context: RequestContext): Promise<Actor | null> {
+export async function authenticate(policy: AccessPolicy, context: RequestSource): Promise<Actor | null> {
   const bearer = bearerOf(context);
   const holder =
     (bearer === undefined ? null : holderOf(bearer, policy, context)) ?? sessionOf(policy, context)?.token;
@@ -28,7 +28,7 @@ export function actorOf({ name, via, role }: Actor): Actor {
   return { name, via, role };
 }
 
-export function bearerOf({ req }: RequestContext): string | undefined {
+export function bearerOf({ req }: RequestSource): string | undefined {
   return /^Bearer (.+)$/i.exec(req.header("authorization") ?? "")?.[1];
 }
 
@@ -44,16 +44,17 @@ export function isExpired({ expiresAt }: TokenCredential): boolean {
 
 export function sessionOf(
   policy: AccessPolicy,
-  context: RequestContext,
+  context: RequestSource,
 ): { readonly token: TokenCredential; readonly session: SessionClaim } | null {
-  const cookie = getCookie(context, sessionCookie(context.req.header("host") ?? "")) ?? "";
+  const name = sessionCookie(context.req.header("host") ?? "");
+  const cookie = parseCookies(context.req.header("cookie") ?? "", name)[name] ?? "";
   const found = verifySession(cookie, policy.tokens(), policy.apiToken(), Date.now() / 1000);
   return found === null || isExpired(found.token) || policy.isSignedOut?.(found.session) ? null : found;
 }
 
 /** Whether a program on this host makes the call, and no proxy passes it on. */
 export function isFromHere(
-  { req, env }: RequestContext,
+  { req, env }: RequestSource,
   over: "loopback" | "any address" = "loopback",
 ): boolean {
   const isForwarded = proxyHeaders.some((name) => req.header(name) !== undefined);
@@ -65,7 +66,7 @@ export function isFromHere(
   );
 }
 
-function holderOf(secret: string, policy: AccessPolicy, { env }: RequestContext): Actor | null {
+function holderOf(secret: string, policy: AccessPolicy, { env }: RequestSource): Actor | null {
   const token = findToken(secret, policy);
   if (token !== undefined) return isExpired(token) ? null : token;
   const node = policy.nodeOf?.(secret) ?? null;
@@ -74,7 +75,7 @@ function holderOf(secret: string, policy: AccessPolicy, { env }: RequestContext)
 }
 
 /** Other users share a GPU host, so only root and the service user qualify. */
-async function localAdmin({ env }: RequestContext): Promise<Actor | null> {
+async function localAdmin({ env }: RequestSource): Promise<Actor | null> {
   const user = await callingUser(env.incoming.socket);
   if (user === null || (user !== 0 && user !== process.geteuid?.())) return null;
   return { name: user === 0 ? "root" : `uid ${user}`, via: "local", role: "admin" };

@@ -1,7 +1,7 @@
 import type { HttpBindings } from "@hono/node-server";
 import { type Actor, maskSecrets, type Role, roles } from "@ringrift/protocol/internal";
 import type { MiddlewareHandler } from "hono";
-import type { EndpointsApp, RequestContext } from "../endpoints-app.ts";
+import type { EndpointsApp, RequestContext, RequestSource } from "../endpoints-app.ts";
 import { type Problem, problem } from "../problem.ts";
 import { type Auditor, auditorFor } from "./audit-record.ts";
 import { authenticate, isFromHere } from "./authenticate.ts";
@@ -40,7 +40,7 @@ export function hasRole(actor: Actor | null, needed: Role): boolean {
 async function authorize(
   policy: AccessPolicy,
   { role, byAnyUser, needsSignIn }: Requirement,
-  context: RequestContext,
+  context: RequestSource,
 ): Promise<Verdict> {
   if (role === "public") return { actor: null, denial: null };
   const denial = role === "viewer" && !needsSignIn ? null : crossOrigin(context);
@@ -53,8 +53,14 @@ async function authorize(
 }
 
 /** For public routes that show more to callers with read access. */
-export async function mayRead(app: EndpointsApp, context: RequestContext): Promise<boolean> {
-  const policy = policies.get(app);
+export function mayRead(app: EndpointsApp, context: RequestContext): Promise<boolean> {
+  return hasReadAccess(policies.get(app), context);
+}
+
+export async function hasReadAccess(
+  policy: AccessPolicy | undefined,
+  context: RequestSource,
+): Promise<boolean> {
   return policy === undefined || (await authorize(policy, { role: "viewer" }, context)).denial === null;
 }
 
@@ -92,7 +98,7 @@ export function operatorName(context: RequestContext, declared: string): string 
 }
 
 /** Requests through the SSO proxy always need a role, or unmapped users could read. */
-function readsAnonymously(policy: AccessPolicy, context: RequestContext): boolean {
+function readsAnonymously(policy: AccessPolicy, context: RequestSource): boolean {
   const proxy = policy.proxy?.() ?? null;
   if (proxy !== null && (context.req.header(proxySecretHeader) !== undefined || isFromProxy(proxy, context)))
     return false;

@@ -1,13 +1,13 @@
 import type { Actor, Role } from "@ringrift/protocol/internal";
 import { isFromForeignPage } from "../caller.ts";
-import type { RequestContext } from "../endpoints-app.ts";
+import type { RequestSource } from "../endpoints-app.ts";
 import type { Problem } from "../problem.ts";
 import { bearerOf, findToken, isFromHere } from "./authenticate.ts";
 import type { AccessPolicy } from "./policy.ts";
 import { isFromProxy, proxySecretHeader, proxyUser } from "./trusted-proxy.ts";
 
 /** Null for a request from a non-browser client, or from a page of this origin. */
-export function crossOrigin({ req }: RequestContext): Problem | null {
+export function crossOrigin({ req }: RequestSource): Problem | null {
   const [host, origin, secFetchSite] = ["host", "origin", "sec-fetch-site"].map((name) => req.header(name));
   if (!isFromForeignPage({ host, origin, secFetchSite })) return null;
   return {
@@ -53,7 +53,7 @@ export function invalidToken(secret: string, policy: AccessPolicy): Problem {
 }
 
 /** Explains why a caller was not authenticated. */
-export function unauthenticated(policy: AccessPolicy, context: RequestContext): Problem {
+export function unauthenticated(policy: AccessPolicy, context: RequestSource): Problem {
   const proxy = policy.proxy?.() ?? null;
   const isProxied = proxy !== null && isFromProxy(proxy, context);
   if (proxy !== null && !isProxied && context.req.header(proxySecretHeader) !== undefined)
@@ -80,13 +80,13 @@ export function unauthenticated(policy: AccessPolicy, context: RequestContext): 
 }
 
 /** Explains a request from the verified proxy that names no user. Null for any other request. */
-export function missingProxyUser(policy: AccessPolicy, context: RequestContext): string | null {
+export function missingProxyUser(policy: AccessPolicy, context: RequestSource): string | null {
   const proxy = policy.proxy?.() ?? null;
   if (proxy === null || !isFromProxy(proxy, context) || proxyUser(proxy, context) !== null) return null;
   return `The proxy sent no user: the ${proxy.userHeader} header is empty or invalid. Check the proxy's configuration against \`ringrift manual sso\`, or use a token.`;
 }
 
-function noToken(context: RequestContext): Problem {
+function noToken(context: RequestSource): Problem {
   const detail = isFromHere(context)
     ? "only root and the service's own user can make changes or read logs. Use sudo, or set"
     : "only local clients can make this request. Set";

@@ -2,7 +2,7 @@ import { hash, timingSafeEqual, type X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import { TLSSocket } from "node:tls";
 import { type Actor, type Role, roles } from "@ringrift/protocol/internal";
-import type { RequestContext } from "../endpoints-app.ts";
+import type { RequestSource } from "../endpoints-app.ts";
 
 export const proxySecretHeader = "X-RingRift-Proxy-Secret";
 
@@ -17,7 +17,7 @@ export interface TrustedProxy {
   readonly members: Readonly<Record<Role, readonly string[]>>;
 }
 
-export function isFromProxy({ secret, certificates }: TrustedProxy, { req, env }: RequestContext): boolean {
+export function isFromProxy({ secret, certificates }: TrustedProxy, { req, env }: RequestSource): boolean {
   const given = req.header(proxySecretHeader);
   const digest = (text: string): Buffer => hash("sha256", text, "buffer");
   if (secret !== null && given !== undefined && timingSafeEqual(digest(given), digest(secret))) return true;
@@ -31,7 +31,7 @@ export function isFromProxy({ secret, certificates }: TrustedProxy, { req, env }
 }
 
 /** The user named by a verified proxy, with the highest role that matches. */
-export function proxyUser(proxy: TrustedProxy, { req }: RequestContext): Actor | null {
+export function proxyUser(proxy: TrustedProxy, { req }: RequestSource): Actor | null {
   // Node decodes headers as Latin-1, but proxies send UTF-8.
   const header = (name: string): string => Buffer.from(req.header(name) ?? "", "latin1").toString();
   const name = header(proxy.userHeader);
@@ -43,7 +43,7 @@ export function proxyUser(proxy: TrustedProxy, { req }: RequestContext): Actor |
 }
 
 /** Only the last entry of `X-Forwarded-For` was written by the proxy itself. */
-export function clientAddress(proxy: TrustedProxy | null, context: RequestContext): string {
+export function clientAddress(proxy: TrustedProxy | null, context: RequestSource): string {
   const forwarded = context.req.header("x-forwarded-for")?.split(",").at(-1)?.trim() ?? "";
   const isTrusted = proxy !== null && isIP(forwarded) !== 0 && isFromProxy(proxy, context);
   const address = isTrusted ? forwarded : (context.env?.incoming.socket.remoteAddress ?? "unknown");
