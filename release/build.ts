@@ -5,13 +5,13 @@ import { recordBuild, stateOfSources } from "./last-build.ts";
 import { bundleManual } from "./manual/manual-bundle.ts";
 import { notices } from "./notices.ts";
 import { bundlePage } from "./page-bundle.ts";
-import { bundleApps, bundleProgram } from "./program-bundle.ts";
+import { bundleAgent, bundleApps, bundleProgram } from "./program-bundle.ts";
 import { launcher, programs } from "./programs.ts";
 import { writeFolder } from "./write-folder.ts";
 
 /**
  * Writes what the package `ringrift` holds to `dist/` at the root, from the sources: `node release/build.ts`. All files lie side by side, as
- * the programs expect them. Server, agent and commands share files.
+ * the programs expect them.
  */
 const root = join(import.meta.dirname, "..");
 const source = (path: string): string => join(root, path);
@@ -22,6 +22,7 @@ const sourcesBefore = stateOfSources();
 const bundles = await Promise.all([
   bundlePage(),
   bundleApps(),
+  bundleAgent(),
   bundleProgram({ "sqlite-worker": source("packages/history/src/store/sqlite-worker.ts") }),
   bundleProgram({ "writer/main": source("packages/daemon-supervisor/src/log/writer/main.ts") }),
   ...Object.entries(programs).map(([name, app]) =>

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { join } from "node:path";
-import { type InputOption, type Plugin, rolldown } from "rolldown";
+import { join, relative, sep } from "node:path";
+import { type InputOption, type OutputOptions, type Plugin, rolldown } from "rolldown";
 import { bundledBeside, commonPlugins, packagesAtOnce, yamlFile } from "./bundle-plugins.ts";
 import { packagesOf } from "./notices.ts";
 
@@ -21,19 +21,20 @@ const optionalAddons = ["bufferutil", "utf-8-validate"];
  * Joins a program's modules, our packages from their sources. A process that loads hundreds of modules keeps megabytes for that alone
  * (docs/internals/decisions/0010-agent-footprint.md).
  *
- * @param isSplit What several programs need, and our own modules that one imports only when it needs them, are in files of their own.
+ * @param splitting With `true`, shared modules and our own dynamic imports get their own files.
  * @param beside Modules that have a bundle of their own, and its file.
  */
 export async function bundleProgram(
   input: InputOption,
-  isSplit: boolean = false,
+  splitting: NonNullable<OutputOptions["codeSplitting"]> = false,
   beside: Readonly<Record<string, string>> = {},
   plugins: readonly Plugin[] = [],
 ): Promise<Bundle> {
   const bundle = await rolldown({
     input,
+    preserveEntrySignatures: "allow-extension",
     platform: "node",
-    plugins: [...plugins, bundledBeside(beside), ...commonPlugins, ...(isSplit ? [packagesAtOnce] : [])],
+    plugins: [...plugins, bundledBeside(beside), ...commonPlugins, ...(splitting ? [packagesAtOnce] : [])],
     // @peculiar/x509 needs this polyfill, which exports nothing.
     treeshake: { moduleSideEffects: (id) => id.includes("/reflect-metadata/") },
   });
@@ -41,7 +42,7 @@ export async function bundleProgram(
     format: "esm",
     // The log names errors by their class.
     minify: { compress: true, mangle: { keepNames: { class: true, function: false } }, codegen: true },
-    codeSplitting: isSplit,
+    codeSplitting: splitting,
     entryFileNames: "[name].js",
     chunkFileNames: "[name]-[hash].js",
   });
@@ -65,7 +66,20 @@ export async function bundleProgram(
   };
 }
 
-/** The server, the agent and the commands, which share chunks. */
+/**
+ * The agent shares no chunk, so that it loads only the code that it uses. It has one file for each package, because the
+ * memory for parsing the largest file stays resident.
+ */
+export function bundleAgent(plugins: readonly Plugin[] = []): Promise<Bundle> {
+  const name = (id: string): string | null => {
+    const [directory, packageName] = relative(root, id).split(sep);
+    return directory === "packages" ? `agent-${packageName}` : null;
+  };
+  const input = { "node-agent": join(root, "apps/node-agent/src/program.ts") };
+  return bundleProgram(input, { groups: [{ name, debugName: "package" }] }, {}, plugins);
+}
+
+/** The server and the commands, which share chunks. */
 export function bundleApps(plugins: readonly Plugin[] = []): Promise<Bundle> {
   return bundleProgram(
     {
@@ -80,7 +94,6 @@ export function bundleApps(plugins: readonly Plugin[] = []): Promise<Bundle> {
       "health-server-files": join(root, "apps/health-server/src/config-files.ts"),
       "node-agent-files": join(root, "apps/node-agent/src/config-files.ts"),
       "maintenance-worker": join(root, "packages/maintenance/src/worker/maintenance-worker.ts"),
-      "node-agent": join(root, "apps/node-agent/src/program.ts"),
     },
     true,
     {},

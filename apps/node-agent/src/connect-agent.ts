@@ -2,7 +2,8 @@ import type { NodeAgentConfig } from "@ringrift/config";
 import { answerQuestion } from "@ringrift/endpoints";
 import { EventExchange } from "@ringrift/history";
 import { noStacks } from "@ringrift/job-watch/internal";
-import { createMesh, loadCredentials, type Mesh, parseServers } from "@ringrift/mesh";
+import { loadCredentials, type Mesh, parseServers } from "@ringrift/mesh";
+import { createAgentMesh } from "@ringrift/mesh/internal";
 import { LagRecord } from "@ringrift/metrics";
 import { createOverview, type Overview } from "@ringrift/overview";
 import { type ProgramContext, RegularWork } from "@ringrift/program";
@@ -38,7 +39,7 @@ export function connectAgent(
   const work = new RegularWork();
   const servers = parseServers(config.servers.join(","));
   const trustFiles = { keyFile: config.meshKeyFile, tls: config.meshTls, caFile: config.meshTlsCaFile };
-  const mesh = createMesh({
+  const mesh = createAgentMesh({
     clusterId,
     nodeId,
     role: "agent",

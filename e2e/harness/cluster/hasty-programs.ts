@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { bundleApps } from "../../../release/program-bundle.ts";
+import { bundleAgent, bundleApps } from "../../../release/program-bundle.ts";
 import { todaysPrograms } from "./program.ts";
 
 const root = join(todaysPrograms, "..");
@@ -24,12 +24,14 @@ export async function buildHastyPrograms(periods: Periods): Promise<HastyProgram
   const sources = new Map(
     Object.entries(periods).map(([file, values]) => [join(root, file), withValues(file, values)]),
   );
-  const { files } = await bundleApps([{ name: "hasty", load: (id) => sources.get(id) }]);
+  const plugins = [{ name: "hasty", load: (id: string) => sources.get(id) }];
+  const bundles = await Promise.all([bundleApps(plugins), bundleAgent(plugins)]);
   const directory = mkdtempSync(join(tmpdir(), "ringrift-hasty-"));
   const programs = join(directory, "dist");
   cpSync(todaysPrograms, programs, { recursive: true });
   cpSync(join(root, "package.json"), join(directory, "package.json"));
-  for (const [name, code] of files) writeFileSync(join(programs, name), code);
+  for (const [name, code] of bundles.flatMap(({ files }) => [...files]))
+    writeFileSync(join(programs, name), code);
   return { programs, remove: () => rmSync(directory, { recursive: true, force: true }) };
 }
 

@@ -21,6 +21,18 @@ import { ServerPeer } from "./server/server-peer.ts";
  *   `BAD_MESH_OPTIONS` on options that do
  */
 export function createMesh(given: MeshOptions): Mesh {
+  if (given.self === null) return createAgentMesh(given);
+  const { options, local, clock } = prepare(given);
+  return new ServerPeer(options, local, given.self, clock);
+}
+
+/** {@link createMesh} for an agent. A bundle that uses only this function contains no server code. */
+export function createAgentMesh(given: MeshOptions): Mesh {
+  const { options, local, clock } = prepare(given);
+  return new AgentPeer(options, local, clock);
+}
+
+function prepare(given: MeshOptions): { options: MeshOptions; local: LocalPeer; clock: HandshakeClock } {
   const options = given.ca == null ? given : { ...given, servers: withTls(given.servers) };
   checkOptions(options);
   const clock: HandshakeClock = { now: () => performance.now(), wallMs: () => Date.now() };
@@ -41,9 +53,7 @@ export function createMesh(given: MeshOptions): Mesh {
     credentials: { keyring: null, tls: null },
   };
   takeCredentials(local, { keyring: options.keyring, tls: options.tls ?? null, ca: options.ca ?? null });
-  return options.self === null
-    ? new AgentPeer(options, local, clock)
-    : new ServerPeer(options, local, options.self, clock);
+  return { options, local, clock };
 }
 
 /** @throws ElectionTimingError naming the relation that does not hold */

@@ -10,4 +10,5 @@ export {
 } from "@ringrift/mesh-link/internal";
 export { registeredAddress } from "./backend/backend-file.ts";
 export type { ElectorStore, StoreChange, StoreContent } from "./backend/store.ts";
+export { createAgentMesh } from "./create-mesh.ts";
 export { asServerMesh, type ServerMesh } from "./server/server-mesh.ts";
