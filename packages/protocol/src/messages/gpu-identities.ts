@@ -16,5 +16,5 @@ export function gpuIdentities(
       serial,
       model: name || null,
     }))
-    .sort((a, b) => a.busId.localeCompare(b.busId, "en"));
+    .sort((a, b) => (a.busId < b.busId ? -1 : Number(a.busId > b.busId)));
 }
