@@ -1,20 +1,56 @@
-import { type MetricFamily, RegistryReader } from "@ringrift/metrics";
+import { familiesFromRegistry, type MetricFamily } from "@ringrift/metrics";
+import { withSamplesAsText } from "@ringrift/metrics/internal";
 import type { CheckReport } from "@ringrift/protocol";
 import { Counter, Histogram, Registry } from "prom-client";
 
 /** Counts of the agent's own checks. */
 export interface CheckMetrics {
   observe(report: CheckReport): void;
-  /** Takes out the counts of a check that is not run any more. */
+  /** Removes the counts of a check that no longer runs. */
   forget(check: string): void;
   /** Brings `families` up to date. */
   refresh(): Promise<void>;
   families(): readonly MetricFamily[];
 }
 
+/** Each check has its own registry, so that a scrape renders only the checks that have run since the last one. */
+interface Counts {
+  readonly registry: Registry;
+  readonly durations: Histogram<"check">;
+  readonly failures: Counter<"check">;
+  /** Null after a change. */
+  rendering: Promise<void> | null;
+  families: readonly MetricFamily[];
+}
+
 export function createCheckMetrics(): CheckMetrics {
+  const byCheck = new Map<string, Counts>();
+  return {
+    observe: ({ check, state, durationSeconds }) => {
+      const counts = byCheck.get(check) ?? createCounts();
+      byCheck.set(check, counts);
+      counts.durations.observe({ check }, durationSeconds);
+      // It exists from a check's first run on, so that a rate can be taken from its first failure.
+      counts.failures.inc({ check }, state === "unhealthy" || state === "unknown" ? 1 : 0);
+      counts.rendering = null;
+    },
+    forget: (check) => void byCheck.delete(check),
+    refresh: async () => {
+      for (const counts of byCheck.values()) {
+        counts.rendering ??= render(counts);
+        await counts.rendering;
+      }
+    },
+    families: () => [...byCheck.values()].flatMap(({ families }) => families),
+  };
+}
+
+async function render(counts: Counts): Promise<void> {
+  counts.families = (await familiesFromRegistry(counts.registry)).map(withSamplesAsText);
+}
+
+function createCounts(): Counts {
   const registry = new Registry();
-  const reader = new RegistryReader(registry);
   const labels = { labelNames: ["check"] as const, registers: [registry] };
   const durations = new Histogram({
     name: "ringrift_check_duration_seconds",
@@ -27,26 +63,5 @@ export function createCheckMetrics(): CheckMetrics {
     help: "Check runs that found a fault or returned no result.",
     ...labels,
   });
-
-  /** Null after a change. To read the registry costs more than all counting, so it waits for a scrape. */
-  let reading: Promise<void> | null = null;
-
-  return {
-    observe: ({ check, state, durationSeconds }) => {
-      durations.observe({ check }, durationSeconds);
-      // It exists from a check's first run on, so that a rate can be taken from its first failure.
-      failures.inc({ check }, state === "unhealthy" || state === "unknown" ? 1 : 0);
-      reading = null;
-    },
-    forget: (check) => {
-      durations.remove({ check });
-      failures.remove({ check });
-      reading = null;
-    },
-    refresh: () => {
-      reading ??= reader.refresh();
-      return reading;
-    },
-    families: () => reader.families(),
-  };
+  return { registry, durations, failures, rendering: null, families: [] };
 }

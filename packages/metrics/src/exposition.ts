@@ -45,6 +45,12 @@ export function writeExposition(families: readonly MetricFamily[], format: Expos
   return [...expositionParts(families, format)].join("");
 }
 
+/** The family with its samples as text, for one that is scraped more often than it changes. */
+export function withSamplesAsText(family: MetricFamily): MetricFamily {
+  const page = writeExposition([family], "text");
+  return { ...family, samples: [], texts: [page.replace(/^#.*\n#.*\n/, "")] };
+}
+
 const samplesPerPart = 1000;
 const metricName = /^[a-zA-Z_:][a-zA-Z0-9_:]*$/;
 const plainLabelName = /^(?!__)[a-zA-Z_][a-zA-Z0-9_]*$/;
@@ -145,7 +151,7 @@ function* sampleLines({ name, type, samples: lists }: Merged, seen: Set<string>)
 export function labelText(labels: Readonly<Record<string, string>>): string {
   const names = Object.keys(labels);
   if (names.length === 0) return "";
-  if (names.length > 1 && !isSorted(names)) names.sort();
+  sortNames(names);
   let text = "";
   let used: Set<string> | null = null;
   for (let index = 0; index < names.length; index += 1) {
@@ -164,10 +170,14 @@ export function labelText(labels: Readonly<Record<string, string>>): string {
   return text === "" ? "" : `${text}}`;
 }
 
-function isSorted(names: readonly string[]): boolean {
-  for (let index = 1; index < names.length; index += 1)
-    if ((names[index - 1] ?? "") > (names[index] ?? "")) return false;
-  return true;
+/** An insertion sort, because `Array.prototype.sort` allocates a kilobyte even for two items. */
+function sortNames(names: string[]): void {
+  for (let index = 1; index < names.length; index += 1) {
+    const name = names[index] as string;
+    let at = index;
+    for (; at > 0 && (names[at - 1] as string) > name; at -= 1) names[at] = names[at - 1] as string;
+    names[at] = name;
+  }
 }
 
 /** A label name that the formats accept; a leading double underscore is theirs. */

@@ -66,24 +66,24 @@ export class MetricsPage {
 
   async #write(format: ExpositionFormat, withReadings: boolean): Promise<WrittenPage> {
     const blocks: Uint8Array<ArrayBuffer>[] = [];
-    let texts: string[] = [];
+    let block = Buffer.alloc(0);
     let length = 0;
     let turnUntil = performance.now() + turnMs;
     for (const part of this.#parts(format, withReadings)) {
-      texts.push(part);
-      length += part.length;
-      if (length >= blockLength) {
-        blocks.push(Buffer.from(texts.join("")));
-        texts = [];
+      const bytes = Buffer.byteLength(part);
+      if (length + bytes > block.length) {
+        if (length > 0) blocks.push(block.subarray(0, length));
+        block = Buffer.allocUnsafeSlow(Math.max(blockLength, bytes));
         length = 0;
       }
+      if (bytes > 0) length += block.write(part, length);
       const pausedAt = performance.now();
       if (pausedAt < turnUntil) continue;
       await nextTurn();
       const now = performance.now();
       turnUntil = now + Math.min(longestTurnMs, Math.max(turnMs, (now - pausedAt) * shareOfWait));
     }
-    if (length > 0) blocks.push(Buffer.from(texts.join("")));
+    if (length > 0) blocks.push(block.subarray(0, length));
     return { contentType: contentTypeOf(format), blocks };
   }
 

@@ -1,0 +1,3 @@
+// For RingRift packages only. These names can change in any version.
+
+export { withSamplesAsText } from "./exposition.ts";
