@@ -17,7 +17,7 @@ const unread = ["accounted_processes", "supported_clocks"] as const;
  * The document in the output of `nvidia-smi -q -x`.
  * @throws ProbeError `PROBE_BAD_INPUT` when it is missing, cut off or not well-formed; the text says which.
  */
-export function parseSmiXml(output: string): SmiXml {
+export function parseSmiXml(output: string, takeGpu?: (gpu: SmiElement) => void): SmiXml {
   const start = output.indexOf(opening);
   const end = output.lastIndexOf(closing);
   if (start < 0) throw badOutput("nvidia-smi returned no XML document");
@@ -25,7 +25,7 @@ export function parseSmiXml(output: string): SmiXml {
   const body = escapeNames(unread.reduce(withoutElement, output.slice(start, end + closing.length)));
   let root: SmiElement;
   try {
-    root = readElements(body);
+    root = readElements(body, takeGpu);
   } catch (error) {
     throw badOutput(`nvidia-smi returned malformed XML: ${errorText(error)}`);
   }

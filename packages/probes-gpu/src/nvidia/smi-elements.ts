@@ -33,13 +33,19 @@ const otherPart = new RegExp(
  * The root of the XML that nvidia-smi writes, from its start tag to its end tag. A parser for all XML costs an agent too
  * much CPU time. Entities that a document defines are never expanded.
  *
+ * @param takeGpu Gets each `gpu` element of the root as soon as it is complete, instead of the root. The elements of one
+ *   GPU are then collected young, while those of all GPUs would reach the old generation.
  * @throws SyntaxError where it is not well-formed
  */
-export function readElements(xml: string): SmiElement {
+export function readElements(xml: string, takeGpu?: (gpu: SmiElement) => void): SmiElement {
   const outside: OpenElement = { name: "", id: null, text: "", children: [], names: [] };
   const open: OpenElement[] = [outside];
   let inner = outside;
   for (let at = 0; at < xml.length; ) {
+    if (takeGpu !== undefined && open.length === 2 && inner.names.at(-1) === "gpu") {
+      inner.names.pop();
+      takeGpu(inner.children.pop() as SmiElement);
+    }
     plainValue.lastIndex = at;
     const value = plainValue.exec(xml);
     if (value !== null) {

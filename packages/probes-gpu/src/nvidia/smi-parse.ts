@@ -38,15 +38,19 @@ const maxGpus = 64;
  * @throws ProbeError `PROBE_BAD_INPUT` when there is no complete document.
  */
 export function parseSmi(output: string): SmiReport {
-  const { root, notices } = parseSmiXml(output);
-  const gpus = root.children.filter((child) => child.name === "gpu").slice(0, maxGpus);
+  const gpus: GpuFacts[] = [];
+  const gpuNotices: string[] = [];
+  const { root, notices } = parseSmiXml(output, (gpu) => {
+    if (gpus.length < maxGpus) gpus.push(gpuFacts(gpu, gpus.length));
+    mixedTexts(gpu, gpuNotices);
+  });
   return {
     // From 610 on it has a new name, and the old one may have a remark behind its value.
     driverVersion:
       textAt(root, "kmd_version") ?? textAt(root, "driver_version")?.replace(/ \[.*/, "") ?? null,
     attachedGpus: quantity(textAt(root, "attached_gpus"), [""]).value,
-    gpus: gpus.map((gpu, index) => gpuFacts(gpu, index)),
-    notices: [notices, textAt(root, "error_string") ?? "", ...mixedTexts(root)]
+    gpus,
+    notices: [notices, textAt(root, "error_string") ?? "", ...mixedTexts(root), ...gpuNotices]
       .filter((text) => text !== "")
       .join("\n"),
   };
