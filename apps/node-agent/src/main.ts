@@ -14,8 +14,8 @@ for (const flag of [
   "--optimize-for-size",
   // Else a host with 8 GPUs has a full collection every 7 s. This saves a sixth of the CPU time there, for 3 MiB.
   "--heap-growing-percent=30",
-  // Without these collections at idle, it takes a quarter less CPU time and the same memory.
-  "--memory-reducer-gc-count=0",
+  // One collection at idle frees the garbage of the start. Further ones cost CPU time and free nothing.
+  "--memory-reducer-gc-count=1",
 ])
   setFlagsFromString(flag);
 // Loaded only now, since what it imports needs the Node that was just asked for.
