@@ -1,21 +1,20 @@
 // core: pure
 import type { CheckReport, Reading } from "@ringrift/protocol";
-import { encodeTimes, type ReadingTimes, timeDecoder } from "@ringrift/protocol/internal";
-
-/** The parts of a check's readings that rarely change between runs, with one entry per reading. */
-export interface SeriesColumns {
-  readonly names: readonly string[];
-  readonly labels: readonly Reading["labels"][];
-  readonly sources: readonly string[];
-}
+import {
+  type CheckSeries,
+  encodeTimes,
+  type ReadingTimes,
+  type ReadingValue,
+  toReadings,
+} from "@ringrift/protocol/internal";
 
 interface Columns {
-  readonly series: SeriesColumns;
+  readonly series: CheckSeries;
   readonly times: ReadingTimes;
   /** Only numbers, which V8 stores without boxing. */
   readonly values: readonly number[];
-  /** Readings without a value, by index. */
-  readonly absent: ReadonlyMap<number, Pick<Reading, "value" | "absence">> | undefined;
+  /** The index of each reading without a value, followed by the reason. */
+  readonly absent: readonly ReadingValue[];
 }
 
 const columnsKey = Symbol("columns");
@@ -25,16 +24,9 @@ const readingsProperty = {
   enumerable: true,
   get(this: { readonly [columnsKey]: Columns }): Reading[] {
     const { series, times, values, absent } = this[columnsKey];
-    const timeAt = timeDecoder(times, 0);
-    const readings = values.map((value, index) => ({
-      name: series.names[index],
-      labels: series.labels[index],
-      source: series.sources[index],
-      observedAt: timeAt(index),
-      value,
-    })) as Reading[];
-    for (const [index, fields] of absent ?? []) Object.assign(readings[index] as Reading, fields);
-    return readings;
+    const all: ReadingValue[] = [...values];
+    for (let at = 0; at < absent.length; at += 2) all[absent[at] as number] = absent[at + 1] ?? null;
+    return toReadings(series, all, times, 0);
   },
 };
 
@@ -45,22 +37,21 @@ const readingsProperty = {
  */
 export function withColumns(
   check: Omit<CheckReport, "readings">,
-  series: SeriesColumns,
+  series: CheckSeries,
   readings: readonly Reading[],
 ): CheckReport {
-  let absent: Map<number, Pick<Reading, "value" | "absence">> | undefined;
+  const absent: ReadingValue[] = [];
   const values = readings.map(({ value, absence }, index) => {
-    if (value !== null && absence === undefined) return value;
-    absent ??= new Map();
-    absent.set(index, absence === undefined ? { value } : { value, absence });
+    if (value !== null) return value;
+    absent.push(index, absence ?? null);
     return 0;
   });
-  const times = encodeTimes(readings);
-  Object.defineProperty(check, columnsKey, { value: { series, times, values, absent } satisfies Columns });
+  const columns: Columns = { series, times: encodeTimes(readings), values, absent: absent.slice() };
+  Object.defineProperty(check, columnsKey, { value: columns });
   return Object.defineProperty(check, "readings", readingsProperty) as CheckReport;
 }
 
 /** Undefined unless the check was returned by {@link withColumns}. */
-export function seriesOf(check: CheckReport): SeriesColumns | undefined {
+export function seriesOf(check: CheckReport): CheckSeries | undefined {
   return (check as { readonly [columnsKey]?: Columns })[columnsKey]?.series;
 }

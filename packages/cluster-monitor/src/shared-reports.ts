@@ -1,7 +1,7 @@
 // core: pure
 import type { CheckReport, Reading } from "@ringrift/protocol";
-import { maxChecksPerReport } from "@ringrift/protocol/internal";
-import { type SeriesColumns, seriesOf, withColumns } from "./reading-columns.ts";
+import { SeriesPool } from "@ringrift/protocol/internal";
+import { seriesOf, withColumns } from "./reading-columns.ts";
 
 type Labels = Reading["labels"];
 
@@ -19,8 +19,7 @@ const manyReadings = 32;
 export class SharedReports {
   readonly #texts = new Map<string, string>();
   readonly #labels = new Map<string, Labels>();
-  /** The most recent new series of each check. Similar nodes differ only in their labels. */
-  readonly #latestSeries = new Map<string, SeriesColumns>();
+  readonly #series = new SeriesPool();
 
   /**
    * Returns a check equal to `next` that shares memory with others. Do not store a spread copy of it,
@@ -34,7 +33,7 @@ export class SharedReports {
     const details = shared(before?.details, next.details);
     const { state, observedAt, durationSeconds } = next;
     if (next.readings.length >= manyReadings) {
-      const series = this.#columns(before && seriesOf(before), next);
+      const series = this.#series.seriesOf(next, before && seriesOf(before));
       return withColumns(
         { check, state, reason, details, observedAt, durationSeconds },
         series,
@@ -47,28 +46,6 @@ export class SharedReports {
     return { check, state, reason, details, readings, observedAt, durationSeconds };
   }
 
-  #columns(before: SeriesColumns | undefined, { check, readings }: CheckReport): SeriesColumns {
-    const similar = before ?? this.#latestSeries.get(check);
-    const hasSameNames =
-      similar?.names.length === readings.length &&
-      readings.every(
-        ({ name, source }, index) => name === similar.names[index] && source === similar.sources[index],
-      );
-    if (
-      hasSameNames &&
-      readings.every(({ labels }, index) => isSameLabels(similar.labels[index] ?? {}, labels))
-    )
-      return similar;
-    const series = {
-      names: hasSameNames ? similar.names : readings.map(({ name }) => name),
-      sources: hasSameNames ? similar.sources : readings.map(({ source }) => source),
-      labels: readings.map(({ labels }) => labels),
-    };
-    if (this.#latestSeries.size >= maxChecksPerReport) this.#latestSeries.clear();
-    this.#latestSeries.set(check, series);
-    return series;
-  }
-
   #reading(before: Reading | undefined, next: Reading): Reading {
     const isSeriesBefore =
       before?.name === next.name && before.source === next.source && isSameLabels(before.labels, next.labels);
@@ -79,14 +56,14 @@ export class SharedReports {
       before.absence === next.absence
     )
       return before;
-    const { name, labels, source } = isSeriesBefore ? before : this.#series(next);
+    const { name, labels, source } = isSeriesBefore ? before : this.#pooled(next);
     const { observedAt, value, absence } = next;
     // One shape for almost all readings, without the room that an absent field would take.
     if (absence === undefined) return { name, labels, source, observedAt, value };
     return { name, labels, source, observedAt, value, absence };
   }
 
-  #series({ name, labels, source }: Reading): Pick<Reading, "name" | "labels" | "source"> {
+  #pooled({ name, labels, source }: Reading): Pick<Reading, "name" | "labels" | "source"> {
     return { name: this.#text(name), labels: this.#labelsOf(labels), source: this.#text(source) };
   }
 

@@ -13,7 +13,6 @@ import type { RawData, WebSocket } from "ws";
 import { directWriter, readDirectly } from "./direct-frames.ts";
 import { maySend } from "./frame-roles.ts";
 import type { LinkTrust } from "./handshake/link-trust.ts";
-import { decodeWithCachedLabels } from "./label-cache.ts";
 import { type Admission, FrameBudget, type FrameKind, kindOf } from "./limits/frame-budget.ts";
 import { limits } from "./limits.ts";
 import type { LinkView } from "./link-status.ts";
@@ -261,7 +260,7 @@ export class Link {
     if (!this.#isAdmitted(admission)) return null;
     const nodeId = reportedNode(text);
     if (nodeId !== undefined && this.#handlers?.ignoresReportsOf?.(nodeId)) return null;
-    return decodeWithCachedLabels(text, maxInflatedBytes);
+    return decodeFrame(text, maxInflatedBytes);
   }
 
   /** Notes that a message or ping has arrived. False if it must not be read. */

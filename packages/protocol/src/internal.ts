@@ -150,6 +150,7 @@ export {
 } from "./messages/automation.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
+export { type CheckSeries, type ReadingValue, SeriesPool, toReadings } from "./messages/check-series.ts";
 export { fabricLimits, fabricSubject } from "./messages/fabric-limits.ts";
 export {
   type FabricEndpoint,
@@ -162,7 +163,6 @@ export {
   type PortMeasurement,
   type PortResult,
 } from "./messages/fabric-test.ts";
-export { decodeLabelSets } from "./messages/frame-codec.ts";
 export { gpuIdentities } from "./messages/gpu-identities.ts";
 export type { GpuInventory, InventoryGpu } from "./messages/gpu-inventory.ts";
 export { gpuNumbers } from "./messages/gpu-numbers.ts";
@@ -220,7 +220,7 @@ export {
   ownerProblemKinds,
 } from "./messages/owner-queue.ts";
 export { podJobId, podJobName, rendezvousName } from "./messages/pod-job.ts";
-export { encodeTimes, type ReadingTimes, timeDecoder } from "./messages/reading-times.ts";
+export { encodeTimes, type ReadingTimes } from "./messages/reading-times.ts";
 export { type RebootCause, rebootCauseSchema, rebootCauseText } from "./messages/reboot-cause.ts";
 export { maxRepairable, type SchedulableNode, schedulers } from "./messages/recovery.ts";
 export {

@@ -1,18 +1,16 @@
 // core: pure
-import type { CheckReport, NodeReport, Reading } from "@ringrift/protocol";
+import type { CheckReport, NodeReport } from "@ringrift/protocol";
 import {
+  type CheckSeries,
   maxChecksPerReport,
   nextReportChain,
   type ReportUpdate,
-  timeDecoder,
+  SeriesPool,
+  toReadings,
 } from "@ringrift/protocol/internal";
 
-/** For each reading of a check: its name, its source and the index of its label set. Similar nodes share one layout. */
-type Layout = readonly { readonly name: string; readonly source: string; readonly labelIndex: number }[];
-
 interface KnownCheck {
-  readonly layout: Layout;
-  readonly labelSets: readonly Reading["labels"][];
+  readonly series: CheckSeries;
   details: CheckReport["details"];
 }
 
@@ -22,13 +20,12 @@ interface Connection {
   requestedAt: number;
 }
 
-const maxLayouts = 256;
 const requestIntervalMs = 2000;
 
 /** The series that each connection has delivered, from which a server restores the reports that omit them. */
 export class ReceivedSeries {
   readonly #connections = new WeakMap<object, Connection>();
-  readonly #layouts = new Map<string, Layout>();
+  readonly #pool = new SeriesPool();
 
   /** Call it for each report that includes its series. */
   record(link: object, report: NodeReport): void {
@@ -37,7 +34,10 @@ export class ReceivedSeries {
     if (report.full) checks.clear();
     for (const check of report.checks)
       if (checks.size < maxChecksPerReport || checks.has(check.check))
-        checks.set(check.check, this.#known(check));
+        checks.set(check.check, {
+          series: this.#pool.seriesOf(check, checks.get(check.check)?.series),
+          details: check.details,
+        });
     connection.chain = nextReportChain(connection.chain, report);
   }
 
@@ -49,14 +49,14 @@ export class ReceivedSeries {
     for (const each of update.checks) {
       const { check, state, reason, observedAt, durationSeconds } = each;
       const known = connection.checks.get(check);
-      if (known?.layout.length !== each.values.length) return null;
+      if (known?.series.layout.series.length !== each.values.length) return null;
       known.details = each.details ?? known.details;
       checks.push({
         check,
         state,
         reason,
         details: known.details,
-        readings: readingsOf(known, each),
+        readings: toReadings(known.series, each.values, each.times, observedAt),
         observedAt,
         durationSeconds,
       });
@@ -73,21 +73,6 @@ export class ReceivedSeries {
     return true;
   }
 
-  #known({ check, readings, details }: CheckReport): KnownCheck {
-    const indexes = new Map<Reading["labels"], number>();
-    const own = readings.map(({ name, source, labels }) => {
-      const labelIndex = indexes.get(labels) ?? indexes.size;
-      indexes.set(labels, labelIndex);
-      return { name, source, labelIndex };
-    });
-    const key = `${own.length} ${check}`;
-    const similar = this.#layouts.get(key);
-    const layout = similar !== undefined && isSameLayout(similar, own) ? similar : own;
-    if (this.#layouts.size >= maxLayouts) this.#layouts.clear();
-    this.#layouts.set(key, layout);
-    return { layout, labelSets: [...indexes.keys()], details };
-  }
-
   #connectionOf(link: object): Connection {
     const known = this.#connections.get(link);
     if (known !== undefined) return known;
@@ -95,24 +80,4 @@ export class ReceivedSeries {
     this.#connections.set(link, connection);
     return connection;
   }
-}
-
-function isSameLayout(one: Layout, other: Layout): boolean {
-  return one.every(({ name, source, labelIndex }, index) => {
-    const series = other[index];
-    return series?.name === name && series.source === source && series.labelIndex === labelIndex;
-  });
-}
-
-function readingsOf({ layout, labelSets }: KnownCheck, update: ReportUpdate["checks"][number]): Reading[] {
-  const { values } = update;
-  const timeAt = timeDecoder(update.times, update.observedAt);
-  return layout.map(({ name, source, labelIndex }, index) => {
-    const labels = labelSets[labelIndex] ?? {};
-    const observedAt = timeAt(index);
-    const value = values[index] ?? "unknown";
-    return typeof value === "number"
-      ? { name, labels, source, observedAt, value }
-      : { name, labels, source, observedAt, value: null, absence: value };
-  });
 }

@@ -1,7 +1,6 @@
 import { z } from "zod";
 import { matchAgentHeartbeat } from "./agent-heartbeat.ts";
 import { electionMessageSchema, type Frame, frameSchemas, maxFrameBytes, maxFrameDepth } from "./frames.ts";
-import { labelSetsSchema } from "./packed-readings.ts";
 
 const schemas = new Map<string, z.ZodType<Frame>>(Object.entries(frameSchemas));
 /** Frames whose volume grows with the cluster. They are compiled on first use, so agents do not pay for it. */
@@ -46,16 +45,6 @@ export function decodeFrame(text: string, maxBytes: number = maxFrameBytes): Fra
     return { refused: "unknown_type", detail: `election ${unknownKind}`.slice(0, 40) };
   const issue = parsed.error.issues[0];
   return { refused: "bad_fields", detail: `${issue?.path.join(".")}: ${issue?.message}`.slice(0, 200) };
-}
-
-/** Reads the `labels` of one check in a packed report; null if `decodeFrame` would reject them. */
-export function decodeLabelSets(text: string): Record<string, string>[] | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    return checkShape(value, 0) === null ? (labelSetsSchema.safeParse(value).data ?? null) : null;
-  } catch {
-    return null;
-  }
 }
 
 function schemaOf(type: string): z.ZodType<Frame> | undefined {

@@ -1,0 +1,69 @@
+import * as fc from "fast-check";
+import { expect, it } from "vitest";
+import type { CheckReport, Reading } from "./check-report.ts";
+import { type CheckSeries, SeriesPool, toReadings } from "./check-series.ts";
+import { encodeTimes } from "./reading-times.ts";
+
+function checkOf(series: readonly Pick<Reading, "name" | "source" | "labels">[]): CheckReport {
+  const readings = series.map((each, value) => ({ ...each, value, observedAt: 1 }));
+  return {
+    check: "gpu",
+    state: "healthy",
+    reason: "",
+    details: {},
+    readings,
+    observedAt: 1,
+    durationSeconds: 0,
+  };
+}
+
+function restored(series: CheckSeries, { readings }: CheckReport): Reading[] {
+  const values = readings.map(({ value }) => value);
+  return toReadings(series, values, encodeTimes(readings), 0);
+}
+
+const gpusOf = (node: string): CheckReport =>
+  checkOf(
+    ["0", "1"].flatMap((gpu) =>
+      ["0", "1"].map((link) => ({
+        name: "link_up",
+        source: "smi",
+        labels: { gpu, link, uuid: `${node}-${gpu}` },
+      })),
+    ),
+  );
+
+it("restores every run's own series, whatever the node and its peers reported before", async () => {
+  // Few distinct values, so that runs often differ in a single one.
+  const text = fc.constantFrom("a", "b");
+  const labels = fc.dictionary(text, fc.constantFrom("", "a", "b"), { noNullPrototype: true });
+  const run = fc
+    .tuple(
+      fc.array(labels, { minLength: 2, maxLength: 2 }),
+      fc.array(fc.tuple(text, text, fc.nat(1)), { maxLength: 2 }),
+    )
+    .map(([sets, rows]) =>
+      checkOf(rows.map(([name, source, set]) => ({ name, source, labels: sets[set] ?? {} }))),
+    );
+  await fc.assert(
+    fc.property(fc.array(run, { minLength: 40, maxLength: 40 }), (runs) => {
+      const pool = new SeriesPool();
+      let before: CheckSeries | undefined;
+      for (const check of runs) {
+        before = pool.seriesOf(check, before);
+        expect(restored(before, check)).toEqual(check.readings);
+      }
+    }),
+    { seed: 1 },
+  );
+});
+
+it("stores only the label values of a node that resembles a peer, and nothing for an unchanged run", () => {
+  const pool = new SeriesPool();
+  const [first, second] = [pool.seriesOf(gpusOf("x")), pool.seriesOf(gpusOf("y"))];
+  expect(second.layout).toBe(first.layout);
+  expect(second).toMatchObject({ labelValues: ["0", "y-0", "1", "y-1"], labelSets: null });
+  expect(restored(second, gpusOf("y"))).toEqual(gpusOf("y").readings);
+  expect(pool.seriesOf(gpusOf("y"), second)).toBe(second);
+  expect(pool.seriesOf(gpusOf("x"))).toBe(first);
+});
