@@ -1,8 +1,9 @@
 import { createInterface } from "node:readline";
 import { RingRiftError } from "@ringrift/protocol";
+import { notice } from "../command-line.ts";
 
 /** Asks on the terminal whether to proceed. @throws RingRiftError if the operator declines, or there is no terminal */
-export async function confirmAnyway(what: string, verb: string): Promise<void> {
+async function confirmAnyway(what: string, verb: string): Promise<void> {
   if (!process.stdin.isTTY)
     throw new RingRiftError(`${what} No changes were made.`, {
       code: "NOT_CONFIRMED",
@@ -24,6 +25,17 @@ export async function confirmAnyway(what: string, verb: string): Promise<void> {
   reader.close();
   if (!/^y(es)?$/i.test(answer.trim()))
     throw new RingRiftError("No changes were made.", { code: "NOT_CONFIRMED" });
+}
+
+/** Prints the warnings, and then asks on a terminal whether to proceed. Scripts proceed. @throws RingRiftError if the operator declines */
+export async function confirmWarnings(
+  warnings: readonly string[],
+  verb: string,
+  isConfirmed: boolean = false,
+): Promise<void> {
+  for (const warning of warnings) notice(`warning: ${warning}`);
+  const isInteractive = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY;
+  if (warnings.length > 0 && isInteractive && !isConfirmed) await confirmAnyway("", verb);
 }
 
 type NodeRequest = (node: string, body: object) => Promise<unknown>;

@@ -1,8 +1,9 @@
 import { repairAnswerText } from "@ringrift/presentation/internal";
-import { RingRiftError } from "@ringrift/protocol";
+import { drainListSchema, errorText, RingRiftError } from "@ringrift/protocol";
 import { repairAnswerSchema, shellWord } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
-import { confirmingOnce } from "../ask/confirmation.ts";
+import { getAnswer } from "../ask/client.ts";
+import { confirmingOnce, confirmWarnings } from "../ask/confirmation.ts";
 import { type LabelOption, labelOption } from "../ask/node-label.ts";
 import { byOption } from "../ask/operator-name.ts";
 import { schedulerRequests } from "../ask/scheduler-requests.ts";
@@ -23,7 +24,7 @@ export function addRepair(program: Command, line: CommandLine): void {
     .addOption(labelOption())
     .option("--reason <text>", "Reason for a new drain (one line, up to 200 characters)")
     .addOption(byOption())
-    .option("--yes", "Skip confirmation when many nodes are drained or unhealthy")
+    .option("--yes", "Skip confirmation for held nodes, and when many nodes are drained or unhealthy")
     .addOption(new Option("--cancel", "Cancel a repair; the node stays drained").conflicts("reason"))
     .addHelpText(
       "after",
@@ -44,10 +45,12 @@ ${examples("ringrift repair gpu-7", 'ringrift repair --label rack=r2 --reason "n
         });
       const send = (node: string, others: readonly string[]): Promise<unknown> =>
         cancel ? stopAs(node) : start(node, { reason, by, others });
+      const before = async (nodes: readonly string[]): Promise<void> =>
+        confirmWarnings(cancel ? [] : await holdWarnings(line, nodes), "Reboot", yes);
       await forEachNode(
         line,
         words,
-        { schema: "ringrift.repair-answers/1", label },
+        { schema: "ringrift.repair-answers/1", label, before },
         async (node, index, nodes) => {
           const json = repairAnswerSchema.parse(
             await send(node, nodes.slice(index + 1)).catch(explainMissingRoute),
@@ -59,6 +62,24 @@ ${examples("ringrift repair gpu-7", 'ringrift repair --label rack=r2 --reason "n
         },
       );
     });
+}
+
+/** A drain's reason may forbid the reboot, and a label can select nodes that the operator does not know to be drained. */
+async function holdWarnings(line: CommandLine, nodes: readonly string[]): Promise<readonly string[]> {
+  try {
+    const { value } = await line.ask((server) => getAnswer("/v1/drains", drainListSchema, server));
+    return value.drains
+      .filter(
+        ({ node, alert, manualRepair }) =>
+          nodes.includes(node) && alert === null && manualRepair?.keepsDrain !== false,
+      )
+      .map(
+        ({ node, by, reason }) =>
+          `${node} will be rebooted, although ${by || "someone"} drained it: ${reason || "no reason recorded"}`,
+      );
+  } catch (error) {
+    return [`Failed to check for manual drains: ${errorText(error)}`];
+  }
 }
 
 function explainMissingRoute(error: unknown): never {

@@ -9,10 +9,10 @@ import {
 } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
-import { confirmAnyway } from "../ask/confirmation.ts";
+import { confirmWarnings } from "../ask/confirmation.ts";
 import { type LabelOption, labelOption } from "../ask/node-label.ts";
 import { schedulerRequests } from "../ask/scheduler-requests.ts";
-import { type CommandLine, examples, notice } from "../command-line.ts";
+import { type CommandLine, examples } from "../command-line.ts";
 import { forEachNode } from "../each-node.ts";
 import { dateTime } from "../screens/table.ts";
 
@@ -34,14 +34,10 @@ On a terminal, it then asks for confirmation. With redirected input or output, i
 A silence from \`ringrift drain --silence\` ends for these nodes.
 ${examples("ringrift undrain gpu-7", "ringrift undrain --label rack=r2")}`,
     )
-    .action(async (words: readonly string[], { label, yes = false }: Options) => {
+    .action(async (words: readonly string[], { label, yes }: Options) => {
       const post = schedulerRequests(line, "undrain");
-      const before = async (nodes: readonly string[]): Promise<void> => {
-        const warnings = await warningsFor(line, nodes);
-        for (const warning of warnings) notice(`warning: ${warning}`);
-        const isInteractive = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY;
-        if (warnings.length > 0 && isInteractive && !yes) await confirmAnyway("", "Undrain");
-      };
+      const before = async (nodes: readonly string[]): Promise<void> =>
+        confirmWarnings(await warningsFor(line, nodes), "Undrain", yes);
       await forEachNode(line, words, { schema: "ringrift.drain-answers/1", label, before }, async (node) => {
         const answer = drainAnswerSchema.parse(await post(node, {}));
         if (answer.drain !== null) process.exitCode = exitCodes.failed;
