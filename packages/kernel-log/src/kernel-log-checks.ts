@@ -29,7 +29,7 @@ export const xidCheck: Check<LogNeeds> = {
   reads: "kernel log: Xid and SXid messages from the NVIDIA driver",
   ...ofLog,
   notes:
-    "Messages logged before the agent started are evaluated once nvidia-smi has responded or timed out, because the GPU may have recovered. New messages are evaluated immediately. A reboot clears every fault except `gpu_fails_programs`, and a GPU reset clears faults that required a reset. Otherwise, a fault expires after 24 hours if it requires a reset, after 7 days if it is more severe, and after 10 minutes if it is less severe. To clear a fault after a repair, run `echo 'ringrift: cleared BUS_ID' > /dev/kmsg`. An error that requires a reset or reboot escalates to a hardware inspection when it is seen in a third boot; the count resets after 30 days without the error.",
+    "Messages logged before the agent started are evaluated once nvidia-smi has responded or timed out, because the GPU may have recovered. New messages are evaluated immediately. A reboot clears every fault except `gpu_fails_programs`, and a GPU reset clears faults that required a reset, as does the recovery action None 60 s after the error. Otherwise, a fault expires after 24 hours if it requires a reset, after 7 days if it is more severe, and after 10 minutes if it is less severe. To clear a fault after a repair, run `echo 'ringrift: cleared BUS_ID' > /dev/kmsg`. An error that requires a reset or reboot escalates to a hardware inspection when it is seen in a third boot; the count resets after 30 days without the error.",
   isSaidOutright: () => true,
   faults: [
     "gpu_lost",
