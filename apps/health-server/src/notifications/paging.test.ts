@@ -159,6 +159,11 @@ describe("an automatic repair", () => {
     await server.tick(10, 15);
     expect(sentTo("pager").at(-1)).toMatch(/GPU 2 is stuck.*An operator has started a repair/s);
     expect(sentTo("chat").join()).not.toMatch(/RESOLVED gpu-1: GPU 5/);
+    await server.tick(600, 8);
+    expect(server.overview.recovery().repairs).toMatchObject([
+      { state: "failed", manual: expect.anything() },
+    ]);
+    expect(JSON.stringify(server.overview.alerts())).not.toContain("An operator has started a repair");
   });
 
   it("waits for a new leader's first 10 minutes without paging", async () => {

@@ -55,7 +55,8 @@ export function nodeAutomation(
   if (isCovered && (drain === undefined || drain.alert === repair.alert))
     return ofRepair(alert, node, repair, facts);
   if (isClearing(alert, node)) return "unchanged";
-  if (drain !== undefined && !awaitsItsRepair(drain, facts.memory)) return notHandling(drainedText(drain));
+  if (drain !== undefined && !awaitsItsRepair(drain, facts.memory))
+    return notHandling(drainedText(drain, facts.memory));
   if (facts.isPaused)
     return notHandling("Automation is paused, so the node is not drained or repaired automatically.");
   const obstacle = drain === undefined ? drainObstacle(alert, node, facts) : null;
@@ -148,10 +149,16 @@ function hasUsedReboot({ id }: Alert, { repairs = [] }: RecoveryMemory): boolean
   return repairs.some(({ alert, rebootAt }) => alert === id && rebootAt !== undefined);
 }
 
-function drainedText({ state, alert, manualRepair, scheduler, reason }: Drain): string {
+function drainedText(
+  { state, alert, manualRepair, scheduler, reason }: Drain,
+  { repairs = [] }: RecoveryMemory,
+): string {
   if (state !== undefined)
     return `No automatic repair starts, because the node is ${state} in ${schedulerNames[scheduler]}.`;
-  if (manualRepair !== undefined) return "An operator has started a repair.";
+  if (manualRepair !== undefined)
+    return repairs.some((repair) => repair.alert === manualRepair.id && repair.state === "failed")
+      ? "An operator's repair has failed."
+      : "An operator has started a repair.";
   return alert === null
     ? `Automation does not repair a node that an operator or the scheduler has drained (${reason}).`
     : "The node was drained automatically, but no automatic repair follows for this fault.";
