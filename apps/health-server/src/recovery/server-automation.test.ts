@@ -160,3 +160,14 @@ it("waits to rule out a shared incident under a scoped policy too", async () => 
     [true, 1],
   ]);
 });
+
+it("warns that drains and reboots are suspended until a new leader's wait is over", async () => {
+  const server = await RecoveryServer.create();
+  const warnings = (): unknown => server.overview.status().automation?.warnings;
+  server.loadRules("gpu_lost: { recovery: repair }");
+  await server.tick(65, 2);
+  expect(warnings()).toEqual([expect.stringMatching(/suspended: the leader has changed.* 8 min/)]);
+  expect(JSON.stringify(server.overview.toSave())).not.toContain("suspended");
+  await server.tick(250, 2);
+  expect(warnings()).toEqual([]);
+});

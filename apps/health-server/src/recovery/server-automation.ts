@@ -13,8 +13,11 @@ import {
   automationAnswerSchema,
   type RecoveryPolicy,
 } from "@ringrift/protocol/internal";
+import type { RecoveryLimits } from "@ringrift/recovery";
+import { suspension } from "@ringrift/recovery/internal";
 import { z } from "zod";
 import { decisionRefusals, emptyBody, propose, refusedOrUndecided } from "../decisions/proposals.ts";
+import type { Leadership } from "../leader/leadership.ts";
 import { missingUpgrade } from "../servers/missing-upgrade.ts";
 import { listPolicies } from "./recovery-policies.ts";
 
@@ -22,6 +25,8 @@ interface AutomationParts {
   readonly mesh: Pick<ServerMesh, "assertUpgraded" | "propose">;
   readonly overview: ClusterReader & Pick<Overview, "onMeshEvent" | "setRecovery">;
   readonly rules: () => AlertRules;
+  readonly leader: Pick<Leadership, "term">;
+  readonly limits: RecoveryLimits;
 }
 
 const pauseBody = z
@@ -48,6 +53,7 @@ export class ServerAutomation {
     const {
       isKnown,
       policies: shared,
+      suspension: suspended,
       requeue = { mode: this.#parts.rules().requeue ?? "off" },
     } = overview.recovery();
     const policies = shared ?? this.#ownPolicies();
@@ -55,6 +61,7 @@ export class ServerAutomation {
     const isEnabled = policies.length > 0;
     const warnings = [
       upgrade && `An older server ignores the pause while it leads. ${upgrade.nextStep} ${pauseAlternative}`,
+      pause === null && suspended,
       isEnabled && !isKnown && "The leader has no data from a scheduler, so it cannot drain nodes.",
       requeue.mode === "act" &&
         overview.ownerState()?.since == null &&
@@ -79,10 +86,14 @@ export class ServerAutomation {
 
   /** Only the leader's rules file has an effect, so the leader sends its policies to the other servers. */
   sharePolicies(): void {
-    const { overview } = this.#parts;
+    const { overview, leader, limits } = this.#parts;
     const policies = this.#ownPolicies();
-    if (JSON.stringify(policies) !== JSON.stringify(overview.recovery().policies))
-      overview.setRecovery({ ...overview.recovery(), policies }, []);
+    const reason =
+      (policies.length > 0 && suspension(leader.term?.ageSeconds() ?? 0, overview.fleet(), limits)) ||
+      undefined;
+    const before = overview.recovery();
+    if (JSON.stringify(policies) !== JSON.stringify(before.policies) || reason !== before.suspension)
+      overview.setRecovery({ ...before, policies, suspension: reason }, []);
   }
 
   families(): MetricFamily[] {

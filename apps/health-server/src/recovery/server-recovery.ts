@@ -62,7 +62,7 @@ export class ServerRecovery {
     const { inventory } = parts.schedulers;
     this.#links = { cluster: overview, inventory, send: this.#send.bind(this) };
     this.#plannedWork = new PlannedWork(parts);
-    this.automation = new ServerAutomation(parts);
+    this.automation = new ServerAutomation({ ...parts, limits });
     const policyOf = this.#policyOf.bind(this);
     this.#options = {
       ...this.#links,

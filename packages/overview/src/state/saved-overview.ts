@@ -17,7 +17,14 @@ export function savedOverview(nodes: readonly KnownNode[], decided: DatedView | 
 /** After a restart, only a new query can say where the scheduler starts jobs. */
 function persistable(view: LeaderView): LeaderView {
   if (view.recovery === undefined) return view;
-  const { schedulable: _, policies: __, remedies: ___, requeue: ____, ...recovery } = view.recovery;
+  const {
+    schedulable: _,
+    policies: __,
+    remedies: ___,
+    requeue: ____,
+    suspension: _____,
+    ...recovery
+  } = view.recovery;
   return { ...view, recovery };
 }
 

@@ -123,6 +123,8 @@ export const recoveryMemorySchema = z.object({
   /** From the leader's rules file, so it is not stored either. */
   policies: z.array(recoveryPolicySchema).optional(),
   requeue: requeuePolicySchema.optional(),
+  /** Why the policies do not act at present. Not stored. */
+  suspension: z.string().max(300).optional(),
 });
 /** What the leader knows of drained nodes. It sends it with its view, so that the next one can go on. */
 export interface RecoveryMemory extends Shape<typeof recoveryMemorySchema> {}

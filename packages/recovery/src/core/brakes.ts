@@ -44,10 +44,7 @@ function ofPast(
   if (backAt === null) return null;
   const agoSeconds = now - backAt;
   if (byPerson && agoSeconds < personSeconds)
-    return brake(
-      "person",
-      `An operator undrained it ${durationText(agoSeconds)} ago, which suspends automatic draining for 1 day`,
-    );
+    return brake("person", "An operator undrained it, which suspends automatic draining for 1 day");
   if (fault.ageSeconds >= agoSeconds) return brake("old_fault", "The fault predates the node's last repair");
   return null;
 }
@@ -90,6 +87,19 @@ export function clusterOutage(nodes: readonly RecoveryNode[], limits: RecoveryLi
   const ill = nodes.filter(isIll).length;
   if (ill <= Math.max(limits.illNodes, nodes.length * limits.illShare)) return null;
   return `${ill} of ${nodes.length} nodes are unhealthy or offline, which suggests a cluster-wide problem`;
+}
+
+/** Why no node is drained or rebooted automatically at present. Null if nothing suspends that. */
+export function suspension(
+  leadsForSeconds: number,
+  nodes: readonly RecoveryNode[],
+  limits: RecoveryLimits,
+): string | null {
+  const minutes = Math.ceil((limits.newLeaderSeconds - leadsForSeconds) / 60);
+  const cause =
+    clusterOutage(nodes, limits) ??
+    (minutes > 0 ? `the leader has changed, and waits up to ${minutes} min` : null);
+  return cause && `Automatic drains and reboots are suspended: ${cause}.`;
 }
 
 /** Why reboots must wait. Nodes that were drained hours apart can become empty together, so the limits apply again. */
