@@ -49,12 +49,12 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       load: () => import("./agent/probes.ts"),
     },
     "agent-release": {
-      measures: "agent memory and CPU usage on idle and 8-GPU hosts, vs. 0.2.0",
+      measures: "agent memory and CPU usage on idle and 8-GPU hosts, vs. 0.3.0",
       minutes: 4,
       load: () => import("./agent/agent-release.ts"),
     },
     "log-progress": {
-      measures: "agent memory and CPU usage when idle and with 8 logging jobs, vs. 0.2.0",
+      measures: "agent memory and CPU usage when idle and with 8 logging jobs, vs. 0.3.0",
       minutes: 4,
       load: () => import("./agent/log-progress.ts"),
     },
@@ -109,6 +109,15 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
         run: async (options) => (await import("./server/gpu-fleet.ts")).run("leader", options),
       }),
     },
+    "gpu-fleet-4096": {
+      measures: "the same as gpu-fleet-leader, with 4,096 nodes",
+      minutes: 5,
+      goesOn: true,
+      load: async () => ({
+        run: async (options) =>
+          (await import("./server/gpu-fleet.ts")).run("leader", { ...options, nodes: 4_096 }),
+      }),
+    },
     "gpu-fleet-follower": {
       measures: "follower resource usage with 2,048 eight-GPU nodes",
       minutes: 5,
@@ -136,7 +145,7 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       }),
     },
     "gpu-fleet-release": {
-      measures: "leader and follower CPU usage per eight-GPU node, vs. release 0.2.0",
+      measures: "leader resource usage with 2,048 eight-GPU nodes, vs. release 0.3.0",
       minutes: 5,
       load: async () => ({ run: (await import("./server/gpu-fleet.ts")).compareWithRelease }),
     },

@@ -3,8 +3,8 @@ import type { Figure } from "../figure.ts";
 import { compareAgents } from "./probes/compare-agents.ts";
 import { withLab } from "./probes/lab.ts";
 
-/** 0.2.0. */
-const release = "d2f7883d";
+/** 0.3.0. */
+const release = "44e840c1";
 
 /** CPU and memory usage of this checkout's agents and the last release's, side by side. */
 export function run(): Promise<Figure[]> {

@@ -7,8 +7,8 @@ import type { Figure } from "../figure.ts";
 import { compareAgents } from "./probes/compare-agents.ts";
 import { type Lab, withLab } from "./probes/lab.ts";
 
-/** 0.2.0. */
-const release = "d2f7883d";
+/** 0.3.0. */
+const release = "44e840c1";
 const linesPerSecond = 10;
 const jobs = Array.from({ length: 8 }, (_, index) => ({ id: 100 + index, name: `job-${index}` }));
 
@@ -24,7 +24,7 @@ const formats: readonly ((step: number, loss: string) => string)[] = [
   (step, loss) => `step ${step} loss ${loss} lr 0.0003\n`,
 ];
 
-/** The cost of following job output, beside a release that does not. */
+/** The cost of following job output, beside the last release. */
 export function run(): Promise<Figure[]> {
   const { programs, remove } = unpackRelease(release);
   return withLab((lab) => measure(lab, programs)).finally(remove);

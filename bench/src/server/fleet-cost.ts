@@ -12,7 +12,7 @@ const scrapeTimeoutMs = 10_000;
 
 export type Role = "leader" | "follower";
 
-interface FleetPlan {
+export interface FleetPlan {
   /** File with the reports to replay. */
   readonly recording: string;
   readonly servers: number;

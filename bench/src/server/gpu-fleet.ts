@@ -6,8 +6,8 @@ import type { Recording } from "@ringrift/e2e/gpu-load";
 import { todaysPrograms } from "@ringrift/e2e/program";
 import { unpackRelease } from "@ringrift/e2e/released";
 import { TrainingRun } from "@ringrift/local/training-run";
-import { type Figure, median } from "../figure.ts";
-import { type FleetCost, measureFleets, type Role } from "./fleet-cost.ts";
+import type { Figure } from "../figure.ts";
+import { type FleetCost, type FleetPlan, measureFleets, type Role } from "./fleet-cost.ts";
 import { watchHost } from "./watched-host.ts";
 
 const gpusPerNode = 8;
@@ -18,25 +18,20 @@ const periodSeconds = 60;
 const startupSeconds = 8;
 /** A leader and a follower. A third server does not fit on two cores beside the load. */
 const servers = 2;
-const roles = ["leader", "follower"] as const;
-const comparisonRuns = 3;
+const usualNodes = 2_048;
 
 /** Shared by the benchmarks of one invocation. */
 let recorded: Promise<string> | undefined;
 
-/** Measures one server with 2,048 nodes. */
+/** Measures one server. */
 export async function run(
   role: Role,
-  { minutes = 1 }: { readonly minutes?: number },
+  { minutes = 1, nodes = usualNodes }: { readonly minutes?: number; readonly nodes?: number },
   serverEnv: Readonly<Record<string, string>> = {},
 ): Promise<Figure[]> {
-  const plan = { servers, serverEnv, only: role, nodes: 2_048, warmUpSeconds: 30, seconds: minutes * 60 };
-  const { cost } = await measureFleets({ ...plan, recording: await recording() }, { cost: todaysPrograms });
-  return [
-    { name: `${role}_2048_gpu_nodes_cpu_cores`, unit: "cores", value: cost[role].cores },
-    { name: `${role}_2048_gpu_nodes_peak_rss_mb`, unit: "MB", value: cost[role].peakRssBytes / 1e6 },
-    { name: "false_suspicions", unit: "events", value: cost.suspicions, note: cost.note },
-  ];
+  const plan = { ...(await planFor(role, nodes, minutes)), serverEnv };
+  const { cost } = await measureFleets(plan, { cost: todaysPrograms });
+  return figuresOf(role, nodes, cost);
 }
 
 export async function runWithEtcd(role: Role, options: { readonly minutes?: number }): Promise<Figure[]> {
@@ -49,31 +44,41 @@ export async function runWithEtcd(role: Role, options: { readonly minutes?: numb
   }
 }
 
-/** Uses 512 nodes, so that both clusters and their load fit on two cores. */
+/** Runs a leader of each version with 2,048 nodes in turn, because both do not fit on two cores. */
 export async function compareWithRelease(): Promise<Figure[]> {
-  const plan = { servers, nodes: 512, warmUpSeconds: 30, seconds: 30, recording: await recording() };
-  const release = unpackRelease("d2f7883d");
-  const runs: Record<"current" | "released", FleetCost>[] = [];
+  const plan = await planFor("leader", usualNodes, 1);
+  const release = unpackRelease("44e840c1");
   try {
-    while (runs.length < comparisonRuns) {
-      const costs = await measureFleets(plan, { current: todaysPrograms, released: release.programs });
-      console.error(`  this version: ${costs.current.note}\n  0.2.0: ${costs.released.note}`);
-      runs.push(costs);
-    }
+    const { current } = await measureFleets(plan, { current: todaysPrograms });
+    const { released } = await measureFleets(plan, { released: release.programs });
+    console.error(`  0.3.0: ${released.note}`);
+    const peers = figuresOf("leader", plan.nodes, released);
+    return figuresOf("leader", plan.nodes, current).map((figure, index) => ({
+      ...figure,
+      peer: { name: "release", version: "0.3.0", value: peers[index]?.value ?? Number.NaN },
+    }));
   } finally {
     release.remove();
   }
-  const figure = (name: string, unit: string, read: (cost: FleetCost) => number): Figure => ({
-    name,
-    unit,
-    value: median(runs.map(({ current }) => read(current))),
-    peer: { name: "release", version: "0.2.0", value: median(runs.map(({ released }) => read(released))) },
-    runs: runs.map(({ current }) => read(current)),
-  });
-  return roles.flatMap((role) => [
-    figure(`${role}_cpu_per_gpu_node`, "millicores", (cost) => (cost[role].cores * 1000) / plan.nodes),
-    figure(`${role}_${plan.nodes}_gpu_nodes_peak_rss_mb`, "MB", (cost) => cost[role].peakRssBytes / 1e6),
-  ]);
+}
+
+async function planFor(role: Role, nodes: number, minutes: number): Promise<FleetPlan> {
+  return {
+    servers,
+    only: role,
+    nodes,
+    warmUpSeconds: 30,
+    seconds: minutes * 60,
+    recording: await recording(),
+  };
+}
+
+function figuresOf(role: Role, nodes: number, cost: FleetCost): Figure[] {
+  return [
+    { name: `${role}_${nodes}_gpu_nodes_cpu_cores`, unit: "cores", value: cost[role].cores },
+    { name: `${role}_${nodes}_gpu_nodes_peak_rss_mb`, unit: "MB", value: cost[role].peakRssBytes / 1e6 },
+    { name: "false_suspicions", unit: "events", value: cost.suspicions, note: cost.note },
+  ];
 }
 
 function recording(): Promise<string> {

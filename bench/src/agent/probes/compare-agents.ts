@@ -1,10 +1,11 @@
-import { type Figure, mean } from "../../figure.ts";
+import { type Figure, mean, median } from "../../figure.ts";
 import { processTreeCost } from "../../process-cost.ts";
 import { sleep } from "../../timed.ts";
 import { type Env, type Lab, scrapeEveryMs, seriesOf, settleMs } from "./lab.ts";
 
 const firstPort = 18_800;
 const minutes = 3;
+const sampleMs = 3 * scrapeEveryMs;
 
 interface Agent {
   readonly host: string;
@@ -30,20 +31,28 @@ export async function compareAgents(
     }
   await scrapeFor(agents, settleMs);
   const startedAt = performance.now();
-  const started = agents.map((agent) => ({ ...agent, before: processTreeCost(agent.pid).cpuSeconds }));
-  await scrapeFor(agents, minutes * 60_000);
+  const started = agents.map((agent) => ({
+    ...agent,
+    before: processTreeCost(agent.pid).cpuSeconds,
+    samples: [] as number[],
+  }));
+  // Memory rises and falls by 5% between garbage collections.
+  for (let elapsedMs = 0; elapsedMs < minutes * 60_000; elapsedMs += sampleMs) {
+    await scrapeFor(agents, sampleMs);
+    for (const { pid, samples } of started) samples.push(processTreeCost(pid).rssBytes / 2 ** 20);
+  }
   const elapsedMinutes = (performance.now() - startedAt) / 60_000;
   const costs = started.map((agent) => {
-    const { cpuSeconds, rssBytes } = processTreeCost(agent.pid);
-    return { ...agent, cpu: (cpuSeconds - agent.before) / elapsedMinutes, rss: rssBytes / 2 ** 20 };
+    const { cpuSeconds } = processTreeCost(agent.pid);
+    return { ...agent, cpu: (cpuSeconds - agent.before) / elapsedMinutes, rss: mean(agent.samples) };
   });
 
   function compare(host: Agent["host"], field: "cpu" | "rss", unit: string): Figure {
     const runsOf = (version: Agent["version"]): number[] =>
       costs.filter((cost) => cost.host === host && cost.version === version).map((cost) => cost[field]);
     const runs = runsOf("current");
-    const peer = { name: "node-agent", version: release, value: mean(runsOf(release)) };
-    return { name: `${name}_${host}_${field}`, unit, value: mean(runs), runs, peer };
+    const peer = { name: "node-agent", version: release, value: median(runsOf(release)) };
+    return { name: `${name}_${host}_${field}`, unit, value: median(runs), runs, peer };
   }
   return Object.keys(hosts).flatMap((host) => [
     compare(host, "cpu", "CPU s/min"),
