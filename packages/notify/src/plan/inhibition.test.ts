@@ -102,3 +102,16 @@ it("a hang is notified once its cause is no longer the fault in its group", () =
   leader.run(2);
   expect(leader.listed()).toEqual(["new gpu", "grown hang,gpu"]);
 });
+
+it("a hang that its node fault covered is not notified when the job exits", () => {
+  const leader = new Leader();
+  leader.sharesCause = true;
+  leader.fire(alert("a", { id: "gpu" }));
+  leader.run(100);
+  leader.fire(alert(null, { id: "hang", kind: "job_stuck", subject: "job:slurm:7" }));
+  leader.run(400);
+  leader.sharesCause = false;
+  leader.change("hang", { goneSeconds: 0 });
+  leader.run(20);
+  expect(leader.listed()).toEqual(["new gpu"]);
+});

@@ -23,6 +23,7 @@ export class Inhibition {
   readonly #alerts: ReadonlyMap<string, Alert>;
   readonly #members: ReadonlyMap<string, GroupMember>;
   readonly #incidents: ReadonlyMap<string | null, GroupMember>;
+  readonly #covered: ReadonlySet<string>;
 
   constructor(notifications: readonly Notification[], facts: InhibitionFacts) {
     this.#facts = facts;
@@ -30,6 +31,7 @@ export class Inhibition {
     const members = notifications.flatMap(({ members = [] }) => members);
     this.#members = new Map(members.filter(isFiringCritical).map((member) => [member.id, member]));
     this.#incidents = new Map(members.filter(isSharedFault).map((member) => [member.id, member]));
+    this.#covered = new Set(members.flatMap(({ id, inhibitedFor }) => (inhibitedFor ? id : [])));
   }
 
   /** Any parent inhibits a warning. A critical alert needs a critical parent that every receiver has or will get. */
@@ -48,8 +50,10 @@ export class Inhibition {
     // A shared incident of warnings covers them too.
     const incident = alert.severity === "warning" ? this.#incidents.get(alert.explainedBy) : undefined;
     if (incident !== undefined) return incident.sent.map(([receiver]) => receiver);
+    // A job that has exited or resumed no longer shares any cause, while its alert waits for its resolution.
+    const wasCovered = alert.goneSeconds !== null && this.#covered.has(alert.id);
     const blocks = (other: Alert): boolean =>
-      isOfNodes(other) && isFiringCritical(other) && this.#facts.sharesCause(alert, other);
+      isOfNodes(other) && isFiringCritical(other) && (wasCovered || this.#facts.sharesCause(alert, other));
     const causes = isHang(alert) ? [group.find(blocks) ?? []].flat() : this.#ancestors(alert);
     const notified = causes.flatMap((cause) => this.#receiversOf(cause));
     return notified.length === 0 ? undefined : [...new Set(notified)];
