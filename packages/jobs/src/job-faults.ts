@@ -12,6 +12,7 @@ import {
   stopsWork,
 } from "@ringrift/protocol";
 import { advise, jobUser } from "@ringrift/protocol/internal";
+import { reachingFaults } from "./reaching-faults.ts";
 import type { RunningJob } from "./running-jobs.ts";
 import { runningJobPlan } from "./runs/job-advice.ts";
 import { isAlertDeferred } from "./suspected-hangs.ts";
@@ -56,6 +57,16 @@ export function jobProblem(job: RunningJob, now: number): OpenFault | null {
 
 /** The node fault that explains a problem of the job that began at `began`. */
 export function causingFault(
+  job: RunningJob,
+  began: number,
+  faultsOf: (node: string) => readonly OpenFault[],
+  now: number,
+): ReturnType<typeof coincidingFault> {
+  return coincidingFault(job, began, (node) => reachingFaults(job.run, node, faultsOf(node)), now);
+}
+
+/** Like {@link causingFault}, but the fault may be that of another job's GPU. */
+export function coincidingFault(
   { nodes, judged: { heldUpBy } }: RunningJob,
   began: number,
   faultsOf: (node: string) => readonly OpenFault[],

@@ -2,6 +2,7 @@
 
 import { type Alert, jobOfSubject, type OpenFault, stopsWork } from "@ringrift/protocol";
 import { catalogEntry } from "@ringrift/protocol/internal";
+import { reachingFaults } from "./reaching-faults.ts";
 import type { RunningJob } from "./running-jobs.ts";
 import { isLost, type PlacedRank, phaseOf } from "./runs/placed-rank.ts";
 import { waitsForDisk } from "./runs/rank-signs.ts";
@@ -76,7 +77,7 @@ function describe(job: RunningJob, faultsOf: (node: string) => readonly OpenFaul
     return lateSeconds >= -faultWindowSeconds && (blocked !== undefined || stopsWork(fault));
   };
   const keys = job.nodes.flatMap((node) =>
-    faultsOf(node)
+    reachingFaults(job.run, node, faultsOf(node))
       .filter(blocks)
       .map((fault) => faultKey(node, fault)),
   );

@@ -14,6 +14,8 @@ interface Job {
   readonly stallsAt: number;
   /** What its second rank shows. */
   readonly rank?: Partial<NodeRank>;
+  /** The GPU of both ranks. */
+  readonly gpu?: string;
 }
 
 const onDisk = { process: "disk_wait" } as const;
@@ -31,9 +33,13 @@ function simulate(
   function runUntil(end: number, isRepaired = false): void {
     for (; second <= end; second += 1) {
       host.at(second);
-      for (const [index, { stallsAt, rank }] of jobs.entries()) {
+      for (const [index, { stallsAt, rank, gpu = null }] of jobs.entries()) {
         const at = start + (isRepaired ? second : Math.min(second, stallsAt));
-        const ranks = [rankAt(0, at), { ...rankAt(1, at), ...(!isRepaired && second > stallsAt && rank) }];
+        const shown = !isRepaired && second > stallsAt && rank;
+        const ranks = [
+          { ...rankAt(0, at), gpu },
+          { ...rankAt(1, at), gpu, ...shown },
+        ];
         const owner = { kind: "slurm", id: String(100 + index), name: "", user: "alice" } as const;
         const run = { ...owner, command: "train.py", seenAt: start + second, startedAt: 0, world: 2, ranks };
         const faults = isRepaired ? [] : faultsOf(index, second);
@@ -156,4 +162,25 @@ it.each([
   );
   runUntil(600);
   expect(seen()).toHaveLength(2);
+});
+
+it.each([
+  ["another job's GPU, 25 s later", "b", 25, ["gpu_lost", "job_stuck"]],
+  ["another job's GPU, 100 s earlier", "b", -100, ["gpu_lost", "job_stuck"]],
+  ["another job's GPU, after the alert", "b", 200, ["gpu_lost", "job_stuck"]],
+  ["its own GPU", "a", 25, ["gpu_lost"]],
+  ["its own GPU, after the alert", "a", 200, ["gpu_lost"]],
+  ["a GPU that it may use", undefined, 25, ["gpu_lost"]],
+])("a hang shares a notification only with a loss that can affect it: %s", (_, gpu, since, kinds) => {
+  const lost = createFault("gpu_lost", "gpu:a", "GPU 2 fell off the bus");
+  const missing = createFault("gpus_missing", "node", "1 of 8 GPUs is missing");
+  const { runUntil, seen } = simulate([{ stallsAt: 0, ...(gpu && { gpu }) }], (_node, second) =>
+    second < since ? [] : [lost, missing].map((fault) => ({ ...fault, ageSeconds: second - since })),
+  );
+  runUntil(300);
+  expect(
+    seen()
+      .map(({ kind }) => kind)
+      .sort(),
+  ).toEqual(kinds);
 });

@@ -312,6 +312,7 @@ export {
   jobUser,
   trainingTone,
 } from "./words/job-text.ts";
+export { isCausedByLostGpu } from "./words/joined-faults.ts";
 export { outcomeLabels, problemText, repairStepLabels, validationText } from "./words/maintenance-text.ts";
 export { withNodeName } from "./words/named-action.ts";
 export { drainCommand, drainTool } from "./words/next-command.ts";

@@ -4,6 +4,7 @@ import { fatalFault, faultRole, type StoredJob } from "@ringrift/job-tracker/int
 import type { RunningJob } from "@ringrift/jobs";
 import {
   causingFault,
+  coincidingFault,
   describeHang,
   hangDoubt,
   isHung,
@@ -106,7 +107,7 @@ function hangCandidate(job: RunningJob, cluster: ClusterFacts): Candidate | null
   const { now, aheadSeconds } = cluster;
   const since = job.judged.since ?? now;
   const nodeFaults = (node: string): readonly OpenFault[] => cluster.faultsOf(node).filter(canInterrupt);
-  const found = causingFault(job, since, nodeFaults, now);
+  const found = causingFault(job, since, nodeFaults, now) ?? coincidingFault(job, since, nodeFaults, now);
   const hit = job.run.ranks.filter(
     ({ node, gpu }) => node === found?.node && found.fault.subject === `gpu:${gpu}`,
   );

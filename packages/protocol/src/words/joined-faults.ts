@@ -34,7 +34,7 @@ export function joinGpuFaults(faults: readonly OpenFault[], gpus: number | null)
 }
 
 /** Once a GPU is lost, nvidia-smi requests a reboot for each of the others. An Xid is a failure of their own. */
-function isCausedByLostGpu(fault: Fault): boolean {
+export function isCausedByLostGpu(fault: Fault): boolean {
   if (fault.kind !== "gpu_needs_reset") return causedByLostGpu.has(fault.kind);
   return xidOf(fault) === undefined && remedyOf(fault).some(({ type }) => type === "reboot");
 }
