@@ -40,3 +40,11 @@ it.each<[string, Partial<PlacedRank>, OpenFault[], string | undefined]>([
   const ranks = [waiting(0, { gpu: "a" }), waiting(1, { gpu: "b", ...second })];
   expect(causeOf(ranks, faults)).toBe(subject);
 });
+
+it("the lost GPU of an exited rank explains why a rank on another node busy-waits", () => {
+  const ranks = [
+    rankAt(0, { progress: null, gpu: "a", process: "ended" }),
+    rankAt(2, { progress: null, gpu: "b", load: { kind: "weak", at: now - 200, usualWatts: 600 } }),
+  ];
+  expect(causeOf(ranks, [lost("a")])).toBe("gpu:a");
+});

@@ -67,7 +67,7 @@ export function causingFault(
 
 /** Like {@link causingFault}, but the fault may be that of another job's GPU. */
 export function coincidingFault(
-  { nodes, judged: { heldUpBy } }: RunningJob,
+  { nodes, run, judged: { heldUpBy } }: RunningJob,
   began: number,
   faultsOf: (node: string) => readonly OpenFault[],
   now: number,
@@ -76,7 +76,11 @@ export function coincidingFault(
     (stopsWork(one) || one.kind === "node_down") &&
     now - one.ageSeconds >= began - causeSeconds.before &&
     now - one.ageSeconds <= began + causeSeconds.after;
-  for (const node of heldUpBy === null || heldUpBy.node === "" ? nodes : [heldUpBy.node]) {
+  // The job no longer runs on a node whose ranks have all exited.
+  const suspects = heldUpBy?.node
+    ? [heldUpBy.node]
+    : new Set([...nodes, ...run.ranks.map(({ node }) => node)]);
+  for (const node of suspects) {
     const fault = faultsOf(node).find(isCause);
     if (fault !== undefined) return { node, fault };
   }

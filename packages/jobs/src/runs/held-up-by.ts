@@ -81,10 +81,14 @@ export function whoWorks(ranks: readonly PlacedRank[], work: RunWork): StandingO
   return { heldUpBy: heldBy(work.ranks, () => work.why), evidence: [workText(work), ...waitingGpus(ranks)] };
 }
 
-/** For a job in which only the stacks can tell the ranks apart. */
+/** For a job in which only the stacks can tell the ranks apart. An uninstrumented rank may have exited cleanly. */
 export function whoHasOddStack(run: JobRun, now: number): StandingOut {
   const heldUpBy = heldBy(oddStacks(run, now), oddStackText);
-  return { heldUpBy, evidence: heldUpBy === null ? [] : [textOf(heldUpBy)] };
+  const exited = heldBy(
+    run.ranks.filter(({ process }) => process === "ended"),
+    () => "exited",
+  );
+  return { heldUpBy, evidence: [heldUpBy ?? [], exited ?? []].flat().map(textOf) };
 }
 
 /** The rank that differs from the others. Signs that contradict one another name none. */

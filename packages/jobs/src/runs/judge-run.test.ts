@@ -2,7 +2,7 @@ import { motionText, type RankPhase } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { judgeRun } from "./judge-run.ts";
 import type { JobRun } from "./placed-rank.ts";
-import { now, rankAt, runOf, stillFor } from "./rank.test.kit.ts";
+import { logAt, now, rankAt, runOf, stillFor } from "./rank.test.kit.ts";
 
 const four = [0, 1, 2, 3];
 const motionOf = (...ranks: readonly Parameters<typeof rankAt>[1][]): string =>
@@ -125,6 +125,48 @@ describe("a job that says nothing of its steps", () => {
     const ranks = four.map((rank) => rankAt(rank, load("weak")));
     expect(judgeRun(runOf(ranks), now)).toMatchObject({ motion: "may_be_stuck", heldUpBy: null });
     expect(motionOf(load("weak"), load("full"))).toBe("unknown");
+  });
+
+  describe("with one surviving rank", () => {
+    const exited = rankAt(1, { progress: null, process: "ended", processAt: now - 200 });
+    const waiting = rankAt(0, load("weak"));
+
+    it("may be stuck when that rank busy-waits, and the exit is only evidence", () => {
+      expect(judgeRun(runOf([waiting, exited]), now)).toMatchObject({
+        motion: "may_be_stuck",
+        heldUpBy: null,
+        evidence: ["rank 1 on gpu-0 exited"],
+      });
+    });
+
+    it("may still be stuck once the exited rank is no longer reported", () => {
+      expect(judgeRun(runOf([waiting], { world: 2, meeting: "gpu-0:29500" }), now).motion).toBe(
+        "may_be_stuck",
+      );
+    });
+
+    it.each([
+      ["saves with an idle GPU", load("idle"), "idle"],
+      ["evaluates", load("full"), "unknown"],
+      ["evaluates with a partly used GPU", load("mixed"), "unknown"],
+      ["waits briefly", load("weak", 179), "unknown"],
+      ["writes files", { ...load("weak"), work: { by: "files", from: now - 99, at: now } }, "moving"],
+    ] as const)("is not stuck while that rank %s", (_, fields, motion) => {
+      expect(judgeRun(runOf([rankAt(0, fields), exited]), now).motion).toBe(motion);
+    });
+
+    it.each([
+      [60, "unknown"],
+      [200, "may_be_stuck"],
+    ])("whose output showed an evaluation %i s ago is %s", (age, motion) => {
+      const logs = [{ ...logAt({ stepAt: now - 900, pausedUntil: now - age }), node: "gpu-0" }];
+      expect(judgeRun(runOf([waiting, exited], { logs }), now).motion).toBe(motion);
+    });
+
+    it("is not stuck if it never had a peer", () => {
+      const helper = { ...exited, rank: 0 };
+      expect(judgeRun(runOf([waiting, helper], { world: 8 }), now).motion).toBe("unknown");
+    });
   });
 
   it("is idle while all its GPUs rest, and unknown where a load is", () => {

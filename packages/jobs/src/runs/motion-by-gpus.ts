@@ -1,15 +1,22 @@
 // core: pure
 import type { JobRun, PlacedRank } from "./placed-rank.ts";
 import { type Motion, motionAtWork, workOf } from "./run-work.ts";
+import { hasPeers } from "./unseen-ranks.ts";
 
 /** So long GPUs must be as they are in a job that stands still, for one that says nothing. */
 export const gpusAloneSeconds = 180;
 
 /** Whether its GPUs can show that a job without steps hangs: all their loads are known, and they wait for one another. */
-export function gpusShowHang({ isOneRun }: JobRun, alive: readonly PlacedRank[]): boolean {
+export function gpusShowHang(run: JobRun, alive: readonly PlacedRank[]): boolean {
+  const hasOthers = alive.length > 1 || (alive.length === 1 && hasHadPeers(run));
   return (
-    isOneRun && alive.length > 1 && alive.every(({ load, isInteractive }) => load !== null && !isInteractive)
+    run.isOneRun && hasOthers && alive.every(({ load, isInteractive }) => load !== null && !isInteractive)
   );
+}
+
+/** The last surviving rank can wait for those that have exited. */
+function hasHadPeers(run: JobRun): boolean {
+  return hasPeers(run) || new Set(run.ranks.flatMap(({ rank }) => rank ?? [])).size > 1;
 }
 
 /** For a job that says nothing of its steps. */
@@ -21,6 +28,11 @@ export function motionByGpus(run: JobRun, alive: readonly PlacedRank[], now: num
   const count = (kind: string): number => lasting.filter((load) => load.kind === kind).length;
   if (loads.every(({ kind }) => kind === "idle")) return { motion: "idle", since };
   if (!gpusShowHang(run, alive)) return { motion: "unknown" };
+  // Rank 0 may outlive the others to evaluate or save the model, which can take little power.
+  const isFinishing = run.logs?.some(
+    ({ pausedUntil }) => now - (pausedUntil ?? -Infinity) < gpusAloneSeconds,
+  );
+  if (alive.length === 1 && isFinishing) return { motion: "unknown" };
   // Those that wait for the one at rest are at full use, with little power.
   const busy = count("full") + count("weak");
   const isUneven = count("idle") > 0 && busy > 0 && count("idle") + busy === loads.length;
