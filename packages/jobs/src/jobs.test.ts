@@ -174,6 +174,16 @@ describe("the jobs that a node's faults hit", () => {
     expect(hitJobs(node({ endedJobs }))).toEqual([]);
   });
 
+  it("exclude those that an earlier occurrence of the fault ended", () => {
+    const check = { check: "gpu", state: "unhealthy", reason: "", details: {}, durationSeconds: 1 } as const;
+    const checks = [{ ...check, readings: [], observedAt: now - 5 }];
+    const endedJobs = [ended({ id: "34", endedAt: now - 900 }), ended({ endedAt: now - 100 })];
+    expect(hitJobs(node({ faults: [lost], endedJobs, checks }))).toEqual([
+      expect.stringMatching(/^job 88121 /),
+    ]);
+    expect(hitJobs(node({ faults: [{ ...lost, ageSeconds: 900 }], endedJobs, checks }))).toHaveLength(2);
+  });
+
   it("are those that ran on it when it stopped answering", () => {
     const pod = job(1, { kind: "kubernetes", name: "ml/trainer-0" });
     const jobs = [job(8), pod, job(1, { kind: "unknown" })];

@@ -29,6 +29,8 @@ export const silentNodeSeconds = 3600;
 const launchSeconds = 20;
 /** The GPU check can notice the end of an attempt after a requeue has started the next one. */
 const endLagSeconds = 120;
+/** A check can find a fault this long after the job that it ended. */
+const faultLagSeconds = 90;
 
 /** One job's part on one node, with what the whole job is made of. */
 interface Part {
@@ -93,12 +95,19 @@ export function interruptedJobs(
   node: NodeHealth,
 ): readonly { readonly job: JobOwner; readonly isLost: boolean }[] {
   const { faults, endedJobs, link, state, jobs } = node;
-  const isOpen = ({ fault }: EndedJob): boolean => faults.some((open) => isSameFault(open, fault));
+  // A fault that began after the job had ended is a recurrence.
+  const isOpen = ({ fault, endedAt }: EndedJob): boolean =>
+    faults.some((open) => isSameFault(open, fault) && earliestOnset(open, node) <= endedAt + faultLagSeconds);
   const lost = link === "down" && state === "offline" && isKnown(node) ? (jobs ?? []) : [];
   return [
     ...endedJobs.filter(isOpen).map((job) => ({ job, isLost: false })),
     ...lost.filter(({ kind }) => kind !== "unknown").map((job) => ({ job, isLost: true })),
   ];
+}
+
+/** Faults have only an age. The node's last check dates its last report, on the clock of `endedAt`. */
+function earliestOnset({ ageSeconds }: OpenFault, { checks, reportAgeSeconds }: NodeHealth): number {
+  return Math.max(...checks.map(({ observedAt }) => observedAt)) + (reportAgeSeconds ?? 0) - ageSeconds;
 }
 
 function isKnown(node: NodeHealth): boolean {
