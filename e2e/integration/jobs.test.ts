@@ -33,7 +33,7 @@ it("Whose work is on a GPU is shown, and with a fault the job that ended then", 
   await shows(/^RANK /m, "job", "88121");
   loseGpu();
   await job.kill("SIGKILL");
-  await shows(/^■ gpu-1 .*GPU.*, job 88121 ended/m, "status");
+  await shows(/^■ gpu-1 .*GPU.*, job 88121 lost 1 rank/m, "status");
   expect(await shows(/^○ job 88121 \(llama\): All ranks have exited/, "job", "88121")).toMatch(
     /gpu-1 +■ GPU .* fell off the bus/,
   );

@@ -169,9 +169,17 @@ describe("the jobs that a node's faults hit", () => {
   it("are those that ended when one of them began, each once, while it is open", () => {
     const endedJobs = [ended(), ended({ endedAt: now - 200 })];
     expect(hitJobs(node({ jobs: [job(8, { id: "9" })], faults: [lost], endedJobs }))).toEqual([
-      "job 88121 ended",
+      "job 88121 lost ranks",
     ]);
     expect(hitJobs(node({ endedJobs }))).toEqual([]);
+  });
+
+  it("have lost their ranks on the node, and may still be stuck on others", () => {
+    const endedJobs = [ended({ ranks: 2 }), ended({ id: "7", ranks: 1 })];
+    expect(hitJobs(node({ faults: [lost], endedJobs }))).toEqual([
+      "job 88121 lost 2 ranks",
+      "job 7 lost 1 rank",
+    ]);
   });
 
   it("exclude those that an earlier occurrence of the fault ended", () => {

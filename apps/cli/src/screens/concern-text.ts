@@ -21,7 +21,7 @@ export function isOfConcern({ severity }: Pick<OpenFault, "severity">): boolean 
   return severity !== "info";
 }
 
-/** What happened, since when, and what it hit, as in "GPU 5 fell off the bus (Xid 79), 48 min, job 88121 ended". */
+/** What happened, since when, and what it hit, as in "GPU 5 fell off the bus (Xid 79), 48 min, job 88121 lost 8 ranks". */
 export function concernText(
   { fault, isNew }: Pick<Cause, "fault" | "isNew">,
   nodes: readonly StatusNode[],

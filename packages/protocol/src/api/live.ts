@@ -60,7 +60,7 @@ export const liveNeedSchema = z.object({
   since: seconds,
   /** What its other faults are. */
   others: z.array(text),
-  /** The jobs that they hit, as "job 88121 ended". */
+  /** The jobs that they hit, as "job 88121 lost 8 ranks". */
   jobs: z.array(text),
   /** What to type to do the first step; null where there is no single command. */
   command: text.nullable(),

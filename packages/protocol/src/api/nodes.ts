@@ -56,7 +56,9 @@ export const statusNodeSchema = nodeHealth
   .extend({
     /** `total`: at least as many as the node should have. `healthy`: null while no GPU answers. */
     gpus: z.object({ total: z.number(), healthy: maybeNumber }).nullable(),
-    hitJobs: z.array(z.string()).describe("Jobs affected by the node's faults, such as `job 88121 ended`."),
+    hitJobs: z
+      .array(z.string())
+      .describe("Jobs affected by the node's faults, such as `job 88121 lost 8 ranks`."),
     notMonitored: z
       .array(z.string())
       .optional()

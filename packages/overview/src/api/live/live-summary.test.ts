@@ -49,7 +49,7 @@ it("has a card for each faulty node, worst first, with the action and the affect
   expect(needs[0]).toMatchObject({
     since: start,
     others: ["/scratch is almost full"],
-    jobs: ["job 88121 ended"],
+    jobs: ["job 88121 lost ranks"],
     alerts: alerts.map(({ id }) => id),
     handled: null,
   });
