@@ -147,10 +147,7 @@ function whyText(
     endOrder(first?.how) === 0 && (verdict === "job" || verdict === "unknown") && !isHung && !hasInvalidLoss;
   const isExplained = verdict !== "unknown" || rank !== null || isHung;
   if (isOwnError || !isExplained) {
-    const ofExit = jobEndText(
-      { failed: failed === true && first === null && reason === undefined ? null : failed, first, reason },
-      end?.nodeId,
-    );
+    const ofExit = jobEndText({ failed, first, reason }, end?.nodeId);
     // After a kill, the output has only the peers' errors.
     const hasFinding = (first === null || isOwnError) && hasCauseWithoutVerdict(ends, verdict);
     return [hasFinding || ofExit === "" ? summary : "", ofExit].filter(Boolean).join("; ");

@@ -352,3 +352,9 @@ it("lists a cause from the output although the verdict is unknown", () => {
     diagnosis: { verdict: "unknown" },
   });
 });
+
+it("does not claim simultaneous exits for a rank that exited without a known error", () => {
+  const first = { rank: 0, pid: 7, at: start, how: "" };
+  const [job] = composePastJobs([ended("gpu-1", 10, { failed: true, ranks: 1, first })]);
+  expect(job?.why).toBe(job?.diagnosis?.summary);
+});

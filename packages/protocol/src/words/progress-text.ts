@@ -109,11 +109,10 @@ export function runText(runs: readonly NodeRun[], { kind, id }: Pick<JobOwner, "
 
 /** "rank 2 went first: killed by the kernel", as far as it is known; empty for nothing. */
 export function jobEndText(
-  { failed, first, reason = "" }: Pick<EventDataByName["JOB_ENDED"], "failed" | "first" | "reason">,
+  { first, reason = "" }: Pick<EventDataByName["JOB_ENDED"], "failed" | "first" | "reason">,
   node: string | null = null,
 ): string {
   const place = first === null ? "" : `${rankText(first)}${node === null ? "" : ` on ${node}`}`;
-  const unclear = failed === true && reason === "" ? "several ranks exited simultaneously" : "";
-  const cause = first === null || first.how === "" ? unclear : `${place} exited first: ${first.how}`;
+  const cause = first === null || first.how === "" ? "" : `${place} exited first: ${first.how}`;
   return [cause, reason].filter((text) => text !== "").join("; ");
 }
