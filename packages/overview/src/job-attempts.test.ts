@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { NodeRun, PastJob } from "@ringrift/protocol";
+import { groupRanks, type NodeRun, type PastJob } from "@ringrift/protocol";
 import type { JobOutcome } from "@ringrift/protocol/internal";
 import { jobOutcome } from "@ringrift/protocol/test-kit";
 import { beforeEach, describe, expect, it } from "vitest";
@@ -135,6 +135,19 @@ describe("the job of a node that goes down", () => {
     await boot("second", 900);
     expect(await failures()).toEqual([]);
   });
+});
+
+it("lists an exited rank apart from the ranks that are still running", async () => {
+  const ranks = (["ended", "running"] as const).map((process, rank) => ({
+    ...{ pid: 7 + rank, rank, gpu: null, process, processAt: start, load: null, progress: null },
+  }));
+  const run = { ...job, command: "train.py", seenAt: start, startedAt: start - 3600, world: 2, ranks };
+  host.report("a", { sentAt: start, runs: [run] });
+  await tick(5);
+  expect(groupRanks(host.overview.job("4711")?.ranks ?? [])).toMatchObject([
+    { name: "rank 0", process: "exited", tone: "unknown" },
+    { name: "rank 1", process: "running", tone: "ok" },
+  ]);
 });
 
 describe("a job that ended with a node fault", () => {

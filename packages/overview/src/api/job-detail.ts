@@ -111,7 +111,7 @@ function jobRank(
     pid,
     ...(rank.pod === undefined ? {} : { pod: rank.pod }),
     gpu: rank.gpuIndex,
-    tone: isHolding ? motionTones[judged.motion] : isHeard ? "ok" : "unknown",
+    tone: isHolding ? motionTones[judged.motion] : isHeard && rank.process !== "ended" ? "ok" : "unknown",
     doing: doingOf(rank, judged, isHolding),
     doingSince: since === undefined || makesSteps(rank, judged, now) ? null : shown(since),
     ...((currentWork(rank, judged) ?? "job") === "job" ? {} : { isBusy: true }),
