@@ -141,6 +141,7 @@ export async function composeServer(
     ownHost: () => hostSetup({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
     automation: () => recovery.automation.current(),
     deadlines: notifications.deadlines,
+    targetTags: notifications.targetTags,
     automationOfAlerts: () => {
       const ofNode = recovery.automationOf();
       return (alert) =>

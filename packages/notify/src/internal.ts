@@ -7,3 +7,4 @@ export {
   ownerWindowSeconds,
   stepOwners,
 } from "./owners/step-owners.ts";
+export { targetTag } from "./target-tag.ts";

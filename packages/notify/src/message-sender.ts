@@ -117,14 +117,14 @@ export class MessageSender {
     });
   }
 
-  async #send(due: Due, { name, timeZone }: ReceiverRules): Promise<void> {
+  async #send(due: Due, { name, timeZone, targetTag }: ReceiverRules): Promise<void> {
     const { outbox, notification, reason } = due;
     const { id } = notification;
     const wasBegun = isBegun(notification, name, reason);
     const isRepeat = outbox.earlierSenders > 0 || (this.#schedule.mayHaveArrived(due) ?? wasBegun);
     const begun = wasBegun
       ? notification
-      : withBegun(withIncident(notification, outbox.notifications()), name, reason);
+      : withBegun(withIncident(notification, outbox.notifications()), name, reason, targetTag);
     if (!wasBegun) outbox.change(id, () => begun);
     if (!(await outbox.isShared())) return this.#schedule.givenUp(due);
     // While an answer is awaited, another server may have gone on with this notification.

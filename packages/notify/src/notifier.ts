@@ -10,6 +10,7 @@ import type { SenderState } from "./plan/send-schedule.ts";
 import { isQuiet, readQuietHours } from "./quiet-hours.ts";
 import type { AlertList, ReceiverType } from "./receiver.ts";
 import { receiverType } from "./receivers/index.ts";
+import { targetTag } from "./target-tag.ts";
 
 /** What there is to send at one moment. */
 export interface Outgoing {
@@ -243,6 +244,7 @@ function rulesOf(settings: ReceiverSettings, wallSeconds: number): ReceiverRules
     severity,
     pages: settings.type === "pagerduty",
     waitsForAutomation: settings.waitForAutomation,
+    targetTag: targetTag(settings),
     remindSeconds,
     isQuiet: hours !== null && isQuiet(hours, wallSeconds, timeZone),
     timeZone,

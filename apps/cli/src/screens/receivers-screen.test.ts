@@ -62,3 +62,11 @@ it("A test message shows what the receiver answered, without its control charact
     /^■ Test notification to slack failed: 404 \P{Cc}*gone\. Sent by coord-1\.$/u,
   );
 });
+
+it.each([
+  [undefined, /^Receiver slack saved: .*\nTo test/],
+  [{ hasNewTarget: false }, /^Receiver slack updated: .*\nTo test/],
+  [{ hasNewTarget: true }, /^Receiver slack replaced: .*\nIts previous target gets no further notifications/],
+])("Adding a receiver says what it replaced: %j", (replaced, text) => {
+  expect(newReceiverText({ ...list(slack), replaced })).toMatch(text);
+});

@@ -19,11 +19,15 @@ export function receiversScreen({ receivers }: ReceiverList): string {
 }
 
 /** What a new receiver will do, and how to try it. */
-export function newReceiverText({ receivers }: ReceiverList): string {
+export function newReceiverText({ receivers, replaced }: ReceiverList): string {
+  const verb = replaced === undefined ? "saved" : replaced.hasNewTarget ? "replaced" : "updated";
   return receivers
     .map((row) =>
       [
-        `Receiver ${row.name} saved: ${getsText(row)}.`,
+        `Receiver ${row.name} ${verb}: ${getsText(row)}.`,
+        ...(replaced?.hasNewTarget
+          ? ["Its previous target gets no further notifications, so close any open incidents there manually."]
+          : []),
         ...(row.state === "off"
           ? [
               "This receiver is disabled because Alertmanager handles notifications. To use both, add --beside-alertmanager.",

@@ -1,5 +1,6 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { type AlertMessages, completeReceiver, receiverForms } from "@ringrift/notify";
+import { targetTag } from "@ringrift/notify/internal";
 import {
   type ReceiverList,
   RingRiftError,
@@ -80,7 +81,8 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     handle: async ({ body: { fields = {}, ...body } }) => {
       const { type, name = type } = body;
       if (isInFile(name)) refuseInFile(name, "Change");
-      const target = body.target ?? receiverForms.targetOf(type, fields, notifier.settingsOf(name));
+      const before = notifier.settingsOf(name);
+      const target = body.target ?? receiverForms.targetOf(type, fields, before);
       const receiver = completeReceiver({ ...body, target });
       if (receiver.waitForAutomation) parts.assertUpgraded("deadlines");
       if (isOwnerReceiver(receiver)) {
@@ -89,7 +91,8 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
         if (other !== undefined) refuseSecondOwnerReceiver(other.name);
       }
       await propose({ type: "set_receiver", receiver });
-      return list(receiver.name);
+      const replaced = before && { hasNewTarget: targetTag(before) !== targetTag(receiver) };
+      return { ...list(receiver.name), ...(replaced && { replaced }) };
     },
   });
   const onReceiver = { parameters: { name: "Receiver name." } };

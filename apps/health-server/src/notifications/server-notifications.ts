@@ -1,6 +1,7 @@
 import type { HealthServerConfig } from "@ringrift/config";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import { AlertMessages, type SavedOutage } from "@ringrift/notify";
+import { targetTag } from "@ringrift/notify/internal";
 import type { AlertRules } from "@ringrift/orchestrator";
 import { memoize, type NotificationSource, notifierFacts, type Overview } from "@ringrift/overview/internal";
 import type { Clock, StateFile } from "@ringrift/program";
@@ -41,6 +42,8 @@ export class ServerNotifications {
         deadlineSeconds ? [[name, deadlineSeconds]] : [],
       ),
     );
+  readonly targetTags = (): ReadonlyMap<string, string> =>
+    new Map(this.#settings().map((each) => [each.name, targetTag(each)]));
   readonly hasAlertmanager = (): boolean => this.#settings().some(({ type }) => type === "alertmanager");
   /** Delivery failures. */
   readonly faults = (): readonly OpenFault[] => this.#notifier?.faults() ?? [];

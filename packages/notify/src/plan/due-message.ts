@@ -27,6 +27,8 @@ export interface ReceiverRules {
   readonly pages?: boolean;
   /** @internal */
   readonly waitsForAutomation?: boolean | undefined;
+  /** @internal */
+  readonly targetTag?: string;
   /** The repeat interval; null for never. */
   readonly remindSeconds: number | null;
   /** Warnings wait until the quiet hours are over. */
@@ -139,11 +141,17 @@ export function isBegun(notification: Notification, receiver: string, reason: Me
 /** Whether the message that is on its way to a receiver is the one that was begun then. */
 export function isSameMessage(now: Notification, then: Notification, receiver: string): boolean {
   const [a, b] = [now, then].map((each) => deliveryTo(each, receiver));
-  return a !== undefined && a.state === b?.state && a.at === b.at;
+  if (a === undefined || b === undefined) return false;
+  return a.state === b.state && a.at === b.at && a.targetTag === (b.targetTag ?? a.targetTag);
 }
 
 /** The notification with a message to this receiver on its way. The next leader sees that it may have arrived. */
-export function withBegun(notification: Notification, receiver: string, reason: MessageReason): Notification {
+export function withBegun(
+  notification: Notification,
+  receiver: string,
+  reason: MessageReason,
+  targetTag?: string,
+): Notification {
   const last = deliveryTo(notification, receiver);
   const state = begun[reason];
   // Of an update that does not arrive, people know what they knew before.
@@ -151,6 +159,7 @@ export function withBegun(notification: Notification, receiver: string, reason: 
   return withDelivery(notification, receiver, state, {
     ...delivered,
     number: messageNumber(notification, receiver, reason),
+    targetTag,
   });
 }
 
@@ -190,14 +199,17 @@ function withDelivery(
   notification: Notification,
   receiver: string,
   state: DeliveryState,
-  { nodes, severity, number }: Pick<Delivery, "nodes" | "severity" | "number">,
+  { nodes, severity, number, ...first }: Pick<Delivery, "nodes" | "severity" | "number" | "targetTag">,
 ): Notification {
+  // Only `withCurrentTargets` changes a tag.
+  const targetTag = deliveryTo(notification, receiver)?.targetTag ?? first.targetTag;
   const { deliveries, ageSeconds } = notification;
   const others = deliveries.filter((delivery) => delivery.receiver !== receiver);
   return {
     ...notification,
-    deliveries: [...others, { receiver, state, nodes, severity, at: ageSeconds, number }].slice(
-      -maxDeliveries,
-    ),
+    deliveries: [
+      ...others,
+      { receiver, state, nodes, severity, at: ageSeconds, number, ...(targetTag && { targetTag }) },
+    ].slice(-maxDeliveries),
   };
 }

@@ -97,6 +97,32 @@ export function withSent(
   return { ...notification, members };
 }
 
+/**
+ * Forgets what a receiver's previous target accepted, so that the new one starts like a new receiver.
+ * A first message that is still queued goes to the new target.
+ *
+ * @param tags By receiver, the tag of its target. A delivery without a tag is assumed to have gone there.
+ */
+export function withCurrentTargets(
+  notification: Notification,
+  tags: ReadonlyMap<string, string> | undefined,
+): Notification {
+  const tagOf = ({ receiver, targetTag }: Delivery): string | undefined => tags?.get(receiver) ?? targetTag;
+  const outdated = notification.deliveries.filter((each) => each.targetTag !== tagOf(each));
+  if (outdated.length === 0) return notification;
+  const replaced = new Set(outdated.flatMap(({ receiver, targetTag }) => (targetTag ? receiver : [])));
+  return {
+    ...notification,
+    deliveries: notification.deliveries
+      .filter(({ receiver, state }) => state === "sending" || !replaced.has(receiver))
+      .map((each) => ({ ...each, targetTag: tagOf(each) })),
+    members: notification.members?.map((member) => ({
+      ...member,
+      sent: member.sent.filter(([name]) => !replaced.has(name)),
+    })),
+  };
+}
+
 /** A notification without a log, such as the one for a missing leader, counts as a single alert. */
 export function membersOf(notification: Notification): readonly GroupMember[] {
   const { members = [], isOver, kind, nodes } = notification;

@@ -14,7 +14,7 @@ import {
 import { HangGroups, hasPendingCause, type SharesCause, withHangText } from "./hang-groups.ts";
 import { knownIncidents, withoutSharedIncidents } from "./incident-names.ts";
 import { Inhibition } from "./inhibition.ts";
-import { inferredMembers } from "./notification-log.ts";
+import { inferredMembers, withCurrentTargets } from "./notification-log.ts";
 import { throughMembers, withRemainingUnsent } from "./shared-faults.ts";
 import { type PeerNode, SpreadingFaults } from "./spreading-faults.ts";
 import { updateGroup } from "./update-group.ts";
@@ -31,6 +31,8 @@ export interface NotificationFacts {
   readonly receivers: readonly string[];
   /** @internal */
   readonly deadlines?: Deadlines | undefined;
+  /** @internal By name, the tag of each receiver's target. */
+  readonly targetTags?: ReadonlyMap<string, string> | undefined;
   /** Without it, each hung job has a notification of its own. */
   readonly sharesCause?: SharesCause;
   /** @internal Whether one of the alerts is a slow job with the same cause as the other. */
@@ -65,7 +67,9 @@ export function stepNotifications(
   };
   const isActive = (alert: Alert): boolean => alert.state === "firing" && !isMuted(alert);
   const byNotification = Map.groupBy(alerts, ({ notification }) => notification);
-  const known = before.map((item) => agedGroup(item, byNotification.get(item.id) ?? [], elapsedSeconds));
+  const known = before.map((item) =>
+    agedGroup(withCurrentTargets(item, facts.targetTags), byNotification.get(item.id) ?? [], elapsedSeconds),
+  );
   const inhibition = new Inhibition(
     known.map(({ notification }) => notification),
     { alerts, receivers, isMuted, sharesCause },

@@ -113,6 +113,7 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
       isRepairCompleted: (node: string) => leaderState.repairOf(node)?.state === "completed",
       repairOf: (node: string) => leaderState.repairOf(node),
       deadlines: options.deadlines?.(),
+      targetTags: options.targetTags?.(),
       withContext: (alerts: readonly Alert[], before: readonly Alert[]) => {
         if (alerts.length === 0) return alerts;
         recurrences.keepOnly(alerts);

@@ -78,6 +78,12 @@ export const receiverListSchemaName = "ringrift.receivers/1";
 export const receiverListSchema = answer("ReceiverList", receiverListSchemaName, {
   receivers: z.array(row),
   headline: pageHeadline.optional().describe("Summary of the delivery status of all receivers."),
+  replaced: z
+    .object({
+      hasNewTarget: z.boolean().describe("False if only its options or password have changed."),
+    })
+    .optional()
+    .describe("Present if the request replaced a receiver of the same name."),
   timestamp: z.number(),
 });
 /** The answer of `GET /v1/receivers` and of the calls that change the list. It has no secrets. */

@@ -24,6 +24,8 @@ const delivery = z.object({
   at: seconds,
   /** Which message to this receiver it is, from 1 on. Older versions leave it out. */
   number: count.optional(),
+  /** A short hash of the receiver's target. Older versions leave it out. */
+  targetTag: z.string().max(20).optional(),
 });
 /** What one receiver got. */
 export interface Delivery extends Shape<typeof delivery> {}
