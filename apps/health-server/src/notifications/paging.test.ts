@@ -188,6 +188,32 @@ describe("an automatic repair", () => {
     expect(sentTo("pager")).toHaveLength(1);
   });
 
+  it.each([
+    ["automation/pause", undefined],
+    ["nodes/gpu-1/undrain", {}],
+  ])("that is abandoned by %s is corrected for every receiver, once", async (path, body) => {
+    const { server, sentTo } = await setUp();
+    server.slurm.jobs.set("gpu-1", ["7"]);
+    loseGpu(server.node);
+    await server.tick(10, 9);
+    expect(server.overview.recovery().repairs).toMatchObject([{ state: "running" }]);
+    expect(await server.request("POST", path, body)).toMatchObject({ status: 200 });
+    await server.tick(10, 30);
+    expect(sentTo("chat")).toEqual([
+      expect.stringMatching(/automatic repair .*To stop it/s),
+      expect.stringContaining("Automation will not resolve this alert"),
+    ]);
+    expect(sentTo("pager")).toHaveLength(1);
+  });
+
+  it("that fails is reported to chat only by the alert of its failure", async () => {
+    const { server, sentTo } = await withLostGpu();
+    await repairUntil(server, 4);
+    server.node.finishValidation("failed");
+    await server.tick(10, 20);
+    expect(sentTo("chat").slice(1)).toEqual([expect.stringMatching(/^WARNING.*repair failed/)]);
+  });
+
   it("gives the true reason when a fault keeps returning after it", async () => {
     const { server, sentTo } = await withLostGpu();
     for (const _ of [1, 2]) {

@@ -18,7 +18,7 @@ import { inferredMembers, withCurrentTargets } from "./notification-log.ts";
 import { throughMembers, withRemainingUnsent } from "./shared-faults.ts";
 import { type PeerNode, SpreadingFaults } from "./spreading-faults.ts";
 import { updateGroup } from "./update-group.ts";
-import { type Deadlines, isSameIncident } from "./withholding.ts";
+import { type AutomationFacts, type Deadlines, isSameIncident } from "./withholding.ts";
 
 /** The resolved notification waits this long, because the fault may return. */
 export const settleSeconds = 120;
@@ -33,6 +33,8 @@ export interface NotificationFacts {
   readonly deadlines?: Deadlines | undefined;
   /** @internal By name, the tag of each receiver's target. */
   readonly targetTags?: ReadonlyMap<string, string> | undefined;
+  /** @internal The node's latest repair. */
+  readonly repairOf?: NonNullable<AutomationFacts["repairOf"]>;
   /** Without it, each hung job has a notification of its own. */
   readonly sharesCause?: SharesCause;
   /** @internal Whether one of the alerts is a slow job with the same cause as the other. */
@@ -109,7 +111,7 @@ export function stepNotifications(
   const linked = placed.map((alert) => (waiting.has(alert) ? join(alert, false) : alert));
 
   const stepped = [...groups].flatMap(([id, group]): Notification[] => {
-    const updated = updateGroup(group, isMuted, inhibition, facts.deadlines);
+    const updated = updateGroup(group, isMuted, inhibition, facts);
     const isAwaitingCause =
       updated.deliveries.length === 0 && hasPendingCause(group.alerts, alerts, sharesCause);
     const current = isAwaitingCause ? withGroupWait(updated) : updated;

@@ -8,7 +8,7 @@ import { isHang } from "./hang-groups.ts";
 import { incidentName } from "./incident-names.ts";
 import type { Inhibition } from "./inhibition.ts";
 import { hasEscalated, newMember, nodesOf, rankOf, updatedMember } from "./notification-log.ts";
-import { type Deadlines, withWithholding } from "./withholding.ts";
+import { type AutomationFacts, withWithholding } from "./withholding.ts";
 
 export const maxNames = 5;
 /** For each resolution, so that a late resolved notification still reports every outcome. */
@@ -19,7 +19,7 @@ export function updateGroup(
   { notification: before, alerts }: Group,
   isMuted: (alert: Alert) => boolean,
   inhibition: Inhibition,
-  deadlines: Deadlines = new Map(),
+  facts: AutomationFacts,
 ): Notification {
   const known = new Map(before.members?.map((member) => [member.id, member]));
   const replacesText = (alert: Alert): boolean => {
@@ -34,7 +34,7 @@ export function updateGroup(
       ...withWithholding(
         updatedMember(known.get(alert.id) ?? newMember(alert), alert, isMuted(alert)),
         alert,
-        deadlines,
+        facts,
       ),
       inhibitedFor: inhibition.inhibitedFor(alert, alerts),
     }),

@@ -1,23 +1,36 @@
 // core: pure
 import { type Alert, durationText, type Notification } from "@ringrift/protocol";
-import { firingSeconds, type GroupMember, isShareable, shellWord } from "@ringrift/protocol/internal";
+import {
+  firingSeconds,
+  type GroupMember,
+  isShareable,
+  type Repair,
+  shellWord,
+} from "@ringrift/protocol/internal";
 import { isWithheld, wasSent } from "./notification-log.ts";
 
 /** By name, the deadline in seconds of each receiver that waits for automation. */
 export type Deadlines = ReadonlyMap<string, number>;
 
+export interface AutomationFacts {
+  readonly alerts: readonly Alert[];
+  readonly deadlines?: Deadlines | undefined;
+  readonly repairOf?: (node: string) => Repair | undefined;
+}
+
+const noDeadlines: Deadlines = new Map();
 const noLongerHandled = "Automation is no longer enabled for this alert.";
 
 /** Decides which receivers wait for automation. A resolved alert stays withheld, so they get no closing notification. */
-export function withWithholding(member: GroupMember, alert: Alert, deadlines: Deadlines): GroupMember {
+export function withWithholding(member: GroupMember, alert: Alert, facts: AutomationFacts): GroupMember {
+  const { deadlines = noDeadlines } = facts;
   if (alert.state === "resolved") return member;
-  const { withheldFrom: before, isPlanned, ...rest } = member;
+  const { withheldFrom: before, isPromised, ...rest } = member;
   const { automation } = alert;
   if (!automation?.isHandling) {
-    const isRelevant = before ?? isPlanned ?? member.escalation ?? (automation && deadlines.size > 0);
+    const isRelevant = before ?? isPromised ?? member.escalation ?? (automation && deadlines.size > 0);
     const escalation = automation?.text ?? member.escalation ?? noLongerHandled;
-    // The receivers were promised an action, and no other alert reports that it does not start.
-    return isRelevant ? { ...rest, escalation, ...(isPlanned && { sent: [] }) } : member;
+    return isRelevant ? { ...rest, escalation, ...(isPromised && correction(alert, facts)) } : member;
   }
   if (member.escalation !== undefined) return member;
   const withheldFrom = [...deadlines].flatMap(([name, seconds]) =>
@@ -26,8 +39,24 @@ export function withWithholding(member: GroupMember, alert: Alert, deadlines: De
   return {
     ...rest,
     ...(deadlines.size > 0 && { withheldFrom }),
-    ...(automation.isPlanned && { isPlanned: true }),
+    // A job's alert is also handled while its consent is being checked, which promises nothing.
+    ...((automation.isPlanned || alert.node !== null) && { isPromised: true }),
   };
+}
+
+/** An abandoned action is notified again, unless another alert reports it. One that is still to fire may never do so. */
+function correction(
+  { node, explainedBy }: Alert,
+  { alerts, repairOf }: AutomationFacts,
+): Partial<GroupMember> {
+  const other = alerts.find(
+    (each) =>
+      each.goneSeconds === null &&
+      (each.id === explainedBy || (each.node === node && each.kind === "repair_failed")),
+  );
+  if (other?.state === "firing") return {};
+  const hasFailed = node !== null && repairOf?.(node)?.state === "failed";
+  return other !== undefined || hasFailed ? { isPromised: true } : { sent: [] };
 }
 
 interface Advice {

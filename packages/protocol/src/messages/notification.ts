@@ -47,8 +47,8 @@ const groupMember = faultSchema
     inhibitedFor: z.array(delivery.shape.receiver).optional(),
     /** The receivers that are waiting for automation. */
     withheldFrom: z.array(delivery.shape.receiver).optional(),
-    /** Its notification announces an automatic action that has not started. */
-    isPlanned: z.boolean().optional(),
+    /** Its notification promises an automatic action, and must be corrected if that is abandoned. */
+    isPromised: z.boolean().optional(),
     /** Why automation stopped handling it. From then on, it is withheld from no receiver. */
     escalation: z.string().max(1000).optional(),
     ...resolutionFields,
