@@ -183,7 +183,9 @@ describe("an automatic repair", () => {
     await server.tick(10, 9);
     expect(sentTo("chat")).toEqual([
       expect.stringContaining("An automatic repair will start"),
-      expect.stringMatching(/Automation will not resolve this alert.*Drain the node.*Automation is paused/s),
+      expect.stringMatching(
+        /Automation could not handle this alert, but may resume later.*Drain the node.*Automation is paused/s,
+      ),
     ]);
     expect(sentTo("pager")).toHaveLength(1);
   });
@@ -201,7 +203,7 @@ describe("an automatic repair", () => {
     await server.tick(10, 30);
     expect(sentTo("chat")).toEqual([
       expect.stringMatching(/automatic repair .*To stop it/s),
-      expect.stringContaining("Automation will not resolve this alert"),
+      expect.stringContaining("Automation could not handle this alert, but may resume later"),
     ]);
     expect(sentTo("pager")).toHaveLength(1);
   });
