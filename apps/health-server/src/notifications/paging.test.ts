@@ -306,6 +306,43 @@ it.each([
   expect(sentTo("chat")).toEqual([expect.any(String), expect.stringMatching(outcome)]);
 });
 
+describe("a recurring fault", () => {
+  /** The fault has returned once, so its alert stays open for 10 minutes after it clears. */
+  async function flapAfter(isAcknowledged: boolean, ...pausesSeconds: number[]) {
+    const { server, sentTo } = await withLostGpu("gpu_lost: { recovery: advise }");
+    const flap = async (seconds: number): Promise<void> => {
+      server.node.recover();
+      await server.tick(10, seconds / 10);
+      loseGpu(server.node);
+      await server.tick(2, 10);
+    };
+    await flap(30);
+    const id = server.overview.alerts()?.[0]?.id;
+    if (isAcknowledged) await server.request("POST", `alerts/${id}/ack`, { reason: "reseated" });
+    const before = sentTo("pager").length;
+    for (const seconds of pausesSeconds) await flap(seconds);
+    return { id, alerts: server.overview.alerts(), sent: sentTo("pager").slice(before) };
+  }
+
+  it("pages once as a new alert if it was acknowledged and then absent for 5 minutes", async () => {
+    const { id, alerts, sent } = await flapAfter(true, 360, 360, 60);
+    expect(sent).toEqual([
+      expect.stringMatching(/Removed: The fault returned after 6 min/),
+      expect.stringMatching(/^CRITICAL gpu-1: GPU 5/),
+    ]);
+    expect(alerts).toMatchObject([{ state: "firing", acknowledged: null }]);
+    expect(alerts?.[0]?.id).not.toBe(id);
+  });
+
+  it.each([
+    [true, 240],
+    [false, 360],
+  ])("stays one quiet alert (acknowledged: %s) across pauses of %d s", async (isAcknowledged, seconds) => {
+    const { id, alerts, sent } = await flapAfter(isAcknowledged, seconds, seconds);
+    expect([alerts?.map((alert) => alert.id), sent]).toEqual([[id], []]);
+  });
+});
+
 describe("the heartbeat", () => {
   async function pingsIn(minutes: number, { server, sentTo }: Scene): Promise<number> {
     const before = sentTo("heartbeat").length;

@@ -33,6 +33,8 @@ export interface AlertFacts {
    * more GPUs or nodes.
    */
   readonly handled?: (alerts: readonly Alert[]) => ReadonlySet<string>;
+  /** @internal Whether an operator acknowledged this alert itself, rather than its incident. */
+  readonly isAcknowledged?: (id: string) => boolean;
   /** What the rules of a user change; absent where there are none. */
   readonly rules?: Pick<RuleFaults, "changed" | "isKnown"> & Partial<Pick<RuleFaults, "defines">>;
   /** @internal A scheduler without an entry has not been read. */

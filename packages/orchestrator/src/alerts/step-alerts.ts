@@ -18,6 +18,7 @@ import { ageAlert, openAlert } from "./alert-step.ts";
 import { FailureDomains } from "./failure-domains.ts";
 import { findGroupShutdowns, withNotBack } from "./group-shutdowns.ts";
 import { awaitsBootId, covers, isHeld, markHidden } from "./reboots.ts";
+import { relapseOf } from "./relapse.ts";
 import { awaitsRepair, withRepairFailure } from "./repair-outcome.ts";
 import {
   jobResolutionOf,
@@ -279,7 +280,8 @@ class Step {
       const next = health === undefined ? located : withRepairFailure(located, health, this.#facts);
       const isNewlyResolved =
         next.state === "resolved" && before.some(({ id, state }) => id === next.id && state !== "resolved");
-      if (isNewlyResolved) this.#resolve(next, resolution(next));
+      // Only a relapse resolves an alert whose fault is present, and it has its resolution.
+      if (isNewlyResolved) this.#resolve(fault === undefined ? { ...next, ...resolution(next) } : next);
       else
         this.#keep(
           withLateJobEnd(withLateReboot(next, context), this.#facts),
@@ -338,7 +340,7 @@ class Step {
       { wouldList: () => true, removed: removal },
       this.#elapsedSeconds,
     );
-    if (next?.state === "resolved" && resolution !== null) this.#resolve(next, resolution);
+    if (next?.state === "resolved" && resolution !== null) this.#resolve({ ...next, ...resolution });
     else if (next !== null) this.alerts.push(next);
   }
 
@@ -362,14 +364,13 @@ class Step {
       : undefined;
   }
 
-  #resolve(alert: Alert, resolution: Resolution): void {
-    const resolved = { ...alert, ...resolution };
+  #resolve(alert: Alert): void {
     // These events are the only lasting record of a hidden fault.
     if (alert.isHidden && !alert.told) this.events.push(alertEvent("ALERT_FIRING", alert));
     // Fault histories and usage reports need to know the members of a shared incident.
     if (alert.isHidden || alert.told || this.#parents.has(alert.explainedBy))
-      this.events.push(alertEvent("ALERT_RESOLVED", resolved));
-    this.alerts.push({ ...resolved, told: false });
+      this.events.push(alertEvent("ALERT_RESOLVED", alert));
+    this.alerts.push({ ...alert, told: false });
   }
 
   #goOn(alert: Alert, faults: readonly OpenFault[], visibility: Visibility): SteppedAlert | null {
@@ -378,6 +379,8 @@ class Step {
     // alert.
     if (fault !== undefined && alert.state === "resolved")
       return { alert: this.#open(alert.node, fault, alert.returns + 1), fault, isPart: false };
+    const relapse = relapseOf(alert, fault, this.#facts);
+    if (relapse !== null) return { alert: { ...alert, ...relapse, state: "resolved" }, fault, isPart: false };
     const isPart = fault !== undefined && this.#hasOutgrown(alert, fault);
     const seen = isPart ? { ...alert, ageSeconds: 0 } : fault;
     const next = ageAlert(alert, seen, visibility, this.#elapsedSeconds);

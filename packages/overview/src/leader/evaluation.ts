@@ -107,6 +107,10 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
       wallMs: Math.floor(wallSeconds() * 1000),
       receivers: options.receivers?.() ?? [],
       handled: (alerts: readonly Alert[]) => handledAlerts(store.alertRows(alerts)),
+      isAcknowledged: (id: string) => {
+        const acknowledgement = store.operators.decisions.acknowledged.get(id);
+        return acknowledgement !== undefined && acknowledgement.incident === undefined;
+      },
       rules: orchestrator.rules,
       reboots,
       schedulers: options.schedulers?.(),
