@@ -42,6 +42,8 @@ export interface AlertSource {
   /** @internal */
   closingLines?(notification: Notification): readonly string[];
   /** @internal */
+  offlineNodes?(notification: Notification): readonly string[];
+  /** @internal */
   currentActions?(): (alert: ListedAlert) => string;
   /** The alerts with messages to people, and those that ended in the last minutes. */
   toldAlerts(): readonly Alert[];
@@ -376,7 +378,10 @@ export class AlertMessages extends HealthCheckBase {
     const advice = alerts().adviseOn(content);
     const message = composeMessage(content, reason, {
       ...(deadlineSeconds === undefined ? advice : withEscalation(advice, content, deadlineSeconds)),
-      closingLines: reason === "over" ? alerts().closingLines?.(content) : undefined,
+      ...(reason === "over" && {
+        closingLines: alerts().closingLines?.(content),
+        offlineNodes: alerts().offlineNodes?.(content),
+      }),
       cluster,
       pageUrl,
       wallSeconds: wallSeconds(),

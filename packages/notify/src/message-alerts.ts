@@ -96,7 +96,7 @@ function nodeList(alerts: readonly MessageAlert[]): string {
   return shortList([...new Set(alerts.map(({ node }) => node ?? "Cluster"))]);
 }
 
-function shortList(names: readonly string[]): string {
+export function shortList(names: readonly string[]): string {
   const more = names.length - maxNamesPerLine;
   return (
     names.slice(0, maxNamesPerLine).join(", ") + (more > 0 ? ` and ${more.toLocaleString("en")} more` : "")

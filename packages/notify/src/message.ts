@@ -9,6 +9,7 @@ import {
   maxMessageAlerts,
   messageAlerts,
   sentence,
+  shortList,
   userLines,
   usersOf,
 } from "./message-alerts.ts";
@@ -80,6 +81,8 @@ export interface MessageContext {
   readonly effects: readonly string[];
   /** @internal The state of the nodes, for a closing notification. */
   readonly closingLines?: readonly string[] | undefined;
+  /** @internal The nodes of a closing notification that are offline now. */
+  readonly offlineNodes?: readonly string[] | undefined;
   /** The recommended actions for the current state. The default is the fault's own action. */
   readonly action?: string;
   readonly command: string | null;
@@ -111,7 +114,11 @@ export function composeMessage(raw: Notification, reason: MessageReason, context
     lines: [
       ...opening(notification, reason, context.receiver),
       ...(isOver
-        ? [...alertLines(alerts), ...(context.closingLines ?? []).map(inertText)]
+        ? [
+            ...offlineLines(notification, context),
+            ...alertLines(alerts),
+            ...(context.closingLines ?? []).map(inertText),
+          ]
         : [...details(notification, alerts), ...context.effects.map(inertText)]),
       ...userLines(users),
       ...(context.isRepeat ? [duplicateNote] : []),
@@ -199,7 +206,7 @@ export function testMessage(
 function titleOf(
   notification: Notification,
   reason: MessageReason,
-  { timeZone, wallSeconds, cluster }: MessageContext,
+  { timeZone, wallSeconds, cluster, offlineNodes = [] }: MessageContext,
 ): string {
   const { severity, summary, node, nodes, since, lastedSeconds } = notification;
   const where = node === null ? cluster : shortened(node);
@@ -214,6 +221,11 @@ function titleOf(
   const word = severity.toUpperCase();
   if (reason === "over") {
     const [status, outcome] = closingTitle(membersOf(notification));
+    if (offlineNodes.length > 0)
+      return title(
+        `${status} `,
+        `, but ${nodes > 1 ? `${offlineNodes.length} offline` : "the node is offline"}`,
+      );
     return title(`${status} `, `, ${outcome} ${durationText(lastedSeconds)}`);
   }
   if (reason === "reminder") return title(`STILL ${word} `, `, for ${durationText(lastedSeconds)}`);
@@ -249,6 +261,12 @@ function opening(notification: Notification, reason: MessageReason, receiver?: s
         `${hasUnrecoveredJob(membersOf(notification)) ? "Alert closed" : "Resolved"}${isMixed(notification) ? "." : `: ${sentence(summary)}`} Duration: ${lasted}.`,
       ];
   }
+}
+
+/** A closing notification is delayed, so it can follow that of its node's next outage. */
+function offlineLines({ nodes }: Notification, { offlineNodes = [] }: MessageContext): readonly string[] {
+  if (offlineNodes.length === 0) return [];
+  return [nodes > 1 ? `Now offline: ${inertText(shortList(offlineNodes))}.` : "The node is now offline."];
 }
 
 function updateText(notification: Notification, receiver = ""): string {

@@ -1,3 +1,4 @@
+import { member } from "@ringrift/overview/test-kit";
 import { alertCountText, createFault, type OpenFault } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { interceptHttp, now } from "../../sim/index.ts";
@@ -304,6 +305,30 @@ it.each([
     await server.tick(10, 15);
   }
   expect(sentTo("chat")).toEqual([expect.any(String), expect.stringMatching(outcome)]);
+});
+
+describe("a resolved notification", () => {
+  it("says that its node has gone offline in the meantime", async () => {
+    const { server, sentTo } = await setUp("gpu_lost: { recovery: advise }");
+    loseGpu(server.peer);
+    await server.tick(2, 10);
+    server.peer.recover();
+    await server.tick(2, 10);
+    server.others[0] = member("gpu-2", { link: "down" });
+    for (let step = 0; step < 12; step += 1) await server.step(10, () => server.report("gpu-1", {}));
+    expect(sentTo("chat").at(-1)).toMatch(
+      /^RESOLVED gpu-2: .*, but the node is offline\n.*\nThe node is now offline\.\nRecovered/,
+    );
+  });
+
+  it("says that its fault has returned in the meantime", async () => {
+    const { server, sentTo } = await withLostGpu("gpu_lost: { recovery: advise }");
+    server.node.recover();
+    await server.tick(2, 10);
+    loseGpu(server.node);
+    await server.tick(2, 10);
+    expect(sentTo("chat")[1]).toMatch(/Recovered.*The fault has since returned/s);
+  });
 });
 
 describe("a recurring fault", () => {

@@ -80,7 +80,7 @@ export function resolutionOf(alert: Alert, context: ResolutionFacts): Resolution
   const wasDown = isUncleanAbsence(alert.kind);
   const cause = hasCrashed && wasDown ? facts.reboots?.crashCause?.(node.id) : undefined;
   const explanation = cause === undefined ? "" : ` ${rebootCauseText(cause)}`;
-  const outcome = wasDown ? "The node is back" : "The fault cleared";
+  const outcome = wasDown ? "The node came back" : "The fault cleared";
   return { resolution: "recovered", resolutionReason: `${outcome} after ${reboot}.${explanation}` };
 }
 

@@ -4,6 +4,7 @@ import {
   asksForDrain,
   drainsText,
   isDrill,
+  isSameFault,
   type Notification,
   type RecoveryMemory,
   type Scheduler,
@@ -50,6 +51,19 @@ export function historyLines(alerts: readonly Alert[], byNode: ByNode): readonly
       : `Last critical faults before the outage: ${named.slice(0, maxLines).join("; ")}${more}.`;
   };
   return [...linesOf(alerts, lastFaults), ...linesOf(alerts, recurrenceText)];
+}
+
+/** Which faults of a closing notification are present again. A `removed` alert does not claim that its fault is gone. */
+export function returnLines({ members = [] }: Notification, alerts: readonly Alert[]): readonly string[] {
+  const present = Map.groupBy(
+    alerts.filter(({ goneSeconds }) => goneSeconds === null),
+    ({ node }) => node,
+  );
+  return linesOf(members, (member) =>
+    member.resolution !== "removed" && present.get(member.node)?.some((alert) => isSameFault(alert, member))
+      ? "The fault has since returned."
+      : "",
+  );
 }
 
 /** The scheduler state of a closing notification's nodes. Empty without a scheduler. */

@@ -8,7 +8,7 @@ import type { OverviewOptions } from "../options.ts";
 import type { ClusterStore } from "../state/cluster-store.ts";
 import { memoize } from "../state/memoize.ts";
 import { adviseOn, type NotificationAdvice } from "./notification-advice.ts";
-import { automationLines, closingLines, historyLines } from "./notification-context.ts";
+import { automationLines, closingLines, historyLines, returnLines } from "./notification-context.ts";
 
 /** What the notification sender reads from the cluster state. */
 export interface NotificationSource {
@@ -19,8 +19,10 @@ export interface NotificationSource {
   /** Whether every firing alert of a notification is acknowledged or silenced. */
   isTakenCareOf(notification: Notification): boolean;
   adviseOn(notification: Notification): NotificationAdvice;
-  /** @internal The scheduler state of the nodes, for a closing notification. */
+  /** @internal The returned faults and scheduler state of the nodes, for a closing notification. */
   closingLines(notification: Notification): readonly string[];
+  /** @internal */
+  offlineNodes(notification: Notification): readonly string[];
   /** @internal Returns a function that gives the recommended actions for an alert, as of this call. */
   currentActions(): (alert: Fault & Pick<Alert, "id" | "node">) => string;
 }
@@ -49,11 +51,17 @@ export function createNotificationSource(
         ...adviceState(store, []),
         undrained: leaderState.recovery.undrained,
       }),
-    closingLines: (notification) =>
-      closingLines(notification, leaderState.recovery, {
+    closingLines: (notification) => [
+      ...returnLines(notification, leaderState.alerts),
+      ...closingLines(notification, leaderState.recovery, {
         readings: schedulers?.() ?? new Map(),
         isAgent: (node) => orchestrator.getNodeHealth(node)?.role === "agent",
       }),
+    ],
+    offlineNodes: ({ members = [] }) =>
+      [...new Set(members.flatMap(({ node }) => node ?? []))].filter(
+        (node) => orchestrator.getNodeHealth(node)?.state === "offline",
+      ),
     currentActions: () => {
       const state = adviceState(store, leaderState.alerts);
       const members = Map.groupBy(leaderState.alerts, ({ explainedBy }) => explainedBy);
