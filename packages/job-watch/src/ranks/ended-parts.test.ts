@@ -33,3 +33,9 @@ it("Of many runs, the last 128 ranks are kept", () => {
   const ids = endedParts([], Array.from({ length: 20 }, ofRun).flat(), now).map(({ id }) => id);
   expect([ids.length, ids.at(0), ids.at(-1)]).toEqual([16, "4", "19"]);
 });
+
+it.each([true, false])("Ended ranks still show whether their job appends to its output: %s", (appends) => {
+  expect(endedParts([], [{ ...gone(), appendsOutput: appends, uid: 1000 }], now)).toMatchObject([
+    { requeue: { target: "4711", appends, uid: 1000 } },
+  ]);
+});

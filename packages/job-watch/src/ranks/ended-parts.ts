@@ -1,7 +1,8 @@
 // core: pure
 import { maxRanksPerRun, maxRunsPerNode, type NodeRun } from "@ringrift/protocol";
-import type { KnownRank } from "./known-rank.ts";
+import { isSameRun, type KnownRank } from "./known-rank.ts";
 import { keepEndedSeconds, toNodeRuns } from "./next-ranks.ts";
+import { requeueOf } from "./run-requeue.ts";
 
 /**
  * The ranks that have ended here, and for which ranks elsewhere may wait. A launcher ends all ranks of its node or pod when
@@ -14,9 +15,12 @@ export function endedParts(
   ended: readonly KnownRank[],
   now: number,
 ): readonly NodeRun[] {
-  const fresh = toNodeRuns(ended.filter(mayBeAwaited), now).filter(
-    ({ world, ranks }) => world === null || ranks.length < world,
-  );
+  const fresh = toNodeRuns(ended.filter(mayBeAwaited), now)
+    .filter(({ world, ranks }) => world === null || ranks.length < world)
+    .map((run) => {
+      const own = ended.filter((rank) => isSameRun(rank, { owner: run }));
+      return run.kind === "slurm" ? { ...run, requeue: requeueOf(own, undefined) } : run;
+    });
   const parts = [...before, ...fresh].filter(({ ranks }) =>
     ranks.some(({ processAt }) => now - processAt < keepEndedSeconds),
   );
