@@ -28,6 +28,8 @@ export interface RunningJob {
   readonly judged: JudgedRun;
   /** Slurm jobs only. */
   readonly requeue?: JobRequeue;
+  /** @internal The nodes whose ranks have all exited, and that `requeue` still describes. */
+  readonly exitedNodes?: readonly string[];
   /** @internal The current decision about its automatic restart. */
   readonly decision?: RequeueRecord | undefined;
   /** @internal */
@@ -99,10 +101,12 @@ function joined(parts: readonly Part[], ended: readonly Part[], now: number): Ru
   // One user may have several runs, each with the same numbers.
   const isOwn = ({ run }: Part): boolean =>
     run.world === world && (kind !== "user" || run.meeting === meeting);
-  const gone = new Set(
-    ended.filter(isOwn).flatMap((part) => placed(now)(part).map((rank) => ({ ...rank, isHeard: true }))),
+  const gone = new Map<PlacedRank, Part>(
+    ended
+      .filter(isOwn)
+      .flatMap((part) => placed(now)(part).map((rank) => [{ ...rank, isHeard: true }, part] as const)),
   );
-  const all = [...seen.flatMap(({ ranks }) => ranks), ...gone];
+  const all = [...seen.flatMap(({ ranks }) => ranks), ...gone.keys()];
   const ranks = presentRanks(all, (rank) => isOfPods || gone.has(rank), isOfPods ? world : null);
   const run: JobRun = {
     world,
@@ -119,13 +123,18 @@ function joined(parts: readonly Part[], ended: readonly Part[], now: number): Ru
       return writer ? { ...log, node: writer.node } : [];
     }),
   };
+  // Ranks that exited before the others started can be those of an earlier attempt, on other nodes.
+  const exited = [
+    ...new Set(ranks.flatMap((rank) => (rank.processAt >= (run.startedAt ?? 0) && gone.get(rank)) || [])),
+  ].filter((part) => part.run.requeue !== undefined);
   return {
     owner: jobOwnerOf(runs.find(({ name }) => name !== "") ?? first),
     command: runs.find(({ command }) => command !== "")?.command ?? "",
     nodes: parts.map(({ node }) => node.id),
     run,
     judged: judgeRun(run, now),
-    ...(kind === "slurm" && { requeue: jobRequeue(runs) }),
+    ...(kind === "slurm" && { requeue: jobRequeue([...runs, ...exited.map((part) => part.run)]) }),
+    ...(exited.length > 0 && { exitedNodes: exited.map(({ node }) => node.id) }),
   };
 }
 
