@@ -65,12 +65,12 @@ export function isFitForJobs({ state, faults }: NodeHealth): boolean {
 }
 
 export function runningAttempt(
-  { owner, nodes, run, judged, requeue }: RunningJob,
+  { owner, nodes, exitedNodes = [], run, judged, requeue }: RunningJob,
   aheadSeconds: number,
 ): ObservedAttempt {
   return {
     job: owner,
-    nodes,
+    nodes: [...new Set([...nodes, ...exitedNodes])],
     startedAt: run.startedAt === null ? 0 : run.startedAt + aheadSeconds,
     checkpointAt: judged.checkpoint && judged.checkpoint.at + aheadSeconds,
     appends: requeue?.appends ?? false,

@@ -137,3 +137,39 @@ it("a suspected hang without a fault is not restarted, and its owner learns why"
   await scene.pass(700, 25);
   expect([await scene.decisions(), scene.commands]).toEqual(["refused suspected", []]);
 });
+
+describe("a job whose ranks have all exited on the node that lost a GPU", () => {
+  const safe = { target: "7", appends: true, uid: 1000 };
+  const [first, second] = [
+    ["gpu-2", "gpu-1"],
+    ["gpu-1", "gpu-2"],
+  ];
+  const elsewhere = ["requeue", "exclude gpu-2", "resume"];
+
+  it.each<[string, string[], NodeRun["requeue"], string, string[]]>([
+    ["its first node", first, safe, "released", elsewhere],
+    ["another node", second, safe, "released", elsewhere],
+    ["its first node, where it truncates", first, { ...safe, appends: false }, "refused truncates", []],
+    ["another node, where it truncates", second, { ...safe, appends: false }, "refused truncates", []],
+    ["its first node, with an older agent", first, undefined, "refused output_unchecked", []],
+    ["another node, with an older agent", second, undefined, "released", ["requeue", "postpone", "resume"]],
+  ])("which is %s", async (_, nodes, requeue, decisions, commands) => {
+    const scene = await RequeueScene.create();
+    const at = now();
+    const rank = { ...scene.stuckRank(), startedAt: at - 600 };
+    const run = { world: 2, meeting: "a:1" };
+    const fault = createFault("gpu_lost", "gpu:a", "Xid");
+    scene.change({ nodes });
+    scene.run = { ...run, ranks: [{ ...rank, rank: 1 }] };
+    scene.exited["gpu-2"] = {
+      ...{ kind: "slurm", id: "7", name: "train", user: "alice", command: "train.py" },
+      ...{ ...run, seenAt: at, startedAt: at - 600, requeue },
+      ranks: [{ ...rank, gpu: "a", ...exited(at) }],
+    };
+    Object.defineProperty(scene, "peers", {
+      get: () => ({ "gpu-2": [{ ...fault, ageSeconds: now() - at }] }),
+    });
+    await scene.pass(60, 5);
+    expect([await scene.decisions(), scene.commands]).toEqual([decisions, commands]);
+  });
+});

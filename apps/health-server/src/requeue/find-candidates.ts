@@ -12,7 +12,7 @@ export function findStarts(jobs: JobSnapshot): readonly Candidate[] {
   const { now, aheadSeconds } = jobs.sources;
   const isNew = (age: number): boolean => age >= startAgeSeconds.least && age <= startAgeSeconds.most;
   const found = jobs.running(({ kind, startedAt }) => kind === "slurm" && isNew(now - (startedAt ?? now)));
-  // Without the ranks on its first node, a job would seem to truncate its output.
+  // Without the ranks on its first node, a job's output mode may be unknown.
   return [...found.values()]
     .filter(({ run }) => run.ranks.every(({ isHeard, process }) => isHeard && process !== "ended"))
     .map((job) => startCandidate(job, aheadSeconds));
@@ -28,8 +28,11 @@ function findJobsOnFaultyHardware(jobs: JobSnapshot): Iterable<RunningJob> {
   const faulty = jobs.sources.nodes.filter(({ faults }) =>
     faults.some((fault) => faultRole(fault) === "hardware"),
   );
-  const runs = new Set(faulty.flatMap(({ runs }) => runs));
-  return runs.size === 0 ? [] : jobs.running((run) => runs.has(run)).values();
+  // The fault can end all ranks of its node, while those of other nodes wait.
+  const ids = new Set(
+    faulty.flatMap(({ runs, endedRuns = [] }) => [...runs, ...endedRuns].map(({ id }) => id)),
+  );
+  return ids.size === 0 ? [] : jobs.running(({ kind, id }) => kind === "slurm" && ids.has(id)).values();
 }
 
 /** The failed and the hung jobs, and those that a fatal fault has stopped. A later entry for a job takes precedence. */

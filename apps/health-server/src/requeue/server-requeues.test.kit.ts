@@ -26,6 +26,8 @@ export class RequeueScene {
   rank: Partial<NodeRank> = {};
   /** Null after the ranks have exited. */
   run: Partial<NodeRun> | null = {};
+  /** The parts of the job whose ranks have exited, by the node among `peers` that reports them. */
+  exited: Record<string, NodeRun> = {};
   stuckAt: number = now();
   checkpointAt: number | null = null;
   readonly slurm: JobControl = {
@@ -91,7 +93,8 @@ export class RequeueScene {
         const state = hasOnlyWarnings && ({ state: "degraded" } as const);
         if (this.isReporting)
           this.server.report("gpu-1", { faults: this.faults, ...state, labels, runs: this.#runs() });
-        for (const [id, faults] of Object.entries(this.peers)) this.server.report(id, { faults, labels });
+        for (const [id, faults] of Object.entries(this.peers))
+          this.server.report(id, { faults, labels, endedRuns: [this.exited[id] ?? []].flat() });
       });
   }
 

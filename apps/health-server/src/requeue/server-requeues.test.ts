@@ -61,7 +61,7 @@ describe("a hung job", () => {
     ["it is suspended", job({ state: "other" }), ""],
     ["its ranks belong to another user", job({ uid: 1001 }), ""],
     ["its ranks run outside its allocation", job({ nodes: ["gpu-2"] }), "refused unverified"],
-    ["no rank runs on its batch node", job({ nodes: ["gpu-0", "gpu-1"] }), "refused truncates"],
+    ["no rank runs on its batch node", job({ nodes: ["gpu-0", "gpu-1"] }), "refused output_unchecked"],
     ["its agent is too old", set({ run: { requeue: undefined } }), "refused unverified"],
     [
       "it truncates its output",

@@ -64,7 +64,7 @@ export function jobObstacles(attempt: ObservedAttempt, facts: JobFacts): readonl
   const isVerified =
     attempt.uid === queued.uid && attempt.nodes.every((id) => allocated.has(names.get(id) ?? ""));
   // Only the agent on the node of the batch script sees the mode of sbatch.
-  const appends = attempt.appends && attempt.nodes.some((id) => names.get(id) === queued.nodes[0]);
+  const isChecked = attempt.nodes.some((id) => names.get(id) === queued.nodes[0]);
   if (!queued.isBatch) return [{ reason: "interactive" }];
   if (queued.target === null) return [{ reason: "heterogeneous" }];
   const found: readonly (Obstacle | false)[] = [
@@ -73,7 +73,8 @@ export function jobObstacles(attempt: ObservedAttempt, facts: JobFacts): readonl
     !queued.isRequeueable && { reason: "no_requeue" },
     queued.hasOtherHold === true && { reason: "on_hold" },
     !isVerified && { reason: "unverified" },
-    isVerified && !appends && { reason: "truncates" },
+    isVerified && !attempt.appends && { reason: "truncates" },
+    isVerified && attempt.appends && !isChecked && { reason: "output_unchecked", detail: queued.nodes[0] },
     usedRestarts(facts) >= (limit || Number.POSITIVE_INFINITY) && {
       reason: "job_limit",
       detail: String(limit),

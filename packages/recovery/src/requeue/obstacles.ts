@@ -19,6 +19,10 @@ const explanations = {
     "the next attempt could overwrite its output",
     "Submit it with `#SBATCH --open-mode=append`. In the script, redirect output only with `>>` or `tee -a`, and avoid `exec`.",
   ],
+  output_unchecked: [
+    "its first node % has not confirmed that it appends to its output",
+    "Run a rank on the first node, with `MASTER_ADDR` and `MASTER_PORT` in its environment. That node needs an up-to-date agent.",
+  ],
   on_hold: [
     "its owner or an administrator has placed a hold on it",
     "To allow restarts, lift the hold with `scontrol release`.",
