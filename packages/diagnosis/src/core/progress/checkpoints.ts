@@ -54,6 +54,8 @@ export function createCheckpoints(): Checkpoints {
   let completed: number | null = null;
   let valid: number | null = null;
   let finiteStep = -1;
+  /** Of the latest message. Earlier ones come from a lagging copy of the output. */
+  let announcedStep = -1;
   let count = 0;
   /** nanoGPT saves after an evaluation, and prints the step only there. */
   let evaluatedStep: number | null = null;
@@ -76,7 +78,8 @@ export function createCheckpoints(): Checkpoints {
       const message = messages.find((message) => message.format === format);
       const match = message?.pattern.exec(text);
       const step = match?.[1] === undefined ? (evaluatedStep ?? lastStep) : Number(match[1]);
-      if (!match || step === null) return;
+      if (!match || step === null || step < announcedStep) return;
+      announcedStep = step;
       if (message?.awaitsStep) pending = step;
       else if (match[0].includes("staging")) {
         if (staged !== null && step > staged) complete(staged);
@@ -92,7 +95,7 @@ export function createCheckpoints(): Checkpoints {
       cover();
     },
     rewind(step) {
-      [pending, staged, finiteStep] = [null, null, -1];
+      [pending, staged, finiteStep, announcedStep] = [null, null, -1, -1];
       if (valid !== null && valid > step) valid = null;
       if (completed !== null && completed > step) completed = valid;
     },

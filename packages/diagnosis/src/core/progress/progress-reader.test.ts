@@ -215,6 +215,45 @@ describe("checkpoints", () => {
     expect(read(staged(20) + print.torchtitan(1) + staged(30))?.checkpointStep).toBeNull();
   });
 
+  describe("in two copies of the output", () => {
+    const titan = (first: number, last: number, prefix = ""): string =>
+      steps(first, last, (step) => {
+        const message = step % 20 === 0 ? `${prefix}Finished saving the checkpoint in 2 seconds.\n` : "";
+        return prefix + print.torchtitan(step) + message;
+      });
+
+    it.each([
+      [27, 27, 20, 1],
+      [47, 47, 40, 2],
+      [47, 30, 40, 2],
+    ])("that end at steps %i and %i are counted once, at their own step", (one, other, step, count) => {
+      expect(read(titan(1, one), titan(1, other, "[default0]:"))).toMatchObject({
+        checkpointStep: step,
+        validCheckpointStep: step,
+        checkpoints: count,
+      });
+    });
+
+    it("get no step from before a gap", () => {
+      const reader = createProgressReader();
+      reader.push(titan(1, 9), 0);
+      reader.push(titan(1, 9), 1);
+      reader.skip(1);
+      reader.push(titan(10, 27), 0);
+      reader.push(titan(20, 27), 1);
+      expect(reader.current()).toMatchObject({ checkpointStep: 20, checkpoints: 1 });
+    });
+
+    it("are counted again in a run from an earlier step", () => {
+      const log = titan(1, 47) + titan(1, 27);
+      expect(read(log, titan(1, 27))?.checkpointStep).toBe(20);
+    });
+  });
+
+  it("takes the step from another file if its own has none", () => {
+    expect(read(print.torchtitan(20), "Finished saving the checkpoint\n")?.checkpointStep).toBe(20);
+  });
+
   it("needs a later finite loss to be valid, and is forgotten by a run from an earlier step", () => {
     const log = steps(10, 13, (step) => print.megatron(step, step < 12 ? 2 : "nan") + saved(step));
     expect(read(log)).toMatchObject({ checkpointStep: 13, validCheckpointStep: 10 });

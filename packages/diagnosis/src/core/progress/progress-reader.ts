@@ -88,7 +88,7 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
     if (reading !== null && reading !== "pause")
       run.add(reading, stream, bar === null ? `${stream} ${line.writer}` : `${stream} `);
     if (reading === "pause" || (reading === null && !isVerl ? pause : pauseInStep).test(line.text))
-      run.notePause(line.text);
+      run.notePause(line.text, stream);
   }
 
   function splitterOf(stream: number): LineSplitter | undefined {
@@ -106,6 +106,7 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
     push: (text, stream = 0) => splitterOf(stream)?.push(text),
     skip(stream = 0) {
       splitterOf(stream)?.skip();
+      run.skip(stream);
       // The gap can hide a heading, or the start of an evaluation.
       generics[stream] = undefined;
     },

@@ -25,7 +25,8 @@ export interface PrintedProgress extends CheckpointProgress {
 /** Chooses one of the formats in a log, and follows it. */
 export interface RunProgress {
   add(reading: Reading, stream: number, writer: string): void;
-  notePause(text: string): void;
+  notePause(text: string, stream: number): void;
+  skip(stream: number): void;
   restart(stream: number): void;
   current(): PrintedProgress | null;
 }
@@ -37,6 +38,8 @@ interface Series {
   readonly countsEpochs: boolean;
   /** Where its step is printed. */
   stream: number;
+  /** How far each stream has been read, because copies of the output lag behind each other. Null after a gap. */
+  readonly steps: Map<number, number | null>;
   hasLoss: boolean;
   /** How often it has advanced since the followed series last did. */
   lead: number;
@@ -68,6 +71,11 @@ function replaces(series: Series, followed: Series | null): boolean {
   return difference > 0 || (difference === 0 && series.lead > minIncreases);
 }
 
+function noteStream({ steps }: Series, stream: number, step: number | null, isRewound: boolean): void {
+  if (isRewound) steps.clear();
+  if (step !== null) steps.set(stream, Math.max(step, steps.get(stream) ?? 0));
+}
+
 export function createRunProgress(): RunProgress {
   const allSeries = new Map<string, Series>();
   const checkpoints = createCheckpoints();
@@ -87,6 +95,7 @@ export function createRunProgress(): RunProgress {
         counter: createStepCounter(),
         countsEpochs: reading.countsEpochs === true,
         stream,
+        steps: new Map(),
         hasLoss: false,
         lead: 0,
         isConcurrent: false,
@@ -133,6 +142,7 @@ export function createRunProgress(): RunProgress {
       const series = seriesOf(reading, stream);
       const epoch = series.counter.epoch();
       const move = series.counter.read(reading, writer);
+      noteStream(series, stream, reading.step, move === "rewound");
       if (move === "late") return;
       if (series !== followed) {
         if (move !== 0 || reading.step === null) series.lead++;
@@ -144,10 +154,14 @@ export function createRunProgress(): RunProgress {
       else if (move > 0) advance(move, reading.step ?? 0);
       addLoss(reading);
     },
-    notePause(text) {
+    notePause(text, stream) {
       if (followed === null) return;
       counts.pauses++;
-      checkpoints.read(text, followed.format, followed.counter.step());
+      const step = followed.steps.get(stream);
+      checkpoints.read(text, followed.format, step === undefined ? followed.counter.step() : step);
+    },
+    skip(stream) {
+      for (const { steps } of allSeries.values()) if (steps.has(stream)) steps.set(stream, null);
     },
     restart(stream) {
       // The order of lines in different streams is unknown.
