@@ -358,3 +358,12 @@ it("does not claim simultaneous exits for a rank that exited without a known err
   const [job] = composePastJobs([ended("gpu-1", 10, { failed: true, ranks: 1, first })]);
   expect(job?.why).toBe(job?.diagnosis?.summary);
 });
+
+it("marks a record as partial until it has all ranks", () => {
+  const events = [recorded("gpu-1", 0, 100), recorded("gpu-2", 0, 100)];
+  const marks = (count: number) =>
+    jobProjection("1")
+      .compose(events.slice(0, count))
+      .map(({ body }) => body.isPartial);
+  expect([marks(1), marks(2)]).toEqual([[true], [undefined]]);
+});

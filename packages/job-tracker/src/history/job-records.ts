@@ -50,7 +50,7 @@ import {
 
 const stoppedStates = ["preempted", "cancelled"] as const;
 /** Raise it when the records change between releases. */
-const recordRevision = 9;
+const recordRevision = 10;
 
 export interface StoredJob extends RecordedAttempt {
   /** When any of its ranks was last seen running. */
@@ -61,6 +61,8 @@ export interface StoredJob extends RecordedAttempt {
   readonly stoppedAs?: (typeof stoppedStates)[number] | undefined;
   /** The scheduler's final state is missing, and may still change the verdict. */
   readonly awaitsScheduler?: true;
+  /** Some of its ranks have no record. */
+  readonly isPartial?: true;
   /** Set if it is a Slurm job whose failure may justify a restart. */
   readonly interruption?: Interruption & NonNullable<JobOutcome["requeue"]>;
 }
@@ -171,6 +173,7 @@ function toRecord(attempt: readonly AttemptPart[], hangsOfJob: readonly ListedHa
   const isRequeued = parts.some(
     (part) => part.isRequeued || part.logs.flat().some(({ rule }) => rule === "requeued"),
   );
+  const ranks = parts.reduce((sum, part) => sum + part.ranks, 0);
   const namespace = job.id.split("/")[0];
   const pods = parts.flatMap((part) => part.pods ?? []).flatMap((pod) => [pod, `${namespace}/${pod}`]);
   return {
@@ -190,6 +193,7 @@ function toRecord(attempt: readonly AttemptPart[], hangsOfJob: readonly ListedHa
       stoppedAs: stoppedStates.find((state) => parts.some(({ scheduler }) => scheduler?.state === state)),
       ...((job.kind === "slurm" || job.kind === "kubernetes") &&
         parts.every(({ scheduler }) => scheduler === null) && { awaitsScheduler: true }),
+      ...(parts.some(({ world }) => isDistributed({ world, ranks })) && { isPartial: true }),
       ...(interruption && { interruption: { ...interruption, ...requeueSafety(parts) } }),
       command: parts.find(({ command }) => command)?.command,
       leftAllocation: isRequeued || parts.some(({ scheduler }) => scheduler !== null),
