@@ -35,11 +35,14 @@ async function queued(
     records = [] as object[],
     isSettled = true,
     ofNodes = {} as Record<string, number | undefined>,
+    /** The attempts of a second run, and the seconds until then. */
+    later = undefined as readonly [readonly StoredJob[], number] | undefined,
   } = {},
 ) {
   let state: OwnerState = { since: 0, queues: [] };
+  let [current, now] = [attempts, 130];
   const requeue = { mode, records: records as never, intents: [] };
-  const failures = () => track({ records: attempts.toReversed(), requeue, now: 130 }).ended.toReversed();
+  const failures = () => track({ records: current.toReversed(), requeue, now }).ended.toReversed();
   const overview = {
     orchestrator: { getNodes: () => [] },
     jobTracker: {
@@ -47,7 +50,7 @@ async function queued(
       requeues: { since: () => records },
     },
     isSettled: () => isSettled,
-    wallSeconds: () => 130,
+    wallSeconds: () => now,
     ownerState: () => state,
     setOwnerState: (next: OwnerState) => {
       state = next;
@@ -68,6 +71,13 @@ async function queued(
   if (!isSettled) {
     // The agents have connected by the next run.
     ofNodes = {};
+    owners.tick();
+  }
+  if (later) {
+    // The tracker can drop an attempt for a while.
+    current = [];
+    owners.tick();
+    [current, now] = [later[0], now + later[1]];
     owners.tick();
   }
   return state.queues.flatMap(({ user, pending }) =>
@@ -181,3 +191,18 @@ it.each<[string, PastJob["kind"], string, "off" | "act", string[]]>([
   const attempts = [attempt({ kind, startedAt: 60 }, { ...interrupted, command }), first];
   expect((await queued(attempts, { mode })).map(({ type }) => type)).toEqual(types);
 });
+
+const partial = attempt({ endedAt: 20 }, { isPartial: true });
+
+it.each<[string, StoredJob, number, string[][]]>([
+  ["arrives", attempt({ step: 80, nodes: ["gpu-1", "gpu-2"] }), 10, [["Last step: 80"]]],
+  ["is still missing", partial, 110, []],
+  ["never arrives", partial, 120, [[]]],
+])(
+  "waits for the last node's record, even long after the first exit: it %s",
+  async (_, next, seconds, all) => {
+    expect((await queued([partial], { later: [[next], seconds] })).map(({ details }) => details)).toEqual(
+      all,
+    );
+  },
+);

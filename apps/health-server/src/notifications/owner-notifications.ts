@@ -1,4 +1,4 @@
-import type { JobSnapshot } from "@ringrift/job-tracker/internal";
+import type { JobSnapshot, StoredJob } from "@ringrift/job-tracker/internal";
 import { causingFault, jobProblem } from "@ringrift/jobs/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import {
@@ -12,6 +12,9 @@ import { alertDelaySeconds, type JobOwner, type OpenFault } from "@ringrift/prot
 import { firstVersionWithOwners, jobUser, ownerProblemKinds } from "@ringrift/protocol/internal";
 import { ownerFailure, ownerProblem, ownerRequeue, type Recipient } from "./owner-events.ts";
 
+/** An agent records an exit only after Slurm has ended the job, which can include an epilog. */
+const lastRecordSeconds = 120;
+
 export interface OwnerParts {
   readonly overview: ClusterReader & Pick<Overview, "jobTracker" | "setOwnerState">;
   readonly mesh: Pick<ServerMesh, "protocolOf">;
@@ -24,6 +27,8 @@ export interface OwnerParts {
 export class OwnerNotifications {
   readonly #parts: OwnerParts;
   #hasWarnedOfOldAgent = false;
+  /** When each attempt with missing records was first seen as ended. Its recorded ranks can have exited long before. */
+  readonly #partialSince = new Map<string, number>();
 
   constructor(parts: OwnerParts) {
     this.#parts = parts;
@@ -71,6 +76,11 @@ export class OwnerNotifications {
   }
 
   #failures(jobs: JobSnapshot, since: number): readonly OwnerFailure[] {
+    const now = this.#parts.overview.wallSeconds();
+    for (const [key, at] of this.#partialSince) {
+      if (now - at <= ownerWindowSeconds) break;
+      this.#partialSince.delete(key);
+    }
     return jobs.failures(since).flatMap((attempt) => {
       const { job, stoppedAs } = attempt.record;
       const isOnlyCanceled =
@@ -81,9 +91,19 @@ export class OwnerNotifications {
       const recipient = isOnlyCanceled ? null : this.#recipient(job);
       const isTrusted = this.#isTrusted(job, job.nodes);
       if (recipient === null || isTrusted === null) return [];
-      const failure = ownerFailure(attempt, recipient, this.#parts.overview.wallSeconds());
-      return isTrusted ? failure : { ...failure, isMuted: true };
+      const failure = ownerFailure(attempt, recipient, now);
+      const isSettled = !this.#awaitsRecord(attempt.record, now) && failure.isSettled;
+      return { ...failure, isSettled, ...(!isTrusted && { isMuted: true }) };
     });
+  }
+
+  #awaitsRecord({ job, isPartial }: StoredJob, now: number): boolean {
+    if (!isPartial) return false;
+    // The tracker can drop an old attempt between two scans, and then gives it another ID.
+    const key = `${job.kind} ${job.id} ${job.startedAt}`;
+    const since = Math.min(now, this.#partialSince.get(key) ?? now);
+    this.#partialSince.set(key, since);
+    return now - since < lastRecordSeconds;
   }
 
   #requeues(): readonly OwnerFailure[] {
