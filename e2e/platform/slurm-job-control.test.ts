@@ -293,7 +293,7 @@ describe.each(["22.05", "24.11"] as const)("Slurm %s, as a non-root SlurmUser", 
     await slurm.ask("scontrol", "update", "NodeName=n1", "AvailableFeatures=fast", "ActiveFeatures=fast");
     await slurm.ask("scontrol", "create", "PartitionName=small", "Nodes=n1", "Hidden=YES");
     for (const option of ["--nodes=3", "--exclude=n[2-3]", "--constraint=fast", "--partition=small"])
-      expect(await control.conflict(await start([option]), "n1", 0), option).toEqual({
+      expect(await control.conflict(await start([option]), "n1", 0), option).toMatchObject({
         kind: "no_spare_node",
       });
   });

@@ -53,11 +53,12 @@ export interface QueuedJob {
  * - `dependent`: another job depends on the failed one.
  * - `chain`: the job has queued its own successor or dependent, and would do so again.
  * - `successor`: another job may have started, or been submitted, to continue its work.
- * - `no_spare_node`: the job could never start without the excluded node.
+ * - `no_spare_node`: the job could never start without the excluded node. `excludedSpares` could replace it, but are
+ *   on the job's `--exclude` list.
  */
 export type RequeueConflict =
   | { readonly kind: "dependent" | "chain" | "successor"; readonly job: string }
-  | { readonly kind: "no_spare_node" };
+  | { readonly kind: "no_spare_node"; readonly excludedSpares?: readonly string[] };
 
 /** A change to a job's `--exclude` list. Other entries are kept. */
 export interface ExclusionChange {

@@ -98,3 +98,15 @@ it("a Slurm setting that defeats restarts is shown to owners and operators", asy
     /"warnings":\[[^\]]*MinJobAge/,
   );
 });
+
+it.each([
+  [["gpu-2"], "remove gpu-2 from its `--exclude` list"],
+  [undefined, "a partition with a spare node"],
+])("a job whose excluded spare nodes are %j is advised: %s", async (excludedSpares, advice) => {
+  const scene = await failedScene();
+  scene.conflict = { kind: "no_spare_node", ...(excludedSpares && { excludedSpares }) };
+  await scene.pass(20);
+  expect((await scene.page()).records).toMatchObject([
+    { reason: "no_spare_node", advice: [{ text: expect.stringContaining(advice) }] },
+  ]);
+});

@@ -13,6 +13,7 @@ import {
   jobObstacles,
   lacksNewCheckpoint,
   type ObservedAttempt,
+  ownExclusions,
   withdrawalAdvice,
 } from "./eligibility.ts";
 import { type Obstacle, obstacleAdvice, obstacleText } from "./obstacles.ts";
@@ -196,8 +197,16 @@ export function conflictNotice(
   if ("job" in conflict) return notice("refused", { reason: conflict.kind, detail: conflict.job });
   // The last decision within the window gives the real reason.
   const hasTime = now - (facts.queued.endedAt ?? now) < failureWindowSeconds - lastDecisionSeconds;
-  if (stillFaulty.length === 0 || !hasTime)
-    return notice("refused", { reason: conflict.kind, detail: excludedNode(candidate, facts) ?? "" });
+  if (stillFaulty.length === 0 || !hasTime) {
+    const refusal = notice("refused", {
+      reason: conflict.kind,
+      detail: excludedNode(candidate, facts) ?? "",
+    });
+    const own = ownExclusions(facts);
+    const spare = conflict.excludedSpares?.find((node) => !own.includes(node));
+    const text = `Submit it again when the node is repaired, or remove ${spare} from its \`--exclude\` list, which rules out every spare node.`;
+    return spare === undefined ? refusal : { ...refusal, advice: [{ text, command: null }] };
+  }
   const waiting = notice("waiting", { reason: "faulty_spare", detail: stillFaulty.join(" or ") });
   return candidate.kind === "hang" ? { ...waiting, advice: [withdrawalAdvice(facts)] } : waiting;
 }

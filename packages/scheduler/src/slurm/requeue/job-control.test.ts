@@ -318,19 +318,20 @@ it.each<[Row, string?]>([
   expect((await control.conflict(await read(), null, 100.5))?.kind).toBe(kind);
 });
 
-it.each<[Row, boolean]>([
+it.each<[Row, boolean, string[]?]>([
   [{ "tres-per-node": "gres/gpu:8" }, true],
   [{ "tres-per-node": "gres/gpu:h100:8" }, false],
   [{ Feature: "ib" }, false],
-  [{ ExcNodes: "n2" }, false],
+  [{ ExcNodes: "n2" }, false, ["n2"]],
+  [{ ExcNodes: "n2", Feature: "ib" }, false],
   [{ NodeList: "n[1-2]" }, false],
-])("finds a spare node for %j: %s", async (fields, hasSpare) => {
+])("finds a spare node for %j: %s", async (fields, hasSpare, excludedSpares) => {
   queue = [{ ...own, Partition: "gpu", ...fields }];
   responses = {
     "--partition=gpu ": "n1 mix 1/7/0/8 ib,rack1,gpu:h100:8(S:0-1)\nn2 down* 0/0/8/8 (null),gpu:a100:8\n",
   };
   expect(await control.conflict(await read(), "n1", 100)).toEqual(
-    hasSpare ? null : { kind: "no_spare_node" },
+    hasSpare ? null : { kind: "no_spare_node", excludedSpares },
   );
 });
 

@@ -55,8 +55,10 @@ export function createJobControl(call: SlurmCall): JobControl {
     since: number,
   ): Promise<RequeueConflict | null> {
     const placement = exclude === null ? null : await placementOf(job);
-    if (placement !== null && spareNodes(placement, job, exclude ?? "").length === 0)
-      return { kind: "no_spare_node" };
+    if (placement !== null && spareNodes(placement, job, exclude ?? "").length === 0) {
+      const excludedSpares = spareNodes(placement, { ...job, excludedNodes: [] }, exclude ?? "");
+      return { kind: "no_spare_node", ...(excludedSpares.length > 0 && { excludedSpares }) };
+    }
     const own = await readRow(call, relationFields, job.id);
     if (own === null) return null;
     const others: RelationRow[] = [];
