@@ -108,6 +108,7 @@ export class JobQueue {
           checked.add(id);
           return null;
         }),
+      queuedSuccessor: () => this.#call(client, () => null),
       requeue: ({ id, state }) => {
         const sentAt = now();
         if (client.isRunning()) record("requeueRequest", id);

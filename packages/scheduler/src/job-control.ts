@@ -86,6 +86,8 @@ export interface JobControl {
   read(id: string): Promise<QueuedJob | null>;
   /** Downloads the whole queue. @param since When the job was interrupted. */
   conflict(job: QueuedJob, exclude: string | null, since: number): Promise<RequeueConflict | null>;
+  /** The ID of a running job's `chain` conflict, which is known before any interruption. Downloads the whole queue. */
+  queuedSuccessor(job: QueuedJob): Promise<string | null>;
   /**
    * Kills and requeues the job, which Slurm then delays by 2 minutes. It sends no prior query. It does nothing if a job
    * that was read as running has since ended or been requeued.

@@ -99,6 +99,13 @@ it("a Slurm setting that defeats restarts is shown to owners and operators", asy
   );
 });
 
+it("a job that has queued its successor is refused before any restart is announced", async () => {
+  const scene = await RequeueScene.create();
+  scene.conflict = { kind: "chain", job: "8" };
+  await scene.pass(180);
+  expect(await scene.decisions()).toBe("refused chain");
+});
+
 it.each([
   [["gpu-2"], "remove gpu-2 from its `--exclude` list"],
   [undefined, "a partition with a spare node"],

@@ -33,6 +33,7 @@ export class RequeueScene {
   readonly slurm: JobControl = {
     read: async () => this.queued,
     conflict: async () => this.conflict,
+    queuedSuccessor: async () => (this.conflict?.kind === "chain" ? this.conflict.job : null),
     requeue: async () => {
       this.run = null;
       this.#apply("requeue", { state: "pending", startedAt: null, restarts: this.queued.restarts + 1 });

@@ -54,7 +54,7 @@ export function describeCoverage(
   };
   const limit = allowedRestarts(queued.comment, facts.limit);
   const text = [
-    `Covered: the job is restarted after a GPU or node fault, or a hang${attempt.isInstrumented ? "" : " that ends in a collective timeout"}.`,
+    `Covered: the job is restarted after a GPU or node fault, or a hang${attempt.isInstrumented ? "" : " that ends in a collective timeout"}, unless it has queued its own successor.`,
     `Restarts used: ${usedRestarts(facts)} of ${limit}${limit === allowedRestarts(queued.comment) ? "" : ", the cluster's limit"}.`,
     missing !== undefined &&
       `Its node lists name ${missing}, which Slurm no longer lists, so a restart may take 2 minutes longer and return to a faulty node.`,

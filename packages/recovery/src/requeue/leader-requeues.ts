@@ -27,6 +27,7 @@ import {
   dueJobs,
   isInformational,
   isPending,
+  isScheduled,
   type WatchedJob,
   watchJob,
   withDecision,
@@ -123,10 +124,20 @@ export class LeaderRequeues {
     if (isNew && isPending({ decision: this.#decide(watched, facts) }))
       watched = { ...watched, steadySince: links.nowSeconds() };
     const first = this.#decide(watched, facts);
-    const decision = first === "restart" ? await this.#restart(watched, facts, readAt) : first;
+    const decision =
+      first === "restart"
+        ? await this.#restart(watched, facts, readAt)
+        : await this.#checkAnnouncement(watched, facts, first);
     if (typeof decision === "object")
       this.#record(candidate, facts.queued.restarts, excludedNode(candidate, facts), decision);
     return withDecision(watched, decision, links.graceSeconds, links.nowSeconds());
+  }
+
+  /** The queue is downloaded once per announcement, which the job's own successor would make false. */
+  async #checkAnnouncement(watched: WatchedJob, facts: JobFacts, decision: Decision): Promise<Decision> {
+    if (!isScheduled(decision) || isScheduled(watched.decision)) return decision;
+    const successor = await this.#links.slurm().queuedSuccessor(facts.queued);
+    return successor === null ? decision : notice("refused", { reason: "chain", detail: successor });
   }
 
   #decidePurged({ candidate, activeAt }: WatchedJob): Decision {

@@ -48,6 +48,10 @@ export function isPending({ decision }: Pick<WatchedJob, "decision">): boolean {
     : decision !== "ignore";
 }
 
+export function isScheduled(decision: Decision | undefined): boolean {
+  return typeof decision === "object" && decision.state === "scheduled";
+}
+
 /** Schedules the next read. A hung job's owner can still change its comment. */
 export function withDecision(
   before: WatchedJob,
@@ -74,10 +78,10 @@ export function withDecision(
   )
     return { ...watched, readAt: now + Math.min(pollSeconds.usual, Math.max(pollSeconds.ending, age / 10)) };
   const interval = Math.min(pollSeconds.most, Math.max(pollSeconds.usual, age / 10));
-  const isScheduled = typeof decision === "object" && decision.state === "scheduled";
   return {
     ...watched,
-    readAt: now + (isScheduled || age < graceSeconds ? Math.min(interval, graceSeconds - age) : interval),
+    readAt:
+      now + (isScheduled(decision) || age < graceSeconds ? Math.min(interval, graceSeconds - age) : interval),
   };
 }
 

@@ -278,6 +278,7 @@ it.each<[Row, string, boolean]>([
   expect(await control.conflict(await read(), null, 100)).toEqual(
     isChain ? { kind: "chain", job: "9" } : null,
   );
+  expect(await control.queuedSuccessor(await read())).toBe(isChain ? "9" : null);
 });
 
 it("suspects any dependent from its own node, even if the job was submitted there too", async () => {

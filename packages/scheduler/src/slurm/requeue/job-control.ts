@@ -115,6 +115,10 @@ export function createJobControl(call: SlurmCall): JobControl {
       return isOverruled ? { ...job, state: "pending", hasRequeueHold: false, hasOtherHold: true } : job;
     },
     conflict,
+    async queuedSuccessor(job) {
+      const found = await conflict(job, null, Date.now() / 1000);
+      return found?.kind === "chain" ? found.job : null;
+    },
     requeue: async (job) =>
       await change("requeue", ...(job.state === "failed" ? [] : ["Incomplete"]), targetOf(job)),
     postpone: async (job, nodes = { exclude: null }) =>
