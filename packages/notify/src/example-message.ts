@@ -17,7 +17,7 @@ export function exampleLines(): readonly string[] {
     "new",
     {
       ...{ cluster: "example", pageUrl: null, timeZone: "UTC", wallSeconds: night, isRepeat: false },
-      effects: ["The node is unhealthy.", "Job 4711 ended."],
+      effects: ["The node is unhealthy.", "Job 4711 lost 8 ranks."],
       command: null,
     },
   );
