@@ -234,10 +234,9 @@ export function createClusterMonitor({
       if (entry.checks.size >= maxChecksPerNode && !entry.checks.has(check.check))
         dropped.checksPastBound += 1;
       else {
-        const next = { ...check, observedAt: check.observedAt + aheadSeconds };
         const last = before.get(check.check);
         if (last?.state !== check.state) entry.otherStates = null;
-        entry.checks.set(check.check, pool.check(last, next));
+        entry.checks.set(check.check, pool.check(last, check, check.observedAt + aheadSeconds));
       }
     }
   }

@@ -1,7 +1,14 @@
 // core: pure
 import type { CheckReport, Reading } from "@ringrift/protocol";
-import { SeriesPool } from "@ringrift/protocol/internal";
-import { seriesOf, withColumns } from "./reading-columns.ts";
+import {
+  columnsOf,
+  encodeTimes,
+  minColumnReadings,
+  type ReadingColumns,
+  SeriesPool,
+  toColumns,
+  withColumns,
+} from "@ringrift/protocol/internal";
 
 type Labels = Reading["labels"];
 
@@ -9,8 +16,6 @@ type Labels = Reading["labels"];
 const maxShared = 20_000;
 /** Longer ones are rare, and would let a peer that means ill fill the memory. */
 const maxSharedLength = 500;
-/** Checks with at least this many readings are stored in columns. */
-const manyReadings = 32;
 
 /**
  * Keeps once what the reports of a cluster repeat: names, labels, sources, and all that is equal to a node's report
@@ -26,24 +31,31 @@ export class SharedReports {
    * which would expand its readings.
    *
    * @param before The check's last run on the same node.
+   * @param observedAt Replaces the check's own.
    */
-  check(before: CheckReport | undefined, next: CheckReport): CheckReport {
+  check(
+    before: CheckReport | undefined,
+    next: CheckReport,
+    observedAt: number = next.observedAt,
+  ): CheckReport {
     const check = this.#text(next.check);
     const reason = before?.reason === next.reason ? before.reason : next.reason;
     const details = shared(before?.details, next.details);
-    const { state, observedAt, durationSeconds } = next;
-    if (next.readings.length >= manyReadings) {
-      const series = this.#series.seriesOf(next, before && seriesOf(before));
-      return withColumns(
-        { check, state, reason, details, observedAt, durationSeconds },
-        series,
-        next.readings,
-      );
-    }
+    const { state, durationSeconds } = next;
+    const columns = columnsOf(next) ?? this.#columns(before, next);
+    if (columns !== null)
+      return withColumns({ check, state, reason, details, observedAt, durationSeconds }, columns);
     const previous = before?.readings;
     const current = next.readings.map((reading, index) => this.#reading(previous?.[index], reading));
     const readings = sameItems(previous, current) ? previous : current;
     return { check, state, reason, details, readings, observedAt, durationSeconds };
+  }
+
+  #columns(before: CheckReport | undefined, next: CheckReport): ReadingColumns | null {
+    const { readings } = next;
+    if (readings.length < minColumnReadings) return null;
+    const values = readings.map(({ value, absence }) => value ?? absence ?? null);
+    return toColumns(this.#series.seriesOf(next, columnsOf(before)?.series), values, encodeTimes(readings));
   }
 
   #reading(before: Reading | undefined, next: Reading): Reading {

@@ -150,7 +150,7 @@ export {
 } from "./messages/automation.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
-export { type CheckSeries, type ReadingValue, SeriesPool, toReadings } from "./messages/check-series.ts";
+export { type CheckSeries, SeriesPool } from "./messages/check-series.ts";
 export { fabricLimits, fabricSubject } from "./messages/fabric-limits.ts";
 export {
   type FabricEndpoint,
@@ -220,7 +220,16 @@ export {
   ownerProblemKinds,
 } from "./messages/owner-queue.ts";
 export { podJobId, podJobName, rendezvousName } from "./messages/pod-job.ts";
-export { encodeTimes, type ReadingTimes } from "./messages/reading-times.ts";
+export {
+  columnsOf,
+  minColumnReadings,
+  type ReadingColumns,
+  readingsNamed,
+  toColumns,
+  toReadings,
+  withColumns,
+} from "./messages/reading-columns.ts";
+export { encodeTimes } from "./messages/reading-times.ts";
 export { type RebootCause, rebootCauseSchema, rebootCauseText } from "./messages/reboot-cause.ts";
 export { maxRepairable, type SchedulableNode, schedulers } from "./messages/recovery.ts";
 export {

@@ -1,5 +1,6 @@
 // core: pure
-import type { Reading } from "@ringrift/protocol";
+import type { CheckReport, Reading } from "@ringrift/protocol";
+import { readingsNamed } from "@ringrift/protocol/internal";
 
 /** Counters of bytes, by device and direction. */
 export type Counters = ReadonlyMap<string, number>;
@@ -23,9 +24,15 @@ const overInterfaces =
 const overInfiniband = /^ib/;
 /** An average over a longer time says little about now. */
 const maxGapSeconds = 600;
+const counterNames: ReadonlySet<string> = new Set([
+  "disk_read_bytes_total",
+  "disk_written_bytes_total",
+  "network_bytes_total",
+  "infiniband_bytes_total",
+]);
 
-export function diskCounters(readings: readonly Reading[]): Counters {
-  return countersOf(readings, ({ name, labels: { disk = "" } }) => {
+export function diskCounters(check: CheckReport): Counters {
+  return countersOf(check, ({ name, labels: { disk = "" } }) => {
     if (overDisks.test(disk)) return null;
     if (name === "disk_read_bytes_total") return `${disk} r`;
     return name === "disk_written_bytes_total" ? `${disk} w` : null;
@@ -33,22 +40,22 @@ export function diskCounters(readings: readonly Reading[]): Counters {
 }
 
 /** RoCE passes the kernel by, so an Ethernet interface counts beside the port of the same adapter. */
-export function interfaceCounters(readings: readonly Reading[], countsInfiniband: boolean): Counters {
-  return countersOf(readings, ({ name, labels: { interface: device = "", direction } }) => {
+export function interfaceCounters(check: CheckReport, countsInfiniband: boolean): Counters {
+  return countersOf(check, ({ name, labels: { interface: device = "", direction } }) => {
     if (name !== "network_bytes_total" || overInterfaces.test(device)) return null;
     return countsInfiniband && overInfiniband.test(device) ? null : `${device} ${direction}`;
   });
 }
 
-export function infinibandCounters(readings: readonly Reading[]): Counters {
-  return countersOf(readings, ({ name, labels: { port, direction } }) =>
+export function infinibandCounters(check: CheckReport): Counters {
+  return countersOf(check, ({ name, labels: { port, direction } }) =>
     name === "infiniband_bytes_total" ? `${port} ${direction}` : null,
   );
 }
 
-function countersOf(readings: readonly Reading[], keyOf: (reading: Reading) => string | null): Counters {
+function countersOf(check: CheckReport, keyOf: (reading: Reading) => string | null): Counters {
   const counters = new Map<string, number>();
-  for (const reading of readings) {
+  for (const reading of readingsNamed(check, counterNames)) {
     const key = keyOf(reading);
     if (key !== null && reading.value !== null) counters.set(key, reading.value);
   }

@@ -71,15 +71,15 @@ export class NodeRuns {
   }
 
   #add(found: CheckReport, run: RunTime): void {
-    const { check, state, readings } = found;
+    const { check, state } = found;
     const add = (name: HostName, value: number | null): void => this.#host[name].add(run.at, [value]);
     if (check === "gpu") this.gpus.add(run.at, gpuValues(found));
     else if (check === "cpu") add("cpuUse", cpuUse(found));
     else if (check === "memory") add("memoryUse", memoryUse(found));
-    else if (check === "disk-io") add("diskRate", this.#rates.disks.next(diskCounters(readings), run));
+    else if (check === "disk-io") add("diskRate", this.#rates.disks.next(diskCounters(found), run));
     else if (check === "network") add("networkRate", this.#networkRate(found, run));
     else {
-      const counters = infinibandCounters(readings);
+      const counters = infinibandCounters(found);
       const hasFailed = state === "unknown" && this.#infinibandRate !== undefined;
       const value = this.#rates.ports.next(counters, run);
       this.#infinibandRate = counters.size > 0 || hasFailed ? value : undefined;
@@ -87,12 +87,12 @@ export class NodeRuns {
   }
 
   /** Unknown while one of its two parts is: the other one alone may be a thousandth of it. */
-  #networkRate({ state, readings }: CheckReport, run: RunTime): number | null {
+  #networkRate(found: CheckReport, run: RunTime): number | null {
     const ports = this.#infinibandRate;
-    const counters = interfaceCounters(readings, ports !== undefined);
+    const counters = interfaceCounters(found, ports !== undefined);
     const interfaces = this.#rates.interfaces.next(counters, run);
     if (ports === undefined) return interfaces;
-    if (counters.size === 0 && state !== "unknown") return ports;
+    if (counters.size === 0 && found.state !== "unknown") return ports;
     return ports === null || interfaces === null ? null : ports + interfaces;
   }
 }

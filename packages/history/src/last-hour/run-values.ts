@@ -1,5 +1,6 @@
 // core: pure
 import type { CheckReport } from "@ringrift/protocol";
+import { readingsNamed } from "@ringrift/protocol/internal";
 
 /*
  * Values are read from the run itself, and not from the facts of its report. A report leaves out facts that are as before, so
@@ -14,6 +15,7 @@ const gpuReadings = [
   "gpu_memory_total_bytes",
   "gpu_power_watts",
 ];
+const gpuReadingNames: ReadonlySet<string> = new Set(gpuReadings);
 
 export function cpuUse(check: CheckReport): number {
   return readingOf(check, "cpu_utilization_ratio");
@@ -24,11 +26,11 @@ export function memoryUse(check: CheckReport): number {
 }
 
 /** By bus id, of each GPU that nvidia-smi listed: use and memory in percent, as `[use, celsius, memory, watts]`. */
-export function gpuValues({ details, readings }: CheckReport): ReadonlyMap<string, readonly number[]> {
+export function gpuValues(check: CheckReport): ReadonlyMap<string, readonly number[]> {
+  const { details } = check;
   const byIndex = new Map<string | undefined, number[]>();
-  for (const { name, labels, value } of readings) {
+  for (const { name, labels, value } of readingsNamed(check, gpuReadingNames)) {
     const place = gpuReadings.indexOf(name);
-    if (place < 0) continue;
     const values = byIndex.get(labels.gpu) ?? [];
     values[place] = value ?? unknown;
     byIndex.set(labels.gpu, values);

@@ -3,10 +3,13 @@ import type { CheckReport, NodeReport } from "@ringrift/protocol";
 import {
   type CheckSeries,
   maxChecksPerReport,
+  minColumnReadings,
   nextReportChain,
   type ReportUpdate,
   SeriesPool,
+  toColumns,
   toReadings,
+  withColumns,
 } from "@ringrift/protocol/internal";
 
 interface KnownCheck {
@@ -51,15 +54,14 @@ export class ReceivedSeries {
       const known = connection.checks.get(check);
       if (known?.series.layout.series.length !== each.values.length) return null;
       known.details = each.details ?? known.details;
-      checks.push({
-        check,
-        state,
-        reason,
-        details: known.details,
-        readings: toReadings(known.series, each.values, each.times, observedAt),
-        observedAt,
-        durationSeconds,
-      });
+      const { details } = known;
+      const times = each.times[0]?.[0] === 0 ? each.times : [[0, observedAt] as const, ...each.times];
+      const columns = toColumns(known.series, each.values, times);
+      checks.push(
+        each.values.length < minColumnReadings
+          ? { check, state, reason, details, readings: toReadings(columns), observedAt, durationSeconds }
+          : withColumns({ check, state, reason, details, observedAt, durationSeconds }, columns),
+      );
     }
     connection.chain = nextReportChain(chain, update);
     return { ...update, checks };

@@ -1,6 +1,6 @@
 // core: pure
 import type { CheckReport, OpenFault, Reading } from "@ringrift/protocol";
-import { matchesGlob } from "@ringrift/protocol/internal";
+import { matchesGlob, readingsNamed } from "@ringrift/protocol/internal";
 import type { LabelledNode } from "../alerts/node-labels.ts";
 import {
   type AlertRule,
@@ -58,10 +58,10 @@ export class ReadingFaults {
 
   judge(node: LabelledNode, report: JudgedReport, now: number): void {
     if (this.#rules.size === 0) return;
-    for (const { check, readings } of report.checks)
-      for (const reading of readings)
+    for (const check of report.checks)
+      for (const reading of readingsNamed(check, this.#rules))
         for (const rule of this.#rules.get(reading.name) ?? [])
-          this.#compare(node, check, rule, reading, now);
+          this.#compare(node, check.check, rule, reading, now);
     const breaches = this.#breaches.get(node.id);
     for (const [key, value] of breaches ?? [])
       if (isOver(value, report, now)) this.#drop(node.id, breaches, key);

@@ -1,7 +1,8 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { CheckReport, Reading } from "./check-report.ts";
-import { type CheckSeries, SeriesPool, toReadings } from "./check-series.ts";
+import { type CheckSeries, SeriesPool } from "./check-series.ts";
+import { readingsNamed, toColumns, toReadings, withColumns } from "./reading-columns.ts";
 import { encodeTimes } from "./reading-times.ts";
 
 function checkOf(series: readonly Pick<Reading, "name" | "source" | "labels">[]): CheckReport {
@@ -19,7 +20,7 @@ function checkOf(series: readonly Pick<Reading, "name" | "source" | "labels">[])
 
 function restored(series: CheckSeries, { readings }: CheckReport): Reading[] {
   const values = readings.map(({ value }) => value);
-  return toReadings(series, values, encodeTimes(readings), 0);
+  return toReadings(toColumns(series, values, encodeTimes(readings)));
 }
 
 const gpusOf = (node: string): CheckReport =>
@@ -66,4 +67,23 @@ it("stores only the label values of a node that resembles a peer, and nothing fo
   expect(restored(second, gpusOf("y"))).toEqual(gpusOf("y").readings);
   expect(pool.seriesOf(gpusOf("y"), second)).toBe(second);
   expect(pool.seriesOf(gpusOf("x"))).toBe(first);
+});
+
+it("selects readings by name, with their own times and absences", () => {
+  const base = { source: "smi", labels: { gpu: "0" } };
+  const readings: Reading[] = [
+    { ...base, name: "a", observedAt: 1, value: null, absence: "unknown" },
+    { ...base, name: "b", observedAt: 2, value: 5 },
+    { ...base, name: "a", observedAt: 2, value: 6 },
+    { ...base, name: "b", observedAt: 3, value: null, absence: "not_applicable" },
+  ];
+  const { readings: _, ...fields } = checkOf([]);
+  const check = { ...fields, readings };
+  const series = new SeriesPool().seriesOf(check);
+  const stored = withColumns(
+    fields,
+    toColumns(series, ["unknown", 5, 6, "not_applicable"], encodeTimes(readings)),
+  );
+  for (const each of [check, stored])
+    expect(readingsNamed(each, new Set(["b"]))).toStrictEqual([readings[1], readings[3]]);
 });

@@ -1,6 +1,5 @@
 // core: pure
 import type { CheckReport, Reading } from "./check-report.ts";
-import { type ReadingTimes, timeDecoder } from "./reading-times.ts";
 
 type Labels = Reading["labels"];
 
@@ -25,9 +24,6 @@ interface Layout {
 }
 type LabelSlots = Readonly<Record<string, number>>;
 
-/** A reading's value, or why it has none. */
-export type ReadingValue = number | NonNullable<Reading["absence"]> | null;
-
 const maxLayouts = 256;
 
 /** Stores each layout once. */
@@ -45,36 +41,17 @@ export class SeriesPool {
     if (similar !== undefined && describes(similar, readings)) return similar;
     if (this.#examples.size >= maxLayouts) this.#examples.clear();
     const own = { layout, labelValues, labelSets: null };
-    this.#examples.set(key, { ...own, labelSets: labelSetsOf(own) });
-    return this.#examples.get(key) ?? own;
+    const shared = { ...own, labelSets: layout.labelSlots.map((_, index) => labelsOf(own, index)) };
+    this.#examples.set(key, shared);
+    return shared;
   }
 }
 
-/** @param fallbackTime Applies before the first entry of `times`. */
-export function toReadings(
-  series: CheckSeries,
-  values: readonly ReadingValue[],
-  times: ReadingTimes,
-  fallbackTime: number,
-): Reading[] {
-  const labelSets = series.labelSets ?? labelSetsOf(series);
-  const timeAt = timeDecoder(times, fallbackTime);
-  return series.layout.series.map(({ name, source, labelSet }, index) => {
-    const labels = labelSets[labelSet] as Labels;
-    const observedAt = timeAt(index);
-    const value = values[index] ?? null;
-    return typeof value === "string"
-      ? { name, labels, source, observedAt, value: null, absence: value }
-      : { name, labels, source, observedAt, value };
-  });
-}
-
-function labelSetsOf({ layout, labelValues }: CheckSeries): Labels[] {
-  return layout.labelSlots.map((slots) => {
-    const labels: Record<string, number | string> = { ...slots };
-    for (const name in slots) labels[name] = labelValues[slots[name] as number] as string;
-    return labels as Labels;
-  });
+export function labelsOf({ layout, labelValues }: CheckSeries, labelSet: number): Labels {
+  const slots = layout.labelSlots[labelSet] as LabelSlots;
+  const labels: Record<string, number | string> = { ...slots };
+  for (const name in slots) labels[name] = labelValues[slots[name] as number] as string;
+  return labels as Labels;
 }
 
 function splitSeries(readings: readonly Reading[]): Omit<CheckSeries, "labelSets"> {
