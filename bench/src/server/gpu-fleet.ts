@@ -44,14 +44,16 @@ export async function runWithEtcd(role: Role, options: { readonly minutes?: numb
   }
 }
 
-/** Runs a leader of each version with 2,048 nodes in turn, because both do not fit on two cores. */
+/** Runs both versions at once, and for 2 minutes: one full garbage collection more or less is 3% of a minute's CPU time. */
 export async function compareWithRelease(): Promise<Figure[]> {
-  const plan = await planFor("leader", usualNodes, 1);
+  const plan = await planFor("leader", usualNodes, 2);
   const release = unpackRelease("44e840c1");
   try {
-    const { current } = await measureFleets(plan, { current: todaysPrograms });
-    const { released } = await measureFleets(plan, { released: release.programs });
-    console.error(`  0.3.0: ${released.note}`);
+    const { current, released } = await measureFleets(plan, {
+      current: todaysPrograms,
+      released: release.programs,
+    });
+    console.error(`  this version: ${current.note}\n  0.3.0: ${released.note}`);
     const peers = figuresOf("leader", plan.nodes, released);
     return figuresOf("leader", plan.nodes, current).map((figure, index) => ({
       ...figure,
