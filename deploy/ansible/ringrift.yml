@@ -12,8 +12,8 @@
         dest: /root/ringrift-release/
         mode: "0644"
       with_fileglob:
-        - "{{ release | default('ringrift-0.3.0') }}/install.sh"
-        - "{{ release | default('ringrift-0.3.0') }}/*.tar.gz"
+        - "{{ release | default('ringrift-0.4.0') }}/install.sh"
+        - "{{ release | default('ringrift-0.4.0') }}/*.tar.gz"
     - name: Run the installer
       ansible.builtin.command: >-
         sh /root/ringrift-release/install.sh --json
