@@ -11,6 +11,7 @@ import {
   toReadings,
   withColumns,
 } from "@ringrift/protocol/internal";
+import { SharedDetails } from "./shared-details.ts";
 
 interface KnownCheck {
   readonly series: CheckSeries;
@@ -29,6 +30,7 @@ const requestIntervalMs = 2000;
 export class ReceivedSeries {
   readonly #connections = new WeakMap<object, Connection>();
   readonly #pool = new SeriesPool();
+  readonly #details = new SharedDetails();
 
   /** Call it for each report that includes its series. */
   record(link: object, report: NodeReport): void {
@@ -39,7 +41,7 @@ export class ReceivedSeries {
       if (checks.size < maxChecksPerReport || checks.has(check.check))
         checks.set(check.check, {
           series: this.#pool.seriesOf(check, checks.get(check.check)?.series),
-          details: check.details,
+          details: this.#details.share(check.check, check.details),
         });
     connection.chain = nextReportChain(connection.chain, report);
   }
@@ -53,7 +55,7 @@ export class ReceivedSeries {
       const { check, state, reason, observedAt, durationSeconds } = each;
       const known = connection.checks.get(check);
       if (known?.series.layout.series.length !== each.values.length) return null;
-      known.details = each.details ?? known.details;
+      if (each.details !== undefined) known.details = this.#details.share(check, each.details);
       const { details } = known;
       const times = each.times[0]?.[0] === 0 ? each.times : [[0, observedAt] as const, ...each.times];
       const columns = toColumns(known.series, each.values, times);
