@@ -25,7 +25,7 @@ Run the named benchmarks (default: all). Prints a table, then one JSON line per 
 ${listing.join("\n")}
 
 Options:
-  --minutes N       Duration of step-time, busy and the benchmarks with 2,048 nodes
+  --minutes N       Duration of step-time, busy and the gpu-fleet benchmarks
   --install-peers   Install comparison tools and other prerequisites without starting any service
 
 Use an idle machine, because background load affects every result.`;

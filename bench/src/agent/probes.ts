@@ -23,7 +23,7 @@ const hurried = { RINGRIFT_HEALTH_CHECK_INTERVAL: "10" };
 /** Node with the modules of its own that an agent needs, and nothing of ours. */
 const floor = `
 for (const name of ["child_process", "crypto", "fs/promises", "tls", "zlib"]) require(name);
-require("http").createServer().listen(0, "127.0.0.1", () => new Response(""));`;
+require("http").createServer().listen(0, "127.0.0.1");`;
 
 /** The cost of watching one host: agents that idle side by side, and one that many ask. */
 export function run(): Promise<Figure[]> {
