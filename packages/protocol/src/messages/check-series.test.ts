@@ -87,3 +87,25 @@ it("selects readings by name, with their own times and absences", () => {
   for (const each of [check, stored])
     expect(readingsNamed(each, new Set(["b"]))).toStrictEqual([readings[1], readings[3]]);
 });
+
+it("selects the same readings from columns as from objects, for each filter and layout", async () => {
+  const reading = fc.record({
+    name: fc.constantFrom("a", "b", "c"),
+    observedAt: fc.integer({ min: 1, max: 3 }),
+    value: fc.constantFrom(0, 1.5, null),
+  });
+  const filters = [new Set(["a"]), new Set(["b", "c"]), new Set<string>()];
+  const pool = new SeriesPool();
+  await fc.assert(
+    fc.property(fc.array(reading), (parts) => {
+      const readings = parts.map((part) => ({ ...part, source: "smi", labels: {} }));
+      const { readings: _, ...fields } = checkOf([]);
+      const values = readings.map(({ value }) => value);
+      const columns = toColumns(pool.seriesOf({ ...fields, readings }), values, encodeTimes(readings));
+      const stored = withColumns(fields, columns);
+      for (const names of [...filters, ...filters])
+        expect(readingsNamed(stored, names)).toEqual(readings.filter(({ name }) => names.has(name)));
+    }),
+    { seed: 1 },
+  );
+});

@@ -23,6 +23,7 @@ export interface ReadingColumns {
 export const minColumnReadings = 32;
 
 type NameFilter = Pick<ReadonlySet<string>, "has">;
+type SeriesList = CheckSeries["layout"]["series"];
 
 const columnsKey = Symbol("columns");
 
@@ -49,30 +50,27 @@ export function toColumns(
   return { series, times, values, absent: absent.slice() };
 }
 
-/** @param names Only the readings with these names. */
-export function toReadings({ series, times, values, absent }: ReadingColumns, names?: NameFilter): Reading[] {
-  const readings: Reading[] = [];
+/** @param indexes Only these readings, in ascending order. */
+export function toReadings(
+  { series, times, values, absent }: ReadingColumns,
+  indexes?: readonly number[],
+): Reading[] {
   const labelSets =
     series.labelSets?.slice() ?? new Array<Reading["labels"]>(series.layout.labelSlots.length);
-  const timeAt = timeDecoder(times, 0);
+  const timeAt = timeDecoder(times);
   let nextAbsent = 0;
-  series.layout.series.forEach(({ name, source, labelSet }, index) => {
+  const readingAt = (index: number): Reading => {
+    const { name, source, labelSet } = series.layout.series[index] as SeriesList[number];
     const observedAt = timeAt(index);
-    let value: ReadingValue = values[index] as number;
-    if (absent[nextAbsent] === index) {
-      value = absent[nextAbsent + 1] ?? null;
-      nextAbsent += 2;
-    }
-    if (names?.has(name) === false) return;
+    while (nextAbsent < absent.length && (absent[nextAbsent] as number) < index) nextAbsent += 2;
+    const value = (absent[nextAbsent] === index ? absent[nextAbsent + 1] : values[index]) ?? null;
     const labels = labelSets[labelSet] ?? labelsOf(series, labelSet);
     labelSets[labelSet] = labels;
-    readings.push(
-      typeof value === "string"
-        ? { name, labels, source, observedAt, value: null, absence: value }
-        : { name, labels, source, observedAt, value },
-    );
-  });
-  return readings;
+    return typeof value === "string"
+      ? { name, labels, source, observedAt, value: null, absence: value }
+      : { name, labels, source, observedAt, value };
+  };
+  return indexes?.map(readingAt) ?? series.layout.series.map((_, index) => readingAt(index));
 }
 
 /** Adds `readings` to `check` as a getter that creates the objects on each access, and so in each spread copy. */
@@ -86,10 +84,22 @@ export function columnsOf(check: CheckReport | undefined): ReadingColumns | unde
   return (check as { readonly [columnsKey]?: ReadingColumns } | undefined)?.[columnsKey];
 }
 
-/** Creates no objects for the other readings. */
+/** Creates no objects for the other readings. `names` must never change, because its selection is cached. */
 export function readingsNamed(check: CheckReport, names: NameFilter): readonly Reading[] {
   const columns = columnsOf(check);
   return columns === undefined
     ? check.readings.filter(({ name }) => names.has(name))
-    : toReadings(columns, names);
+    : toReadings(columns, selectionOf(columns.series.layout.series, names));
+}
+
+/** A GPU check has hundreds of readings, and a reader wants the same few from every node. */
+const selections = new WeakMap<NameFilter, WeakMap<SeriesList, readonly number[]>>();
+
+function selectionOf(list: SeriesList, names: NameFilter): readonly number[] {
+  const byList = selections.get(names) ?? new WeakMap<SeriesList, readonly number[]>();
+  const known = byList.get(list);
+  if (known !== undefined) return known;
+  const indexes = list.flatMap(({ name }, index) => (names.has(name) ? index : []));
+  selections.set(names, byList.set(list, indexes));
+  return indexes;
 }

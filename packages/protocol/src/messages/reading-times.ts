@@ -18,13 +18,12 @@ export function encodeTimes(readings: readonly Reading[]): ReadingTimes {
   return times;
 }
 
-/** The returned function must be called once for each reading, in order. `fallback` applies before the first start. */
-export function timeDecoder(times: ReadingTimes, fallback: number): (index: number) => number {
+/** The returned function must be called with ascending indexes. */
+export function timeDecoder(times: ReadingTimes): (index: number) => number {
   let next = 0;
-  let time = fallback;
+  let time = 0;
   return (index) => {
-    const run = times[next];
-    if (run?.[0] === index) {
+    for (let run = times[next]; run !== undefined && run[0] <= index; run = times[next]) {
       time = run[1];
       next += 1;
     }
