@@ -20,7 +20,7 @@ export const quiet: Guarantee = (world, { exercised, violated }) => {
   function checkRepeats({ data }: WebhookPayload): void {
     const news = data.alerts.map((alert) => `${alert.id} ${alert.state} ${alert.severity} ${alert.summary}`);
     // An announced action that does not start is corrected, once.
-    if (data.lines[0]?.startsWith("Automation could not handle"))
+    if (data.lines[0]?.startsWith("Automation is not handling"))
       news.push(`${data.alerts.map(({ id }) => id)} declined`);
     if (news.every((each) => sent.has(each))) violated(`"${data.title}" was sent twice.`);
     for (const each of news) sent.add(each);

@@ -275,7 +275,7 @@ function updateText(notification: Notification, receiver = ""): string {
   const unsent = membersOf(notification).filter((member) => !wasSent(member, receiver));
   const count = unsent.length;
   if (count > 0 && unsent.every(({ escalation }) => escalation))
-    return `Automation could not handle ${count === 1 ? "this alert" : "these alerts"}, but may resume later.`;
+    return `Automation is not handling ${count === 1 ? "this alert" : "these alerts"}.`;
   return `${count.toLocaleString("en")} ${count === 1 ? "alert is" : "alerts are"} new or worse since the last notification.`;
 }
 

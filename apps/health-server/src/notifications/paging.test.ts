@@ -184,9 +184,7 @@ describe("an automatic repair", () => {
     await server.tick(10, 9);
     expect(sentTo("chat")).toEqual([
       expect.stringContaining("An automatic repair will start"),
-      expect.stringMatching(
-        /Automation could not handle this alert, but may resume later.*Drain the node.*Automation is paused/s,
-      ),
+      expect.stringMatching(/Automation is not handling this alert.*Drain the node.*Automation is paused/s),
     ]);
     expect(sentTo("pager")).toHaveLength(1);
   });
@@ -204,7 +202,7 @@ describe("an automatic repair", () => {
     await server.tick(10, 30);
     expect(sentTo("chat")).toEqual([
       expect.stringMatching(/automatic repair .*To stop it/s),
-      expect.stringContaining("Automation could not handle this alert, but may resume later"),
+      expect.stringContaining("Automation is not handling this alert"),
     ]);
     expect(sentTo("pager")).toHaveLength(1);
   });
