@@ -2,9 +2,14 @@
 import { type Alert, recurrenceDays } from "../messages/alert.ts";
 import { durationText } from "./duration.ts";
 
+/** A relapse resolves its alert and opens the next one at once, however long the fault was absent. */
+const replacedSeconds = 5;
+
 /** Empty unless the fault has recurred. */
 export function recurrenceText({ recurrence }: Pick<Alert, "recurrence">): string {
   if (recurrence === undefined) return "";
   const { earlier, lastSeconds } = recurrence;
-  return `The fault has recurred ${durationText(lastSeconds)} after its last alert resolved: ${earlier + 1} alerts in ${recurrenceDays} days.`;
+  const when =
+    lastSeconds > replacedSeconds ? ` ${durationText(lastSeconds)} after its last alert resolved` : "";
+  return `The fault has recurred${when}: ${earlier + 1} alerts in ${recurrenceDays} days.`;
 }
