@@ -344,7 +344,7 @@ describe("a recurring fault", () => {
     if (isAcknowledged) await server.request("POST", `alerts/${id}/ack`, { reason: "reseated" });
     const before = sentTo("pager").length;
     for (const seconds of pausesSeconds) await flap(seconds);
-    return { id, alerts: server.overview.alerts(), sent: sentTo("pager").slice(before) };
+    return { server, sentTo, id, alerts: server.overview.alerts(), sent: sentTo("pager").slice(before) };
   }
 
   it("pages once as a new alert if it was acknowledged and then absent for 5 minutes", async () => {
@@ -353,8 +353,26 @@ describe("a recurring fault", () => {
       expect.stringMatching(/Removed: The fault returned after 6 min/),
       expect.stringMatching(/^CRITICAL gpu-1: GPU 5/),
     ]);
+    expect(sent[1]).toContain("The fault has recurred: 3 alerts");
     expect(alerts).toMatchObject([{ state: "firing", acknowledged: null }]);
     expect(alerts?.[0]?.id).not.toBe(id);
+  });
+
+  it.each([
+    [false, /^CRITICAL gpu-1.*The fault has cleared/s],
+    [true, /^CRITICAL gpu-1(?!.*cleared)/s],
+  ])("is described to a new receiver as it is now (present: %s)", async (isPresent, expected) => {
+    const { server, sentTo } = await flapAfter(false);
+    if (!isPresent) server.node.recover();
+    await server.tick(10, 6);
+    await server.request("POST", "receivers", {
+      type: "webhook",
+      name: "new",
+      target: "http://new/",
+      besideAlertmanager: true,
+    });
+    await server.tick(2, 5);
+    expect(sentTo("new")).toEqual([expect.stringMatching(expected)]);
   });
 
   it.each([

@@ -35,12 +35,12 @@ export function automationLines(alerts: readonly Alert[]): readonly string[] {
   });
 }
 
-/** Whether the faults have recurred, and which critical faults preceded an outage. */
+/** Whether the faults have cleared or recurred, and which critical faults preceded an outage. */
 export function historyLines(alerts: readonly Alert[], byNode: ByNode): readonly string[] {
   const isOutage = ({ kind }: Alert): boolean =>
     kind === "node_out_of_service" || (catalogEntry(kind)?.explains === "node" && kind !== "repair_failed");
   const lastFaults = (outage: Alert): string => {
-    const faults = (isOutage(outage) ? (byNode.get(outage.node) ?? []) : [])
+    const faults = (isOutage(outage) && outage.goneSeconds === null ? (byNode.get(outage.node) ?? []) : [])
       .filter((alert) => alert.severity === "critical" && !isOutage(alert) && !isDrill(alert))
       .filter(({ goneSeconds, state }) => goneSeconds === null || state !== "pending")
       .map(({ summary }) => summary);
@@ -50,7 +50,17 @@ export function historyLines(alerts: readonly Alert[], byNode: ByNode): readonly
       ? ""
       : `Last critical faults before the outage: ${named.slice(0, maxLines).join("; ")}${more}.`;
   };
-  return [...linesOf(alerts, lastFaults), ...linesOf(alerts, recurrenceText)];
+  return [...clearedLines(alerts), ...linesOf(alerts, lastFaults), ...linesOf(alerts, recurrenceText)];
+}
+
+/** A recurring fault's alert stays open after it clears. A node is named only if none of its alerts has a present fault. */
+function clearedLines(alerts: readonly Alert[]): readonly string[] {
+  const nodes = [...Map.groupBy(alerts, ({ node }) => node)].map(([node, own]) => ({ node, own }));
+  return linesOf(nodes, ({ own }) =>
+    own.every(({ returns, goneSeconds }) => returns > 0 && goneSeconds !== null)
+      ? "The fault has cleared. Its alert is still open, because the fault has recurred before."
+      : "",
+  );
 }
 
 /** Which faults of a closing notification are present again. A `removed` alert does not claim that its fault is gone. */
