@@ -52,10 +52,24 @@ function wrongResolution(world: World, { node, kind, subject, resolution }: Reso
   if (resolution === "removed") {
     const isUnmonitored =
       host.removedAt > 0 || host.absences.length > 0 || world.scheduler.changedAt(host) > 0;
-    return isUnmonitored ? null : "the node is still monitored";
+    return isUnmonitored || hasRelapsed(world, host, faults) ? null : "the node is still monitored";
   }
   if (!hasEnded) return "the fault remains";
   return resolution === "repaired" && host.agent.validatedBoot === "" ? "no validation has passed" : null;
+}
+
+/** The documented 5 minutes, less the time in which the leader may miss the fault's return. */
+const relapseSeconds = 270;
+
+/** Whether an acknowledged fault returned so late that a new alert replaces its own. */
+function hasRelapsed({ operator }: World, host: Host, faults: Host["faults"]): boolean {
+  return faults.some(
+    ({ since, type }, index) =>
+      since - (faults[index - 1]?.clearedAt ?? since) >= relapseSeconds &&
+      operator.acknowledgements.some(
+        ({ node, kind, at }) => node === host.id && kind === type.kind && at < since,
+      ),
+  );
 }
 
 /** The leader's listing is up to 22 s old, and a delivery takes a few more. */
