@@ -25,7 +25,8 @@ async function expectToOutliveReservation(expect: ExpectStatic, job: string): Pr
   await expect.poll(() => reservationsOf(cluster, job), patiently).toEqual([]);
   expect(await stateAndRestarts(cluster, job)).toBe("RUNNING 1");
   expect(await cluster.field(job, "TimeLimit")).toBe("1:00:00");
-  expect(await states(job)).toEqual(["released"]);
+  // The leader records it after its other Slurm requests, or leaves that to its successor.
+  await expect.poll(() => states(job), patiently).toEqual(["released"]);
 }
 
 /** Defines the tests of automatic job restarts on a cluster with a queue, for one version of Slurm. */
