@@ -137,7 +137,7 @@ it("fails a node that is slower than its peers, until an operator accepts it", a
   await output(cli("drain", "agent-[1-3]", "--reason", "test", "--yes"), 0);
   const text = await output(cli("validate", "agent-[1-3]"), 2);
   expect(text).toMatch(
-    /agent-1 +Passed.*\nagent-2 +Passed.*\nagent-3 +Failed +120 GB\/s, 50% of the median of [23] peers/,
+    /^agent-1 +Passed.*^agent-2 +Passed.*^agent-3 +Failed +120 GB\/s, 50% of the median of [23] peers/ms,
   );
   expect((await detail("agent-3")).node.faults).toMatchObject([{ kind: "validation_failed" }]);
   await output(cli("accept", "agent-3"), 0);
