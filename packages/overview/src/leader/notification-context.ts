@@ -56,8 +56,11 @@ export function historyLines(alerts: readonly Alert[], byNode: ByNode): readonly
 /** A recurring fault's alert stays open after it clears. A node is named only if none of its alerts has a present fault. */
 function clearedLines(alerts: readonly Alert[]): readonly string[] {
   const nodes = [...Map.groupBy(alerts, ({ node }) => node)].map(([node, own]) => ({ node, own }));
-  return linesOf(nodes, ({ own }) =>
-    own.every(({ returns, goneSeconds }) => returns > 0 && goneSeconds !== null)
+  const isRecovering = ({ state, returns, goneSeconds }: Alert): boolean =>
+    state === "firing" && returns > 0 && goneSeconds !== null;
+  // A line that names no node reads as if it held for all alerts.
+  return linesOf(nodes, ({ node, own }) =>
+    (node === null ? alerts : own).every(isRecovering)
       ? "The fault has cleared. Its alert is still open, because the fault has recurred before."
       : "",
   );
