@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { hostTrees, type JobOfPod } from "@ringrift/probe-kit/internal";
-import type { NodeJob } from "@ringrift/protocol";
+import type { GpuStatus, NodeJob } from "@ringrift/protocol";
 import { createCheckedOwners } from "../output-mode/checked-owners.ts";
 import type { OwnedProcess } from "../owners/process-owner.ts";
 import { readRecord } from "../owners/process-owners.ts";
@@ -26,6 +26,7 @@ interface Known {
   /** By pid. */
   readonly statuses: ReadonlyMap<number, RankStatus>;
   readonly jobs: readonly NodeJob[];
+  readonly gpus: readonly GpuStatus[];
   readonly bootedAt: number;
   readonly now: number;
 }
@@ -102,9 +103,9 @@ export function createRankReader(
   }
 
   return async (facts, signal) => {
-    const { known, statuses, jobs, bootedAt, now } = facts;
+    const { known, statuses, bootedAt, now } = facts;
     // Elsewhere, nvidia-smi numbers them in another way.
-    const onGpus = smiProcRoot === procRoot ? gpusByProcess(jobs) : new Map<number, readonly string[]>();
+    const onGpus = smiProcRoot === procRoot ? gpusByProcess(facts) : new Map<number, readonly string[]>();
     const pids = new Set([...onGpus.keys(), ...statuses.keys(), ...known.map(({ pid }) => pid)]);
     const findKnown = processIndex(known);
     const all = [...(await owners.read(pids, signal))].flatMap(([pid, process]): RankReading[] => {
@@ -140,12 +141,18 @@ function silentSeconds({ status }: Pick<RankReading, "status">, now: number): nu
 }
 
 /** The GPUs of each process, that with most of its memory first. */
-function gpusByProcess(jobs: readonly NodeJob[]): ReadonlyMap<number, readonly string[]> {
+function gpusByProcess({ jobs, gpus, known }: Known): ReadonlyMap<number, readonly string[]> {
   const uses = jobs
     .flatMap(({ processes }) => processes)
     .toSorted((a, b) => (b.memoryBytes ?? 0) - (a.memoryBytes ?? 0));
   const found = new Map<number, string[]>();
   for (const { pid, gpu } of uses) found.set(pid, [...(found.get(pid) ?? []), gpu]);
+  // nvidia-smi lists no processes for a GPU that it cannot read, but a rank that used it still depends on it.
+  const unread = new Set(gpus.flatMap((gpu) => (gpu.memoryTotalBytes === null ? gpu.busId : [])));
+  for (const rank of known) {
+    const listed = rank.process === "ended" ? undefined : found.get(rank.pid);
+    listed?.push(...rank.gpus.filter((gpu) => unread.has(gpu) && !listed.includes(gpu)));
+  }
   return found;
 }
 

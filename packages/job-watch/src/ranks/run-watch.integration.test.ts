@@ -14,7 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { NodeRun, RememberedRank } from "@ringrift/protocol";
+import type { GpuStatus, NodeRun, RememberedRank } from "@ringrift/protocol";
 import { afterEach, describe, expect, it } from "vitest";
 import { createRunWatch, type RunWatch } from "./run-watch.ts";
 
@@ -113,6 +113,23 @@ describe.skipIf(!hasPython)("the watch over real ranks", () => {
     expect((await runs.look(node, new AbortController().signal)).runs).toMatchObject([
       { ranks: [{ gpu: null }, { process: "ended", gpu: "0000:3b:00.0" }] },
     ]);
+  });
+
+  it("keeps a lost GPU of a rank that has several, but not one that the rank has released", async () => {
+    const [first] = [train(0), train(1)];
+    const runs = watch();
+    const run = (await until(runs, bothMove)) as NodeRun;
+    const rankWith = async (used: readonly string[], lost?: string) => {
+      const processes = used.map((gpu) => ({ pid: first.pid ?? 0, gpu, memoryBytes: 1, command: "python3" }));
+      const gpus = ["a", "b", "c"].map(
+        (busId) => ({ uuid: busId, busId, memoryTotalBytes: busId === lost ? null : 1 }) as GpuStatus,
+      );
+      const node = { gpus, jobs: [{ ...run, processes, omittedProcesses: 0 }], faults: [] };
+      return (await runs.look(node, new AbortController().signal)).runs[0]?.ranks[0];
+    };
+    expect(await rankWith(["a", "b", "c"])).toMatchObject({ gpu: "a", otherGpus: ["b", "c"] });
+    for (const _ of [1, 2]) expect(await rankWith(["a"], "b")).toMatchObject({ gpu: "a", otherGpus: ["b"] });
+    expect(await rankWith(["a"])).not.toHaveProperty("otherGpus");
   });
 
   it("gives a rank to its run that ends while it is read for the first time", async () => {

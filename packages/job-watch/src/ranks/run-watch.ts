@@ -91,7 +91,7 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
         .sort((a, b) => a.status.phaseAt - b.status.phaseAt);
       const statuses = new Map(live.map(({ pid, status }) => [pid, status]));
       const { readings, strangers, onGpus } = await readRanks(
-        { known, statuses, jobs, bootedAt, now },
+        { known, statuses, jobs, gpus, bootedAt, now },
         signal,
       );
       known = known
