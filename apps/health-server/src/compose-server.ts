@@ -142,6 +142,7 @@ export async function composeServer(
     automation: () => recovery.automation.current(),
     deadlines: notifications.deadlines,
     targetTags: notifications.targetTags,
+    criticalOnly: notifications.criticalOnly,
     automationOfAlerts: () => {
       const ofNode = recovery.automationOf();
       return (alert) =>

@@ -59,6 +59,8 @@ export interface OverviewOptions {
   readonly deadlines?: () => ReadonlyMap<string, number>;
   /** @internal By name, the tag of each receiver's target. */
   readonly targetTags?: () => ReadonlyMap<string, string>;
+  /** @internal The names of the receivers that get no warnings. */
+  readonly criticalOnly?: () => readonly string[];
   /** @internal Returns what automation does about each alert, as of this call. `unchanged` keeps the last result. */
   readonly automationOfAlerts?: () => (alert: Alert) => AlertAutomation | "unchanged" | undefined;
   /** @internal Whether the scheduler may have an automatic drain that the recovery state lacks, as after a failover. */

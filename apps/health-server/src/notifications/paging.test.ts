@@ -8,6 +8,7 @@ const repairs = "gpu_lost: { recovery: repair }";
 const receivers = `receivers:
   chat: { type: webhook, target: "http://chat/", besideAlertmanager: true }
   pager: { type: webhook, target: "http://pager/", severity: critical, besideAlertmanager: true, waitForAutomation: true, deadline: 30m }
+  oncall: { type: webhook, target: "http://oncall/", severity: critical, besideAlertmanager: true }
   alertmanager: { target: "http://alertmanager/", waitForAutomation: true }
   heartbeat: http://heartbeat/
 `;
@@ -213,6 +214,17 @@ describe("an automatic repair", () => {
     server.node.finishValidation("failed");
     await server.tick(10, 20);
     expect(sentTo("chat").slice(1)).toEqual([expect.stringMatching(/^WARNING.*repair failed/)]);
+  });
+
+  it("that fails is corrected once for a receiver that gets no warnings", async () => {
+    const { server, sentTo } = await withLostGpu();
+    await repairUntil(server, 4);
+    server.node.finishValidation("failed");
+    await server.tick(10, 40);
+    expect(sentTo("oncall")).toEqual([
+      expect.stringMatching(/automatic repair .*To stop it/s),
+      expect.stringMatching(/^CRITICAL.*repair failed at the validate step/s),
+    ]);
   });
 
   it("gives the true reason when a fault keeps returning after it", async () => {

@@ -44,6 +44,8 @@ export class ServerNotifications {
     );
   readonly targetTags = (): ReadonlyMap<string, string> =>
     new Map(this.#settings().map((each) => [each.name, targetTag(each)]));
+  readonly criticalOnly = (): readonly string[] =>
+    this.#settings().flatMap(({ name, severity }) => (severity === "critical" ? name : []));
   readonly hasAlertmanager = (): boolean => this.#settings().some(({ type }) => type === "alertmanager");
   /** Delivery failures. */
   readonly faults = (): readonly OpenFault[] => this.#notifier?.faults() ?? [];

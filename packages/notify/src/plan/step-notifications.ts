@@ -33,6 +33,8 @@ export interface NotificationFacts {
   readonly deadlines?: Deadlines | undefined;
   /** @internal By name, the tag of each receiver's target. */
   readonly targetTags?: ReadonlyMap<string, string> | undefined;
+  /** @internal The names of the receivers that get no warnings. */
+  readonly criticalOnly?: readonly string[] | undefined;
   /** @internal The node's latest repair. */
   readonly repairOf?: NonNullable<AutomationFacts["repairOf"]>;
   /** Without it, each hung job has a notification of its own. */

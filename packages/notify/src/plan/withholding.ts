@@ -15,6 +15,7 @@ export type Deadlines = ReadonlyMap<string, number>;
 export interface AutomationFacts {
   readonly alerts: readonly Alert[];
   readonly deadlines?: Deadlines | undefined;
+  readonly criticalOnly?: readonly string[] | undefined;
   readonly repairOf?: (node: string) => Repair | undefined;
 }
 
@@ -30,7 +31,7 @@ export function withWithholding(member: GroupMember, alert: Alert, facts: Automa
   if (!automation?.isHandling) {
     const isRelevant = before ?? isPromised ?? member.escalation ?? (automation && deadlines.size > 0);
     const escalation = automation?.text ?? member.escalation ?? noLongerHandled;
-    return isRelevant ? { ...rest, escalation, ...(isPromised && correction(alert, facts)) } : member;
+    return isRelevant ? { ...rest, escalation, ...(isPromised && correction(member, alert, facts)) } : member;
   }
   if (member.escalation !== undefined) return member;
   const withheldFrom = [...deadlines].flatMap(([name, seconds]) =>
@@ -44,17 +45,21 @@ export function withWithholding(member: GroupMember, alert: Alert, facts: Automa
   };
 }
 
-/** An abandoned action is notified again, unless another alert reports it. One that is still to fire may never do so. */
+/** An abandoned action is notified again, unless the receiver gets another alert for it. One that is still to fire may never do so. */
 function correction(
+  { sent }: GroupMember,
   { node, explainedBy }: Alert,
-  { alerts, repairOf }: AutomationFacts,
+  { alerts, criticalOnly = [], deadlines = noDeadlines, repairOf }: AutomationFacts,
 ): Partial<GroupMember> {
   const other = alerts.find(
     (each) =>
       each.goneSeconds === null &&
       (each.id === explainedBy || (each.node === node && each.kind === "repair_failed")),
   );
-  if (other?.state === "firing") return {};
+  // A receiver that waits for automation already has this alert's escalation.
+  const isInformed = (name: string): boolean =>
+    other?.severity === "critical" || !criticalOnly.includes(name) || deadlines.has(name);
+  if (other?.state === "firing") return { sent: sent.filter(([name]) => isInformed(name)) };
   const hasFailed = node !== null && repairOf?.(node)?.state === "failed";
   return other !== undefined || hasFailed ? { isPromised: true } : { sent: [] };
 }

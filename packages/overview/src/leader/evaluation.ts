@@ -118,6 +118,7 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
       repairOf: (node: string) => leaderState.repairOf(node),
       deadlines: options.deadlines?.(),
       targetTags: options.targetTags?.(),
+      criticalOnly: options.criticalOnly?.(),
       withContext: (alerts: readonly Alert[], before: readonly Alert[]) => {
         if (alerts.length === 0) return alerts;
         recurrences.keepOnly(alerts);
