@@ -190,6 +190,21 @@ describe("an automatic repair", () => {
     expect(sentTo("pager")).toHaveLength(1);
   });
 
+  it("that resumes before its correction is sent needs none, until it is abandoned again", async () => {
+    const { server, sentTo } = await withLostGpu(repairs, 100);
+    await server.request("POST", "automation/pause");
+    await server.tick(2, 5);
+    await server.request("POST", "automation/resume");
+    await server.tick(10, 9);
+    expect(sentTo("chat")).toEqual([expect.stringContaining("An automatic repair will start")]);
+    await server.request("POST", "automation/pause");
+    await server.tick(10, 15);
+    expect(sentTo("chat").slice(1)).toEqual([
+      expect.stringMatching(/Automation is not handling this alert.*Automation is paused/s),
+    ]);
+    expect(sentTo("pager")).toHaveLength(1);
+  });
+
   it.each([
     ["automation/pause", undefined],
     ["nodes/gpu-1/undrain", {}],

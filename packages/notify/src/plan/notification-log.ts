@@ -119,6 +119,7 @@ export function withCurrentTargets(
     members: notification.members?.map((member) => ({
       ...member,
       sent: member.sent.filter(([name]) => !replaced.has(name)),
+      ...(member.promisedTo && { promisedTo: member.promisedTo.filter(([name]) => !replaced.has(name)) }),
     })),
   };
 }

@@ -33,7 +33,7 @@ export function withWithholding(member: GroupMember, alert: Alert, facts: Automa
     const escalation = automation?.text ?? member.escalation ?? noLongerHandled;
     return isRelevant ? { ...rest, escalation, ...(isPromised && correction(member, alert, facts)) } : member;
   }
-  if (member.escalation !== undefined) return member;
+  if (member.escalation !== undefined) return isPromised ? member : withoutCorrection(member);
   const withheldFrom = [...deadlines].flatMap(([name, seconds]) =>
     firingSeconds(alert) < seconds && !wasSent(member, name) ? name : [],
   );
@@ -47,7 +47,7 @@ export function withWithholding(member: GroupMember, alert: Alert, facts: Automa
 
 /** An abandoned action is notified again, unless the receiver gets another alert for it. One that is still to fire may never do so. */
 function correction(
-  { sent }: GroupMember,
+  member: GroupMember,
   { node, explainedBy }: Alert,
   { alerts, criticalOnly = [], deadlines = noDeadlines, repairOf }: AutomationFacts,
 ): Partial<GroupMember> {
@@ -59,9 +59,25 @@ function correction(
   // A receiver that waits for automation already has this alert's escalation.
   const isInformed = (name: string): boolean =>
     other?.severity === "critical" || !criticalOnly.includes(name) || deadlines.has(name);
-  if (other?.state === "firing") return { sent: sent.filter(([name]) => isInformed(name)) };
+  if (other?.state === "firing") return correctionFor(member, (name) => !isInformed(name));
   const hasFailed = node !== null && repairOf?.(node)?.state === "failed";
-  return other !== undefined || hasFailed ? { isPromised: true } : { sent: [] };
+  return other !== undefined || hasFailed ? { isPromised: true } : correctionFor(member, () => true);
+}
+
+/** After a withdrawn correction, only its receivers still rely on the promise. */
+function correctionFor(
+  { sent, promisedTo = sent }: GroupMember,
+  isDue: (receiver: string) => boolean,
+): Partial<GroupMember> {
+  const due = sent.filter(([name]) => isDue(name) && promisedTo.some(([other]) => other === name));
+  return { sent: sent.filter((entry) => !due.includes(entry)), promisedTo: due };
+}
+
+/** Automation has resumed, so a correction that is still undelivered would be false. */
+function withoutCorrection({ promisedTo = [], ...member }: GroupMember): GroupMember {
+  const uncorrected = promisedTo.filter(([name]) => !wasSent(member, name));
+  if (uncorrected.length === 0) return member;
+  return { ...member, sent: [...member.sent, ...uncorrected], promisedTo: uncorrected, isPromised: true };
 }
 
 interface Advice {

@@ -32,6 +32,8 @@ export interface Delivery extends Shape<typeof delivery> {}
 
 export const maxMemberTextLength = 200;
 
+const sent = z.array(z.tuple([delivery.shape.receiver, seconds])).max(20);
+
 const groupMember = faultSchema
   .pick({ kind: true, subject: true, severity: true, summary: true, parts: true, user: true })
   .extend({
@@ -42,13 +44,15 @@ const groupMember = faultSchema
     /** Silenced or acknowledged, now or when it resolved. */
     isMuted: z.boolean(),
     /** The receivers that got it at this severity and number of parts, with the notification's age at the last delivery. */
-    sent: z.array(z.tuple([delivery.shape.receiver, seconds])).max(20),
+    sent,
     /** The receivers that got its cause instead. */
     inhibitedFor: z.array(delivery.shape.receiver).optional(),
     /** The receivers that are waiting for automation. */
     withheldFrom: z.array(delivery.shape.receiver).optional(),
     /** Its notification promises an automatic action, and must be corrected if that is abandoned. */
     isPromised: z.boolean().optional(),
+    /** The entries that a correction took out of `sent`. They return if automation resumes before it is delivered. */
+    promisedTo: sent.optional(),
     /** Why automation stopped handling it. From then on, it is withheld from no receiver. */
     escalation: z.string().max(1000).optional(),
     ...resolutionFields,
