@@ -257,6 +257,8 @@ it("asks the client to retry until a restarted server has the node's report", as
   const server = await RecoveryServer.create();
   await server.step(1, () => undefined);
   expect(await repair(server)).toMatchObject({ status: 503, code: "REPORT_PENDING" });
+  await server.step(1, () => server.report("gpu-1", { full: false }));
+  expect(await repair(server)).toMatchObject({ status: 503, code: "REPORT_PENDING" });
   await server.tick(1);
   expect(await repair(server)).toMatchObject({ changed: true });
 });

@@ -80,8 +80,8 @@ export async function startManualRepair(
   if (overview.decided() === null)
     throw new RingRiftError("A repair needs a leader. No changes were made.", { code: "NO_LEADER" });
   const health = overview.orchestrator.getNodeHealth(node);
-  if (health?.link === "alive" && health.reportAgeSeconds === null)
-    throw new RingRiftError(`This server has no report from ${node} yet. No changes were made.`, {
+  if (health?.link === "alive" && overview.orchestrator.awaitsFullReport(node))
+    throw new RingRiftError(`This server has no full report from ${node} yet. No changes were made.`, {
       code: "REPORT_PENDING",
       nextStep: "Try again in a few seconds.",
     });
