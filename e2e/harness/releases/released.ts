@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /** The oldest first. */
-export const releases = ["d648cda", "1cf08fad", "0a990735", "d2f7883d", "44e840c1"] as const;
+export const releases = ["d648cda", "1cf08fad", "0a990735", "d2f7883d", "44e840c1", "fc3c574d"] as const;
 export type ReleaseCommit = (typeof releases)[number];
 
 export interface UnpackedRelease {
