@@ -84,7 +84,7 @@ it("every released manual page still resolves in the CLI and on a server", async
     .filter((file) => file !== "README.md")
     .map((file) => file.replace(/(?:\/README)?\.md$/, ""));
   expect(names).toEqual(expect.arrayContaining(["operating", "page", "decisions/0018-whose-work"]));
-  for (const name of names) await expectInManual(name);
+  for (const name of new Set(names)) await expectInManual(name);
   const paths = unpacked
     .flatMap(({ programs }) => globSync(join(programs, "manual.json")))
     .map((file) => JSON.parse(readFileSync(file, "utf8")))
