@@ -242,6 +242,18 @@ describe("an automatic repair", () => {
     ]);
   });
 
+  it("that fails is corrected once although the leader changes", async () => {
+    const { server, sentTo } = await withLostGpu();
+    await repairUntil(server, 4);
+    server.node.finishValidation("failed");
+    await server.tick(5, 2);
+    server.elect("server-2");
+    server.elect();
+    await server.tick(10, 40);
+    expect(sentTo("oncall").slice(1)).toEqual([expect.stringContaining("repair failed")]);
+    expect(sentTo("pager")).toHaveLength(1);
+  });
+
   it("gives the true reason when a fault keeps returning after it", async () => {
     const { server, sentTo } = await withLostGpu();
     for (const _ of [1, 2]) {
