@@ -8,6 +8,7 @@ import {
   isActive,
   isUndelivered,
   isWithheld,
+  maxDeliveries,
   membersOf,
   rankOf,
   wasSent,
@@ -42,8 +43,6 @@ const groupWaitSeconds = { small: 0.5, growing: 5, max: 30 } as const;
 const smallGroupNodes = 2;
 /** The time between a message and an update with further alerts. */
 const groupIntervalSeconds = { critical: 60, warning: 300 } as const;
-/** The schema's limit. Only removed receivers can exceed it. */
-const maxDeliveries = 20;
 
 /**
  * The message that a receiver should get now, or null.

@@ -12,6 +12,9 @@ import {
 import { type GroupMember, isJobEnd, isSharedFault, maxMemberTextLength } from "@ringrift/protocol/internal";
 import { isHang } from "./hang-groups.ts";
 
+/** The schema's limit. Only removed receivers can exceed it. */
+export const maxDeliveries = 20;
+
 export function rankOf({ severity }: Pick<Fault, "severity">): number {
   return faultSeverities.indexOf(severity);
 }

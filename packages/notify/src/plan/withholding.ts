@@ -7,7 +7,7 @@ import {
   type Repair,
   shellWord,
 } from "@ringrift/protocol/internal";
-import { isWithheld, wasSent } from "./notification-log.ts";
+import { isWithheld, maxDeliveries, wasSent } from "./notification-log.ts";
 
 /** By name, the deadline in seconds of each receiver that waits for automation. */
 export type Deadlines = ReadonlyMap<string, number>;
@@ -77,7 +77,8 @@ function correctionFor(
 function withoutCorrection({ promisedTo = [], ...member }: GroupMember): GroupMember {
   const uncorrected = promisedTo.filter(([name]) => !wasSent(member, name));
   if (uncorrected.length === 0) return member;
-  return { ...member, sent: [...member.sent, ...uncorrected], promisedTo: uncorrected, isPromised: true };
+  const sent = [...uncorrected, ...member.sent].slice(-maxDeliveries);
+  return { ...member, sent, promisedTo: uncorrected, isPromised: true };
 }
 
 interface Advice {

@@ -1,0 +1,18 @@
+import { type Alert, createFault } from "@ringrift/protocol";
+import type { GroupMember } from "@ringrift/protocol/internal";
+import { expect, it } from "vitest";
+import { newMember } from "./notification-log.ts";
+import { withWithholding } from "./withholding.ts";
+
+it("keeps the log within its stored limit when a withdrawn correction names a removed receiver", () => {
+  const fault = { ...createFault("gpu_lost", "gpu:0", "GPU 0 is lost"), id: "a", node: "gpu-1" };
+  const alert = { ...fault, state: "firing", automation: { isHandling: true, text: "" } } as Alert;
+  const sent: GroupMember["sent"] = Array.from({ length: 20 }, (_, index) => [`receiver-${index}`, 1]);
+  const member: GroupMember = {
+    ...newMember(fault),
+    sent,
+    promisedTo: [["removed", 0]],
+    escalation: "Paused.",
+  };
+  expect(withWithholding(member, alert, { alerts: [alert] }).sent).toEqual(sent);
+});
