@@ -259,7 +259,7 @@ describe("the page of messages", () => {
   it("repairs a mail receiver whose password is wrong, and keeps what nobody changed", async () => {
     const password = "p@ss: 100%/?";
     const mail = await startMailSink(password);
-    const target = `smtp://ringrift:old@${mail.address}?from=gpu@example.org&to=ops%2Bgpu@example.org`;
+    const target = `smtp://ringrift:old@${mail.address}?tls.rejectUnauthorized=false&from=gpu@example.org&to=ops%2Bgpu@example.org`;
     const settings = {
       type: "email",
       quiet: "23:30-05:00",

@@ -38,12 +38,16 @@ export function statusAdvice(status: number): string {
 
 export interface SmtpError {
   readonly code?: string;
+  readonly command?: string;
   readonly responseCode?: number;
   readonly message?: string;
 }
 
 /** How to fix an email receiver, given nodemailer's error. */
-export function smtpAdvice({ code, responseCode = 0, message = "" }: SmtpError): string {
+export function smtpAdvice({ code, command, responseCode = 0, message = "" }: SmtpError): string {
+  // Without a password, nodemailer falls back from EHLO to HELO.
+  if (command === "STARTTLS" ? responseCode > 0 : command === "EHLO" && responseCode >= 500)
+    return "The SMTP server refused STARTTLS, and a password is never sent without TLS. Enable STARTTLS on it, use smtps:// with its TLS port, or remove the credentials if it relays without them.";
   if (code === "EAUTH" || [530, 534, 535].includes(responseCode)) return "Check the username and password.";
   if (responseCode >= 500)
     return "Check the addresses. The SMTP server may require authentication or a different sender.";

@@ -4,6 +4,7 @@ import { testMessage } from "../../message.ts";
 import { context } from "../../notification.test.kit.ts";
 import { email } from "./email.ts";
 import { type MailServer, startMailServer } from "./mail-server.test.kit.ts";
+import { ownerEmail } from "./owner-email.ts";
 
 const servers: MailServer[] = [];
 afterEach(() => {
@@ -80,4 +81,26 @@ it("a mail that is given up after it was sent may arrive", async () => {
     return "";
   });
   await expect(send(server, query, giveUp.signal)).rejects.toMatchObject({ code: "UNANSWERED" });
+});
+
+const withoutTls: Readonly<Record<string, string>> = {
+  EHLO: "250-mail\r\n250 AUTH PLAIN LOGIN",
+  STARTTLS: "502 not implemented",
+};
+
+it.each([
+  ["does not offer STARTTLS", email, {}, ""],
+  ["does not offer STARTTLS to an owner receiver", ownerEmail, {}, ""],
+  ["does not know EHLO", email, { EHLO: "500 unknown" }, ""],
+  ["fails to start TLS", email, { STARTTLS: "454 unavailable" }, "&opportunisticTLS=true"],
+  ["is configured without TLS", email, {}, "&ignoreTLS=true&requireTLS=false"],
+])("sends no password to a server that %s", async (_, type, replies, options) => {
+  const server = await mailServer((command) => ({ ...withoutTls, ...replies })[command.split(" ")[0] ?? ""]);
+  const receiver = type.open(`smtp://user:secret@127.0.0.1:${server.port}?${query}${options}`);
+  await expect(
+    receiver.tell(testMessage(context, "coord-1"), AbortSignal.timeout(30_000)),
+  ).rejects.toMatchObject({
+    nextStep: expect.stringContaining("never sent without TLS"),
+  });
+  expect(server.commands.filter((command) => !/^(?:EHLO|STARTTLS|QUIT)/.test(command))).toEqual([]);
 });

@@ -33,6 +33,8 @@ export function openEmail({ server, from, to }: EmailTarget): Receiver {
   server.searchParams.set("socketTimeout", String(silenceMs));
   // Only the scheme selects TLS. By default, nodemailer also uses it for smtp:// on port 465.
   server.searchParams.set("secure", String(server.protocol === "smtps:"));
+  // An attacker can remove the server's offer of STARTTLS. This option overrides `ignoreTLS` and `opportunisticTLS`.
+  if (server.password !== "") server.searchParams.set("requireTLS", "true");
   return {
     tell: async (message, signal) => {
       // Loaded with the first mail: most servers send none.
