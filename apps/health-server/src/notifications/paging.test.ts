@@ -138,6 +138,14 @@ describe("an automatic repair", () => {
     expect(sentTo("alertmanager").at(-1)).toContain("GpuLost");
   });
 
+  it("that starts after the page still gets its resolution to the pager", async () => {
+    const { server, sentTo } = await withLostGpu("gpu_lost: { recovery: advise }");
+    server.server.loadRules(`${receivers}faults:\n  ${repairs}\n`);
+    await repairUntil(server, 5);
+    await server.tick(10, 15);
+    expect(sentTo("pager").at(-1)).toContain("Repaired");
+  });
+
   it("pages when an operator takes over its drain", async () => {
     const { server, sentTo } = await withLostGpu();
     await server.request("POST", "nodes/gpu-1/drain", { reason: "hold", confirmed: true });
