@@ -137,6 +137,7 @@ export async function composeServer(
     publishRetired: (retired) => mesh.publishRetired(retired),
     saved,
     receivers: notifications.receivers,
+    standbys: notifications.standbys,
     hasAlertmanager: notifications.hasAlertmanager,
     ownHost: () => hostSetup({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
     automation: () => recovery.automation.current(),

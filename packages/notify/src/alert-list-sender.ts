@@ -7,6 +7,8 @@ const everyMs = 60_000;
 const soonMs = 500;
 const firstRetryMs = 1000;
 const timeLimitMs = 15_000;
+/** A receiver that has been accepting alerts may fail this long, as during its restart, before it counts as down. */
+const graceMs = 30_000;
 
 type ListReceiver = Receiver & Required<Pick<Receiver, "keep">>;
 
@@ -23,6 +25,8 @@ export class AlertListSender {
   #nextMs = 0;
   #soonestMs = 0;
   #failures = 0;
+  #hasAccepted = false;
+  #downAtMs = Number.POSITIVE_INFINITY;
   #state: SenderState = { works: null, answer: "", failingSince: null };
 
   constructor(receiver: ListReceiver, nowMs: () => number) {
@@ -35,9 +39,17 @@ export class AlertListSender {
     return this.#state;
   }
 
-  /** For a server that begins to send: the receiver may not have got the alerts for a while. */
+  /** False until the first request has failed, so that a leader change alone duplicates nothing. */
+  get isDown(): boolean {
+    return this.#nowMs() >= this.#downAtMs;
+  }
+
+  /** For a server that starts or stops sending. What it knew of the receiver is then outdated. */
   renew(): void {
     this.#nextMs = 0;
+    if (this.#failures > 0) this.#soonestMs = 0;
+    this.#hasAccepted = false;
+    this.#downAtMs = Number.POSITIVE_INFINITY;
   }
 
   run(state: AlertList): void {
@@ -54,10 +66,13 @@ export class AlertListSender {
   }
 
   async #tell(state: AlertList, changed: string): Promise<void> {
+    const startedMs = this.#nowMs();
     try {
       const answer = await this.#receiver.keep(state, AbortSignal.timeout(timeLimitMs));
       this.#sent = changed;
       this.#failures = 0;
+      this.#hasAccepted = true;
+      this.#downAtMs = Number.POSITIVE_INFINITY;
       this.#soonestMs = this.#nowMs() + this.#gapMs;
       this.#nextMs = this.#nowMs() + everyMs;
       this.#state = { works: true, answer, failingSince: null };
@@ -65,6 +80,7 @@ export class AlertListSender {
       const retryMs = Math.min(everyMs / 2, firstRetryMs * 2 ** this.#failures);
       this.#soonestMs = this.#nowMs() + Math.max(retryMs, pauseMs(error, this.#gapMs));
       this.#failures += 1;
+      this.#downAtMs = Math.min(this.#downAtMs, startedMs + (this.#hasAccepted ? graceMs : 0));
       const { failingSince } = this.#state;
       this.#state = { works: false, ...describeFailure(error), failingSince: failingSince ?? this.#nowMs() };
     }

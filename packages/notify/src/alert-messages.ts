@@ -165,6 +165,12 @@ export class AlertMessages extends HealthCheckBase {
     return this.#notifier.receivers;
   };
 
+  /** @internal The names of the receivers that get only what no Alertmanager accepts. */
+  standbys(): readonly string[] {
+    this.#renewReceivers();
+    return this.#notifier.standbys;
+  }
+
   #renewReceivers(): void {
     const settings = this.#options.receivers();
     if (settings === this.#settings) return;
@@ -224,16 +230,21 @@ export class AlertMessages extends HealthCheckBase {
       ? own.outboxes
       : [this.#clusterOutbox(), ...own.outboxes];
     const unreached = this.#notifier.unreached({ ...own, outboxes });
-    return this.#notifier.states().map((receiver) => {
+    const states = this.#notifier.states();
+    const hasWorkingAlertmanager = states.some(
+      (each) => each.settings.type === "alertmanager" && this.#ofSender(each).works !== false,
+    );
+    return states.map((receiver) => {
       const { name, type, target } = receiver.settings;
+      const waiting = this.#notifier.waiting(name, { ...own, outboxes });
       return {
         ...receiver.settings,
         title: titleOf(receiver.settings),
         target: hiddenTarget(target),
         ...this.#news.stateOf({ name, ...receiver }, this.#ofSender(receiver), nowSeconds(), wallSeconds()),
         ...(type === "heartbeat" && unreached.length > 0 && stoppedHeartbeat(unreached)),
-        ...(receiver.isOff ? { state: "off" } : {}),
-        waiting: this.#notifier.waiting(name, { ...own, outboxes }),
+        ...(receiver.isStandby && hasWorkingAlertmanager && waiting === 0 && { state: "off" }),
+        waiting,
       };
     });
   }

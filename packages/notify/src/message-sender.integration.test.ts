@@ -281,7 +281,7 @@ describe("the messages to a receiver", () => {
     expect(target.titles).toEqual([]);
   });
 
-  it("are off beside an Alertmanager, unless they are asked for", () => {
+  it("are on standby beside an Alertmanager, unless they are asked for", () => {
     const server = new Server();
     server.add("ops", "http://127.0.0.1:9/");
     server.receivers = [

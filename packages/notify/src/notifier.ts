@@ -66,11 +66,16 @@ export class Notifier {
     this.#working = settings.flatMap((each) => before.get(JSON.stringify(each)) ?? this.#start(each));
   }
 
-  /** Names of those that get messages. */
+  /** The names of the receivers that always get notifications. */
   get receivers(): readonly string[] {
     return this.#working
-      .filter((item) => item.messageSender !== null && !this.#isOff(item))
+      .filter((item) => item.messageSender !== null && !this.#isStandby(item))
       .map(({ settings }) => settings.name);
+  }
+
+  /** The names of the receivers that get only what no Alertmanager accepts. */
+  get standbys(): readonly string[] {
+    return this.#working.flatMap((item) => (this.#isStandby(item) ? item.settings.name : []));
   }
 
   get isSending(): boolean {
@@ -81,16 +86,15 @@ export class Notifier {
   run(outgoing: Outgoing): void {
     const { outboxes, alertList, owners, wallSeconds } = outgoing;
     const isSender = alertList !== null;
-    if (isSender && !this.#isSender)
+    if (isSender !== this.#isSender)
       for (const { messageSender, listSender } of this.#working) {
-        messageSender?.forget();
+        if (isSender) messageSender?.forget();
         listSender?.renew();
       }
     this.#isSender = isSender;
     const isFirst = outboxes.some(({ earlierSenders }) => earlierSenders === 0);
     for (const item of this.#working) {
-      if (this.#isOff(item)) continue;
-      item.messageSender?.run(outboxes, rulesOf(item.settings, wallSeconds));
+      item.messageSender?.run(outboxes, this.#rulesOf(item, wallSeconds));
       if (owners?.isLeader) item.ownerSender?.run(owners, item.settings.timeZone);
       // Without a leader every server goes on; who counts the calls hears one of them.
       if (alertList === null || item.listSender === null || !(isFirst || item.type.removesDoubles)) continue;
@@ -103,12 +107,12 @@ export class Notifier {
   unreached({ outboxes, alertList, wallSeconds }: Outgoing): readonly string[] {
     return this.#working.flatMap((item) => {
       const { settings, messageSender, listSender, type } = item;
-      if (this.#isOff(item) || type.type === "heartbeat") return [];
+      if (type.type === "heartbeat") return [];
       const { failingSince } = stateOf(item);
       const failingSeconds = failingSince === null ? 0 : (this.#nowMs() - failingSince) / 1000;
       const listed = listSender && alertList && failingSeconds > 0 ? listFor(settings, alertList).alerts : [];
       const waits = [
-        ...(messageSender?.criticalWaits(outboxes, rulesOf(settings, wallSeconds), failingSeconds) ?? []),
+        ...(messageSender?.criticalWaits(outboxes, this.#rulesOf(item, wallSeconds), failingSeconds) ?? []),
         ...listed.flatMap(({ severity, state, since }) =>
           severity === "critical" && state === "firing" ? Math.min(failingSeconds, wallSeconds - since) : [],
         ),
@@ -122,7 +126,14 @@ export class Notifier {
     return this.#working.map((item) => {
       const { settings, listSender } = item;
       const { works, answer, advice } = stateOf(item);
-      return { settings, isOff: this.#isOff(item), getsList: listSender !== null, works, answer, advice };
+      return {
+        settings,
+        isStandby: this.#isStandby(item),
+        getsList: listSender !== null,
+        works,
+        answer,
+        advice,
+      };
     });
   }
 
@@ -131,7 +142,7 @@ export class Notifier {
     return this.#working.flatMap((item) => {
       const { answer, advice, failingSince } = stateOf(item);
       const seconds = failingSince === null ? 0 : (this.#nowMs() - failingSince) / 1000;
-      if (seconds < leastSeconds || this.#isOff(item)) return [];
+      if (seconds < leastSeconds) return [];
       const { name } = item.settings;
       return item.listSender === null && this.waiting(name, outgoing()) === 0
         ? []
@@ -142,9 +153,9 @@ export class Notifier {
   /** How many messages wait for a receiver. */
   waiting(name: string, { outboxes, owners, wallSeconds }: Outgoing): number {
     const item = this.#working.find(({ settings }) => settings.name === name);
-    if (item === undefined || this.#isOff(item)) return 0;
+    if (item === undefined) return 0;
     if (item.ownerSender) return owners?.state()?.queues.filter(({ outgoing }) => outgoing).length ?? 0;
-    return item.messageSender?.waiting(outboxes, rulesOf(item.settings, wallSeconds)) ?? 0;
+    return item.messageSender?.waiting(outboxes, this.#rulesOf(item, wallSeconds)) ?? 0;
   }
 
   /** Sends a message at once, whatever waits. Null for a receiver that there is not. */
@@ -201,8 +212,15 @@ export class Notifier {
         ];
   }
 
-  /** An Alertmanager tells people itself, so others would tell them twice. */
-  #isOff({ settings, messageSender }: Working): boolean {
+  #rulesOf(item: Working, wallSeconds: number): ReceiverRules {
+    const alertmanagers = (this.#isStandby(item) ? this.#working : [])
+      .filter(({ type, listSender }) => type.type === "alertmanager" && !listSender?.isDown)
+      .map(({ settings }) => settings.name);
+    return { ...rulesOf(item.settings, wallSeconds), alertmanagers };
+  }
+
+  /** An Alertmanager routes alerts itself, so other receivers would duplicate its notifications. */
+  #isStandby({ settings, messageSender }: Working): boolean {
     if (messageSender === null || settings.besideAlertmanager) return false;
     return this.#working.some(({ type }) => type.type === "alertmanager");
   }
@@ -210,7 +228,8 @@ export class Notifier {
 
 export interface ReceiverState extends Pick<SenderState, "works" | "answer" | "advice"> {
   readonly settings: ReceiverSettings;
-  readonly isOff: boolean;
+  /** @internal It gets only what no Alertmanager accepts. */
+  readonly isStandby: boolean;
   /** The leader calls it every minute, whether there are alerts or not. */
   readonly getsList: boolean;
 }

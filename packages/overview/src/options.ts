@@ -49,6 +49,8 @@ export interface OverviewOptions {
   readonly saved?: SavedOverview | null;
   /** The names of the notification receivers. */
   readonly receivers?: () => readonly string[];
+  /** @internal The names of the receivers that get only what no Alertmanager accepts. */
+  readonly standbys?: () => readonly string[];
   /** Whether notifications are sent through Alertmanager. */
   readonly hasAlertmanager?: () => boolean;
   /** This server's host. By default, it is assumed to be unreachable for others. */

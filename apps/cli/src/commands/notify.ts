@@ -101,7 +101,7 @@ function addAdd(notify: Command, line: CommandLine): void {
         readDuration("deadline"),
       ),
     )
-    .option("--beside-alertmanager", "Keep this receiver enabled alongside an Alertmanager receiver")
+    .option("--beside-alertmanager", "Also send to this receiver while an Alertmanager accepts alerts")
     .addHelpText(
       "after",
       examples(

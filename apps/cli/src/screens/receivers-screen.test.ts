@@ -49,7 +49,7 @@ it("Without a receiver, the list says how to add one", () => {
 
 it("A new receiver that Alertmanager replaces is said to be off", () => {
   expect(newReceiverText(list({ ...slack, state: "off" }))).toContain(
-    "To use both, add --beside-alertmanager.",
+    "To use both, add --beside-alertmanager --replace.",
   );
 });
 

@@ -30,7 +30,7 @@ export function newReceiverText({ receivers, replaced }: ReceiverList): string {
           : []),
         ...(row.state === "off"
           ? [
-              "This receiver is disabled because Alertmanager handles notifications. To use both, add --beside-alertmanager.",
+              "This receiver is on standby while Alertmanager accepts alerts. To use both, add --beside-alertmanager --replace.",
             ]
           : []),
         `To test it: ringrift notify test ${shellWord(row.name)}`,
@@ -56,7 +56,7 @@ export function receiverTestText({
 const states = {
   works: ["ok", "working"],
   fails: ["bad", "failing"],
-  off: ["dim", "disabled: using Alertmanager"],
+  off: ["dim", "standby: using Alertmanager"],
   unknown: ["dim", "no recent notifications"],
 } as const;
 

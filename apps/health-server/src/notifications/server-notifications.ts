@@ -35,6 +35,7 @@ export class ServerNotifications {
 
   /** The names of the notification receivers. */
   readonly receivers = (): readonly string[] => this.#notifier?.receivers() ?? [];
+  readonly standbys = (): readonly string[] => this.#notifier?.standbys() ?? [];
   /** By name, how long each receiver waits for automation. */
   readonly deadlines = (): ReadonlyMap<string, number> =>
     new Map(

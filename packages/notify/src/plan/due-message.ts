@@ -30,6 +30,8 @@ export interface ReceiverRules {
   readonly waitsForAutomation?: boolean | undefined;
   /** @internal */
   readonly targetTag?: string;
+  /** @internal The working Alertmanagers for which this receiver is a standby. */
+  readonly alertmanagers?: readonly string[];
   /** The repeat interval; null for never. */
   readonly remindSeconds: number | null;
   /** Warnings wait until the quiet hours are over. */
@@ -69,9 +71,9 @@ function dueWhileFiring(
   last?: Delivery,
 ): MessageReason | null {
   const minRank = rankOf(rules.isQuiet ? { severity: "critical" } : rules);
-  const matching = membersFor(notification, rules.name).filter(
-    (member) => isActive(member) && rankOf(member) >= minRank && !(rules.pages && isCrashLoopWarning(member)),
-  );
+  const matching = membersFor(notification, rules.name)
+    .filter((member) => isActive(member) && rankOf(member) >= minRank)
+    .filter((member) => !(rules.pages && isCrashLoopWarning(member)) && !isLeftToAlertmanager(member, rules));
   // A shared incident takes over the reminders of members that were notified before it.
   const isCovered = ({ kind, inhibitedFor = [] }: GroupMember): boolean =>
     isShareable(kind) && inhibitedFor.includes(rules.name);
@@ -93,6 +95,12 @@ function dueWhileFiring(
 
 function membersFor(notification: Notification, receiver: string): readonly GroupMember[] {
   return membersOf(notification).filter((member) => !isWithheld(member, receiver));
+}
+
+/** An Alertmanager cannot correct an action that was announced to this receiver. */
+function isLeftToAlertmanager(member: GroupMember, { name, alertmanagers = [] }: ReceiverRules): boolean {
+  const needsCorrection = !wasSent(member, name) && member.promisedTo?.some(([other]) => other === name);
+  return !needsCorrection && alertmanagers.some((each) => !isWithheld(member, each));
 }
 
 /** Only the job's owner can fix it. */

@@ -29,6 +29,8 @@ export interface NotificationFacts {
   readonly handled: (alerts: readonly Alert[]) => ReadonlySet<string>;
   /** Names of the receivers. What another one was told counts no longer. */
   readonly receivers: readonly string[];
+  /** @internal The receivers that get only what no Alertmanager accepts. They still need their resolutions. */
+  readonly standbys?: readonly string[] | undefined;
   /** @internal */
   readonly deadlines?: Deadlines | undefined;
   /** @internal By name, the tag of each receiver's target. */
@@ -119,7 +121,7 @@ export function stepNotifications(
     const current = isAwaitingCause ? withGroupWait(updated) : updated;
     const next = hangs.hasJoined(id) ? withHangText(current, group.alerts.filter(isActive)) : current;
     const isOver = group.alerts.every(isSettled);
-    return isOver && !isAwaited(next, receivers) ? [] : [{ ...next, isOver }];
+    return isOver && !isAwaited(next, facts) ? [] : [{ ...next, isOver }];
   });
   const excess = Math.max(0, stepped.length - maxNotifications);
   const dropped = new Set(stepped.filter(({ isOver }) => isOver).slice(0, excess));
@@ -151,6 +153,7 @@ function isSettled({ state, goneSeconds }: Alert): boolean {
 }
 
 /** Whether a receiver still needs the resolved notification. */
-function isAwaited({ deliveries }: Notification, receivers: readonly string[]): boolean {
-  return deliveries.some(({ receiver, state }) => state !== "ended" && receivers.includes(receiver));
+function isAwaited({ deliveries }: Notification, { receivers, standbys = [] }: NotificationFacts): boolean {
+  const names = [...receivers, ...standbys];
+  return deliveries.some(({ receiver, state }) => state !== "ended" && names.includes(receiver));
 }

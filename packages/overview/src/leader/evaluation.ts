@@ -116,6 +116,7 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
       schedulers: options.schedulers?.(),
       isRepairCompleted: (node: string) => leaderState.repairOf(node)?.state === "completed",
       repairOf: (node: string) => leaderState.repairOf(node),
+      standbys: options.standbys?.(),
       deadlines: options.deadlines?.(),
       targetTags: options.targetTags?.(),
       criticalOnly: options.criticalOnly?.(),

@@ -25,7 +25,7 @@ export const receiverSettingsSchema = z.object({
     .describe("IANA time zone, such as `Europe/Berlin`. Null uses the server's time zone."),
   besideAlertmanager: z
     .boolean()
-    .describe("Keep sending to this receiver when an Alertmanager receiver is configured."),
+    .describe("Also send to this receiver while an Alertmanager accepts alerts."),
   waitForAutomation: z
     .boolean()
     .optional()
@@ -49,7 +49,7 @@ const advice = z.string().describe("Suggested fix if delivery fails.");
 
 const row = receiverSettingsSchema
   .extend({
-    /** `off`: an Alertmanager sends the messages. `unknown`: this server has sent nothing yet. */
+    /** `off`: on standby while an Alertmanager accepts alerts. `unknown`: this server has sent nothing yet. */
     state: z.enum(["works", "fails", "off", "unknown"]),
     answer: z.string().describe("The receiver's last response."),
     waiting: z.number().describe("Number of queued notifications."),

@@ -91,7 +91,7 @@ function Receiver(props: {
   };
   const facts = [
     capitalized(getsText(row)),
-    state === "off" && "disabled: Alertmanager sends the notifications",
+    state === "off" && "standby: Alertmanager sends the notifications",
     lastMessageAt !== undefined && `last notification ${timeText(lastMessageAt)}`,
     waiting > 0 && counted(waiting, "notification queued", "notifications queued"),
     isInFile && "defined in the rules file",

@@ -153,7 +153,7 @@ function Options({ kind, all, before }: Props): JSX.Element {
           label="Send alongside Alertmanager"
           of={["on", ""]}
           chosen={before?.besideAlertmanager === false ? "" : "on"}
-          text={(value) => (value === "" ? "Off" : "On")}
+          text={(value) => (value === "" ? "Only if it fails" : "Always")}
         />
       )}
     </>

@@ -23,7 +23,7 @@ export const alertmanager: ReceiverType = {
     {
       title: "Alertmanager",
       needs: "an Alertmanager URL",
-      hint: "Add every instance of a cluster, not a load balancer. Other receivers are then disabled unless you keep them enabled.",
+      hint: "Add every instance of a cluster, not a load balancer. Other receivers then deliver only while no Alertmanager accepts alerts.",
       keepsList: true,
     },
   ),
