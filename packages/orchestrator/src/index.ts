@@ -23,7 +23,7 @@ export { FormerAlerts } from "./decisions/former-alerts.ts";
 export { missingProposals } from "./decisions/missing-proposals.ts";
 export { operatorSchema, reasonSchema } from "./decisions/operator-text.ts";
 export { applyProposal, type Proposal, proposalText } from "./decisions/proposal.ts";
-export { maxReceivers } from "./decisions/receivers.ts";
+export { assertAddable, maxReceivers } from "./decisions/receivers.ts";
 export { maxRetired, type Retirement } from "./decisions/retirements.ts";
 export { checkSilence, createSilenceId, maxSilenceSeconds } from "./decisions/silences.ts";
 export { tidyProposal } from "./decisions/tidying.ts";

@@ -8,6 +8,7 @@ import { newReceiverText, receiversScreen, receiverTestText } from "../screens/r
 
 interface Options {
   readonly name?: string;
+  readonly replace?: boolean;
   readonly severity: string;
   readonly remind?: number | "never";
   readonly quiet?: string;
@@ -81,7 +82,8 @@ function addAdd(notify: Command, line: CommandLine): void {
     .description(
       "Add a receiver. Types: slack, teams, discord, ntfy, email, pagerduty, webhook, alertmanager, heartbeat; for job owners: owner-email, owner-webhook",
     )
-    .option("--name <name>", "Receiver name; replaces any receiver with the same name (default: the type)")
+    .option("--name <name>", "Receiver name (default: the type)")
+    .option("--replace", "Replace the receiver with this name, including all its options")
     .addOption(
       new Option("--severity <severity>", "Minimum alert severity")
         .choices(["warning", "critical"])

@@ -8,6 +8,7 @@ import { addAlertRoutes } from "../alerts/alert-routes.ts";
 import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";
 import { addSilenceRoutes } from "../alerts/silence-routes.ts";
 import { addReceiverRoutes } from "../notifications/receiver-routes.ts";
+import { fileReceivers } from "../notifications/server-notifications.ts";
 import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 import { propose } from "./proposals.ts";
 
@@ -31,7 +32,8 @@ export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts
     resolvedAlerts: (since, node) => readResolvedAlerts(events, since, { node }),
   });
   addSilenceRoutes(app, { ...shared, decisions, nodes: () => orchestrator.getNodes() });
-  const isInFile = (name: string): boolean => rules.current.receivers.some((each) => each.name === name);
+  const isInFile = (name: string): boolean =>
+    fileReceivers(rules.current.receivers, decisions().receivers).some((each) => each.name === name);
   addReceiverRoutes(app, {
     ...shared,
     notifier,

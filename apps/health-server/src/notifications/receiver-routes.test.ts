@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addReceiverRoutes } from "./receiver-routes.ts";
 
-function setUp(assertUpgraded = (): void => undefined) {
+function setUp(assertUpgraded = (): void => undefined, isLeaderOld = false) {
   let agreed = "";
   const ofFile = completeReceiver({ name: "file", type: "ntfy", target: "https://ntfy.example.org/topic" });
   const notifier = new AlertMessages({
@@ -33,6 +33,9 @@ function setUp(assertUpgraded = (): void => undefined) {
     isInFile: (name) => name === "file",
     wallSeconds: () => 1,
     propose: async (proposal) => {
+      await new Promise((resolve) => setTimeout(resolve, 5));
+      if (isLeaderOld && proposal.type === "add_receiver")
+        throw new RingRiftError("Rejected.", { code: "PROPOSAL_INVALID" });
       agreed = applyProposal(agreed, proposalText(proposal));
     },
   });
@@ -62,7 +65,7 @@ it("A receiver is added, shown without its secret, replaced and removed", async 
       ],
     },
   ]);
-  await call("POST", "/v1/receivers", { type: "slack", target, severity: "critical" });
+  await call("POST", "/v1/receivers", { type: "slack", target, severity: "critical", replace: true });
   const [, listed] = await call("GET", "/v1/receivers");
   expect(listed.receivers.map(({ name, severity }) => `${name} ${severity}`)).toEqual([
     "file warning",
@@ -81,6 +84,7 @@ it("A change without a secret keeps the existing one, and no response reveals it
   const [, changed] = await call("POST", "/v1/receivers", {
     type: "slack",
     fields: { target: "" },
+    replace: true,
     severity: "critical",
   });
   expect([changed.receivers[0]?.severity, targetOf("slack")]).toEqual([
@@ -125,9 +129,41 @@ it("allows one owner receiver, which can be replaced", async () => {
   expect([
     await add({}),
     await add({}),
-    await add({ name: "second" }),
+    await add({ target: "https://example.org/other" }),
+    await add({ target: "https://example.org/other", replace: true }),
+    await add({ name: "second", replace: true }),
     await add({ quiet: "22:00-07:00" }),
-  ]).toEqual([200, 200, 409, 400]);
+  ]).toEqual([200, 200, 409, 200, 409, 400]);
+});
+
+const slack = { type: "slack", target: "https://user:secret@example.org/first" };
+
+it.each([false, true])("changes a receiver only on request (old leader: %s)", async (isLeaderOld) => {
+  const { call, targetOf } = setUp(undefined, isLeaderOld);
+  const add = (body: object) => call("POST", "/v1/receivers", { ...slack, ...body });
+  expect([(await add({}))[0], (await add({ severity: "warning" }))[0]]).toEqual([200, 200]);
+  for (const change of [
+    { target: "https://example.org/second" },
+    { target: "https://user:other@example.org/first" },
+    { type: "discord", name: "slack" },
+    { severity: "critical", replace: false },
+  ])
+    expect(await add(change)).toMatchObject([409, { detail: expect.stringMatching(/--name.*--replace/) }]);
+  expect(targetOf("slack")).toBe(slack.target);
+  await add({ target: "https://example.org/second", replace: true });
+  expect(targetOf("slack")).toBe("https://example.org/second");
+});
+
+it.each([
+  [slack, { target: "https://example.org/second" }, [200, 409]],
+  [slack, {}, [200, 200]],
+  [ownerWebhook, { name: "second" }, [200, 409]],
+])("orders concurrent additions of %j and %j", async (first, change, statuses) => {
+  const { call, targetOf } = setUp();
+  const responses = await Promise.all(
+    [first, { ...first, ...change }].map((body) => call("POST", "/v1/receivers", body)),
+  );
+  expect([responses.map(([status]) => status), targetOf(first.type)]).toEqual([statuses, first.target]);
 });
 
 it("refuses an owner receiver while a server is too old for it", async () => {

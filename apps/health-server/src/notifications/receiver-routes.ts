@@ -1,8 +1,10 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { type AlertMessages, completeReceiver, receiverForms } from "@ringrift/notify";
 import { targetTag } from "@ringrift/notify/internal";
+import { assertAddable } from "@ringrift/orchestrator";
 import {
   type ReceiverList,
+  type ReceiverSettings,
   RingRiftError,
   receiverKindsSchema,
   receiverListSchema,
@@ -18,7 +20,10 @@ import { receiversHeadline } from "./receivers-headline.ts";
 
 const fields = z.record(z.string(), z.string().max(500));
 const receiverBody = receiverSettingsSchema
-  .extend({ fields: fields.describe("Alternative to `target`: the fields listed by `/v1/receiver-types`.") })
+  .extend({
+    fields: fields.describe("Alternative to `target`: the fields listed by `/v1/receiver-types`."),
+    replace: z.boolean().describe("Replace the receiver with the same name, if there is one."),
+  })
   .partial()
   .required({ type: true })
   .strict()
@@ -39,6 +44,7 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
     RECEIVER_UNKNOWN: { status: 404, title: "Receiver not found" },
+    RECEIVER_EXISTS: { status: 409, title: "Receiver exists" },
     SECOND_OWNER_RECEIVER: { status: 409, title: "Rejected" },
     SERVER_TOO_OLD: { status: 409, title: "Upgrade required" },
     RECEIVER_IN_FILE: { status: 409, title: "Rejected" },
@@ -59,6 +65,14 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
       nextStep: "List receivers with: ringrift notify",
     });
   };
+  /** The leader checks again, because only it can order concurrent additions. */
+  const add = (receiver: ReceiverSettings): Promise<unknown> =>
+    propose({ type: "add_receiver", receiver }).catch((error: unknown) => {
+      // A leader of version 0.4.0 or older does not know this proposal.
+      if (error instanceof RingRiftError && error.code === "PROPOSAL_INVALID")
+        return propose({ type: "set_receiver", receiver });
+      throw error;
+    });
 
   addRoute("GET /v1/receivers", {
     does: "Lists notification receivers and their delivery status.",
@@ -73,24 +87,25 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     handle: () => ({ types: receiverForms.list(), example: receiverForms.example() }),
   });
   addRoute("POST /v1/receivers", {
-    does: "Creates a notification receiver, or replaces the one with the same name.",
+    does: "Creates a notification receiver. Changing an existing one requires `replace`.",
     role: "admin",
     audit: ({ body }) => `Save receiver ${body.name ?? body.type} (${body.type})`,
     body: receiverBody,
     answers: { 200: receiverListSchema, ...refusedOrUndecided },
-    handle: async ({ body: { fields = {}, ...body } }) => {
+    handle: async ({ body: { fields = {}, replace, ...body } }) => {
       const { type, name = type } = body;
       if (isInFile(name)) refuseInFile(name, "Change");
       const before = notifier.settingsOf(name);
       const target = body.target ?? receiverForms.targetOf(type, fields, before);
       const receiver = completeReceiver({ ...body, target });
       if (receiver.waitForAutomation) parts.assertUpgraded("deadlines");
-      if (isOwnerReceiver(receiver)) {
-        parts.assertUpgraded("owners");
-        const other = notifier.rows().find((row) => isOwnerReceiver(row) && row.name !== name);
-        if (other !== undefined) refuseSecondOwnerReceiver(other.name);
-      }
-      await propose({ type: "set_receiver", receiver });
+      if (isOwnerReceiver(receiver)) parts.assertUpgraded("owners");
+      const kept = notifier.rows().filter((row) => !replace || row.name !== name);
+      assertAddable(
+        receiver,
+        kept.flatMap((row) => notifier.settingsOf(row.name) ?? []),
+      );
+      await (replace ? propose({ type: "set_receiver", receiver }) : add(receiver));
       const replaced = before && { hasNewTarget: targetTag(before) !== targetTag(receiver) };
       return { ...list(receiver.name), ...(replaced && { replaced }) };
     },
@@ -114,8 +129,9 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     answers: { 200: receiverListSchema, 404: noReceiver, ...refusedOrUndecided },
     handle: async ({ name }) => {
       if (!isKnown(name)) refuseUnknown(name);
+      const wasInFile = isInFile(name);
       await propose({ type: "remove_receiver", name });
-      return isInFile(name) ? refuseInFile(name, "Remove") : list();
+      return wasInFile ? refuseInFile(name, "Remove") : list();
     },
   });
   addRoute("POST /v1/receivers/:name/test", {
@@ -133,12 +149,5 @@ function refuseInFile(name: string, verb: string): never {
   throw new RingRiftError(`Receiver ${name} is defined in the rules file.`, {
     code: "RECEIVER_IN_FILE",
     nextStep: `${verb} it in that file on every server. The file is reloaded within 1 minute.`,
-  });
-}
-
-function refuseSecondOwnerReceiver(existing: string): never {
-  throw new RingRiftError(`There can be only one owner receiver, and ${existing} is one.`, {
-    code: "SECOND_OWNER_RECEIVER",
-    nextStep: `Remove it first: ringrift notify remove ${existing}`,
   });
 }

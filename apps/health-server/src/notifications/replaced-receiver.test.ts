@@ -14,7 +14,12 @@ async function setUp(status: number = 200) {
     }),
   );
   const add = async (target: string, options: object = {}): Promise<object> => {
-    const response = await server.request("POST", "receivers", { type: "webhook", target, ...options });
+    const response = await server.request("POST", "receivers", {
+      type: "webhook",
+      target,
+      replace: true,
+      ...options,
+    });
     await server.tick(2, 5);
     return response;
   };

@@ -199,7 +199,7 @@ it("a hang whose rule turns it off is not sent to its owner", async () => {
   expect(scene.requests).toEqual([]);
 });
 
-it("the rules file overrides receivers from the API, by name and for owners", async () => {
+it("the rules file overrides a stored receiver with the same destination, and one for owners", async () => {
   const scene = await Scene.create();
   scene.server.loadRules("{}");
   for (const [name, type] of [
@@ -209,7 +209,7 @@ it("the rules file overrides receivers from the API, by name and for owners", as
     const response = await scene.server.request("POST", "/v1/receivers", {
       name,
       type,
-      target: "http://api/",
+      target: type === "webhook" ? "http://ops/" : "http://api/",
     });
     expect(response.status).toBe(200);
   }
@@ -221,6 +221,21 @@ it("the rules file overrides receivers from the API, by name and for owners", as
     receivers: unknown[];
   };
   expect(receivers).toHaveLength(2);
+});
+
+it("the rules file does not silence a stored receiver of the same name, which can still be removed", async () => {
+  const scene = await Scene.create();
+  const { server } = scene;
+  server.loadRules("{}");
+  await server.request("POST", "/v1/receivers", { type: "webhook", target: "http://api/" });
+  server.loadRules("receivers:\n  webhook: http://ops/\n");
+  scene.faults.push(lostGpu);
+  await scene.pass(60);
+  expect(scene.requests.map(({ host }) => host).sort()).toEqual(["api", "ops"]);
+  expect((await server.request("DELETE", "/v1/receivers/webhook-2")).status).toBe(409);
+  expect(await (await server.request("DELETE", "/v1/receivers/webhook")).json()).toMatchObject({
+    receivers: [{ name: "webhook", target: "http://ops", isInFile: true }],
+  });
 });
 
 it.each([

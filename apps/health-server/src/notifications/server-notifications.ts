@@ -89,13 +89,34 @@ export class ServerNotifications {
   }
 }
 
-/** A receiver in the rules file overrides one of the same name that was added through the API. Only the first owner receiver counts. */
+/**
+ * The receivers of the rules file. One that has the name of a stored receiver overrides it only if nobody loses notifications:
+ * both have the same destination, or both are for job owners. Otherwise it gets a name of its own.
+ */
+export function fileReceivers(
+  fromFile: readonly ReceiverSettings[],
+  added: readonly ReceiverSettings[],
+): readonly ReceiverSettings[] {
+  const taken = new Set([...fromFile, ...added].map(({ name }) => name));
+  return fromFile.map((own) => {
+    const other = added.find(({ name }) => name === own.name);
+    if (other === undefined || targetTag(other) === targetTag(own) || [own, other].every(isOwnerReceiver))
+      return own;
+    let { name } = own;
+    for (let number = 2; taken.has(name); number += 1) name = `${own.name.slice(0, 27)}-${number}`;
+    taken.add(name);
+    return { ...own, name };
+  });
+}
+
+/** Only the first owner receiver counts. */
 function allReceivers(
   fromFile: readonly ReceiverSettings[],
   added: readonly ReceiverSettings[],
 ): readonly ReceiverSettings[] {
-  const names = new Set(fromFile.map(({ name }) => name));
-  const all = [...fromFile, ...added.filter(({ name }) => !names.has(name))];
+  const named = fileReceivers(fromFile, added);
+  const names = new Set(named.map(({ name }) => name));
+  const all = [...named, ...added.filter(({ name }) => !names.has(name))];
   return all.filter((each) => !isOwnerReceiver(each) || each === all.find(isOwnerReceiver));
 }
 

@@ -79,7 +79,7 @@ const proposalSchema = z.discriminatedUnion("type", [
   }),
   z.strictObject({ type: z.literal("end_silence"), id: silence }),
   ...tokenProposalSchemas,
-  z.strictObject({ type: z.literal("set_receiver"), receiver: receiverSettingsSchema }),
+  z.strictObject({ type: z.enum(["add_receiver", "set_receiver"]), receiver: receiverSettingsSchema }),
   z.strictObject({ type: z.literal("remove_receiver"), name: z.string().max(40) }),
   z.strictObject({ type: z.literal("pause"), by: operatorSchema, reason: reasonSchema, at }),
   z.strictObject({ type: z.literal("resume") }),
@@ -141,6 +141,7 @@ function decide(decisions: StoredDecisions, proposal: Proposal): StoredDecisions
     case "create_token":
     case "revoke_token":
       return applyToken(decisions, proposal);
+    case "add_receiver":
     case "set_receiver":
     case "remove_receiver":
       return applyReceiver(decisions, proposal);

@@ -1,12 +1,13 @@
 // core: pure
 import { type ReceiverSettings, RingRiftError, receiverSettingsSchema } from "@ringrift/protocol";
+import { isOwnerReceiver } from "@ringrift/protocol/internal";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
 /** Most receivers of messages; each takes up to 600 characters of what the servers agree on. */
 export const maxReceivers = 20;
 
 export type ReceiverProposal =
-  | { readonly type: "set_receiver"; readonly receiver: ReceiverSettings }
+  | { readonly type: "add_receiver" | "set_receiver"; readonly receiver: ReceiverSettings }
   | { readonly type: "remove_receiver"; readonly name: string };
 
 /** Those who get messages about alerts, but for what only newer versions understand. */
@@ -14,13 +15,33 @@ export function readReceivers({ receivers = [] }: StoredDecisions): readonly Rec
   return receivers.flatMap((item) => receiverSettingsSchema.safeParse(item).data ?? []);
 }
 
-/** @throws RingRiftError `TOO_MANY_RECEIVERS` */
+/** Adding an identical receiver again is harmless. @throws RingRiftError `RECEIVER_EXISTS`, `SECOND_OWNER_RECEIVER` */
+export function assertAddable(receiver: ReceiverSettings, known: readonly ReceiverSettings[]): void {
+  const { name } = receiver;
+  const [before, after] = [known.find((each) => each.name === name), receiver].map((each) =>
+    JSON.stringify(receiverSettingsSchema.safeParse(each).data),
+  );
+  const owner = isOwnerReceiver(receiver) ? known.find(isOwnerReceiver) : undefined;
+  if (owner !== undefined && owner.name !== name)
+    throw new RingRiftError(`There can be only one owner receiver, and ${owner.name} is one.`, {
+      code: "SECOND_OWNER_RECEIVER",
+      nextStep: `Remove it first: ringrift notify remove ${owner.name}`,
+    });
+  if (before !== undefined && before !== after)
+    throw new RingRiftError(`Receiver ${name} already exists with different settings.`, {
+      code: "RECEIVER_EXISTS",
+      nextStep: `${owner ? "" : "To add a second one, choose another name with --name. "}To replace it, add --replace ("replace": true in the API).`,
+    });
+}
+
+/** @throws RingRiftError `TOO_MANY_RECEIVERS`, and those of `assertAddable` */
 export function applyReceiver(decisions: StoredDecisions, proposal: ReceiverProposal): StoredDecisions {
   const known = decisions.receivers ?? [];
   const name = proposal.type === "remove_receiver" ? proposal.name : proposal.receiver.name;
   const others = known.filter((item) => nameOf(item) !== name);
   if (proposal.type === "remove_receiver")
     return others.length === known.length ? decisions : { ...decisions, receivers: others };
+  if (proposal.type === "add_receiver") assertAddable(proposal.receiver, readReceivers(decisions));
   if (others.length >= maxReceivers)
     throw new RingRiftError(`The limit of ${others.length} receivers has been reached.`, {
       code: "TOO_MANY_RECEIVERS",

@@ -269,7 +269,7 @@ export const clusterFaults = faultsOfPart({
     howToTell: "`ringrift notify` shows the delivery status of each receiver.",
     remedy: [
       advise.task(
-        "Fix the receiver configuration with `ringrift notify add`, then run `ringrift notify test`.",
+        "Fix the receiver configuration with `ringrift notify add --replace`, then run `ringrift notify test`.",
       ),
     ],
     jobEffect: "none",

@@ -28,7 +28,12 @@ export function ReceiverForm({ kind, all, before }: Props): JSX.Element {
     const name = own ?? (entered.name || freeName(type, all));
     if (own === undefined && all.some((row) => row.name === name))
       return setProblem(`Receiver ${name} already exists. Choose another name.`);
-    await change("POST", "v1/receivers", { type, name, ...settingsOf(entered, kind, before) });
+    await change("POST", "v1/receivers", {
+      type,
+      name,
+      ...(own !== undefined && { replace: true }),
+      ...settingsOf(entered, kind, before),
+    });
     setProblem("");
     setOwn(name);
     if (!(await test(name, place)) || before !== undefined) return;
