@@ -16,3 +16,21 @@ export function wholeNumber(least: number, most: number = Number.MAX_SAFE_INTEGE
   const accepted = `expected an integer ${range}`;
   return number.pipe(z.int(accepted).min(least, accepted).max(most, accepted));
 }
+
+/** The most that one parameter may contain. They bound the work that a request can cause for each node, job or alert. */
+export interface ParameterLimits {
+  readonly characters: number;
+  /** Separated by commas. */
+  readonly items: number;
+  readonly wildcards: number;
+}
+
+export const defaultLimits: ParameterLimits = { characters: 1000, items: 20, wildcards: 20 };
+
+/** The first limit that the text exceeds, such as "20 wildcards", or null. */
+export function exceededLimit(text: string, own?: Partial<ParameterLimits>): string | null {
+  const { characters, items, wildcards } = { ...defaultLimits, ...own };
+  if (text.length > characters) return `${characters} characters`;
+  if (text.split(",").length > items) return `${items} comma-separated items`;
+  return text.split("*").length - 1 > wildcards ? `${wildcards} wildcards` : null;
+}

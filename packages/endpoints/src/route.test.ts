@@ -39,7 +39,7 @@ describe("the parameters of a route", () => {
     ["a%20b", {}, { id: "a b", limit: 5 }],
     ["x?id=y&other=1", {}, { limit: 5 }],
     ["x?limit=10&after=0", {}, { limit: 10, after: 0 }],
-    ["x?limit=007.0&limit=x", {}, { limit: 7 }],
+    ["x?limit=007.0", {}, { limit: 7 }],
     ["x?since=1700000000000&from=1800000000.25", {}, { limit: 5, since: 1.7e12, from: 1_800_000_000.25 }],
     ["x", { "last-event-id": "7" }, { limit: 5, "Last-Event-ID": "7" }],
   ])("of %s %j are checked and have their types", async (path, headers, taken) => {
@@ -51,6 +51,14 @@ describe("the parameters of a route", () => {
 
   it.each([
     ["limit=0", "limit", 'Parameter limit is "0"; expected an integer from 1 to 10.'],
+    ["limit=1&limit=2", "limit", "Parameter limit exceeds the limit of 1 occurrence."],
+    [`after=${"1".repeat(1001)}`, "after", "Parameter after exceeds the limit of 1000 characters."],
+    [
+      `after=${"1%2C".repeat(20)}1`,
+      "after",
+      "Parameter after exceeds the limit of 20 comma-separated items.",
+    ],
+    [`after=${"*".repeat(21)}`, "after", "Parameter after exceeds the limit of 20 wildcards."],
     ["limit=", "limit", 'Parameter limit is ""; expected an integer from 1 to 10.'],
     ["after=-1", "after", 'Parameter after is "-1"; expected an integer of at least 0.'],
     ["after=1.5", "after", 'Parameter after is "1.5"; expected an integer of at least 0.'],

@@ -5,6 +5,7 @@ import { callers, guard, type Requirement } from "./access/authorize.ts";
 import { policies, singleTokenPolicy } from "./access/policy.ts";
 import type { EndpointsApp, RequestContext } from "./endpoints-app.ts";
 import { jsonBody } from "./json-body.ts";
+import { exceededLimit, type ParameterLimits } from "./parameters.ts";
 import { problem, problemOf, QueryError, type Refusals } from "./problem.ts";
 
 /** A schema, or the meaning of a parameter that takes any text. */
@@ -29,6 +30,8 @@ interface RouteFacts<Taken = Parameters, Body = unknown, Given = Answers> extend
   readonly does: string;
   /** By name: those of the path, headers (with a capital letter), and others in the query. */
   readonly parameters?: Taken;
+  /** By name, for the parameters that need other limits than the default ones. */
+  readonly limits?: { readonly [Name in keyof Taken]?: Partial<ParameterLimits> };
   /** A call may leave it out where the schema takes `{}`. */
   readonly body?: z.ZodType<Body>;
   /** For callers whose JSON is not quite right. It throws where nothing can be read. */
@@ -111,7 +114,7 @@ export function describedRoutes(app: EndpointsApp): readonly DescribedRoute[] {
  */
 export function routeAdder(app: EndpointsApp, part: Part, refusals: Refusals = {}): AddRoute {
   return (call, route) => {
-    const { parameters = {}, body, readBody, token } = route;
+    const { body, readBody, token } = route;
     const need = body?.safeParse({}).success === true ? "optional" : "needed";
     const refuse = (error: unknown, context: RequestContext): Response => {
       const found = problemOf(error, refusals);
@@ -123,7 +126,7 @@ export function routeAdder(app: EndpointsApp, part: Part, refusals: Refusals = {
       let result: unknown;
       let response: Response | undefined;
       try {
-        const checked = checkedParameters(context, parameters);
+        const checked = checkedParameters(context, route);
         const read = body === undefined ? undefined : await jsonBody(context, body, need, readBody);
         if (read?.ok === false) return read.response;
         input = { ...checked, body: read?.value };
@@ -163,16 +166,20 @@ export function routeAdder(app: EndpointsApp, part: Part, refusals: Refusals = {
 /** @throws QueryError naming the parameter that cannot be read */
 function checkedParameters(
   { req }: RequestContext,
-  parameters: Parameters,
+  { parameters = {}, limits }: Pick<RouteFacts, "parameters" | "limits">,
 ): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     Object.entries(parameters).map(([name, schema]) => {
       const isHeader = /[A-Z]/.test(name);
-      const given = isHeader ? req.header(name) : (req.param(name) ?? req.query(name));
+      const single = isHeader ? req.header(name) : req.param(name);
+      const [given, repeated] = isHeader || single !== undefined ? [single] : (req.queries(name) ?? []);
+      const subject = isHeader ? name : `Parameter ${name}`;
+      const limit = repeated === undefined ? exceededLimit(given ?? "", limits?.[name]) : "1 occurrence";
+      if (limit !== null) throw new QueryError(name, `${subject} exceeds the limit of ${limit}.`);
       if (typeof schema === "string") return [name, given];
       const { success, data, error } = schema.safeParse(given);
       if (success) return [name, data];
-      const shown = `${isHeader ? name : `Parameter ${name}`} is "${given?.slice(0, 50) ?? ""}"`;
+      const shown = `${subject} is "${given?.slice(0, 50) ?? ""}"`;
       throw new QueryError(name, `${shown}; ${error.issues[0]?.message}.`);
     }),
   );

@@ -68,7 +68,8 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
   ): Promise<AlertList> => {
     const named = [...new Set(ids.split(","))];
     const open = alerts() ?? refuseUnknownAlerts();
-    const missing = named.filter((id) => !open.some((row) => row.id === id && isOpen(row)));
+    const openIds = new Set(open.filter(isOpen).map(({ id }) => id));
+    const missing = named.filter((id) => !openIds.has(id));
     if (missing.length > 0)
       throw new RingRiftError(`No open alert has the ID ${missing.join(", ")}. It may have been resolved.`, {
         code: "ALERT_NOT_OPEN",
@@ -90,6 +91,7 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
   };
   const onAlerts = {
     parameters: { ids: "Comma-separated IDs of open alerts." },
+    limits: { ids: { characters: 11_000, items: 1000 } },
   };
   const noAlert = "One of the alerts is not open. No changes were made.";
   addRoute("POST /v1/alerts/:ids/ack", {

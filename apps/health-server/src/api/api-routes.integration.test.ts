@@ -3,7 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadConfig } from "@ringrift/config";
 import * as endpoints from "@ringrift/endpoints";
+import { clusterSeries } from "@ringrift/history";
 import { createClock, type ProgramContext } from "@ringrift/program";
+import { eventSchemas } from "@ringrift/protocol";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { startHealthServer } from "../health-server.ts";
 import type { ApiDocument, ApiOperation } from "./openapi-document.ts";
@@ -83,4 +85,36 @@ it("sends the description again only when it has changed", async () => {
   const first = await ask({});
   expect(await first?.json()).toMatchObject({ openapi: "3.1.0", info: { version: "1.2.3" } });
   expect((await ask({ "if-none-match": first?.headers.get("etag") ?? "" }))?.status).toBe(304);
+});
+
+it.each([
+  ["a".repeat(16_001), /limit of \d+ characters/],
+  [",".repeat(10_000), /limit of \d+ (?:characters|comma-separated items)/],
+  ["*".repeat(101), /limit of \d+ wildcards/],
+])("bounds every query parameter (%#)", async (value, limit) => {
+  const reads = (await describedCalls()).filter(
+    ({ call, operation }) =>
+      call.startsWith("GET ") && operation.servers === undefined && !operation.security,
+  );
+  const queries = reads.flatMap(({ call, operation }) =>
+    operation.parameters.filter((each) => each.in === "query").map(({ name }) => `${call.slice(4)}?${name}=`),
+  );
+  expect(queries.length).toBeGreaterThan(30);
+  for (const query of queries) {
+    const response = await apps[0]?.request(`http://127.0.0.1${query}${value}`);
+    expect([query, response?.status, await response?.text()]).toEqual([
+      query,
+      400,
+      expect.stringMatching(limit),
+    ]);
+  }
+});
+
+it.each([
+  `past-jobs?node=gpu-[0001-4096]`,
+  `past-jobs?node=${Array.from({ length: 1750 }, (_, index) => index).join()}`,
+  `events?name=${Object.keys(eventSchemas).join()}`,
+  `history?series=${Object.keys(clusterSeries).join()}`,
+])("accepts the largest requests of the CLI and the dashboard (%#)", async (path) => {
+  expect((await apps[0]?.request(`http://127.0.0.1/v1/${path}`))?.status).toBe(200);
 });

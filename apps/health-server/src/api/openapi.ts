@@ -52,7 +52,7 @@ function operation(call: string, part: Part, facts: DescribedRoute["facts"]): Ap
   if (role === undefined) throw new Error(`${call} declares no role.`);
   const needsToken = role === "operator" || role === "admin" || needsSignIn === true;
   const all: Record<string, Answer> = {
-    ...(Object.values(parameters).some(refusesText) && { 400: "Invalid parameter." }),
+    ...(Object.keys(parameters).length > 0 && { 400: "Invalid parameter." }),
     ...(body !== undefined && {
       400: "Invalid request body. `field` identifies the invalid field.",
       413: "The request body exceeds 64 KiB.",
@@ -82,10 +82,6 @@ function operation(call: string, part: Part, facts: DescribedRoute["facts"]): Ap
       Object.entries(all).map(([status, answer]) => [status, response(call, status, answer)]),
     ),
   };
-}
-
-function refusesText(parameter: z.ZodType | string): boolean {
-  return typeof parameter !== "string" && !parameter.safeParse("?").success;
 }
 
 /** `GET /v1/nodes/{id}` is `getNodesById`. */

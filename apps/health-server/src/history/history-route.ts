@@ -61,6 +61,7 @@ export function addHistoryRoute(
       node: "Return this node's series instead of the cluster's. Per-minute data is retained for 7 days; older ranges use hourly steps.",
       series: "Comma-separated series names, such as `score,gpusUsable`.",
     },
+    limits: { series: { items: 50 } },
     answers: { 200: historyAnswerSchema, 503: "History is currently unavailable." },
     handle: async ({ to = wallSeconds(), from = to - daySeconds, node, series }) => {
       if (from >= to)

@@ -10,8 +10,6 @@ export interface RuleTestParts extends ReplayParts {
 }
 
 const weekLong = 7 * 86_400;
-/** A rule has a line. */
-const longestRule = 500;
 
 /** Adds the route that says how often a rule would have raised an alert. */
 export function addRuleTest(app: EndpointsApp, parts: RuleTestParts): void {
@@ -42,7 +40,7 @@ export function addRuleTest(app: EndpointsApp, parts: RuleTestParts): void {
       const from = since ?? to - weekLong;
       if (from >= to)
         throw new QueryError("since", "Invalid parameter since: expected a past time in Unix seconds.");
-      const tested = findRule(rule.slice(0, longestRule).trim(), parts.rules());
+      const tested = findRule(rule.trim(), parts.rules());
       if (typeof tested === "string") throw new QueryError("rule", tested);
       if (isBusy)
         throw new RingRiftError("Another rule test is in progress.", {

@@ -10,7 +10,7 @@ import {
 import type { JobOwner, JobRow, PastJob, PastJobList } from "@ringrift/protocol";
 import { jobUser } from "@ringrift/protocol/internal";
 import { ArraySummary } from "./array-summary.ts";
-import { matchesJob, type StoredJob, userIndexName } from "./job-records.ts";
+import { jobMatcher, type StoredJob, userIndexName } from "./job-records.ts";
 
 const jobHistorySeconds = 30 * 86_400;
 export const maxPastJobs = 1000;
@@ -197,7 +197,7 @@ async function scanEvents(
   });
   const stored = projection
     .compose(events)
-    .filter((record) => matchesJob(record, filter))
+    .filter(jobMatcher(filter))
     .sort((a, b) => b.endedAt - a.endedAt)
     .map(({ body }) => body);
   // If the index failed, so may have the events on disk.

@@ -203,17 +203,15 @@ function toRecord(attempt: readonly AttemptPart[], hangsOfJob: readonly ListedHa
 }
 
 /** The stored index's filter, for records in memory. */
-export function matchesJob(
-  { endedAt, failed, names, nodes }: JobRecord<unknown>,
-  filter: JobFilter,
-): boolean {
-  const isOn = (pattern: string): boolean =>
-    nodes.some((node) => matchesGlob(pattern.toLowerCase(), node.toLowerCase()));
-  return (
+export function jobMatcher(filter: JobFilter): (record: JobRecord<unknown>) => boolean {
+  const wanted = new Set(filter.nodes?.map((node) => node.toLowerCase()));
+  const globs = [...wanted].filter((node) => node.includes("*"));
+  const isWanted = (node: string): boolean =>
+    wanted.has(node) || globs.some((glob) => matchesGlob(glob, node));
+  return ({ endedAt, failed, names, nodes }) =>
     endedAt >= filter.since &&
     endedAt < (filter.until ?? Number.POSITIVE_INFINITY) &&
     (filter.failed ?? failed) === failed &&
     (filter.name === undefined || names.includes(filter.name)) &&
-    (filter.nodes?.some(isOn) ?? true)
-  );
+    (filter.nodes === undefined || nodes.some((node) => isWanted(node.toLowerCase())));
 }

@@ -64,6 +64,7 @@ export function addEventRoute(app: EndpointsApp, { events, identity, withCauses 
       limit: wholeNumber(1, eventsPerPage).optional().describe("Maximum number of events."),
       "Last-Event-ID": "Resume a stream after this event. Valid on any server.",
     },
+    limits: { name: { characters: 4000, items: 200 } },
     answers: {
       200: {
         meaning: "With `Accept: text/event-stream`, new events are streamed as CloudEvents.",

@@ -3,7 +3,7 @@ import { inventoryFlag, inventoryGroupText, inventoryNodesText } from "@ringrift
 import { type CheckReport, type GpuStatus, HealthCheckResult, nodeListSchema } from "@ringrift/protocol";
 import { searchResultsSchema } from "@ringrift/protocol/internal";
 import { jobOutcome } from "@ringrift/protocol/test-kit";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { member } from "../mesh-status.test.kit.ts";
 import { createHost, start } from "../overview.test.kit.ts";
 import { addReadingRoutes } from "./routes.ts";
@@ -149,6 +149,31 @@ describe("the inventory", () => {
       `n1,'=r1,healthy,1,0000:11:00.0,unhealthy,165000n11,GPU-n1-ab1,"NVIDIA H100",96.1,580.1,6.8.0,28.43,1`,
     );
     expect(rows.filter((row) => /^n[67]/.test(row))).toEqual([expect.stringMatching(/^n7,(,unknown){11}/)]);
+  });
+
+  it.each([
+    ["node=n[2-3],N5", "n2 n3 n5"],
+    ["label=rack=*r1", "n1"],
+    ["node=n*&label=rack=*r1", "n1"],
+    ["node=n2&label=rack=*r1", ""],
+    ["node=n9", 404],
+    ["label=rack=r9", 404],
+    ["node=n[1-", 400],
+    ["node=n[1-10001]", 400],
+    ["node=n[1-101]*", 400],
+  ])("filters the export by %s", async (query, expected) => {
+    const response = await setUp().app.request(`/v1/gpus.csv?${query}`);
+    const nodes = new Set((await response.text()).match(/^n\d/gm));
+    expect(response.ok ? [...nodes].join(" ") : response.status).toBe(expected);
+  });
+
+  it("reads the nodes once to select them by label", async () => {
+    const { overview, list } = setUp();
+    const getNodes = vi.spyOn(overview.orchestrator, "getNodes");
+    await list("");
+    const forAll = getNodes.mock.calls.length;
+    expect((await list("label=rack=*r1")).nodes).toMatchObject([{ id: "n1" }]);
+    expect(getNodes).toHaveBeenCalledTimes(2 * forAll);
   });
 
   it("has one metric series per node", () => {

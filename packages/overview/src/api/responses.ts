@@ -56,6 +56,7 @@ import { isSilent } from "./live/live-node.ts";
 import { createLiveResponses, type LiveResponses, receiversOf } from "./live/live-responses.ts";
 import { composeLiveSummary } from "./live/live-summary.ts";
 import { statusMember } from "./mesh-view.ts";
+import { type NodeSelection, selectedNodes } from "./node-selection.ts";
 import { ownFaults, unsavedVotes, withoutOwn } from "./own-faults.ts";
 import { withPlannedAdvice } from "./past-job-advice.ts";
 import { refusedNote } from "./refused-note.ts";
@@ -73,9 +74,9 @@ import {
 export interface Responses extends LiveResponses {
   /** The part of the status that needs no nodes, so its cost does not depend on their number. */
   cluster(): StatusCluster;
-  nodes(): NodeList["nodes"];
+  nodes(selection?: NodeSelection): NodeList["nodes"];
   /** @internal */
-  gpuCsv(): string;
+  gpuCsv(selection?: NodeSelection): string;
   node(id: string): NodeHealth | null;
   /** @internal The recommended actions for each fault of a node. */
   advice(node: NodeHealth): NodeDetail["advice"];
@@ -130,15 +131,16 @@ function quorumLossText({ elector }: MeshStatus): string {
 export function createResponses(options: OverviewOptions, store: ClusterStore): Responses {
   const { identity, thresholds, nowSeconds } = options;
   const { isServer, orchestrator, latestView, leaderState, operators, wallSeconds } = store;
-  const sortedNodes = (): readonly NodeHealth[] => [...store.ownNodes()].sort(byRoleAndId);
+  const sortedNodes = (selection?: NodeSelection): readonly NodeHealth[] =>
+    selectedNodes(store.ownNodes(), selection).toSorted(byRoleAndId);
   const times = () => ({ nowSeconds: nowSeconds(), wallSeconds: wallSeconds() });
   const alertRows = (): readonly AlertRow[] => (isServer ? store.alertRows() : []);
   const credentials = ({ proof }: MeshStatus): HealthCheckResult | null =>
     judgeCredentials(proof, thresholds, wallSeconds());
 
-  function shownNodes(alerts = alertRows()): readonly NodeHealth[] {
+  function shownNodes(alerts: readonly AlertRow[], selection?: NodeSelection): readonly NodeHealth[] {
     const alerted = new AlertedFaults(alerts, wallSeconds());
-    return sortedNodes().map((node) => alerted.addToNode(node));
+    return sortedNodes(selection).map((node) => alerted.addToNode(node));
   }
 
   function cluster(): StatusCluster {
@@ -232,8 +234,8 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
   const { jobs: tracker } = store;
   return {
     cluster,
-    nodes: () =>
-      shownNodes().map((node) => ({
+    nodes: (selection) =>
+      shownNodes(alertRows(), selection).map((node) => ({
         ...statusNode(node),
         rack: node.labels.rack,
         ...(node.role === "agent" &&
@@ -242,7 +244,7 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
             inventory: orchestrator.hardware.inventoryOf(node),
           }),
       })),
-    gpuCsv: () => gpuCsv(store.ownNodes(), orchestrator.hardware),
+    gpuCsv: (selection) => gpuCsv(selectedNodes(store.ownNodes(), selection), orchestrator.hardware),
     node: (id) => {
       const node = store.ownNodes().find((each) => each.id === id);
       if (node === undefined) return null;

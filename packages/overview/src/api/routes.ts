@@ -1,4 +1,4 @@
-import { type EndpointsApp, routeAdder, wholeNumber } from "@ringrift/endpoints";
+import { type EndpointsApp, QueryError, routeAdder, wholeNumber } from "@ringrift/endpoints";
 import { maxPastJobs } from "@ringrift/job-tracker/internal";
 import { groupInventory, parseInventoryFilter } from "@ringrift/presentation/internal";
 import {
@@ -31,7 +31,6 @@ import {
 import { z } from "zod";
 import type { Overview } from "../overview.ts";
 import { addEventRoute } from "./event-route.ts";
-import { selectByLabel } from "./label-selection.ts";
 import { search } from "./search.ts";
 import { shownRepairs } from "./shown-repairs.ts";
 
@@ -44,19 +43,23 @@ const userParameter = z
 const labelParameter = z
   .string()
   .min(1, "expected a label such as rack=r12")
-  .max(400)
+  .max(400, "expected at most 400 characters")
   .optional()
   .describe(
     "List only the agents with this label, such as `rack=r12`. `*` is a wildcard. Totals are not filtered.",
   );
 
-function labeledNodes(overview: Overview, label: string): ReturnType<Overview["nodes"]> {
-  const agents = overview.nodes().filter(({ role }) => role !== "server");
-  const matched = selectByLabel(
-    label,
-    agents.flatMap(({ id }) => overview.node(id) ?? []),
-  );
-  return agents.filter(({ id }) => matched.has(id));
+/** A list may name every node of the largest cluster. Each wildcard is compared with every node or job. */
+const nodeListLimits = { characters: 16_000, items: 10_000, wildcards: 100 } as const;
+const nodeListParameter = "Filter by node list, such as `gpu-[01-04]`.";
+
+/** The limits also apply to the expanded ranges. @throws RingRiftError `NODE_LIST_INVALID` */
+function nodeNames(list: string | undefined): readonly string[] | undefined {
+  if (list === undefined) return undefined;
+  const { items, wildcards } = nodeListLimits;
+  const names = expandNodeList(list, undefined, items);
+  if (names.filter((name) => name.includes("*")).length <= wildcards) return names;
+  throw new QueryError("node", `Parameter node expands to more than ${wildcards} wildcards.`);
 }
 
 export function unknownNode(id: string, identity: Overview["identity"]): RingRiftError {
@@ -75,6 +78,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     NODE_UNKNOWN: { status: 404, title: "Node not found" },
     LABEL_UNKNOWN: { status: 404, title: "Label not found" },
     CONDITION_INVALID: { status: 400, title: "Invalid condition" },
+    NODE_LIST_INVALID: { status: 400, title: "Invalid query", field: "node" },
     JOB_UNKNOWN: { status: 404, title: "Job not found" },
   });
   addRoute("GET /v1/nodes", {
@@ -90,7 +94,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     },
     answers: { 200: nodeListSchema, 404: "No node has the label." },
     handle: ({ label, where, by }) => {
-      const labeled = label === undefined ? overview.nodes() : labeledNodes(overview, label);
+      const labeled = overview.nodes({ label });
       const nodes = where === undefined ? labeled : labeled.filter(parseInventoryFilter(where));
       return {
         schema: nodeListSchemaName,
@@ -134,14 +138,20 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
   addRoute("GET /v1/gpus.csv", {
     does: "Exports every GPU with its serial number and versions as CSV.",
     role: "viewer",
-    answers: { 200: { meaning: "One row per GPU.", texts: ["text/csv"] } },
-    handle: (_, context) =>
-      context.body(overview.gpuCsv(), 200, { "content-type": "text/csv; charset=utf-8" }),
+    parameters: { node: nodeListParameter, label: labelParameter },
+    limits: { node: nodeListLimits },
+    answers: { 200: { meaning: "One row per GPU.", texts: ["text/csv"] }, 404: "No node matches a filter." },
+    handle: ({ node, label }, context) =>
+      context.body(overview.gpuCsv({ names: nodeNames(node), label }), 200, {
+        "content-type": "text/csv; charset=utf-8",
+      }),
   });
   addRoute("GET /v1/live/search", {
     does: "Returns the dashboard's search results for jobs, users, GPUs and versions.",
     role: "viewer",
-    parameters: { q: z.string().trim().max(200).default("").describe("Search term.") },
+    parameters: {
+      q: z.string().trim().max(200, "expected at most 200 characters").default("").describe("Search term."),
+    },
     answers: { 200: searchResultsSchema },
     handle: ({ q }, { req }) => search(overview, q, req.raw.signal),
   });
@@ -182,19 +192,20 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     role: "viewer",
     parameters: {
       job: "Filter by job ID or name, array, array task or pod.",
-      node: "Filter by node list, such as `gpu-[01-04]`.",
+      node: nodeListParameter,
       user: userParameter,
       failed: z.stringbool("expected true or false").optional().describe("Filter by whether the job failed."),
       limit: wholeNumber(1, maxPastJobs)
         .optional()
         .describe("Maximum number of attempts, applied after the filters."),
     },
+    limits: { node: nodeListLimits },
     answers: { 200: pastJobListSchema },
     handle: ({ job, node, user, failed, limit }, { req }) =>
       overview.pastJobs({
         signal: req.raw.signal,
         name: job,
-        nodes: node === undefined ? undefined : expandNodeList(node),
+        nodes: nodeNames(node),
         user,
         failed,
         limit,

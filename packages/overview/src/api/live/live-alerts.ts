@@ -37,7 +37,7 @@ export function composeLiveAlerts(
   const { wallSeconds } = parts;
   const open = parts.alerts.filter(({ state }) => state !== "resolved");
   const inhibitedByAlert = Map.groupBy(open, ({ explainedBy }) => explainedBy);
-  const words = search.toLowerCase().split(/\s+/);
+  const words = [...new Set(search.toLowerCase().split(/\s+/))];
   const matches = (alert: AlertRow): boolean => {
     const nodes = inhibitedByAlert.get(alert.id)?.map(({ node }) => node) ?? [];
     const { id, node, kind, severity, summary } = alert;
