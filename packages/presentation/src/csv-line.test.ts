@@ -17,3 +17,9 @@ it("never starts a cell with a formula, whichever delimiter a spreadsheet assume
     { seed: 83, numRuns: 300 },
   );
 });
+
+it("replaces bidirectional and other invisible characters, but keeps joiners", () => {
+  for (const character of "\u202a\u202e\u2066\u2069\u200e\u200f\u061c\u200b\ufeff\u0085\u001b\u{e0041}")
+    expect(csvLine([`a${character}b`, `${character}=1`])).toBe(`"a b","' =1"\r\n`);
+  expect(csvLine(["می\u200cرود"])).toBe("می\u200cرود\r\n");
+});

@@ -12,7 +12,8 @@ export function csvLine(cells: readonly Cell[]): string {
 
 function textCell(text: string): string {
   const safe = text
-    .replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, " ")
+    // Format characters are invisible, and some reverse the text. Several scripts need the two joiners.
+    .replace(/(?!\p{Join_Control})[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, " ")
     .replace(/(?<=^|[;,])(?=[\s"\p{Cf}]*[=+\-@＝＋－＠])/gu, "'");
   return /[",;\s]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
