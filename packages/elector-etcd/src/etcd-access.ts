@@ -30,7 +30,7 @@ export function loadEtcdAccess({ tls, username, passwordFile }: EtcdAccessFiles)
 function readPassword(file: string): string {
   let password: string;
   try {
-    password = readFileSync(file, "utf8").replace(/\r?\n$/, "");
+    password = readFileSync(file, "utf8").replace(/\r?\n?$/, "");
   } catch (cause) {
     throw bad(`Failed to read ${file}: ${errorText(cause)}.`, cause);
   }

@@ -44,6 +44,19 @@ it("shows the verdict, rank, next step and deciding lines of standard input", ()
   );
 });
 
+const bars = (count: number): string => "\r 5%|█ | 1/20 [00:01<00:19, 1.00it/s]".repeat(count);
+const withCr = (text: string): string => text.replaceAll("\n", "\r");
+
+it.each([
+  ["CR line endings", withCr(`\n${log}`), 3],
+  ["CR line endings and a progress bar", withCr(`${bars(3)}\n${log}`), 3],
+  ["CR line endings in several chunks", withCr("ordinary output\n".repeat(600_000) + log), 600_002],
+  ["a long progress bar", `${bars(10_000)}\n${log}`, 3],
+  ["a counter that redraws its line", `${"working\r".repeat(50_000)}\n${log}`, 3],
+])("numbers the lines of a log with %s", (_, text, line) => {
+  expect(run("", fileWith(text)).stdout).toContain(`job.log:${line}  (cause, rank 3)`);
+});
+
 it("prints the verdict and rank as JSON", () => {
   const file = fileWith(log);
   expect(JSON.parse(run("", file, "--json").stdout)).toMatchObject({

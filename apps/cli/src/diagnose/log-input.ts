@@ -8,6 +8,10 @@ type Chunks = AsyncIterable<Uint8Array>;
 
 const chunkBytes = 256 * 1024;
 const headBytes = 8;
+/** A log without a line feed in this many bytes is taken to have none. */
+const maxFirstLineBytes = 8 * 1024 * 1024;
+/** A progress bar starts with a carriage return too, but redraws its line. */
+const lineEndingReturn = /\r(?!\n|[^\r]*(?:%\||it \[))/g;
 
 /** Their content would be scanned as binary junk, and pass for a log without errors. */
 const otherArchives: Readonly<Record<string, string>> = {
@@ -79,6 +83,27 @@ function utf16Encoding(head: Buffer): string | null {
   return /^feff|^(?:00(?!00)..){4}/.test(hex) ? "utf-16be" : null;
 }
 
+/** In a log without line feeds, carriage returns end the lines. */
+async function* withLineFeeds(source: Chunks): Chunks {
+  const convert = (bytes: Buffer): Buffer =>
+    Buffer.from(bytes.toString("latin1").replace(lineEndingReturn, "\n"), "latin1");
+  const held: Buffer[] = [];
+  let length = 0;
+  let ending: "unknown" | "lf" | "cr" = "unknown";
+  for await (const chunk of source) {
+    if (ending === "unknown" && chunk.includes(0x0a)) ending = "lf";
+    if (ending === "lf") {
+      yield* [...held.splice(0), chunk];
+      continue;
+    }
+    held.push(Buffer.from(chunk));
+    length += chunk.length;
+    if (length > maxFirstLineBytes) ending = "cr";
+    if (ending === "cr") yield* held.splice(0).map(convert);
+  }
+  yield* held.map(convert);
+}
+
 async function decode(source: Chunks): Promise<Chunks> {
   const raw = await peek(source);
   const hex = raw.head.toString("hex", 0, headBytes);
@@ -87,7 +112,7 @@ async function decode(source: Chunks): Promise<Chunks> {
     throw new Error(`unsupported compression; use "${tool} FILE | ringrift diagnose -"`);
   const { head, chunks } = hex.startsWith("1f8b08") ? await peek(gunzip(raw.chunks)) : raw;
   const encoding = utf16Encoding(head);
-  return encoding === null ? chunks : toUtf8(chunks, encoding);
+  return withLineFeeds(encoding === null ? chunks : toUtf8(chunks, encoding));
 }
 
 function causeOf(error: unknown): string {

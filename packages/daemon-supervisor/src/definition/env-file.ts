@@ -10,7 +10,7 @@ interface EnvFileProblem {
 export function parseEnvFile(text: string) {
   const variables: Record<string, string> = {};
   const problems: EnvFileProblem[] = [];
-  for (const [index, raw] of text.split(/\r?\n/).entries()) {
+  for (const [index, raw] of text.split(/\r\n?|\n/).entries()) {
     const line = raw.trim().replace(/^export\s+/, "");
     if (line === "" || line.startsWith("#")) continue;
     const parts = /^([A-Za-z_][A-Za-z0-9_]*)\s*=\s*(.*)$/.exec(line);

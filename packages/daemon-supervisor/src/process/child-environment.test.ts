@@ -39,7 +39,7 @@ describe("the environment of a daemon", () => {
 
 describe("an env file", () => {
   it("is read line by line: comments, quotes, export, the last one wins, nothing is expanded", () => {
-    const text = `# a comment\n\nA=1\r\nexport B = "two words"\nC='$HOME'\nA=3\nD=\nE="open\n`;
+    const text = `# a comment\n\nA=1\r\nexport B = "two words"\rC='$HOME'\nA=3\nD=\nE="open\n`;
     expect(parseEnvFile(text)).toEqual({
       variables: { A: "3", B: "two words", C: "$HOME", D: "", E: '"open' },
       problems: [],

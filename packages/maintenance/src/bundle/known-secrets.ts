@@ -46,7 +46,7 @@ export async function knownSecrets({
 
 /** Each line, and the key within a line of a key file. */
 function valuesIn(text: string): readonly string[] {
-  const lines = text.split("\n").map((line) => line.trim());
+  const lines = text.split(/[\r\n]/).map((line) => line.trim());
   return [...lines.filter((line) => !line.startsWith("-----")), ...(text.match(/[A-Za-z\d+/]{40,}/g) ?? [])];
 }
 

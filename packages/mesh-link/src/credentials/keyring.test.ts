@@ -6,7 +6,7 @@ const secret = Buffer.alloc(32, 7).toString("base64");
 describe("a keyring", () => {
   it("signs with its first valid key and accepts every valid one", () => {
     const keyring = parseKeyring(
-      `# rotation\nold:${secret}:2020-01-01T00:00:00Z\n\nnew:${secret}\nnext:${secret}`,
+      `# rotation\nold:${secret}:2020-01-01T00:00:00Z\r\n\nnew:${secret}\rnext:${secret}`,
       "keys",
     );
     const now = Date.parse("2026-01-01");

@@ -46,7 +46,7 @@ export function loadKeyring(path: string): Keyring {
 /** @throws MeshError `BAD_KEYRING` naming the line, never its content. `name` is what the messages call the text. */
 export function parseKeyring(text: string, name: string): Keyring {
   const keys: MeshKey[] = [];
-  for (const [index, raw] of text.split("\n").entries()) {
+  for (const [index, raw] of text.split(/\r\n?|\n/).entries()) {
     const line = raw.trim();
     if (line === "" || line.startsWith("#")) continue;
     const key = parseLine(line, `line ${index + 1} of keyring ${name}`);

@@ -5,7 +5,7 @@ import { parseTextfile } from "./textfile-parse.ts";
 describe("metric text", () => {
   it("keeps values, escapes and types", () => {
     const read = parseTextfile(
-      '# HELP a Help.\n# TYPE a gauge\na{b="x\\"y\\\\z\\n",c="d"} -1.5e3\n\n# note\nb NaN\n',
+      '# HELP a Help.\n# TYPE a gauge\na{b="x\\"y\\\\z\\n",c="d"} -1.5e3\n\n# note\rb NaN\n',
     );
     expect(read).toEqual({
       ok: true,

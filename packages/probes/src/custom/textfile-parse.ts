@@ -38,7 +38,7 @@ export function parseTextfile(text: string): TextfileReading {
   const heads = new Map<string, { type?: TextFamily["type"]; help?: string }>();
   const samples = new Map<string, TextSample[]>();
   let count = 0;
-  for (const [index, raw] of text.split("\n").entries()) {
+  for (const [index, raw] of text.split(/\r\n?|\n/).entries()) {
     const line = raw.trim();
     if (line === "") continue;
     if (line.startsWith("#")) {
