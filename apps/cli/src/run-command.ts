@@ -1,6 +1,7 @@
 import { exitCodes, guardOutput } from "@ringrift/program";
 import { warnOnRepeatedOptions } from "@ringrift/program/internal";
 import { errorText, RingRiftError } from "@ringrift/protocol";
+import { readChoice } from "@ringrift/protocol/internal";
 import { Command, CommanderError, Help } from "commander";
 import { CommandLine, examples, notice, typed } from "./command-line.ts";
 import { addAccept } from "./commands/accept.ts";
@@ -149,11 +150,21 @@ export async function runCommand(): Promise<void> {
     throw error;
   });
 
+  ignoreCaseOfChoices(program);
   try {
     await program.parseAsync();
   } catch (error) {
     process.exitCode = exitCodeOf(error);
   }
+}
+
+function ignoreCaseOfChoices(command: Command): void {
+  for (const each of [...command.options, ...command.registeredArguments]) {
+    const { argChoices, parseArg } = each;
+    if (argChoices && parseArg)
+      each.parseArg = (text, previous) => parseArg(readChoice(text, argChoices) ?? text, previous);
+  }
+  command.commands.forEach(ignoreCaseOfChoices);
 }
 
 function exitCodeOf(error: unknown): number {

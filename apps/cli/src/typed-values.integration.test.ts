@@ -35,6 +35,10 @@ it.each([
     "silence --node GPU-01 --node gpu-[02-03] --for 1h30m",
     { node: "gpu-01,gpu-02,gpu-03", durationSeconds: 5400 },
   ],
+  [
+    "notify add Slack URL --severity CRITICAL --replace",
+    { type: "slack", severity: "critical", replace: true },
+  ],
   ["notify add slack URL --remind never", { remindSeconds: null }],
 ])("%s sends resolved values", async (line, body) => {
   await run(line);

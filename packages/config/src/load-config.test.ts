@@ -203,7 +203,7 @@ describe("loadConfig", () => {
       "RINGRIFT_SERVERS",
       ["ws://", "ws://a,", "ws://a,ws://a", "ws://a?x=1", "ws://a#x", "ws://u:p@a", "ftp://a"],
     ],
-    ["RINGRIFT_ELECTOR", ["etcd", "Mesh", "raft"]],
+    ["RINGRIFT_ELECTOR", ["etcd", "raft"]],
     [
       "RINGRIFT_ETCD_ENDPOINTS",
       ["ws://a", "http://a/v3", "http://a,http://a", "http://u:p@a", "http://a:2379", "a:2379"],
@@ -213,7 +213,7 @@ describe("loadConfig", () => {
       ["", "health.example", "ws://a", "http://", "http://u:p@a", "http://a?x=1", "http://a#x"],
     ],
     ["RINGRIFT_NODE_ID", ["a b", "a/b", ".a", "a".repeat(101), "a\nb"]],
-    ["RINGRIFT_LOG_LEVEL", ["loud", "INFO"]],
+    ["RINGRIFT_LOG_LEVEL", ["loud"]],
     ["RINGRIFT_MESH_KEY_FILE", ["/nonexistent"]],
     ["RINGRIFT_ERROR_RATE_THRESHOLD", ["1.1", "-0.1", "50%"]],
   ])("refuses bad values of %s", (name, values) => {

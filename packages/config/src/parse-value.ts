@@ -1,6 +1,12 @@
 import { resolve } from "node:path/posix";
 import { isLoopbackAddress, maxLabelLength, maxLabels } from "@ringrift/protocol";
-import { readBoolean, readNumber, readSeconds, readServerAddress } from "@ringrift/protocol/internal";
+import {
+  readBoolean,
+  readChoice,
+  readNumber,
+  readSeconds,
+  readServerAddress,
+} from "@ringrift/protocol/internal";
 import { acceptedText, type Setting, type SettingValue } from "./setting.ts";
 
 export type Parsed =
@@ -96,8 +102,8 @@ function parseFlag(entry: Setting, text: string): Parsed {
 }
 
 function parseChoice(entry: Setting, text: string): Parsed {
-  if (entry.choices?.includes(text)) return accept(text);
-  return refuse(entry);
+  const choice = readChoice(text, entry.choices ?? []);
+  return choice === null ? refuse(entry) : accept(choice);
 }
 
 function parseList(entry: Setting, text: string): Parsed {

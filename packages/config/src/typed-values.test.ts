@@ -30,3 +30,7 @@ it("completes server addresses, with TLS if it is configured", () => {
     "wss://a:8790/mesh",
   ]);
 });
+
+it("reads a choice in any letter case", () => {
+  expect(load("logLevel: DEBUG").logLevel).toBe("debug");
+});

@@ -78,7 +78,8 @@ function readStage(name: string, value: unknown, wrong: Complain): StageDefiniti
     );
   if (pauses !== undefined && typeof pauses !== "boolean")
     wrong([name, "pauses"], `expected true or false, got ${shown(pauses)}`);
-  const source = from === "report" ? undefined : readSource([name, "from"], from, wrong);
+  const isReport = typeof from === "string" && from.toLowerCase() === "report";
+  const source = isReport ? undefined : readSource([name, "from"], from, wrong);
   return {
     name,
     limitHours,

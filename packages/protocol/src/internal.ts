@@ -135,7 +135,7 @@ export { matchesGlob } from "./input/glob.ts";
 export { expandNodeList } from "./input/node-list.ts";
 export { matchNodeList, matchNodes, selectNodes } from "./input/node-selection.ts";
 export { priceFormat, readPrice } from "./input/price.ts";
-export { readBoolean, readNumber } from "./input/scalar.ts";
+export { readBoolean, readChoice, readNumber } from "./input/scalar.ts";
 export { readServerAddress } from "./input/server-address.ts";
 export { tokenFlaw } from "./input/token-strength.ts";
 export { type AlertAutomation, firingSeconds, recurrenceDays } from "./messages/alert.ts";

@@ -74,7 +74,7 @@ function drillList(): string {
 }
 
 async function begin(line: CommandLine, name: string, options: Options): Promise<DrillAnswer> {
-  const drill = drillNames.find((known) => known === name);
+  const drill = drillNames.find((known) => known === name.toLowerCase());
   if (drill === undefined) {
     const near = nearestName(name, drillNames);
     const hint = near === null ? `Available drills: ${drillNames.join(", ")}.` : `Did you mean ${near}?`;

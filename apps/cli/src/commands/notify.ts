@@ -117,7 +117,7 @@ function addAdd(notify: Command, line: CommandLine): void {
     )
     .action(async (type: string, target: string, { remind, deadline, ...settings }: Options) => {
       const body = {
-        type,
+        type: type.toLowerCase(),
         target,
         ...settings,
         ...(deadline !== undefined && { deadlineSeconds: deadline }),
@@ -126,7 +126,7 @@ function addAdd(notify: Command, line: CommandLine): void {
       const answer = await line.change(async (server) =>
         receiverListSchema.parse(await postJson(receivers, server, body)),
       );
-      const warning = type === "email" && target.includes("{user}") ? `\n${templateWarning}` : "";
+      const warning = body.type === "email" && target.includes("{user}") ? `\n${templateWarning}` : "";
       line.print({ json: answer, screen: newReceiverText(answer) + warning });
     });
 }

@@ -62,7 +62,7 @@ describe("the etcd options", () => {
     [{ etcd, etcdUsername: "me" }, "also requires --etcd-password-file"],
     [{ etcd, etcdUsername: "me", etcdPasswordFile: "hunter2" }, "failed to read (ENOENT)"],
     [{ etcd, etcdCaFile: tmpdir() }, "not a regular file"],
-    [{ etcd, set: ["elector=mesh"] }, "conflicts with an etcd option"],
+    [{ etcd, set: ["elector=Mesh"] }, "conflicts with an etcd option"],
   ])("reject %j without printing a password", async (options, message) => {
     const error = String(await plan(options).catch((cause: unknown) => withEtcdSource(cause, options)));
     expect(error).toContain(message);

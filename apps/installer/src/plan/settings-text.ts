@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { ConfigError, settings } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
+import { readChoice } from "@ringrift/protocol/internal";
 import { parseYaml, readYamlText } from "@ringrift/protocol/internal/yaml";
 import { inspectFile } from "../host/changes.ts";
 
@@ -31,10 +32,15 @@ export function withSettings(text: string | null, values: SettingValues): string
   return `${text === null ? heading : ""}${document.toString({ lineWidth: 0 })}`;
 }
 
+/** A choice as the services read it, whatever its letter case. */
+function spelled(key: string, value: string): string {
+  return readChoice(value, settings.find((setting) => setting.key === key)?.choices ?? []) ?? value;
+}
+
 /** The values in a configuration file, as strings. */
 export function valuesIn(text: string | null): Readonly<Record<string, string | undefined>> {
   const values = Object.entries(parseYaml(text ?? "").data ?? {});
-  return Object.fromEntries(values.map(([key, value]) => [key, String(value ?? "")]));
+  return Object.fromEntries(values.map(([key, value]) => [key, spelled(key, String(value ?? ""))]));
 }
 
 /** The values of `--set key=value`. @throws RingRiftError, ConfigError */
@@ -62,7 +68,7 @@ export function givenSettings(pairs: readonly string[]): SettingValues {
     );
     if (!isList && (values[key] ?? value) !== value)
       console.error(`warning: --set ${key} was specified more than once; using the last value`);
-    values[key] = isList && values[key] !== undefined ? `${values[key]},${value}` : value;
+    values[key] = isList && values[key] !== undefined ? `${values[key]},${value}` : spelled(key, value);
   }
   return values;
 }

@@ -21,7 +21,7 @@ const isExit = (exit: number | string): boolean =>
 const exitSet = z
   .array(
     z
-      .union([z.number(), z.string().transform((text) => readNumber(text) ?? text)])
+      .union([z.number(), z.string().transform((text) => readNumber(text) ?? text.toUpperCase())])
       .refine(isExit, "must be an exit code from 0 to 255 or a signal name, such as SIGTERM"),
   )
   .max(300);

@@ -37,14 +37,15 @@ function readReceiver(
   const fields = new Map(
     entry.text === null ? places.entries(entry, keys).map(({ key, text }) => [key, text ?? ""]) : [],
   );
-  const severity = fields.get("severity");
+  const severity = fields.get("severity")?.toLowerCase();
   if (severity !== undefined && severity !== "warning" && severity !== "critical") {
     places.mistake(entry, `has invalid severity "${severity}"; expected warning or critical`);
     return [];
   }
   const remind = fields.get("remind");
-  const remindSeconds = remind === undefined ? undefined : remind === "never" ? null : readSpan(remind);
-  if (remind !== undefined && remind !== "never" && (remindSeconds ?? 0) < 300) {
+  const remindSeconds =
+    remind === undefined ? undefined : remind.toLowerCase() === "never" ? null : readSpan(remind);
+  if (remind !== undefined && remind.toLowerCase() !== "never" && (remindSeconds ?? 0) < 300) {
     places.mistake(
       entry,
       `has invalid reminder interval "${remind}"; expected never, or a duration of at least 5m, such as 4h`,
@@ -65,7 +66,7 @@ function readReceiver(
   try {
     const given = complete({
       name: entry.key,
-      type: fields.get("type") ?? entry.key,
+      type: fields.get("type")?.toLowerCase() ?? entry.key,
       target: entry.text ?? fields.get("target") ?? "",
       severity,
       remindSeconds,

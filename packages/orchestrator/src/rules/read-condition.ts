@@ -52,11 +52,12 @@ const maxCount = 100;
  */
 export function readCondition(text: string): RuleCondition | Mistake {
   const [, name = "", rest = ""] = /^\s*(\w+)\s*(.*?)\s*$/s.exec(text) ?? [];
-  if (nodeEvents.includes(name) || /^[A-Z][A-Z_]+$/.test(name)) return readEvent(name, rest);
   // Metrics have this before the name of their reading.
-  const reading = name.replace(/^ringrift_/, "");
+  const reading = name.toLowerCase().replace(/^ringrift_/, "");
   const known = readingLabels.get(reading);
   if (known !== undefined) return readReading(reading, known, rest);
+  const event = name.toUpperCase();
+  if (nodeEvents.includes(event) || /^[A-Z][A-Z_]+$/.test(name)) return readEvent(event, rest);
   if (name === "" || rest === "") return { mistake: `invalid syntax; ${conditionExamples}` };
   return {
     mistake: `unknown metric ${name}.${hint(name, [...readingLabels.keys()], "`ringrift manual checks`")}`,
@@ -66,7 +67,7 @@ export function readCondition(text: string): RuleCondition | Mistake {
 function readEvent(event: string, rest: string): RuleCondition | Mistake {
   if (!nodeEvents.includes(event))
     return { mistake: `unknown node event ${event}.${hint(event, nodeEvents, null)}` };
-  const found = /^(?:(\d{1,6}) times? )?within (.+)$/.exec(rest);
+  const found = /^(?:(\d{1,6}) times? )?within (.+)$/i.exec(rest);
   if (found === null)
     return { mistake: `incomplete condition; expected the form "${event} 5 times within 1h"` };
   const count = Number(found[1] ?? 1);
@@ -78,7 +79,7 @@ function readEvent(event: string, rest: string): RuleCondition | Mistake {
 }
 
 const comparison =
-  /^(?:\{(?<labels>[^}]*)\})?\s*(?<sign>>=|<=|==|!=|=|>|<)\s*(?<amount>-?\d+(?:\.\d+)?)\s*(?<unit>[^\s\d]*)(?:\s+for\s+(?<span>.+))?$/;
+  /^(?:\{(?<labels>[^}]*)\})?\s*(?<sign>>=|<=|==|!=|=|>|<)\s*(?<amount>-?\d+(?:\.\d+)?)\s*(?<unit>[^\s\d]*)(?:\s+for\s+(?<span>.+))?$/i;
 
 function readReading(reading: string, known: readonly string[], rest: string): RuleCondition | Mistake {
   const groups = comparison.exec(rest)?.groups;

@@ -21,7 +21,7 @@ export function readRequeue(places: YamlPlaces, parts: ReadonlyMap<string, YamlE
     return value;
   }
   const requeue = read("requeue", "off, advise or act", (text) =>
-    (["off", "advise", "act"] as const).find((mode) => mode === text),
+    (["off", "advise", "act"] as const).find((mode) => mode === text.toLowerCase()),
   );
   const requeueLimit = read("requeueLimit", `an integer from 1 to ${maxLimit}`, (text) =>
     /^[1-9]\d*$/.test(text) && Number(text) <= maxLimit ? Number(text) : undefined,

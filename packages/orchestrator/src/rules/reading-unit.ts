@@ -1,5 +1,6 @@
 // core: pure
 import { durationText } from "@ringrift/protocol";
+import { readChoice } from "@ringrift/protocol/internal";
 
 /** How people write the values of readings with one unit. */
 interface ReadingUnit {
@@ -48,7 +49,9 @@ export function unitNames(reading: string): readonly string[] {
 /** The number in the unit of the reading; null for a unit that it does not have. */
 export function inReadingUnit(reading: string, amount: number, unit: string): number | null {
   if (unit === "") return amount;
-  const factor = units[unitIn(reading) ?? ""]?.factors[unit];
+  // Grafana and systemd read `M` as a month.
+  const name = unit === "M" ? null : readChoice(unit, unitNames(reading));
+  const factor = units[unitIn(reading) ?? ""]?.factors[name ?? ""];
   // 85 % are 0.85 and not 0.8500000000000001.
   return factor === undefined ? null : Number((amount * factor).toPrecision(12));
 }

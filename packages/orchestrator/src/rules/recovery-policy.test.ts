@@ -27,7 +27,7 @@ it("reads drain as act, which is the only name that older servers know", () => {
   expect(scoped("drain").faults.get("gpu_lost")?.scope?.elsewhere).toBe("act");
 });
 
-it.each(["true", "false", "reboot", "Repair", '""', "[repair]"])("rejects the policy %s", (policy) => {
+it.each(["true", "false", "reboot", '""', "[repair]"])("rejects the policy %s", (policy) => {
   expect(() => parse(`gpu_lost: { recovery: ${policy} }`)).toThrow(RulesError);
 });
 

@@ -139,3 +139,23 @@ it.each([
 ])("rejects %s", (line, expected) => {
   expect(mistakesIn(`${line}\n`).join()).toContain(expected);
 });
+
+it("reads enumerated values in any letter case", () => {
+  const text = (spell: (word: string) => string): string =>
+    `requeue: <act>
+requeueReservations: <true>
+faults:
+  swap_low: <info>
+  gpu_lost: { severity: <critical>, recovery: <repair>, label: rack=R1, elsewhere: <drain> }
+  gpu_slowed: { recovery: <advise> }
+rules:
+  full: <filesystem_available_bytes> < 100 <GiB> <for> 5m
+  errors: <GPU_ERROR> 5 <times within> 1h
+receivers:
+  chat: { type: <slack>, target: "https://example.org/A", severity: <critical>, remind: <never> }
+`.replace(/<(\w[\w ]*)>/g, (_, word: string) => spell(word));
+  const parse = (spell: (word: string) => string) => parseRulesFile(text(spell), "rules.yaml", complete);
+  const expected = parse((word) => word);
+  expect(parse((word) => word.toUpperCase())).toEqual(expected);
+  expect(parse((word) => word.toLowerCase())).toEqual(expected);
+});

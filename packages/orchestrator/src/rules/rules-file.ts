@@ -22,7 +22,7 @@ import { readCondition, readingLabels } from "./read-condition.ts";
 import { readRequeue, requeueKeys } from "./read-requeue.ts";
 import { placeholdersOf } from "./rule-fault.ts";
 import { RulesError } from "./rules-error.ts";
-import { said, type YamlEntry, YamlPlaces } from "./yaml-places.ts";
+import { keyword, said, type YamlEntry, YamlPlaces } from "./yaml-places.ts";
 
 /** Without a leader nobody judges, so these are what they are. */
 const unchangeable: ReadonlySet<string> = new Set([
@@ -112,7 +112,7 @@ function readChange(places: YamlPlaces, entry: YamlEntry): FaultChange {
     severity: severity === undefined ? undefined : readSeverity(places, severity),
     afterSeconds: after === undefined ? undefined : readAfter(places, after),
     mayDrain: recovery === undefined ? undefined : readRecovery(places, recovery, key),
-    ...(recovery?.text === "repair" ? { mayRepair: true } : {}),
+    ...(keyword(recovery) === "repair" ? { mayRepair: true } : {}),
     ...readScope(places, fields),
   };
 }
@@ -135,10 +135,11 @@ function readScope(
   }
   if (recovery === undefined) places.mistake(first, "limits only recovery; add recovery: drain or repair");
   // With `advise`, the operator may mean an exception from a policy that does not exist.
-  else if (recovery.text === "advise") places.warn(first, "has no effect: recovery is advise on all nodes");
+  else if (keyword(recovery) === "advise")
+    places.warn(first, "has no effect: recovery is advise on all nodes");
   else if (severity ?? after)
     places.warn(first, "limits only recovery; severity and after apply to all nodes");
-  if (others !== undefined && !isDrain(others) && others.text !== "advise")
+  if (others !== undefined && !isDrain(others) && keyword(others) !== "advise")
     places.mistake(others, `${said(others)}; expected advise or drain`);
   return {
     scope: {
@@ -151,11 +152,11 @@ function readScope(
 
 /** `act` is the older name, and the only one that the API and the mesh use. */
 function isDrain(entry: YamlEntry | undefined): boolean {
-  return entry?.text === "drain" || entry?.text === "act";
+  return keyword(entry) === "drain" || keyword(entry) === "act";
 }
 
 function readRecovery(places: YamlPlaces, entry: YamlEntry, kind: string): boolean {
-  const { text } = entry;
+  const text = keyword(entry);
   const drains = isDrain(entry) || text === "repair";
   if (!drains && text !== "advise") places.mistake(entry, `${said(entry)}; expected advise, drain or repair`);
   else if (drains && [...ofNoNode, "repair_failed", "node_rebooting"].includes(kind))
@@ -203,7 +204,7 @@ function readRule(places: YamlPlaces, entry: YamlEntry): AlertRule | null {
 }
 
 function readSeverity(places: YamlPlaces, entry: YamlEntry): FaultSeverity {
-  const found = faultSeverities.find((severity) => severity === entry.text);
+  const found = faultSeverities.find((severity) => severity === keyword(entry));
   if (found !== undefined) return found;
   const near = didYouMean(entry.text ?? "", faultSeverities);
   places.mistake(entry, `${said(entry)}; expected info (no alert), warning or critical.${near}`);

@@ -72,6 +72,11 @@ function entryAt(path: readonly string[], value: unknown): YamlEntry {
   return { key: path.at(-1) ?? "", path, value, text: typeof text === "string" ? text : null };
 }
 
+/** The value of an enumerated setting, which can be written in any letter case. */
+export function keyword(entry: YamlEntry | undefined): string | undefined {
+  return entry?.text?.toLowerCase();
+}
+
 export function said({ text }: YamlEntry): string {
   return text === null ? "is a list or mapping" : `is "${text}"`;
 }

@@ -10,3 +10,8 @@ export function readBoolean(text: string): boolean | null {
   if (/^(true|yes|on)$/i.test(text.trim())) return true;
   return /^(false|no|off)$/i.test(text.trim()) ? false : null;
 }
+
+/** The choice that the text spells in any letter case; null if there is none. */
+export function readChoice<Choice extends string>(text: string, choices: readonly Choice[]): Choice | null {
+  return choices.find((choice) => choice.toLowerCase() === text.toLowerCase()) ?? null;
+}

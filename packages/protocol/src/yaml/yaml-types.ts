@@ -1,12 +1,12 @@
 // core: pure
 import type { z } from "zod";
 import { readSeconds } from "../input/duration.ts";
-import { readBoolean, readNumber } from "../input/scalar.ts";
+import { readBoolean, readChoice, readNumber } from "../input/scalar.ts";
 
 type Container = Record<PropertyKey, unknown>;
 
 /**
- * Converts the strings of a YAML document where the schema expects a number or boolean. Keys that end in `Seconds` also accept
+ * Converts the strings of a YAML document where the schema expects a number, boolean or choice. Keys that end in `Seconds` also accept
  * durations. Invalid values are left for the schema to report.
  */
 export function withSchemaTypes(data: unknown, schema: z.ZodType): unknown {
@@ -24,8 +24,9 @@ export function withSchemaTypes(data: unknown, schema: z.ZodType): unknown {
   return copy;
 }
 
-function convert(text: string, key: string, issue: z.core.$ZodIssue): number | boolean | null {
+function convert(text: string, key: string, issue: z.core.$ZodIssue): string | number | boolean | null {
   if (issue.code === "invalid_value" && typeof issue.values[0] === "boolean") return readBoolean(text);
+  if (issue.code === "invalid_value") return readChoice(text, issue.values.map(String));
   if (issue.code !== "invalid_type") return null;
   if (issue.expected === "boolean") return readBoolean(text);
   if (issue.expected !== "number") return null;

@@ -46,6 +46,20 @@ it.each([
   });
 });
 
+it("reads choices in any letter case, and leaves other text alone", () => {
+  const schema = z.object({
+    signal: z.enum(["SIGTERM"]),
+    modes: z.array(z.enum(["on-failure"])),
+    name: z.string(),
+  });
+  const { data } = parseYaml("{ signal: sigterm, modes: [On-Failure, Never], name: Train }");
+  expect(withSchemaTypes(data, schema)).toEqual({
+    signal: "SIGTERM",
+    modes: ["on-failure", "Never"],
+    name: "Train",
+  });
+});
+
 it("converts only the fields whose schema requires it", () => {
   const schema = z.object({
     args: z.array(z.string()),
