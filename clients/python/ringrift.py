@@ -196,9 +196,10 @@ class _Rank:
 
         with open("/proc/self/stat", "rb") as stat:
             start = int(stat.read().rsplit(b")", 1)[1].split()[19])
-        file = os.open(path, os.O_RDWR | os.O_CREAT | os.O_EXCL | os.O_CLOEXEC, 0o644)
+        file = os.open(path, os.O_RDWR | os.O_CREAT | os.O_EXCL | os.O_CLOEXEC, 0o600)
         try:
-            os.fchmod(file, 0o644)
+            os.fchmod(file, 0o600)
+            _share_with_agent(file, os.stat(_folder()).st_uid)
             head = _HEAD.pack(b"RINGRIFT", 1, self.pid, -1, -1, start)
             if os.write(file, head.ljust(_SIZE, b"\0")) < _SIZE:
                 raise OSError
@@ -379,6 +380,18 @@ class _Rank:
 
 def _folder():
     return os.environ.get("RINGRIFT_RUNS") or "/run/ringrift/runs"
+
+
+def _share_with_agent(file, agent):
+    """The agent owns the directory. Unless it is root or this user, it may need an ACL entry to read the file."""
+    if agent not in (0, os.geteuid()):
+        # Tag, permissions and ID of the owner, the agent, the group, the mask and others.
+        entries = (0x01, 6, 0), (0x02, 4, agent), (0x04, 0, 0), (0x10, 4, 0), (0x20, 0, 0)
+        acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHI", *entry) for entry in entries)
+        try:
+            os.setxattr(file, "system.posix_acl_access", acl)
+        except (AttributeError, OSError) as error:  # no ACLs here; an agent with CAP_DAC_OVERRIDE needs none
+            _drop(error)
 
 
 def _has_folder():

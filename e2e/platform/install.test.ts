@@ -242,7 +242,7 @@ describe("the commands of the manual", () => {
     expect(inService.filter((each) => each.state === "unknown" && isKnownToRoot(each))).toEqual([]);
     await gpuHost.run("systemctl stop containerd");
     // Trainings of every user show their steps there.
-    expect(await gpuHost.run("stat --format='%a %U' /run/ringrift/runs")).toContain("1777 ringrift");
+    expect(await gpuHost.run("stat --format='%a %U' /run/ringrift/runs")).toContain("1733 ringrift");
   });
 
   it("stop a service after a mistake in its settings, and do not start it again and again", async () => {

@@ -56,7 +56,7 @@ describe("the image", { timeout: long }, () => {
     await expect
       .poll(async () => faultsOf(await run(`${status}/v1/nodes`, "gpu-2")), { interval: 1000 })
       .toMatchObject({ "gpu-2": [] });
-    expect(await run("stat --format %a /run/ringrift/runs", "gpu-2")).toBe("1777");
+    expect(await run("stat --format %a /run/ringrift/runs", "gpu-2")).toBe("1733");
     await inDocker(`docker stop --all\n${commandsOf("docker", "Server only")[0]}`);
     await soon(`${status}/readyz?verbose`, "gpu-2").toMatch(/\[\+\] ?leader/);
     await inDocker("docker rm --all --force; rm -r /run/ringrift");

@@ -114,6 +114,7 @@ export class Host extends EventEmitter<HostSignals> {
       endedBefore: saved?.endedRuns,
       endedJobsBefore: saved?.endedJobs,
       readPodEnd,
+      warn: (message) => log.warn(message),
       report: this.report,
       withStacks: (runs) => this.ras.decorate(this.stacks.decorate(runs)),
       reported: () => memory.stages.runs(nowSeconds()),

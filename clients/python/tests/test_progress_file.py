@@ -10,10 +10,10 @@ LOOP = "import ringrift; print(list(ringrift.watch([1, 2])))"
 
 
 class ProgressFileTest(ScriptCase):
-    def test_the_file_is_preallocated_and_world_readable_with_any_umask(self) -> None:
-        self.python(self.runs, "-c", f"import os; os.umask(0o077); {LOOP}")
+    def test_the_file_is_preallocated_and_private_with_any_umask(self) -> None:
+        self.python(self.runs, "-c", f"import os; os.umask(0); {LOOP}")
         (stat,) = [file.stat() for file in self.runs.iterdir()]
-        self.assertEqual((stat.st_mode, stat.st_size), (0o100644, 512))
+        self.assertEqual((stat.st_mode, stat.st_size), (0o100600, 512))
 
     def test_watch_returns_the_loader_itself_without_an_agent(self) -> None:
         script = "import ringrift; data = [1]; print(ringrift.watch(data) is data)"

@@ -1,13 +1,11 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import {
-  chmodSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
-  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -217,25 +215,6 @@ describe.skipIf(!hasPython)("the watch over real ranks", () => {
     const after = (await look(runs)).runs[0]?.ranks[0];
     expect(after?.stops).toEqual({ working: 0, inLoop: 0, outside: 0 });
     expect(after?.progress).toEqual(before?.progress);
-  });
-
-  it("makes a folder in which every user may write", () => {
-    folder = join(top, "new/runs");
-    watch();
-    expect(statSync(folder).mode.toString(8)).toBe("41777");
-  });
-
-  it.runIf(process.geteuid?.() === 0).each([
-    ["opens the folder that the kubelet has made for root", 0o755, "a".repeat(24), "41777"],
-    ["leaves a folder that somebody has closed", 0o700, "a".repeat(24), "40700"],
-    ["leaves a folder with other files", 0o755, "passwd", "40755"],
-  ])("%s", (_, mode, file, after) => {
-    folder = join(top, "runs");
-    mkdirSync(folder, { recursive: true });
-    chmodSync(folder, mode);
-    writeFileSync(join(folder, file), "");
-    watch();
-    expect(statSync(folder).mode.toString(8)).toBe(after);
   });
 });
 

@@ -1,6 +1,4 @@
-import { chmodSync, mkdirSync, readdirSync, statSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { followLinks, hostTrees, type OomKill } from "@ringrift/probe-kit/internal";
+import { hostTrees, type OomKill } from "@ringrift/probe-kit/internal";
 import type {
   CheckReport,
   GpuError,
@@ -21,7 +19,8 @@ import { observeRanks, toNodeRuns, withoutReplaced } from "./next-ranks.ts";
 import { createRankReader } from "./rank-reader.ts";
 import { createRequeueWatch } from "./requeue-watch.ts";
 import { isTraining, takeEndedRuns } from "./run-end.ts";
-import { createStatusFiles, lastStatus, statusFileName } from "./status-files.ts";
+import { openStatusDirectory } from "./status-directory.ts";
+import { createStatusFiles, lastStatus } from "./status-files.ts";
 
 export interface RunWatchOptions extends ExitWatchOptions {
   /** Where ranks keep their status files, as the host names it. It is made where that is possible. */
@@ -30,6 +29,8 @@ export interface RunWatchOptions extends ExitWatchOptions {
   readonly before: readonly RememberedRank[];
   /** What `rememberedEnds` gave then. */
   readonly endedBefore?: readonly NodeRun[] | undefined;
+  /** Called if other users can list the directory, or the agent cannot. */
+  readonly warn?: (message: string) => void;
 }
 
 /** What the checks know of the host. */
@@ -64,8 +65,7 @@ const recentKillSeconds = 600;
 export function createRunWatch(options: RunWatchOptions): RunWatch {
   const { hostRoot, nowSeconds } = options;
   const { procRoot } = hostTrees(hostRoot);
-  const folder = followLinks(hostRoot, join(hostRoot, options.folder));
-  makeSharedFolder(folder);
+  const folder = openStatusDirectory(hostRoot, options.folder, options.warn ?? (() => undefined));
   const readStatusFiles = createStatusFiles(folder, procRoot);
   const readRanks = createRankReader(hostRoot, options.jobOfPod);
   const exits = createExitWatch(options);
@@ -150,28 +150,6 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
 
 function monotonicSeconds(): number {
   return Number(process.hrtime.bigint()) / 1e9;
-}
-
-/** One in which every user may make files, and change only their own. */
-function makeSharedFolder(folder: string): void {
-  try {
-    const made = mkdirSync(folder, { recursive: true });
-    if (made === undefined && !isMadeForMount(folder)) return;
-    // Whatever the umask of the agent.
-    for (let path = dirname(folder); path.length >= (made ?? folder).length; path = dirname(path))
-      chmodSync(path, 0o755);
-    chmodSync(folder, 0o1777);
-  } catch {
-    // Only root may do it. Then ringrift.py does nothing.
-  }
-}
-
-/** Docker and the kubelet make a missing folder for root alone. Other rights, or other files, are somebody's choice. */
-function isMadeForMount(folder: string): boolean {
-  const { uid, mode } = statSync(folder);
-  return (
-    uid === 0 && (mode & 0o7777) === 0o755 && readdirSync(folder).every((name) => statusFileName.test(name))
-  );
 }
 
 function killedProcess({ kind, evidence = "" }: OpenFault): readonly number[] {

@@ -1,4 +1,14 @@
-import { closeSync, constants, fstatSync, opendirSync, openSync, readSync, unlinkSync } from "node:fs";
+import {
+  closeSync,
+  constants,
+  fchmodSync,
+  fstatSync,
+  opendirSync,
+  openSync,
+  readSync,
+  type Stats,
+  unlinkSync,
+} from "node:fs";
 import { join } from "node:path";
 import { parseProcessState } from "@ringrift/probe-kit/internal";
 import { readRecord } from "../owners/process-owners.ts";
@@ -62,7 +72,9 @@ export function createStatusFiles(folder: string, procRoot: string): ReadStatusF
       for (let tries = 0; tries < 5; tries += 1) {
         for (const buffer of buffers) readSync(file, buffer, 0, statusFileBytes, 0);
         const status = buffers[0].equals(buffers[1]) ? parseStatusFile(buffers[0], bootedAt) : null;
-        if (status !== null) return { status, uid: stat.uid };
+        if (status === null) continue;
+        makePrivate(file, stat);
+        return { status, uid: stat.uid };
       }
       return null;
     } catch {
@@ -170,6 +182,16 @@ function list(folder: string, pattern: RegExp, most: number): readonly string[] 
     // There is no such folder, so no rank says anything.
   }
   return names;
+}
+
+/** Older copies of ringrift.py force mode 0644, and the name may be known from before the directory was private. */
+function makePrivate(file: number, { mode, nlink }: Stats): void {
+  try {
+    // A hard link can lead to a file elsewhere.
+    if ((mode & 0o004) !== 0 && nlink === 1) fchmodSync(file, 0o600);
+  } catch {
+    // It takes root, which can still read the file afterward.
+  }
 }
 
 /** Another user's file can stay. */
