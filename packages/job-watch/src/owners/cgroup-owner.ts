@@ -92,3 +92,9 @@ function withoutDelegated(text: string): string {
 function nameIn(path: string, patterns: readonly RegExp[]): string | undefined {
   return patterns.map((pattern) => pattern.exec(path)?.[1]).find((name) => name !== undefined);
 }
+
+/** The UID of the user who chose the name of this container's cgroup. Undefined if a privileged runtime did. */
+export function containerClaimant({ kind }: CgroupOwner, text: string): string | undefined {
+  const isProven = kind !== "container" || ownerOfCgroup(withoutDelegated(text), false) !== null;
+  return isProven ? undefined : /\/user@(\d+)\.service\//.exec(text)?.[1];
+}

@@ -12,6 +12,8 @@ export interface Candidate {
   process: OwnedProcess;
   /** Its owner without `SLURM_JOB_ID`, if only that variable names the job. */
   readonly unclaimed: JobOwner | null;
+  /** The UID that named its container's cgroup, as any user can below their own systemd instance. */
+  readonly claimant?: string | undefined;
   /** Whether its user is a UID that NSS may have a name for. */
   readonly needsName: boolean;
   /** The responses so far. A final one is not requested again. */
@@ -28,16 +30,17 @@ export function createOwnerVerifier(
   sources: IdentitySources,
   isAlive: (pid: number, startTicks: number) => boolean,
 ): VerifyOwners {
-  /** For each Slurm job, a process that Slurm started, or else the oldest one that claims it. */
+  /** For each Slurm job and container, a process that Slurm or a privileged runtime started, or else the oldest one that claims it. */
   const holders = new Map<string, Candidate>();
 
   function register(one: Candidate): void {
-    const { id, kind } = one.process.owner;
-    if (kind !== "slurm" || one.isRefused) return;
+    const { kind } = one.process.owner;
+    if ((kind !== "slurm" && kind !== "container") || one.isRefused) return;
+    const id = keyOf(one);
     const holder = holders.get(id);
     if (holder !== undefined && !outranks(one, holder)) {
       // Slurm's record stays valid after the process exits.
-      if (holder.unclaimed === null || isAlive(holder.pid, holder.process.startTicks)) return;
+      if (isProven(holder) || isAlive(holder.pid, holder.process.startTicks)) return;
     }
     holders.set(id, one);
     if (holders.size > maxJobs) holders.delete(holders.keys().next().value ?? "");
@@ -54,9 +57,11 @@ export function createOwnerVerifier(
   }
 
   /** Undefined until Slurm responds. */
-  function isMember({ process: { owner, uid }, job }: Candidate): boolean | undefined {
+  function isMember(one: Candidate): boolean | undefined {
+    const { job } = one;
+    const { uid } = one.process;
     if (typeof job === "object") return job.uid === uid && job.isActive;
-    const holder = holders.get(owner.id);
+    const holder = holders.get(keyOf(one));
     const isSameUser = holder?.process.uid === uid;
     if (job === "no_slurm" || holder?.unclaimed === null) return isSameUser;
     if (job === "unlisted") return false;
@@ -64,9 +69,17 @@ export function createOwnerVerifier(
     return isSameUser && uid === process.getuid?.() ? true : undefined;
   }
 
+  function claimsOtherContainer(one: Candidate): boolean {
+    if (one.claimant === undefined) return false;
+    one.isRefused ||= holders.get(keyOf(one))?.claimant !== one.claimant;
+    return one.isRefused;
+  }
+
   function verified(one: Candidate): OwnedProcess {
     const { process, unclaimed, job, userName } = one;
     const user = userName ? plainText(userName) : process.owner.user;
+    if (claimsOtherContainer(one))
+      return { ...process, owner: { kind: "user", id: user ?? "", name: "", user } };
     const belongs = unclaimed === null || (!one.isRefused && isMember(one));
     if (belongs === false) one.isRefused = true;
     if (unclaimed !== null && !belongs) {
@@ -86,11 +99,19 @@ export function createOwnerVerifier(
   };
 }
 
-function isUncertain({ unclaimed, needsName, process }: Candidate): boolean {
-  return unclaimed !== null || needsName || process.owner.arrayId !== undefined;
+function keyOf({ process: { owner } }: Candidate): string {
+  return `${owner.kind} ${owner.id}`;
+}
+
+function isProven({ unclaimed, claimant }: Candidate): boolean {
+  return unclaimed === null && claimant === undefined;
+}
+
+function isUncertain(one: Candidate): boolean {
+  return !isProven(one) || one.needsName || one.process.owner.arrayId !== undefined;
 }
 
 function outranks(one: Candidate, other: Candidate): boolean {
-  if (one.unclaimed === null) return true;
-  return other.unclaimed !== null && one.process.startTicks < other.process.startTicks;
+  if (isProven(one)) return true;
+  return !isProven(other) && one.process.startTicks < other.process.startTicks;
 }

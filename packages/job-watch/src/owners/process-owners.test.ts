@@ -55,6 +55,22 @@ describe("the owners of processes", () => {
     }
   });
 
+  it.each([
+    ["Docker's", "/system.slice", ["container", "user", "user"]],
+    [
+      "a rootless",
+      "/user.slice/user-1000.slice/user@1000.service/user.slice",
+      ["container", "container", "user"],
+    ],
+  ])("do not join %s container by naming a cgroup after it", async (_, parent, kinds) => {
+    const scope = `docker-${"a".repeat(64)}.scope`;
+    const ofUser = (uid: number): string => `/user.slice/user-${uid}.slice/user@${uid}.service/app.slice`;
+    for (const [pid, path] of [parent, ofUser(1000), ofUser(1001)].entries())
+      write(pid + 1, { cgroup: `${path}/${scope}`, started: pid + 1 });
+    const found = await createProcessOwners(roots()).read(new Set([3, 2, 1]), signal);
+    expect([1, 2, 3].map((pid) => found.get(pid)?.owner.kind)).toEqual(kinds);
+  });
+
   it("are read once while the process runs, and anew for another one with its number", async () => {
     const owners = createProcessOwners(roots());
     const idOf = async () => (await owners.read(new Set([7]), signal)).get(7)?.owner.id;

@@ -9,7 +9,7 @@ import {
   readKernelRecord,
 } from "@ringrift/probe-kit/internal";
 import { plainText } from "@ringrift/protocol/internal";
-import { containerIdOfCgroup, seesHostFromContainer } from "./cgroup-owner.ts";
+import { containerClaimant, containerIdOfCgroup, seesHostFromContainer } from "./cgroup-owner.ts";
 import { commandName, isNotebook } from "./command-name.ts";
 import { hostSources, noSources } from "./identity-sources.ts";
 import { isInNamedPod, joinPods } from "./joined-pods.ts";
@@ -112,6 +112,7 @@ export function createProcessOwners(
           ...(isNotebook(commandLine ?? "") && { isInteractive: true }),
         },
         unclaimed: unclaimedOwner(owner, { status, cgroup, environment, step }, names),
+        claimant: containerClaimant(owner, cgroup),
         // The UID of a pod or container is chosen by its image.
         needsName:
           !names.isElsewhere && ["slurm", "user"].includes(owner.kind) && /^\d+$/.test(owner.user ?? ""),
