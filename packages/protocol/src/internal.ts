@@ -292,6 +292,7 @@ export {
   validationProgressSchema,
   validationResultSchema,
 } from "./messages/validation.ts";
+export { fairShare } from "./untrusted/fair-share.ts";
 export {
   type JobErrorDetail,
   maskEvent,

@@ -1,6 +1,7 @@
 // core: pure
 
 import { maxRanksPerRun, maxRunsPerNode, type NodeRun } from "@ringrift/protocol";
+import { fairShare } from "@ringrift/protocol/internal";
 import type { GpuSample } from "./gpu-load.ts";
 import {
   endedRank,
@@ -55,11 +56,13 @@ export function observeRanks(
   now: number,
 ): readonly KnownRank[] {
   const findKnown = processIndex(known);
-  const seen = readings.slice(0, maxRunsPerNode * maxRanksPerRun).map((reading) => {
-    const before = findKnown(reading);
-    const gpu = gpus.find(({ busId }) => busId === reading.gpus[0]);
-    return seenRank(before, reading, gpu, now);
-  });
+  const seen = fairShare(readings, maxRunsPerNode * maxRanksPerRun, ({ owner }) => owner.user).map(
+    (reading) => {
+      const before = findKnown(reading);
+      const gpu = gpus.find(({ busId }) => busId === reading.gpus[0]);
+      return seenRank(before, reading, gpu, now);
+    },
+  );
   const findSeen = processIndex(seen);
   const gone = known
     .filter((rank) => findSeen(rank) === undefined)
@@ -135,30 +138,28 @@ function groupRanks(ranks: readonly KnownRank[]): readonly (readonly KnownRank[]
 
 /** The runs, also those that have just ended. */
 export function toNodeRuns(ranks: readonly KnownRank[], seenAt: number): readonly NodeRun[] {
-  return groupRanks(ranks)
-    .slice(0, maxRunsPerNode)
-    .map((group) => {
-      const telling = group.filter(({ status }) => status !== null);
-      // Where ranks tell their steps, a process that never did so and is gone was a helper.
-      const members = group.filter(
-        (rank) =>
-          (rank.process !== "ended" || rank.status !== null || telling.length === 0) &&
-          !group.some((other) => isHelper(rank, other) || isLeftOver(rank, other)),
-      );
-      const present = members.filter((rank) => !isOfFormerPods(rank, members));
-      const starts = present.flatMap(({ startedAt }) => startedAt ?? []);
-      const worlds = present.flatMap(({ world }) => world ?? []);
-      const [meeting] = present.flatMap((rank) => rank.meeting ?? []);
-      return {
-        ...ownerOf(group),
-        command: (telling[0] ?? members[0])?.command ?? "",
-        seenAt,
-        startedAt: starts.length === 0 ? null : Math.min(...starts),
-        world: worlds.length === 0 ? null : Math.max(...worlds),
-        ...(meeting === undefined ? {} : { meeting }),
-        ranks: members.toSorted(byNumber).slice(0, maxRanksPerRun).map(toNodeRank),
-      };
-    });
+  return fairShare(groupRanks(ranks), maxRunsPerNode, (group) => ownerOf(group).user).map((group) => {
+    const telling = group.filter(({ status }) => status !== null);
+    // Where ranks tell their steps, a process that never did so and is gone was a helper.
+    const members = group.filter(
+      (rank) =>
+        (rank.process !== "ended" || rank.status !== null || telling.length === 0) &&
+        !group.some((other) => isHelper(rank, other) || isLeftOver(rank, other)),
+    );
+    const present = members.filter((rank) => !isOfFormerPods(rank, members));
+    const starts = present.flatMap(({ startedAt }) => startedAt ?? []);
+    const worlds = present.flatMap(({ world }) => world ?? []);
+    const [meeting] = present.flatMap((rank) => rank.meeting ?? []);
+    return {
+      ...ownerOf(group),
+      command: (telling[0] ?? members[0])?.command ?? "",
+      seenAt,
+      startedAt: starts.length === 0 ? null : Math.min(...starts),
+      world: worlds.length === 0 ? null : Math.max(...worlds),
+      ...(meeting === undefined ? {} : { meeting }),
+      ranks: members.toSorted(byNumber).slice(0, maxRanksPerRun).map(toNodeRank),
+    };
+  });
 }
 
 /** Whether a rank has ended, and its job of pods was created again with another size. */

@@ -1,4 +1,13 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chownSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -50,6 +59,18 @@ it("ignores a file that another user wrote for a rank that has exited", () => {
   }));
   expect(lastStatus(files, { pid: 1, startTicks, uid: 1000 })).toBeNull();
   expect(lastStatus(files, { pid: 1, startTicks, uid: 1001 })).toMatchObject({ rank: 0 });
+});
+
+it.runIf(process.geteuid?.() === 0)("reads every rank while another user floods the directory", () => {
+  const junk = join(top, "junk");
+  writeFileSync(junk, "");
+  chownSync(junk, 61_001, 61_001);
+  for (let count = 0; count < 6000; count += 1) {
+    linkSync(junk, join(top, "runs", `f${String(count).padStart(23, "0")}`));
+    if (count % 600 === 0) write(count / 600);
+  }
+  expect(Object.keys(pidsByRank())).toHaveLength(10);
+  expect(readdirSync(join(top, "runs"))).toHaveLength(4096);
 });
 
 describe("ranks whose containers start in the same 10 ms", () => {

@@ -3,6 +3,7 @@ import {
   constants,
   fchmodSync,
   fstatSync,
+  lstatSync,
   opendirSync,
   openSync,
   readSync,
@@ -11,6 +12,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { parseProcessState } from "@ringrift/probe-kit/internal";
+import { fairShare } from "@ringrift/protocol/internal";
 import { readRecord } from "../owners/process-owners.ts";
 import { hasOwnNumber, writerOf } from "./file-process.ts";
 import { parseStatusFile, type RankStatus, statusFileBytes } from "./status-file.ts";
@@ -19,6 +21,7 @@ export const statusFileName = /^[0-9a-f]{24}(?:\.start)?$/;
 
 /** More than any host has ranks, also where they crash and start again every few seconds. */
 const maxFiles = 4096;
+const maxListed = 32_768;
 const maxProcesses = 20_000;
 /** Over a restart of the agent, which then reads how the rank ended. */
 const keepSeconds = 600;
@@ -119,6 +122,17 @@ export function createStatusFiles(folder: string, procRoot: string): ReadStatusF
     return { pid: pid ?? status.pid, goneAt: isGone || pid === null ? now.at : null, status, uid, wasSeen };
   }
 
+  /** Deletes the excess files of a user who floods the directory, and those of running ranks last. */
+  function listFiles(): readonly string[] {
+    const listed = list(folder, statusFileName, maxListed);
+    if (listed.length <= maxFiles) return listed;
+    const running = [...known].flatMap(([name, file]) => (file?.goneAt === null ? name : []));
+    const all = [...new Set([...running, ...listed])];
+    const kept = new Set(fairShare(all, maxFiles, (name) => ownerOf(join(folder, name))));
+    for (const name of all) if (!kept.has(name)) remove(join(folder, name));
+    return [...kept];
+  }
+
   return (bootedAt, now) => {
     const next = new Map<string, StatusFile | null>();
     let starts: ReadonlyMap<number, number> | null = null;
@@ -127,7 +141,7 @@ export function createStatusFiles(folder: string, procRoot: string): ReadStatusF
       starts ??= new Map(pids.map((pid) => [pid, startOf(pid) ?? -1]));
       return starts;
     };
-    const names = list(folder, statusFileName, maxFiles);
+    const names = listFiles();
     const taken = (): ReadonlySet<number> =>
       new Set(
         names
@@ -182,6 +196,14 @@ function list(folder: string, pattern: RegExp, most: number): readonly string[] 
     // There is no such folder, so no rank says anything.
   }
   return names;
+}
+
+function ownerOf(path: string): number | null {
+  try {
+    return lstatSync(path).uid;
+  } catch {
+    return null;
+  }
 }
 
 /** Older copies of ringrift.py force mode 0644, and the name may be known from before the directory was private. */

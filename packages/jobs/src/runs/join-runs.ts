@@ -1,6 +1,7 @@
 // core: pure
 
 import { maxRanksPerRun, maxRunsPerNode, type NodeRank, type NodeRun } from "@ringrift/protocol";
+import { fairShare } from "@ringrift/protocol/internal";
 import { jobKey } from "../job-key.ts";
 
 /**
@@ -16,7 +17,7 @@ export function joinRuns(seen: readonly NodeRun[], reported: readonly NodeRun[])
     further.delete(ownerOf(run));
     return other === undefined ? run : joinRun(run, other);
   });
-  return [...joined, ...further.values()].slice(0, maxRunsPerNode);
+  return fairShare([...joined, ...further.values()], maxRunsPerNode, ({ user }) => user);
 }
 
 function joinRun(seen: NodeRun, reported: NodeRun): NodeRun {

@@ -1,5 +1,6 @@
 import { type JobOwner, maxRanksPerRun, maxRunsPerNode, nodeReportSchema } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
+import { joinRuns } from "./join-runs.ts";
 import { ReportedRuns } from "./reported-runs.ts";
 
 const owner = (id: string): JobOwner => ({ kind: "slurm", id, name: "", user: "ada" });
@@ -100,6 +101,17 @@ it("There is one run for each owner, and no more runs and ranks than a node may 
   for (let rank = 0; rank < maxRanksPerRun + 5; rank += 1)
     runs.record("training", job, { step: 1, rank }, start);
   expect(runs.runs(start).at(-1)?.ranks).toHaveLength(maxRanksPerRun);
+});
+
+it("keeps a user's run while another user fills the table", () => {
+  const runs = new ReportedRuns();
+  runs.record("training", job, { step: 1 }, start);
+  for (let id = 0; id < 2 * maxRunsPerNode; id += 1)
+    runs.record("training", { ...owner(`flood-${id}`), user: "mallory" }, { step: 1 }, start);
+  const [own, ...flood] = runs.runs(start);
+  expect(own).toMatchObject(job);
+  const seen = [...flood, ...flood].map((run, index) => ({ ...run, id: `seen-${index}` }));
+  expect(joinRuns(seen, runs.runs(start))).toContainEqual(own);
 });
 
 it("remembers the last checkpoint that a finite loss covers", () => {

@@ -10,6 +10,7 @@ import {
   type RankProgress,
   rankPhases,
 } from "@ringrift/protocol";
+import { fairShare } from "@ringrift/protocol/internal";
 import { jobKey } from "../job-key.ts";
 import { lossIn, placeIn, type TrainerReport } from "../trainer-report.ts";
 import { firstMark, nextMark, type StepMark } from "./step-mark.ts";
@@ -50,26 +51,29 @@ export interface EarlierStep {
 export class ReportedRuns {
   #runs: ReadonlyMap<string, Run> = new Map();
 
+  /** Returns false if the report was dropped: its rank has no step yet, or the run has too many ranks. */
   record(
     stage: string,
     owner: JobOwner | null,
     report: TrainerReport,
     now: number,
     earlier: EarlierStep = { step: null, progressAt: null },
-  ): void {
+  ): boolean {
     this.#forget(now);
     const key = JSON.stringify([stage, owner?.kind, owner?.id]);
     const { rank, world } = placeIn(report);
     const run = this.#runs.get(key) ?? { stage, owner, world, ranks: new Map<number, Rank>() };
     const before = run.ranks.get(rank ?? 0);
-    if (before === undefined && (report.step === undefined || run.ranks.size >= maxRanksPerRun)) return;
+    if (before === undefined && (report.step === undefined || run.ranks.size >= maxRanksPerRun)) return false;
     run.world = world ?? run.world;
     run.ranks.set(
       rank ?? 0,
       before === undefined ? firstOf(report, now, earlier) : nextOf(before, report, now),
     );
-    if (this.#runs.has(key)) return;
-    this.#runs = new Map([...this.#runs, [key, run] as const].slice(-maxRunsPerNode));
+    if (this.#runs.has(key)) return true;
+    const newestFirst = [...this.#runs, [key, run] as const].reverse();
+    this.#runs = new Map(fairShare(newestFirst, maxRunsPerNode, ([, one]) => one.owner?.user).toReversed());
+    return true;
   }
 
   /** When the slowest rank of a stage made its last step. Ranks that are silent for longer than this do not count. */
