@@ -379,7 +379,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Job stuck: {{ $labels.id }}"
-          description: "A job has completed no steps and shown no GPU, CPU or file activity for 1 minute inside its training loop, or for 3.5 minutes outside it. The timeout is extended for jobs with slow steps or earlier pauses. The job resumes if the cause clears. It is restarted only if the operator and its owner have opted in; see `ringrift manual requeue`. Recommended action: Inspect the job's ranks: `ringrift job ID`"
+          description: "A job has completed no steps and shown no GPU, CPU or file activity for 1 minute inside its training loop, or for 3.5 minutes outside it. The timeout is extended for jobs with slow steps or earlier pauses. A run without a scheduler job or a GPU raises only a warning. The job resumes if the cause clears. It is restarted only if the operator and its owner have opted in; see `ringrift manual requeue`. Recommended action: Inspect the job's ranks: `ringrift job ID`"
           runbook_url: http://ringrift:8790/runbooks/job_stuck
       - alert: LossInvalid
         expr: "max without (job, instance) (ringrift_job_loss) != max without (job, instance) (ringrift_job_loss) or abs(max without (job, instance) (ringrift_job_loss)) == Inf"

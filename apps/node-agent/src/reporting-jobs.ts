@@ -70,7 +70,9 @@ export function createReportingJobs({
   }
 
   return async ({ user, isOperator }, job) => {
-    if (job !== null && isOperator) return (await onGpus(job)) ?? guessed(job);
+    const anyJob = async (name: string): Promise<JobOwner | null> =>
+      isOperator ? ((await onGpus(name)) ?? guessed(name)) : null;
+    if (job !== null && (user === null || (isOperator && user === 0))) return await anyJob(job);
     if (user === null) return null;
     if (job === null) {
       const work = await workOf(user, rememberedSeconds);
@@ -83,7 +85,7 @@ export function createReportingJobs({
     return (
       called(await workOf(user, rememberedSeconds), job) ??
       called(await workOf(user, lookAgainSeconds), job) ??
-      null
+      (await anyJob(job))
     );
   };
 }

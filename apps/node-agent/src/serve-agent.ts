@@ -10,6 +10,7 @@ import {
 } from "@ringrift/endpoints";
 import { createPolledRoutes } from "@ringrift/endpoints/internal";
 import { readTrainerModule } from "@ringrift/job-watch";
+import { hostUserName } from "@ringrift/job-watch/internal";
 import { MetricsPage, ProcessMetrics, ReadingsExporter } from "@ringrift/metrics";
 import { addReadingRoutes, type Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
@@ -91,6 +92,7 @@ export async function serveAgent(
       gpuJobs: () => host.report.jobs(),
       nowSeconds: clock.nowSeconds,
     }),
+    userName: (uid) => hostUserName(config.hostRoot, uid),
     readTrainerModule,
     // The access policy supplies the tokens.
     token: null,

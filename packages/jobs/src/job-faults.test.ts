@@ -1,6 +1,6 @@
 import { createFault, type FaultKind, type OpenFault } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { causingFault } from "./job-faults.ts";
+import { causingFault, jobProblem } from "./job-faults.ts";
 import type { RunningJob } from "./running-jobs.ts";
 import { judgeRun } from "./runs/judge-run.ts";
 import type { PlacedRank } from "./runs/placed-rank.ts";
@@ -47,4 +47,16 @@ it("the lost GPU of an exited rank explains why a rank on another node busy-wait
     rankAt(2, { progress: null, gpu: "b", load: { kind: "weak", at: now - 200, usualWatts: 600 } }),
   ];
   expect(causeOf(ranks, [lost("a")])).toBe("gpu:a");
+});
+
+it.each([
+  ["slurm", null, "critical"],
+  ["user", "a", "critical"],
+  ["user", null, "warning"],
+  ["container", null, "warning"],
+] as const)("the hang of a %s run with GPU %s is %s", (kind, gpu, severity) => {
+  const run = runOf([rankAt(0, { progress: stillFor(900), gpu })]);
+  const owner = { kind, id: "7", name: "", user: "alice" };
+  const job = { owner, command: "", nodes: ["gpu-0"], run, judged: judgeRun(run, now) };
+  expect(jobProblem(job, now)).toMatchObject({ kind: "job_stuck", severity });
 });

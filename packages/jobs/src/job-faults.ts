@@ -92,6 +92,12 @@ function nodesText(nodes: readonly string[]): string {
   return more <= 1 ? nodes.join(", ") : `${nodes.slice(0, mostNamed).join(", ")} and ${more} more nodes`;
 }
 
+/** Any local user can fake the hang of a run that holds neither an allocation nor a GPU, so it pages nobody. */
+function hangSeverity({ owner: { kind }, run }: RunningJob): Fault["severity"] {
+  const isScheduled = kind === "slurm" || kind === "kubernetes";
+  return isScheduled || run.ranks.some(({ gpu }) => gpu !== null) ? "critical" : "warning";
+}
+
 function faultOf(job: RunningJob): Fault | null {
   const { owner, judged, nodes } = job;
   const { motion, evidence, loss, work } = judged;
@@ -113,11 +119,11 @@ function faultOf(job: RunningJob): Fault | null {
     // Names in Kubernetes are long. A summary of the usual length would end before the pod, or before its reason.
     ...(owner.kind === "kubernetes" && { summary: summary.slice(0, longestSummary) }),
   });
-  if (motion === "stuck") return fault("job_stuck", `${name} is stuck: ${who}`);
+  if (motion === "stuck") return fault("job_stuck", `${name} is stuck: ${who}`, hangSeverity(job));
   if (motion === "may_be_stuck" && work !== undefined)
     return fault("job_may_be_stuck", `${name} is busy without progress: ${who}`);
   if (motion === "may_be_stuck") {
-    const severity = heldUpBy === null ? "warning" : "critical";
+    const severity = heldUpBy === null ? "warning" : hangSeverity(job);
     const why = heldUpBy === null ? "its GPUs are busy at low power" : who;
     return fault("job_may_be_stuck", `${name} may be stuck: ${why}`, severity);
   }

@@ -6,6 +6,8 @@ export interface StageDefinition {
   readonly limitHours: number;
   /** Training pauses while it fails again and again. */
   readonly pauses?: boolean;
+  /** Names or UIDs of the local users who can report it, besides operators. */
+  readonly users?: readonly string[];
   /** Where its signal comes from; trainers report it unless given. */
   readonly from?: StageSource;
 }

@@ -8,7 +8,7 @@ const maxStages = 100;
 const maxLimitHours = 8760;
 const maxWords = 100;
 const stageName = /^[a-z][a-z0-9_-]{0,63}$/;
-const stageKeys = ["limit", "pauses", "from"];
+const stageKeys = ["limit", "pauses", "from", "users"];
 const sourceKeys = ["folder", "command", "every", "timeout"];
 
 type Keys = readonly string[];
@@ -22,7 +22,7 @@ export interface StageMistake {
 
 /**
  * A user's own stages from an already parsed file: a map of name to limit in hours (above 0, at most 8,760), or to a map with
- * `limit`, `pauses` and `from`.
+ * `limit`, `pauses`, `from` and `users`.
  *
  * @throws RingRiftError `STAGES_INVALID` naming the stage.
  *
@@ -85,7 +85,17 @@ function readStage(name: string, value: unknown, wrong: Complain): StageDefiniti
     limitHours,
     ...(pauses === true ? { pauses } : {}),
     ...(source === undefined ? {} : { from: source }),
+    ...(fields.users === undefined ? {} : { users: readUsers([name, "users"], fields.users, wrong) }),
   };
+}
+
+function readUsers(keys: Keys, value: unknown, wrong: Complain): readonly string[] {
+  const users: readonly unknown[] = Array.isArray(value) ? value : [value];
+  const isUser = (user: unknown): boolean =>
+    (typeof user === "string" || typeof user === "number") && /^[^\s:,*]{1,256}$/.test(String(user));
+  if (!users.every(isUser))
+    wrong(keys, `expected a list of user names or UIDs, such as [etl, 1200], got ${shown(value)}`);
+  return users.map(String);
 }
 
 function readSource(keys: Keys, value: unknown, wrong: Complain): StageSource | undefined {

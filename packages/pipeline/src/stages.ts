@@ -1,4 +1,11 @@
-import { failureIn, invalidReport, lossIn, ReportedRuns, type TrainerReport } from "@ringrift/jobs/internal";
+import {
+  failureIn,
+  invalidReport,
+  joinRuns,
+  lossIn,
+  ReportedRuns,
+  type TrainerReport,
+} from "@ringrift/jobs/internal";
 import {
   definedNames,
   type JobOwner,
@@ -23,6 +30,10 @@ export interface Stages {
    * @throws RingRiftError `STAGE_UNKNOWN`, or `STAGE_REPORT_INVALID` for data from the future
    */
   record(stage: string, report: TrainerReport, nowSeconds: number, owner?: JobOwner | null): void;
+  /** Like `record`, but changes only the progress of the job. Returns false if it has no step yet. */
+  recordProgress(stage: string, report: TrainerReport, nowSeconds: number, owner: JobOwner): boolean;
+  /** @throws RingRiftError `STAGE_UNKNOWN` */
+  definitionOf(stage: string): StageDefinition;
   /** Takes a scan of the stage's directory. `wallSeconds` is the host's clock at `nowSeconds`. */
   recordScan(stage: string, scan: DirectoryScan, nowSeconds: number, wallSeconds: number): void;
   /** The source of the stage's signal does not answer. The next signal ends this. */
@@ -54,6 +65,8 @@ export function createStages(
   const seen = new Map(Object.entries(memory));
   const unclear = new Map<string, string>();
   const runs = new ReportedRuns();
+  /** Kept apart, so that they can neither delay a stage nor displace its runs. */
+  const jobRuns = new ReportedRuns();
   define(definitions);
 
   function define(next: readonly StageDefinition[]): void {
@@ -127,6 +140,9 @@ export function createStages(
 
   return {
     record,
+    recordProgress: (stage, report, nowSeconds, owner) =>
+      jobRuns.record(definitionOf(stage).name, owner, report, nowSeconds),
+    definitionOf,
     recordScan,
     setUnclear: (stage, reason, nowSeconds) => {
       if (!seen.has(stage)) record(stage, {}, nowSeconds);
@@ -142,7 +158,7 @@ export function createStages(
         seen.set(name, { ...old, ...reset, ...Object.fromEntries(newer), firstReportAt: old.firstReportAt });
       }
     },
-    runs: (nowSeconds) => runs.runs(nowSeconds),
+    runs: (nowSeconds) => joinRuns(runs.runs(nowSeconds), jobRuns.runs(nowSeconds)),
     reports,
     state: (nowSeconds) => {
       const rows = reports(nowSeconds);

@@ -4,7 +4,7 @@ import type { MiddlewareHandler } from "hono";
 import type { EndpointsApp, RequestContext, RequestSource } from "../endpoints-app.ts";
 import { type Problem, problem } from "../problem.ts";
 import { type Auditor, auditorFor } from "./audit-record.ts";
-import { authenticate, isFromHere } from "./authenticate.ts";
+import { authenticate, bearerOf, isFromHere } from "./authenticate.ts";
 import { crossOrigin, insufficientRole, unauthenticated } from "./denials.ts";
 import { type AccessPolicy, policies, singleTokenPolicy } from "./policy.ts";
 import { isFromProxy, proxySecretHeader } from "./trusted-proxy.ts";
@@ -45,8 +45,11 @@ async function authorize(
   if (role === "public") return { actor: null, denial: null };
   const denial = role === "viewer" && !needsSignIn ? null : crossOrigin(context);
   const isOpen = role === "viewer" && !needsSignIn && readsAnonymously(policy, context);
-  if (denial !== null || isOpen || (byAnyUser && isFromHere(context))) return { actor: null, denial };
-  const actor = await authenticate(policy, context);
+  if (denial !== null || isOpen) return { actor: null, denial };
+  const isLocal = byAnyUser === true && isFromHere(context);
+  // The handler identifies local users itself, which takes a scan of the host's sockets.
+  const actor = isLocal && bearerOf(context) === undefined ? null : await authenticate(policy, context);
+  if (isLocal) return { actor, denial: null };
   if (actor === null) return { actor, denial: unauthenticated(policy, context) };
   const isAllowed = hasRole(actor, role) && !(needsSignIn && actor.via === "node_key");
   return { actor, denial: isAllowed ? null : insufficientRole(actor, role) };

@@ -18,7 +18,11 @@ let listening: Listening;
 beforeAll(async () => {
   const app: EndpointsApp = new Hono<{ Bindings: HttpBindings }>();
   addTrainerRoutes(app, {
-    stages: { record: (...report) => stages.record(...report) },
+    stages: {
+      record: (...report) => stages.record(...report),
+      recordProgress: (...report) => stages.recordProgress(...report),
+      definitionOf: (stage) => stages.definitionOf(stage),
+    },
     token: "secret",
     jobOf: async (caller, id) => {
       callers.push(caller);

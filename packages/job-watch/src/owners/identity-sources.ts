@@ -1,4 +1,5 @@
-import { createProgramRunner } from "@ringrift/probe-kit/internal";
+import { join } from "node:path";
+import { createProgramRunner, followLinks, readKernelFile } from "@ringrift/probe-kit/internal";
 import { readSlurmIdentity, type SlurmIdentity } from "@ringrift/scheduler/internal/job-ends";
 import { createLookup, type Lookup } from "./cached-lookup.ts";
 import { parseUserNames } from "./process-owner.ts";
@@ -30,6 +31,14 @@ export const hostSources: IdentitySources = {
     nowSeconds,
   }),
 };
+
+/** The name of a UID by the host's own list of users, or else by NSS. */
+export async function hostUserName(hostRoot: string, uid: number): Promise<string | null> {
+  const list = await readKernelFile(followLinks(hostRoot, join(hostRoot, "etc/passwd")), signal).catch(
+    () => null,
+  );
+  return parseUserNames(list ?? "").get(String(uid)) ?? (await hostSources.userName(String(uid))) ?? null;
+}
 
 /** For a procfs that is mounted from another system, which the local commands know nothing about. */
 export const noSources: IdentitySources = { userName: async () => null, slurmJob: async () => "no_slurm" };

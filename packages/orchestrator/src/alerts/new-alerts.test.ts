@@ -33,6 +33,18 @@ describe("the count of new critical alerts", () => {
     expect(countNewAlerts(time.alerts, 300)).toEqual({ count: 0, nodes: 0 });
   });
 
+  it("leaves out hung jobs, which any user can cause", () => {
+    const time = timeline();
+    time.run(30, () => [heard("gpu-1", [lost])]);
+    const hung = time.alerts.map((alert) => ({
+      ...alert,
+      kind: "job_stuck",
+      subject: "job:slurm:7",
+      node: null,
+    }));
+    expect(countNewAlerts([...time.alerts, ...hung], 300)).toEqual({ count: 1, nodes: 1 });
+  });
+
   it("leaves out drills, and those of a user's own checks and rules: they must not pause training", () => {
     const time = timeline();
     const own = { ...lost, kind: "custom:hot_gpu" };

@@ -1,5 +1,5 @@
 // core: pure
-import { type Alert, isDrill } from "@ringrift/protocol";
+import { type Alert, isDrill, jobOfSubject } from "@ringrift/protocol";
 
 /** What became critical in the last minutes. */
 export interface NewAlerts {
@@ -15,12 +15,14 @@ export interface NewAlerts {
  */
 export function countNewAlerts(alerts: readonly Alert[], withinSeconds: number): NewAlerts {
   const counted = alerts.filter(
-    ({ state, severity, explainedBy, ageSeconds, kind }) =>
+    ({ state, severity, explainedBy, ageSeconds, kind, subject }) =>
       state === "firing" &&
       severity === "critical" &&
       explainedBy === null &&
       ageSeconds <= withinSeconds &&
       !kind.startsWith("custom:") &&
+      // A user can hang any number of jobs.
+      jobOfSubject(subject) === null &&
       !isDrill({ kind }),
   );
   const nodes = new Set(counted.flatMap(({ node }) => node ?? []));

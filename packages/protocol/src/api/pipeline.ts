@@ -64,7 +64,16 @@ export const gateAnswerSchema = z
 export interface GateAnswer extends Shape<typeof gateAnswerSchema> {}
 
 export const stageRecordedSchema = z
-  .object({ stage: z.string(), recorded: z.literal(true) })
+  .object({
+    stage: z.string(),
+    recorded: z
+      .boolean()
+      .describe("False if a user's report has no identifiable job, or its rank has no step yet."),
+    scope: z
+      .enum(["stage", "job"])
+      .optional()
+      .describe("`job` if the caller can update only its own job's progress."),
+  })
   .meta({ id: "StageRecorded" });
 /** The answer of an agent to `POST /v1/pipeline/{stage}`. */
 export interface StageRecorded extends Shape<typeof stageRecordedSchema> {}

@@ -8,7 +8,7 @@ export const jobFaults = faultsOfPart({
     title: "Job stuck",
     severity: "critical",
     meaning:
-      "A job has completed no steps and shown no GPU, CPU or file activity for 1 minute inside its training loop, or for 3.5 minutes outside it. The timeout is extended for jobs with slow steps or earlier pauses. The job resumes if the cause clears. It is restarted only if the operator and its owner have opted in; see `ringrift manual requeue`.",
+      "A job has completed no steps and shown no GPU, CPU or file activity for 1 minute inside its training loop, or for 3.5 minutes outside it. The timeout is extended for jobs with slow steps or earlier pauses. A run without a scheduler job or a GPU raises only a warning. The job resumes if the cause clears. It is restarted only if the operator and its owner have opted in; see `ringrift manual requeue`.",
     howToTell:
       "`ringrift job ID` lists all ranks and identifies the stalled rank. If py-spy is installed on the nodes, `ringrift job ID --stacks` shows the stack traces of all ranks; see `ringrift manual hangs`.",
     remedy: [advise.task("Inspect the job's ranks:", "ringrift job ID")],

@@ -40,7 +40,7 @@ export const thresholds = {
     "ERROR_BURST",
     "count",
     [10, 1, 100_000],
-    "number of nodes with a new critical alert within RINGRIFT_ERROR_WINDOW that pauses training, if they are at least 10% of the cluster; custom checks and rules are excluded",
+    "number of nodes with a new critical alert within RINGRIFT_ERROR_WINDOW that pauses training, if they are at least 10% of the cluster; jobs, custom checks and rules are excluded",
   ),
   JOB_SPEED_WINDOW_SECONDS: row(
     "JOB_SPEED_WINDOW",
