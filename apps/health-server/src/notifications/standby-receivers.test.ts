@@ -1,4 +1,4 @@
-import { createFault, type ReceiverList } from "@ringrift/protocol";
+import { createFault, receiverListSchema } from "@ringrift/protocol";
 import { expect, it, onTestFinished } from "vitest";
 import { interceptHttp } from "../../sim/index.ts";
 import { RecoveryServer } from "../recovery/server-recovery.test.kit.ts";
@@ -37,7 +37,7 @@ async function setUp(rules: string, failures: Map<string, number> = new Map()) {
     await server.tick(1, 5);
   };
   const pagerState = async (): Promise<string | undefined> =>
-    ((await server.request("GET", "receivers")) as ReceiverList).receivers[0]?.state;
+    receiverListSchema.parse(await server.request("GET", "receivers")).receivers[0]?.state;
   return { server, failures, pages, loseGpu, recover, reelect, pagerState };
 }
 

@@ -95,7 +95,8 @@ it.each([
   ["fails to start TLS", email, { STARTTLS: "454 unavailable" }, "&opportunisticTLS=true"],
   ["is configured without TLS", email, {}, "&ignoreTLS=true&requireTLS=false"],
 ])("sends no password to a server that %s", async (_, type, replies, options) => {
-  const server = await mailServer((command) => ({ ...withoutTls, ...replies })[command.split(" ")[0] ?? ""]);
+  const all: typeof withoutTls = { ...withoutTls, ...replies };
+  const server = await mailServer((command) => all[command.split(" ")[0] ?? ""]);
   const receiver = type.open(`smtp://user:secret@127.0.0.1:${server.port}?${query}${options}`);
   await expect(
     receiver.tell(testMessage(context, "coord-1"), AbortSignal.timeout(30_000)),
