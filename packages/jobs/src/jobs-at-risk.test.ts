@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { jobFaults } from "./job-faults.ts";
 import { jobsAtRisk, type RunNode, runningJobs } from "./running-jobs.ts";
 import type { PlacedRank } from "./runs/placed-rank.ts";
-import { now, rankAt, stillFor } from "./runs/rank.test.kit.ts";
+import { logAt, now, rankAt, stillFor } from "./runs/rank.test.kit.ts";
 
 const seed = Number(process.env.FUZZ_SEED ?? 1);
 
@@ -21,6 +21,14 @@ function nodesOf(ranks: readonly PlacedRank[]): RunNode[] {
 
 it("omits a job whose ranks all make progress", () => {
   expect(jobsAtRisk(nodesOf([rankAt(0), rankAt(1)]), now).size).toBe(0);
+});
+
+it("keeps a job whose ranks make progress while its log shows a NaN", () => {
+  const nodes = nodesOf([rankAt(0, { progress: { loss: null } })]).map((node) => ({
+    ...node,
+    runs: node.runs.map((run) => ({ ...run, log: logAt({ loss: "NaN", invalidLossSince: now }) })),
+  }));
+  expect(jobFaults(jobsAtRisk(nodes, now).values(), () => [], now)).toMatchObject([{ kind: "loss_invalid" }]);
 });
 
 it(`omits no job that has a fault (FUZZ_SEED=${seed})`, async () => {

@@ -302,6 +302,7 @@ export function progressOf(job: RunningJob | undefined, aheadSeconds: number): J
     evidence: _,
     invalidLossSince: __,
     validCheckpoint: ___,
+    unconfirmedLoss = null,
     rasSuspect = null,
     since,
     stepAt,
@@ -313,6 +314,7 @@ export function progressOf(job: RunningJob | undefined, aheadSeconds: number): J
   const shown = (at: number | null): number | null => (at === null ? null : Math.round(at + aheadSeconds));
   return {
     ...rest,
+    ...(unconfirmedLoss !== null && { loss: unconfirmedLoss, isLossUnconfirmed: true }),
     heldUpBy: rest.heldUpBy ?? rasSuspect,
     since: shown(since),
     stepAt: shown(stepAt),

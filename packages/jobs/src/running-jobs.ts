@@ -61,7 +61,10 @@ export function jobsAtRisk(
   return judgedJobs(
     nodes,
     now,
-    ({ run }, key) => !isSlow(key) && run.ranks.every((rank) => isProgressing(rank, now)),
+    ({ run }, key) =>
+      !isSlow(key) &&
+      typeof run.log?.loss !== "string" &&
+      run.ranks.every((rank) => isProgressing(rank, now)),
   );
 }
 

@@ -7,6 +7,8 @@ describe("a trainer's report", () => {
   it.each([
     ["0.41", 0.41],
     ["NaN", "NaN"],
+    ["-nan", "NaN"],
+    ["inf", "Infinity"],
     ['"nan"', "NaN"],
     ["Infinity", "Infinity"],
     ["-Infinity", "-Infinity"],

@@ -51,14 +51,14 @@ export function invalidReport(field: string, why: string): RingRiftError {
 }
 
 /**
- * Reads a report as trainers send it: Python writes NaN and Infinity without quotes, and fields
+ * Reads a report as trainers send it: Python and printf write NaN and infinity without quotes, and fields
  * without a value as null.
  *
  * @throws SyntaxError for what is no JSON even so
  */
 export function readReportText(text: string): unknown {
   // Whole texts are matched too, so that a word within one stays as it is.
-  const quoted = text.replace(/"(?:[^"\\]|\\.)*"?|NaN|-?Infinity/gs, (part) =>
+  const quoted = text.replace(/"(?:[^"\\]|\\.)*"?|[+-]?(?:nan|inf(?:inity)?)/gis, (part) =>
     part.startsWith('"') ? part : `"${part}"`,
   );
   const value: unknown = JSON.parse(quoted);

@@ -61,7 +61,7 @@ export function composeOutcome({
   const main = group.find(({ status }) => status !== null) ?? group.find(isRank) ?? group.at(-1);
   const outcome: Outcome = {
     ...describeRunEnd(group, said ?? (hasRestarted ? nodeRestarted : null)),
-    ...(output.progress && fromLog(output.progress)),
+    ...(output.progress && fromLog(output.progress, group)),
     ...invalidLossOf(group, output.progress, firstExitAt),
     command: main?.command.slice(0, 200) ?? "",
     pid: Math.min(...group.map(({ pid }) => pid)),
@@ -84,19 +84,25 @@ export function composeOutcome({
   // A rank's own report of a clean exit outranks any text in its output.
   const isClean = group.every(({ end }) => end === "");
   const failed = !isClean && showsFailure(outcome) ? true : outcome.failed;
-  if (failed !== true)
-    return { ...outcome, logs: said?.scheduler?.state === "preempted" ? outcome.logs : [] };
+  if (failed !== true) {
+    const logs = said?.scheduler?.state === "preempted" ? outcome.logs : [];
+    return { ...outcome, loss: lastLoss(outcome, output.progress), logs };
+  }
   const { rank } = diagnoseJob([{ ...outcome, failed, nodeId: "" }]);
   const isVictim = rank !== null && outcome.first?.rank !== rank;
   return { ...outcome, failed, first: isVictim ? null : outcome.first };
 }
 
-function fromLog({
-  step,
-  epoch,
-  loss,
-  checkpoint,
-}: LogProgress): Pick<Outcome, "loss" | "checkpoint" | "log"> {
+/** A single overflow is recorded only where it cannot be taken for the cause of a failure or a preemption. */
+function lastLoss({ failed, loss }: Outcome, log: LogProgress | undefined): Outcome["loss"] {
+  return failed === false ? (log?.unconfirmedLoss ?? loss) : loss;
+}
+
+function fromLog(
+  { step, epoch, loss, checkpoint }: LogProgress,
+  group: readonly KnownRank[],
+): Partial<Pick<Outcome, "loss" | "checkpoint" | "log">> {
+  if (group.some(({ status }) => status?.progress != null)) return { loss };
   const isEmpty = step === null && loss === null && checkpoint === null;
   return { loss, checkpoint, ...(!isEmpty && { log: { step, ...(epoch !== undefined && { epoch }) } }) };
 }

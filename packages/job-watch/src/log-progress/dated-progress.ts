@@ -4,6 +4,8 @@ import type { LogProgress } from "@ringrift/protocol/internal";
 
 const maxAdvances = 8;
 const maxCheckpoints = 8;
+/** Consecutive invalid losses that span this long are no overflow, however rarely the job logs. */
+const lastingSeconds = 120;
 
 export type Checkpoint = NonNullable<LogProgress["checkpoint"]>;
 
@@ -21,6 +23,8 @@ export interface DatedProgress {
   readonly advances: readonly Advance[];
   /** The latest ones whose time is known, oldest first. */
   readonly checkpoints: readonly Checkpoint[];
+  /** When the first of the current invalid losses was written. */
+  readonly firstInvalidAt?: number | null;
 }
 
 /** @param at When the output since the last call was written; null if that is unknown. */
@@ -48,12 +52,15 @@ export function nextDatedProgress(
     : before.checkpoints;
   const checkpointAt = (saved: number | null): Checkpoint | null =>
     checkpoints.findLast((one) => one.step === saved) ?? null;
-  const loss = nextLoss(log, printed, hasMore("losses") ? at : (log?.lossAt ?? null));
+  const lossAt = hasMore("losses") ? at : (log?.lossAt ?? null);
+  const firstInvalidAt = firstInvalidTime(before, printed, lossAt);
+  const loss = nextLoss(printed, lossAt, firstInvalidAt);
   const isInvalid = typeof loss.loss === "string";
   return {
     printed,
     advances,
     checkpoints,
+    firstInvalidAt,
     log: {
       step,
       ...(epoch !== null && { epoch }),
@@ -70,16 +77,25 @@ export function nextDatedProgress(
   };
 }
 
+function firstInvalidTime(
+  { printed: old, firstInvalidAt = null }: DatedProgress,
+  { losses, invalidLosses }: PrintedProgress,
+  lossAt: number | null,
+): number | null {
+  if (invalidLosses === 0) return null;
+  const areAllInvalid = old !== null && invalidLosses - old.invalidLosses >= losses - old.losses;
+  return areAllInvalid ? (firstInvalidAt ?? lossAt) : lossAt;
+}
+
 function nextLoss(
-  log: LogProgress | null,
   { loss, isLossPersistentlyInvalid }: PrintedProgress,
   lossAt: number | null,
-): Pick<LogProgress, "loss" | "lossAt"> {
-  if (typeof loss === "number" || (loss !== null && isLossPersistentlyInvalid)) return { loss, lossAt };
-  // A single overflow leaves the last finite loss in place.
-  return loss !== null && typeof log?.loss === "number"
-    ? { loss: log.loss, lossAt: log.lossAt }
-    : { loss: null, lossAt: null };
+  firstInvalidAt: number | null,
+): Pick<LogProgress, "loss" | "lossAt" | "unconfirmedLoss"> {
+  if (loss === null) return { loss, lossAt: null };
+  const hasLasted = lossAt !== null && lossAt - (firstInvalidAt ?? lossAt) >= lastingSeconds;
+  if (typeof loss === "number" || isLossPersistentlyInvalid || hasLasted) return { loss, lossAt };
+  return { loss: null, lossAt, unconfirmedLoss: loss };
 }
 
 function stepsBetween(old: PrintedProgress | null, printed: PrintedProgress): number {

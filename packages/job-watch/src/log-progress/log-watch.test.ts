@@ -150,7 +150,11 @@ it.each([
 it("reports only a persistent NaN, with the last checkpoint before it", async () => {
   await start(["log"]);
   await pollAfter(steps(1, 5) + saved(5) + steps(6));
-  expect(await pollAfter(steps(7, 7, "nan"))).toMatchObject({ loss: 2.5, invalidLossSince: null });
+  expect(await pollAfter(steps(7, 7, "nan"))).toMatchObject({
+    loss: null,
+    unconfirmedLoss: "NaN",
+    invalidLossSince: null,
+  });
   const invalidLossSince = now();
   await pollAfter(steps(8, 40, "nan"));
   expect(await pollAfter(saved(40) + steps(41, 41, "nan"))).toMatchObject({
@@ -160,6 +164,30 @@ it("reports only a persistent NaN, with the last checkpoint before it", async ()
     validCheckpoint: { step: 5 },
   });
   expect(await pollAfter(steps(42))).toMatchObject({ loss: 2.5, invalidLossSince: null });
+});
+
+it("confirms the NaN of a slow log by time, unless a finite loss lies between", async () => {
+  await start(["log"]);
+  const line = (step: number, loss: string): string => `epoch 0 | step ${step} | loss ${loss}\n`;
+  await pollAfter(line(1, "2.147") + line(2, "nan"));
+  wait(600);
+  expect(await poll()).toMatchObject({ loss: null, unconfirmedLoss: "NaN" });
+  expect(await pollAfter(line(3, "2.1") + line(4, "nan"))).toMatchObject({ loss: null });
+  wait(600);
+  expect(await pollAfter(line(5, "nan"))).toMatchObject({ loss: "NaN" });
+});
+
+it("reads only the loss of a job that reports only its steps, and records it", async () => {
+  const status = statusAt(400);
+  await start(["log"], {
+    status: { ...status, progress: status.progress && { ...status.progress, loss: null } },
+  });
+  const log = await pollAfter(steps(1, 5) + steps(6, 40, "nan"));
+  expect(log).toMatchObject({ step: null, stepAt: null, loss: "NaN" });
+  const group = [exit(0)];
+  const output = { status: "read", logs: [], progress: (await watch.finish(group)) as LogProgress } as const;
+  const outcome = composeOutcome({ group, output, hasRestarted: false, faults: [], said: null });
+  expect([outcome.step, outcome.loss, outcome.log]).toEqual([400, "NaN", undefined]);
 });
 
 it("ignores an earlier attempt in an appended file, and keeps its own progress over an agent restart", async () => {
@@ -374,7 +402,7 @@ it("misses no step, checkpoint or finite loss among many similar lines", async (
   expect(await pollAfter(text)).toMatchObject({
     step: 93,
     advanced: 92,
-    loss: 2.5,
+    unconfirmedLoss: "NaN",
     checkpoint: { step: 50 },
   });
 });

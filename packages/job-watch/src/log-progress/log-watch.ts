@@ -21,7 +21,7 @@ const defaultPatienceMs = 250;
 /** Processes can form their group after they have opened a GPU. */
 const regroupSeconds = 60;
 
-/** Follows the output of the jobs that do not report their steps. */
+/** Follows the output of the jobs that do not report their loss. */
 export interface LogWatch {
   poll(known: readonly KnownRank[], now: number): Promise<void>;
   /** Adds `log`, or the reason why there is none. */
@@ -110,7 +110,12 @@ export function createLogWatch(
   function logOf(training: Training | undefined): LogProgress | null {
     const logs =
       training === undefined ? [] : readable(training).flatMap(({ follower }) => follower.log ?? []);
-    return logs.find(({ loss }) => loss !== null) ?? logs[0] ?? null;
+    return (
+      logs.find(({ loss }) => typeof loss === "string") ??
+      logs.find(({ loss, unconfirmedLoss }) => (loss ?? unconfirmedLoss) !== undefined) ??
+      logs[0] ??
+      null
+    );
   }
 
   function noLogReason(training: Training): NodeRun["noLogReason"] {
@@ -130,9 +135,9 @@ export function createLogWatch(
       for (const key of trainings.keys()) if (!groups.has(key)) trainings.delete(key);
       const due = attempts.flatMap(([key, group]) => {
         const running = group.filter(isRunning);
-        if (reportsSteps(group)) trainings.delete(key);
+        if (reportsLoss(group)) trainings.delete(key);
         // What follows the exit may be another attempt's output.
-        if (reportsSteps(group) || running.length === 0) return [];
+        if (reportsLoss(group) || running.length === 0) return [];
         const old = trainings.get(key);
         const training = nextTraining(old, running, now);
         trainings.set(key, training);
@@ -152,12 +157,14 @@ export function createLogWatch(
       );
       const training = own && trainings.get(own[0]);
       if (training === undefined) return run;
+      if (run.ranks.some(({ progress }) => progress !== null))
+        return other === undefined ? withLoss(run, logOf(training)) : run;
       if (other !== undefined || training.sources.length === 0) return { ...run, noLogReason: "independent" };
       const log = logOf(training);
       return log === null ? { ...run, noLogReason: noLogReason(training) } : { ...run, log };
     },
     async finish(group) {
-      if (reportsSteps(group)) return null;
+      if (reportsLoss(group)) return null;
       const training =
         [...trainings.values()].find(({ ranks }) => ranks.some((rank) => includes(group, rank))) ??
         nextTraining(undefined, group, nowSeconds());
@@ -179,6 +186,19 @@ export function createLogWatch(
   };
 }
 
+/** Only the loss, because the ranks report their steps more exactly. */
+function withLoss(run: NodeRun, log: LogProgress | null): NodeRun {
+  const unknown = {
+    step: null,
+    stepAt: null,
+    advanced: 0,
+    stepSeconds: null,
+    intervalSeconds: null,
+    pausedUntil: null,
+  };
+  return log === null ? run : { ...run, log: { ...log, ...unknown } };
+}
+
 function isRunning({ process }: KnownRank): boolean {
   return process !== "ended";
 }
@@ -187,6 +207,6 @@ function includes(ranks: readonly KnownRank[], rank: KnownRank): boolean {
   return ranks.some((one) => isSameProcess(one, rank));
 }
 
-function reportsSteps(group: readonly KnownRank[]): boolean {
-  return group.some(({ status }) => status?.progress != null);
+function reportsLoss(group: readonly KnownRank[]): boolean {
+  return group.some(({ status }) => status?.progress?.loss != null);
 }

@@ -3,7 +3,7 @@
 import type { JobProgress } from "@ringrift/protocol";
 import { stackEvidence } from "./compare-stacks.ts";
 import { type StandingOut, whoHasOddStack, whoHoldsUp, whoWorks } from "./held-up-by.ts";
-import { leadingLog, loggedProgress, motionWithLog } from "./logged-progress.ts";
+import { leadingLog, loggedLoss, loggedProgress, motionWithLog } from "./logged-progress.ts";
 import { motionByGpus } from "./motion-by-gpus.ts";
 import { motionBySteps } from "./motion-by-steps.ts";
 import { isJob, type JobRun, type PlacedRank, phaseOf, stepsToStart, stillSince } from "./placed-rank.ts";
@@ -17,6 +17,8 @@ export interface JudgedRun extends JobProgress {
   readonly invalidLossSince: number | null;
   /** After an invalid loss in the log: the last checkpoint that a finite loss covers. */
   readonly validCheckpoint?: JobProgress["checkpoint"] | undefined;
+  /** An invalid loss in the log that may be a single overflow. It is displayed, but `loss` stays null. */
+  readonly unconfirmedLoss?: JobProgress["loss"] | undefined;
   readonly evidence: readonly string[];
   /** @internal The rank that only NCCL RAS names. It is displayed like `heldUpBy`, but no verdict or action may use it. */
   readonly rasSuspect?: JobProgress["heldUpBy"];
@@ -51,6 +53,7 @@ export function judgeRun(run: JobRun, now: number): JudgedRun {
     invalidLossSince: invalid.length === 0 ? null : Math.min(...invalid),
     checkpoint: saved.toSorted((a, b) => b.at - a.at)[0] ?? null,
     ...(log && loggedProgress(log, found, now)),
+    ...(slowest !== undefined && losses.length === 0 && loggedLoss(run)),
     ranks: alive.length,
     world: run.world,
     heldUpBy: motion === "moving" ? null : heldUpBy,

@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { describeHang } from "../hangs.ts";
 import { JobCurves } from "../job-curves.ts";
 import { jobProblem } from "../job-faults.ts";
+import { progressOf } from "../jobs.ts";
 import type { RunningJob } from "../running-jobs.ts";
 import { judgeRun } from "./judge-run.ts";
 import type { JobRun } from "./placed-rank.ts";
@@ -31,6 +32,17 @@ it("shows the step, rate and loss of the log with their times", () => {
     loss: 1.5,
     log: { lossAt: now - 40 },
   });
+});
+
+it.each([
+  ["is not instrumented", ranksWith("full")],
+  ["reports only its steps", [rankAt(0, { progress: { loss: null } })]],
+])("shows the printed NaN of a job that %s, and alerts once it is confirmed", (_, ranks) => {
+  const overflow = jobWith([{ loss: null, unconfirmedLoss: "NaN" }], { ranks });
+  expect(progressOf(overflow, 0)).toMatchObject({ loss: "NaN", isLossUnconfirmed: true });
+  expect(jobProblem(overflow, now)).toBeNull();
+  const lasting = jobWith([{ loss: "NaN", invalidLossSince: now - 40 }], { ranks });
+  expect(jobProblem(lasting, now)).toMatchObject({ kind: "loss_invalid", ageSeconds: 40 });
 });
 
 it("prefers the reports of ringrift.py", () => {

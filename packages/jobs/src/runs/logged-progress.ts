@@ -13,19 +13,40 @@ const maxGpuLagSeconds = 240;
 /** The log that represents the job. Undefined if a rank reports its own steps, which take precedence. */
 export function leadingLog({ logs = [], ranks, isOneRun }: JobRun, now: number): PlacedLog | undefined {
   if (logs.length === 0 || ranks.some(({ progress }) => progress !== null)) return undefined;
-  const printed = logs.filter(({ step, loss }) => step !== null || loss !== null);
+  const printed = logs.filter((log) => log.step !== null || hasLoss(log));
   const invalid = printed.find(({ loss }) => typeof loss === "string");
   // Independent runs have no common step.
   if (!isOneRun && printed.length > 1) return invalid;
   const advancing = printed.filter((log) => isAdvancing(log, now)).sort((a, b) => (a.node < b.node ? -1 : 1));
   const log =
     invalid ??
-    advancing.find(({ loss }) => loss !== null) ??
+    advancing.find(hasLoss) ??
     advancing[0] ??
     printed.sort((a, b) => (b.stepAt ?? 0) - (a.stepAt ?? 0))[0];
   // Megatron prints steps on the last rank and checkpoints on the first.
   const [saved = null] = logs.flatMap(({ checkpoint }) => checkpoint ?? []).sort((a, b) => b.at - a.at);
   return log && { ...log, checkpoint: saved };
+}
+
+function hasLoss({ loss, unconfirmedLoss }: PlacedLog): boolean {
+  return loss !== null || unconfirmedLoss !== undefined;
+}
+
+type LoggedLoss = Pick<PlacedLog, "loss" | "unconfirmedLoss" | "invalidLossSince" | "validCheckpoint">;
+
+/** The printed loss of a job whose ranks report only their steps. */
+export function loggedLoss({ logs = [] }: JobRun): LoggedLoss | undefined {
+  const log = logs.find(({ loss }) => typeof loss === "string") ?? logs.find(hasLoss);
+  return log && lossOf(log);
+}
+
+function lossOf({ loss, unconfirmedLoss, invalidLossSince, validCheckpoint }: PlacedLog): LoggedLoss {
+  return {
+    loss,
+    invalidLossSince,
+    validCheckpoint,
+    ...(unconfirmedLoss !== undefined && { unconfirmedLoss }),
+  };
 }
 
 function isAdvancing({ stepAt, advanced, intervalSeconds }: PlacedLog, now: number): boolean {
@@ -52,19 +73,17 @@ type LoggedProgress = Pick<
   JobProgress,
   "step" | "stepAt" | "stepsPerMinute" | "loss" | "checkpoint" | "log"
 > &
-  Pick<PlacedLog, "invalidLossSince" | "validCheckpoint">;
+  LoggedLoss;
 
 export function loggedProgress(log: PlacedLog, { motion }: Motion, now: number): LoggedProgress {
-  const { step, stepAt, stepSeconds, epoch, loss, lossAt, invalidLossSince, checkpoint } = log;
+  const { step, stepAt, stepSeconds, epoch, lossAt, checkpoint } = log;
   const hasRate = isAdvancing(log, now) && (motion === "moving" || motion === "unknown");
   return {
     step,
     stepAt,
     stepsPerMinute: hasRate && stepSeconds ? 60 / stepSeconds : null,
-    loss,
-    invalidLossSince,
+    ...lossOf(log),
     checkpoint,
-    validCheckpoint: log.validCheckpoint,
     log: { epoch: epoch ?? null, lossAt },
   };
 }

@@ -198,8 +198,8 @@ function* jobFamilies(jobs: readonly RunningJob[], now: number): Generator<Metri
   );
   yield gauge(
     "ringrift_job_loss",
-    "Latest loss reported by the job.",
-    each(({ loss }) => (loss === null ? null : Number(loss))),
+    "Latest loss reported by the job. Absent while a logged NaN may be a single overflow.",
+    each(({ loss, isLossUnconfirmed }) => (loss === null || isLossUnconfirmed ? null : Number(loss))),
   );
   yield gauge(
     "ringrift_job_stuck",

@@ -151,8 +151,8 @@ function waitingText(
 function lossText(progress: JobProgress, wallSeconds: number, invalidSeconds: number): readonly string[] {
   const { loss } = progress;
   if (loss === null) return [];
-  const value =
-    typeof loss === "number" ? Number(loss.toPrecision(4)) : `${loss} for ${durationText(invalidSeconds)}`;
+  const duration = progress.isLossUnconfirmed ? "" : ` for ${durationText(invalidSeconds)}`;
+  const value = typeof loss === "number" ? Number(loss.toPrecision(4)) : `${loss}${duration}`;
   const source = logSourceText(progress, "loss", wallSeconds);
   return [`loss ${value}${source === logSourceText(progress, "step", wallSeconds) ? "" : ` (${source})`}`];
 }

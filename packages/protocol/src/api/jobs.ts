@@ -66,6 +66,10 @@ const progress = z
     stepsPerMinute: maybeNumber,
     loss: lossSchema.nullable(),
     checkpoint: savedStepSchema.nullable(),
+    isLossUnconfirmed: z
+      .boolean()
+      .optional()
+      .describe("The logged loss is invalid, but may be a single overflow."),
     log: z
       .object({
         epoch: maybeNumber.describe("Null unless `step` restarts in each epoch or is unknown."),

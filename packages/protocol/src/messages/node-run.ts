@@ -70,8 +70,10 @@ const logProgress = z.object({
   stepSeconds: maybeNumber,
   /** The usual time between advances. Buffering and logging intervals make it longer than a step. */
   intervalSeconds: maybeNumber,
-  /** Invalid only if it is persistently so, in a named format. */
+  /** Invalid only if it is persistently so. */
   loss: lossSchema.nullable(),
+  /** In place of `loss`: an invalid one that may be a single overflow. It is shown, but raises no alert. */
+  unconfirmedLoss: lossSchema.optional(),
   lossAt: time.nullable(),
   invalidLossSince: time.nullable(),
   /** When the output last showed an evaluation or a checkpoint. */

@@ -95,7 +95,9 @@ export function runText(runs: readonly NodeRun[], { kind, id }: Pick<JobOwner, "
   const slowest = Math.max(...progress.map(({ stepSeconds }) => stepSeconds ?? 0));
   const age = Math.max(0, seenAt - Math.min(...progress.map(({ stepAt }) => stepAt ?? seenAt)));
   const isOverdue = age > Math.max(minOverdueSeconds, 3 * slowest);
-  const loss = progress.flatMap((rank) => rank.loss ?? [])[0] ?? null;
+  const own = reported.flatMap((rank) => rank.loss ?? []);
+  const loss =
+    own.find((one) => typeof one === "string") ?? own[0] ?? log?.loss ?? log?.unconfirmedLoss ?? null;
   return [
     `step ${Math.min(...progress.map(({ step }) => step))}`,
     rateText(slowest > 0 && !isOverdue ? 60 / slowest : null),

@@ -74,9 +74,13 @@ describe.each(withSteps)("%j", (template) => {
     );
   });
 
-  it("never finds a NaN persistent", () => {
-    const log = logOf(template) + steps(6, 60, (step) => fill(template, step, "nan"));
-    expect(read(log)).toMatchObject({ loss: "NaN", isLossPersistentlyInvalid: false });
+  it("finds only a lasting NaN persistent, also from the first step", () => {
+    const invalid = (first: number, last: number): string =>
+      steps(first, last, (step) => fill(template, step, "nan"));
+    const overflow = logOf(template) + invalid(6, 7);
+    expect(read(overflow)).toMatchObject({ loss: "NaN", isLossPersistentlyInvalid: false });
+    for (const log of [overflow + invalid(8, 11), invalid(1, 45)])
+      expect(read(log)).toMatchObject({ loss: "NaN", isLossPersistentlyInvalid: true });
   });
 });
 
@@ -218,7 +222,7 @@ it("ends an evaluation with its loop", () => {
   expect(read(log)?.loss).toBe(5.25);
 });
 
-it("takes no unusual loss from a format that can raise an alert", () => {
+it("takes no unusual loss from a named format", () => {
   expect(read(bar(5, 50, "Epoch 0:", ", v_num=0, mask_loss=nan"))).toMatchObject({ step: 5, loss: null });
 });
 
@@ -259,4 +263,43 @@ it("takes a bare total for the loss, unless it is a time", () => {
 it("follows a restart in the same epoch", () => {
   const run = (last: number): string => steps(0, last, (step) => `Train: 0 [${step}/312] Loss: ${step}.5\n`);
   expect(read(run(3) + run(2))).toMatchObject({ step: 2, loss: 2.5 });
+});
+
+describe("an invalid loss", () => {
+  const lines = (template: string) => (step: number, loss: string) => fill(template, step, loss);
+  const printers: Record<string, (step: number, loss: string) => string> = {
+    pipes: lines("epoch 0 | step § | loss ¤ | lr 3.0e-04"),
+    JSON: lines('{"step": §, "loss": ¤, "grad_norm": NaN}'),
+    dict: lines("{'loss': ¤, 'step': §, 'val_loss': nan}"),
+    "key=value": lines("step=§ loss=¤ acc=nan"),
+    PyTorch: lines("step § loss tensor(¤, device='cuda:0', grad_fn=<NllLossBackward0>)"),
+    JAX: lines("{'step': §, 'loss': Array(¤, dtype=float32)}"),
+    "a bare total": lines("iter: § lr: 0.1 style: 0.9 total: ¤"),
+    epochs: lines("Epoch §/900, Train Loss: ¤, Test Loss: nan"),
+    "an invalid part first": lines("step § mask_loss nan\nstep § loss ¤"),
+    "an invalid part of the same shape": lines("step § train/loss ¤\nstep § train/mask_loss nan"),
+    "a finite part of the same shape": lines("step § train/loss ¤\nstep § train/mask_loss 9.9"),
+    "unnamed epochs": (step, loss) => fill("step § loss ¤", step % 4, loss),
+    tqdm: (step, loss) => bar(step, 900, "Training:", `, loss=${loss}, grad=nan`),
+    "a tqdm label": (step, loss) => bar(step, 900, `Epoch 1 loss ${loss}:`),
+    Lightning: (step, loss) => bar(step, 900, "Epoch 0:", `, v_num=3, train_loss=${loss}`),
+  };
+
+  describe.each(Object.entries(printers))("in %s", (_, line) => {
+    it.each(["nan", "NaN", "-nan", "inf", "-Infinity"])("persists if %s lasts", (invalid) => {
+      for (const first of [1, 21]) {
+        const log = steps(1, 90, (step) => line(step, step < first ? `${step}.2525` : invalid));
+        expect(read(log)).toMatchObject({ loss: expect.any(String), isLossPersistentlyInvalid: true });
+      }
+    });
+
+    it("never persists if it is a single overflow", () => {
+      const reader = createProgressReader();
+      for (let step = 1; step <= 90; step += 1) {
+        reader.push(line(step, step % 7 === 1 ? "nan" : `${step}.2525`));
+        expect(reader.current()?.isLossPersistentlyInvalid).not.toBe(true);
+      }
+      expect(reader.current()?.loss).toBe(90.2525);
+    });
+  });
 });

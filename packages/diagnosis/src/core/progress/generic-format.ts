@@ -111,7 +111,13 @@ export function createGenericFormat(): GenericFormat {
       if (ofBar || position === null) return ofBar ?? readBlockLoss(field);
       const reading = position.epoch === null ? { ...position, epoch: announcedEpoch } : position;
       if (field === null) return readHeading(text, reading);
-      return inLoop({ ...reading, loss: field.loss, isUnmistakable: isUnmistakable(reading, field) });
+      const isPartialLoss = field.preference === null;
+      return inLoop({
+        ...reading,
+        loss: field.loss,
+        isPartialLoss,
+        isUnmistakable: isUnmistakable(reading, field),
+      });
     },
     readUnnamedBar(bar) {
       const loss = hasCounter ? null : epochBars.read(bar);

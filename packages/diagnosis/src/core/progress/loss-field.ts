@@ -29,14 +29,14 @@ const unrelated = /(?<![a-z])(?:e?val(?!ue)|test|dev|best|min(?!i)|max|scal|weig
 /** A loss under another name counts if it is the only one, unless it is a usual part of a sum. */
 const soleName = /^(?!aux|kl|reg|value|entropy).*loss$/;
 
-const bareTotal = /(?<=[\d\]][ ,|]{1,9})total: (\d{1,12}\.\d{4,30})(?! ?[a-z%])/i;
+const bareTotal = /(?<=[\d\]][ ,|]{1,9})total: (\d{1,12}\.\d{4,30}|-?(?:nan|inf|infinity)\b)(?! ?[a-z%])/i;
 
 /** A sum of terms that are not called losses. Timers print a total too. */
 function bareTotalIn(text: string, otherAt: number): LossField | null {
   const match = bareTotal.exec(text);
   if (match === null || match.index > otherAt || /time|sec|\bms\b|data|forward|reward|mem/i.test(text))
     return null;
-  return { loss: Number(match[1]), index: match.index, preference: null, isTraining: false };
+  return { loss: parseLoss(match[1] ?? ""), index: match.index, preference: null, isTraining: false };
 }
 
 /**
@@ -60,7 +60,7 @@ export function lossFieldIn(text: string, otherAt: number = text.length): LossFi
   return best.preference !== null || (fields.length === 1 && soleName.test(best.name)) ? best : null;
 }
 
-/** Only under a usual name, because a named format can raise an alert for it. */
+/** Only under a usual name: a named format's other losses are parts of the total. */
 export function trainingLossIn(text: string): Loss | null {
   const found = lossFieldIn(text);
   return found?.preference == null ? null : found.loss;

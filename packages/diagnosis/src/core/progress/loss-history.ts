@@ -7,6 +7,8 @@ export interface LossHistory {
   read(reading: Reading, advanced: number): boolean;
   last(): Loss | null;
   isPersistentlyInvalid(): boolean;
+  /** Consecutive invalid losses that were printed once each, unlike those that a bar repeats. */
+  invalidReadings(): number;
 }
 
 /** An invalid loss persists if it is printed for `readings` distinct steps, or for 3 that span `steps`. */
@@ -15,19 +17,22 @@ const persistence = { readings: 5, steps: 10 };
 const startupPersistence = { readings: 40, steps: 40 };
 const minReadings = 3;
 
-export function createLossHistory(): LossHistory {
+/** @param startedAt The cumulative number of steps so far. */
+export function createLossHistory(startedAt: number): LossHistory {
   const invalidSteps = new Set<string | number>();
   let last: Loss | null = null;
   let lastId: string | number | null = null;
-  let changedAt = 0;
-  /** The steps between the last two values. A bar can show one value for a whole epoch. */
-  let changeInterval = Number.POSITIVE_INFINITY;
+  let changedAt = startedAt;
+  /** The steps between the last two values, or before the first. A bar can show one value for a whole epoch. */
+  let changeInterval = 1;
+  let isRepeated = false;
   let hasBeenFinite = false;
   let isPersistent = false;
 
-  function persists({ lossWindow, step }: Reading, span: number): boolean {
+  function persists({ lossWindow, step, countsEpochs }: Reading, span: number): boolean {
     if (invalidSteps.size < minReadings) return false;
-    if (lossWindow !== undefined) return span >= changeInterval * (lossWindow + minReadings);
+    if (lossWindow !== undefined && span < changeInterval * (lossWindow + minReadings)) return false;
+    if (countsEpochs || (lossWindow !== undefined && hasBeenFinite)) return true;
     const isStartup = !hasBeenFinite && (step ?? 0) <= startupPersistence.steps;
     const { readings, steps } = isStartup ? startupPersistence : persistence;
     return invalidSteps.size >= readings || span >= steps;
@@ -35,7 +40,7 @@ export function createLossHistory(): LossHistory {
 
   function noteValidity(reading: Reading, id: string | number, advanced: number): void {
     hasBeenFinite ||= typeof last === "number";
-    if (typeof last === "number" || reading.isOverflow || reading.format === "generic") {
+    if (typeof last === "number" || reading.isOverflow) {
       if (invalidSteps.size > 0) invalidSteps.clear();
       isPersistent = false;
       return;
@@ -47,17 +52,19 @@ export function createLossHistory(): LossHistory {
   return {
     last: () => last,
     isPersistentlyInvalid: () => isPersistent,
+    invalidReadings: () => (isRepeated ? 0 : invalidSteps.size),
     read(reading, advanced) {
       const { loss, lossWindow = 0, id = advanced } = reading;
       // Lightning 1.x shows NaN until it has a loss, and always with manual optimization.
       if (loss === null || (loss === "NaN" && lossWindow > 1 && !hasBeenFinite)) return false;
       const isNew = loss !== last || (id !== lastId && (lossWindow === 0 || typeof loss === "string"));
       if (loss !== last) {
-        if (last !== null && advanced > changedAt) changeInterval = advanced - changedAt;
+        if (advanced > changedAt) changeInterval = advanced - changedAt;
         changedAt = advanced;
       }
       last = loss;
       lastId = id;
+      isRepeated = lossWindow > 0;
       noteValidity(reading, id, advanced);
       return isNew;
     },

@@ -59,9 +59,9 @@ describe.each(Object.entries(print))("%s", (format, line) => {
     ).toEqual([]);
   });
 
-  it("finds a NaN persistent only over several steps of a named format", () => {
+  it("finds a NaN persistent only over several steps", () => {
     const invalid = log + steps(107, 111, (step) => line(step, "nan"));
-    expect(read(invalid)).toMatchObject({ loss: "NaN", isLossPersistentlyInvalid: format !== "generic" });
+    expect(read(invalid)).toMatchObject({ loss: "NaN", isLossPersistentlyInvalid: true });
     expect(persists(invalid + line(112))).toBe(false);
     expect(persists(log + steps(107, 108, (step) => line(step, "nan").repeat(64)))).toBe(false);
     expect(persists(steps(1, 20, (step) => line(step, "inf")))).toBe(false);

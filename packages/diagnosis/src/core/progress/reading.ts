@@ -8,6 +8,8 @@ export interface Reading {
   readonly format: ProgressFormat;
   readonly step: number | null;
   readonly loss: Loss | null;
+  /** Its name is unusual, such as `mask_loss`, so it counts only in a log without a main loss. */
+  readonly isPartialLoss?: boolean;
   /** Tells the lines of a generic format apart. */
   readonly shape?: string;
   readonly epoch?: number | null;
@@ -28,7 +30,7 @@ export interface Reading {
 }
 
 /** Lightning pads every value, also to `nan.0`. Rich shortens them with an ellipsis. */
-const value = String.raw`['"]?(?:tensor\(\[?|np\.float\d\d\()?([-+]?(?:\d{1,20}(?:\.\d{0,30})?(?:e[-+]?\d{1,3})?|(?:nan|inf|infinity)(?:\.0{1,3})?))(?![\w%…]|[.,:][\d_]|\.[.…])`;
+const value = String.raw`['"]?(?:(?:(?:tf\.)?tensor|array)\(\[?|np\.float\d\d\()?([-+]?(?:\d{1,20}(?:\.\d{0,30})?(?:e[-+]?\d{1,3})?|(?:nan|inf|infinity)(?:\.0{1,3})?))(?![\w%…]|[.,:][\d_]|\.[.…])`;
 
 /** A pattern for `lossIn`: the number after a label. */
 export function labelled(label: RegExp): RegExp {

@@ -16,8 +16,10 @@ export interface PrintedProgress extends CheckpointProgress {
   readonly loss: Loss | null;
   /** The number of loss readings, so that the caller can date them. */
   readonly losses: number;
-  /** Only in named formats, after several distinct consecutive steps. */
+  /** After several distinct consecutive steps. */
   readonly isLossPersistentlyInvalid: boolean;
+  /** How many of the last loss readings were invalid, so that the caller can judge a slow log by time. */
+  readonly invalidLosses: number;
   /** The number of evaluation and checkpoint lines. */
   readonly pauses: number;
 }
@@ -41,6 +43,7 @@ interface Series {
   /** How far each stream has been read, because copies of the output lag behind each other. Null after a gap. */
   readonly steps: Map<number, number | null>;
   hasLoss: boolean;
+  hasMainLoss: boolean;
   /** How often it has advanced since the followed series last did. */
   lead: number;
   /** It alternates with the followed series, so it is not a later stage of the job. */
@@ -54,8 +57,8 @@ const minIncreases = 2;
 const stageLines = 20;
 
 /** Other frameworks run on DeepSpeed, and print more than it does. */
-function priorityOf({ format, hasLoss }: Series): number {
-  if (format === "generic") return Number(hasLoss);
+function priorityOf({ format, hasLoss, hasMainLoss }: Series): number {
+  if (format === "generic") return (Number(hasLoss) + Number(hasMainLoss)) / 2;
   return format === "deepspeed" ? 2 : 3;
 }
 
@@ -80,7 +83,7 @@ export function createRunProgress(): RunProgress {
   const allSeries = new Map<string, Series>();
   const checkpoints = createCheckpoints();
   const counts = { advanced: 0, losses: 0, pauses: 0 };
-  let losses = createLossHistory();
+  let losses = createLossHistory(0);
   let followed: Series | null = null;
   let format: ProgressFormat | null = null;
 
@@ -97,6 +100,7 @@ export function createRunProgress(): RunProgress {
         stream,
         steps: new Map(),
         hasLoss: false,
+        hasMainLoss: false,
         lead: 0,
         isConcurrent: false,
       };
@@ -104,17 +108,21 @@ export function createRunProgress(): RunProgress {
     }
     if (reading.step !== null) series.stream = stream;
     series.hasLoss ||= reading.loss !== null;
+    series.hasMainLoss ||= reading.loss !== null && !reading.isPartialLoss;
     return series;
   }
 
   function follow(series: Series): void {
-    if (series.format !== "deepspeed") losses = createLossHistory();
+    // A step that restarts in each epoch, without naming it, does not end an invalid loss.
+    const continues = series === followed && series.format === "generic" && typeof losses.last() === "string";
+    if (series.format !== "deepspeed" && !continues) losses = createLossHistory(counts.advanced);
     if (followed !== null) followed.isConcurrent = true;
     [followed, format, series.lead] = [series, series.format, 0];
     checkpoints.rewind(series.counter.step() ?? 0);
   }
 
   function addLoss(reading: Reading): void {
+    if (reading.isPartialLoss && followed?.hasMainLoss) return;
     if (!losses.read(reading, counts.advanced)) return;
     counts.losses++;
     const step = reading.lossStep ?? followed?.counter.step() ?? null;
@@ -166,7 +174,7 @@ export function createRunProgress(): RunProgress {
     restart(stream) {
       // The order of lines in different streams is unknown.
       for (const [key, series] of allSeries) if (series.stream === stream) allSeries.delete(key);
-      if (followed?.stream === stream) [followed, losses] = [null, createLossHistory()];
+      if (followed?.stream === stream) [followed, losses] = [null, createLossHistory(counts.advanced)];
     },
     current: () =>
       format && {
@@ -175,6 +183,7 @@ export function createRunProgress(): RunProgress {
         epoch: (followed?.countsEpochs ? followed.counter.step() : followed?.counter.epoch()) ?? null,
         loss: losses.last(),
         isLossPersistentlyInvalid: losses.isPersistentlyInvalid(),
+        invalidLosses: losses.invalidReadings(),
         ...counts,
         ...checkpoints.current(),
       },
