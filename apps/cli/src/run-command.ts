@@ -49,6 +49,7 @@ import { addDown, addUp } from "./commands/up.ts";
 import { addUsage } from "./commands/usage.ts";
 import { addValidate } from "./commands/validate.ts";
 import { addVersion } from "./commands/version.ts";
+import { checkGlobalOptions } from "./global-options.ts";
 import { everydayGroup, shortHelp } from "./short-help.ts";
 import { version } from "./version.ts";
 
@@ -129,6 +130,7 @@ export function createProgram(args: readonly string[] = process.argv): Command {
       writeErr: (text) => process.stderr.write(typed(text)),
     })
     .showHelpAfterError("See ringrift help COMMAND, or ringrift help --all.")
+    .hook("preAction", checkGlobalOptions)
     .exitOverride();
   const line = new CommandLine(program);
   for (const [heading, commands] of Object.entries(commandGroups)) {

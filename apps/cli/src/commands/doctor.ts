@@ -11,8 +11,8 @@ export function addDoctor(program: Command, line: CommandLine): void {
       "after",
       `
 Reads the agent configuration from /etc/ringrift/ringrift.yaml (or --config) and
-RINGRIFT_* variables, then tests the connection to each configured server without
-joining the cluster. --server is ignored, and --timeout applies to each request.
+RINGRIFT_* variables, then tests the connection to each configured server, or to
+--server, without joining the cluster. --timeout applies to each request.
 Servers count and log rejected test connections.
 Run as root or as the agent's user. Exits with code 1 if a check fails or is
 inconclusive.
@@ -26,6 +26,7 @@ ${examples("ringrift doctor --config agent.yaml", "sudo -u ringrift ringrift doc
       const diagnosis = clean(
         await examineHost({
           flags: { ...line.flags, config: configFile(line.flags.config) },
+          server: program.opts().server,
           env: process.env,
           version: program.version() ?? "",
           timeoutMs: line.timeoutMs,

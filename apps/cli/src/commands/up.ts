@@ -1,6 +1,5 @@
-import { exitCodes } from "@ringrift/program";
 import { listOption } from "@ringrift/program/internal";
-import { type Command, CommanderError, Option } from "commander";
+import { type Command, Option } from "commander";
 import { importBeside } from "../beside.ts";
 import { examples } from "../command-line.ts";
 
@@ -106,13 +105,7 @@ function hostVerb(program: Command, verb: keyof Verbs): Command {
     .configureHelp({ showGlobalOptions: false })
     .option("--dry-run", "Print planned changes without applying them")
     .action(async (options: object) => {
-      const { json, server, config } = program.opts();
-      if (server !== undefined || config !== undefined)
-        throw new CommanderError(
-          exitCodes.usage,
-          "commander.unknownOption",
-          `ringrift ${verb} does not support --server or --config. It uses /etc/ringrift/ringrift.yaml.`,
-        );
+      const { json } = program.opts();
       await (await importBeside<Verbs>("./up.js"))[verb]({ ...options, json });
     });
 }

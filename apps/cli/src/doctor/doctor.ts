@@ -4,7 +4,8 @@ import { type ClientTls, HttpClient, loadClientTls } from "@ringrift/http-client
 import { parseServers, type ServerAddress } from "@ringrift/mesh";
 import { nodeToken } from "@ringrift/mesh/internal";
 import type { ServerClock } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { readServerAddress, shellWord } from "@ringrift/protocol/internal";
+import { badValue } from "../option-value.ts";
 import { readAgentChecks } from "./agent-checks.ts";
 import { agentUrl, checkPort, type RunningAgent } from "./agent-port.ts";
 import { readSettings } from "./agent-settings.ts";
@@ -24,6 +25,8 @@ import { checkSlurmJobs } from "./slurm-jobs.ts";
 
 export interface DoctorQuestion {
   readonly flags: Readonly<Record<string, string | undefined>>;
+  /** The value of `--server`, which replaces the configured servers. */
+  readonly server?: string | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Of this program. */
   readonly version: string;
@@ -42,7 +45,10 @@ export interface Diagnosis {
 /** Looks at all that an agent needs here, without starting one and without a place in the mesh. */
 export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> {
   const { config, findings: settings } = readSettings(question);
-  const servers = parseServers(learntServers(config).join(","));
+  const configured = parseServers(learntServers(config).join(","));
+  const servers = question.server === undefined ? configured : namedServers(question.server, config);
+  // This cluster's token must not be sent to another one.
+  const isOwn = ({ url }: ServerAddress): boolean => configured.some((server) => server.url === url);
   const { credentials, finding: credentialsCheck } = checkCredentials(config, servers, Date.now() / 1000);
   const http = new HttpClient(clientTls(config));
   const probes = createHostProbes(config);
@@ -63,7 +69,11 @@ export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> 
       probes.kernelLog(),
       checkSlurmJobs(config, question.env, timeoutMs),
       checkPort(config, http, timeoutMs),
-      Promise.all(servers.map((server) => checkServer(server, { agent, timeoutMs }, http, config.nodeId))),
+      Promise.all(
+        servers.map((server) =>
+          checkServer(server, { agent, timeoutMs }, http, config.nodeId, isOwn(server)),
+        ),
+      ),
     ]);
     const nodeUrl =
       port.agent && agentUrl(config.host, config.port, `/v1/nodes/${encodeURIComponent(port.agent.id)}`);
@@ -119,6 +129,15 @@ function userName(): string {
   }
 }
 
+function namedServers(list: string, { meshTls, meshTlsCaFile }: NodeAgentConfig): readonly ServerAddress[] {
+  const entries = list.split(",").map((text) => {
+    const address = readServerAddress(text, { isSecure: meshTls !== null || meshTlsCaFile !== null });
+    if (address === null) throw badValue("server", text, "host, host:port or an HTTP(S) URL");
+    return address.mesh;
+  });
+  return parseServers([...new Set(entries)].join(","));
+}
+
 /** What one server said of itself and of this host. */
 interface ServerChecks {
   readonly connection: Finding;
@@ -136,8 +155,9 @@ async function checkServer(
   asker: Asker,
   http: HttpClient,
   nodeId: string,
+  isOwnCluster: boolean,
 ): Promise<ServerChecks> {
-  const keyring = asker.agent?.trust.keyring ?? null;
+  const keyring = isOwnCluster ? (asker.agent?.trust.keyring ?? null) : null;
   const pages = new ServerPages(
     server,
     http,
