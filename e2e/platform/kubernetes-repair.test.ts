@@ -53,10 +53,10 @@ it("with etcd, pauses a policy for a discovered label, and repairs a node under 
     },
   });
   onTestFinished(stop);
-  const run = (command: string): Promise<string> =>
+  const run = (command: string, code: number = 0): Promise<string> =>
     output(
       startProgram("cli", [...command.split(" "), "--server", servers.map(({ url }) => url).join()], {}),
-      0,
+      code,
     );
   const nodeText = async (name: string): Promise<string> =>
     JSON.stringify(await kubernetes.ask("GET", `/api/v1/nodes/${name}`));
@@ -68,7 +68,8 @@ it("with etcd, pauses a policy for a discovered label, and repairs a node under 
   await run("automation pause");
   await kubernetes.ask("PATCH", "/api/v1/nodes/agent-1", { spec: { unschedulable: true } });
   const cordoned = await nodeText("agent-1");
-  await run("repair --label zone=a");
+  const [override] = /--override-hold \w+/.exec(await run("repair --label zone=a --yes", 1)) ?? [];
+  await run(`repair --label zone=a ${override}`);
   const leader = await agreedLeader(servers, servers);
   await servers.find(({ id }) => id === leader.id)?.program.kill("SIGKILL");
   hosts[1]?.begin("lost", [1]);

@@ -31,6 +31,14 @@ it("the dashboard of a follower takes over a drain that waits for a job", async 
   await slurm.ask("scancel", job.id);
   await until(() => timeline("agent-2"), /wait skipped/);
   await until(() => stateOf("agent-2"), /^drained\|hold for vendor/);
+
+  await dialog.getByRole("button", { name: "Done" }).click();
+  await page.getByRole("button", { name: "Repair…" }).click();
+  await dialog.getByRole("button", { name: "Repair", exact: true }).click();
+  await dialog.getByText(/is held .*hold for vendor/).waitFor();
+  await dialog.getByRole("button", { name: "Override hold and reboot" }).click();
+  await page.getByRole("button", { name: "Cancel repair…" }).waitFor();
+  await output(cluster.cli("repair", "--cancel", "agent-2"), 0);
 });
 
 it("a drain during an automatic repair's reboot outlasts Slurm's timeout and the boot", async () => {

@@ -1,5 +1,6 @@
 import { now } from "@ringrift/health-server/test-kit";
 import { manualRepairMark } from "@ringrift/protocol/internal";
+import { holdId } from "@ringrift/scheduler/internal";
 import type { Host } from "./host.ts";
 import type { Operator } from "./operator.ts";
 import type { SimulatedScheduler } from "./scheduler.ts";
@@ -38,8 +39,11 @@ export class NodeCommands {
     const scheduler = this.#scheduler;
     const drain = scheduler.drainOf(host);
     const keepsDrain = drain?.alert === null && !drain.reason.startsWith(manualRepairMark);
+    // The servers must refuse this one: it is not recorded, so its reboot would count as an automatic one.
+    if (keepsDrain) await this.#post(host, "repair", { confirmed: true });
     this.holds.delete(host);
-    if ((await this.#post(host, "repair", { confirmed: true }))?.changed !== true) return;
+    const overrideHolds = drain === null ? [] : [holdId(host.id, drain)];
+    if ((await this.#post(host, "repair", { confirmed: true, overrideHolds }))?.changed !== true) return;
     const reason = scheduler.drainOf(host)?.reason;
     scheduler.repairRequests.set(host, { bootId: host.bootId, keepsDrain, reason, isCanceled: false });
   }

@@ -1,4 +1,5 @@
 import { RingRiftError, type Shape } from "@ringrift/protocol";
+import { NodeHeldError } from "@ringrift/protocol/internal";
 import type { Context } from "hono";
 import type { ContentfulStatusCode } from "hono/utils/http-status";
 import { z } from "zod";
@@ -11,6 +12,7 @@ export const problemSchema = z
     detail: z.string().describe("Human-readable description of the error and how to fix it."),
     code: z.string().describe("Stable, machine-readable error code, such as `BODY_INVALID`."),
     field: z.string().optional().describe("The invalid field or parameter."),
+    hold: z.string().optional().describe("With `NODE_HELD`: the ID to send in `overrideHolds`."),
   })
   .meta({ id: "Problem", description: "The format of all error responses (RFC 9457)." });
 
@@ -53,5 +55,7 @@ export function problemOf(error: unknown, refusals: Refusals): Problem | null {
     error instanceof QueryError
       ? ({ status: 400, title: "Invalid query", field: error.field } as const)
       : (refusals[code] ?? common[code] ?? refusals.default);
-  return refusal === undefined ? null : { ...refusal, code, detail: `${message} ${nextStep}`.trim() };
+  if (refusal === undefined) return null;
+  const detail = `${message} ${nextStep}`.trim();
+  return { ...refusal, code, detail, ...(error instanceof NodeHeldError && { hold: error.hold }) };
 }

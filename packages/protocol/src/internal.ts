@@ -126,6 +126,7 @@ export {
   sharedWindowSeconds,
 } from "./faults/shared-fault.ts";
 export { EventSubscribers } from "./health/event-subscribers.ts";
+export { NodeHeldError } from "./health/node-held-error.ts";
 export { SchedulerError } from "./health/scheduler-error.ts";
 export type { SchedulerReading, UnavailableNodes } from "./health/scheduler-reading.ts";
 export { checkpointBeforeInvalidLoss, resumeAfterInvalidLoss } from "./health/valid-checkpoint.ts";

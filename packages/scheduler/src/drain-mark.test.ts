@@ -6,10 +6,15 @@ it("a drain keeps who ordered it and why, and its alert where nobody did", () =>
     { alert: "k3f9x2m1aa", by: "", reason: "GPU 5 fell off the bus (Xid 79)" },
     { alert: null, by: "anna", reason: "new fans (twice)" },
     { alert: null, by: "anna", reason: "" },
+    { alert: null, by: "Anna (ops)", reason: "new fans" },
     { alert: null, by: "", reason: "new fans" },
   ];
   for (const order of orders)
-    expect(readReason(markedReason(order), "root")).toEqual({ ...order, by: order.by || "root" });
+    expect(readReason(markedReason(order), "root")).toEqual({
+      ...order,
+      by: order.by || "root",
+      owner: order.by || undefined,
+    });
 });
 
 it("text of others is no mark of ours", () => {

@@ -2,6 +2,7 @@
 import { type Drain, type Scheduler, schedulerNames } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
 import type { DrainOrder } from "./adapter.ts";
+import { withoutSlurmText } from "./slurm/own-reasons.ts";
 
 /** The reason to store in the scheduler. Its mark lets every server recognize an automatic drain. */
 export function markedReason({ alert, repairBoot, by, reason }: DrainOrder): string {
@@ -13,21 +14,32 @@ export function markedReason({ alert, repairBoot, by, reason }: DrainOrder): str
 }
 
 /** @param by The user that the scheduler recorded. */
-export function readReason(text: string, by: string): Pick<Drain, "alert" | "repairBoot" | "by" | "reason"> {
+export function readReason(
+  text: string,
+  by: string,
+): Pick<Drain, "alert" | "repairBoot" | "by" | "owner" | "reason"> {
   const [, repair, repairBoot, ofRepair = ""] =
     /^ringrift-repair:([a-z0-9]{10}):(\w{1,12})\b ?(.*)$/s.exec(text) ?? [];
   if (repair !== undefined) return { alert: repair, repairBoot, by, reason: ofRepair.slice(0, 300) };
   const [, alert, ofAlert = ""] = /^ringrift:([a-z0-9]{10})\b ?(.*)$/s.exec(text) ?? [];
   if (alert !== undefined) return { alert, by, reason: ofAlert.slice(0, 300) };
   // Slurm appends the progress of a reboot.
-  const [, own = text, operator = by, suffix = ""] =
-    /^(.*?) ?\(by ([^()]{1,60})\)( : [^()]*)?$/s.exec(text) ?? [];
-  return { alert: null, by: operator, reason: (own + suffix).slice(0, 300) };
+  const [, own = text, name, suffix = ""] =
+    /^(.*?) ?\(by ((?:[^()]|\([^()]*\)){1,60})\)( : [^()]*)?$/s.exec(text) ?? [];
+  const operator = name?.slice(0, 100);
+  // Text that someone appended in the scheduler is their hold.
+  const isOwned = operator !== undefined && withoutSlurmText(suffix) === "";
+  return {
+    alert: null,
+    by: operator ?? by,
+    ...(isOwned && { owner: operator }),
+    reason: (own + suffix).slice(0, 300),
+  };
 }
 
 /** Whether two readings show the same owner and reason, or both show no drain. */
 export function isSameDrain(a: Drain | null, b: Drain | null): boolean {
-  return a?.alert === b?.alert && a?.by === b?.by && a?.reason === b?.reason;
+  return a?.alert === b?.alert && a?.by === b?.by && a?.owner === b?.owner && a?.reason === b?.reason;
 }
 
 export function nodeChanged(name: string, scheduler: Scheduler): SchedulerError {

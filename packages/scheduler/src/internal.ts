@@ -15,6 +15,6 @@ export { type NodeRef, SchedulerInventory, type SchedulerReader } from "./invent
 export { type JobControl, type QueuedJob, type RequeueConflict, reservationSeconds } from "./job-control.ts";
 export type { Condition } from "./kubernetes/node.ts";
 export type { NodeApi, NodeEvent, NodeRequests } from "./kubernetes/node-conditions.ts";
-export { drainFingerprint, isForeignDrain, manualReason } from "./manual-repair.ts";
-export { isSlurmReason } from "./slurm/own-reasons.ts";
+export { drainClaim, drainFingerprint, holdId, isForeignDrain, manualReason } from "./manual-repair.ts";
+export { isSlurmReason, withoutSlurmText } from "./slurm/own-reasons.ts";
 export { createSlurm } from "./slurm/slurm.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Drain } from "@ringrift/protocol";
 import { type ManualRepair, manualRepairMark } from "@ringrift/protocol/internal";
-import { isSlurmReason, resemblesSlurmReason } from "./slurm/own-reasons.ts";
+import { isSlurmReason, resemblesSlurmReason, withoutSlurmText } from "./slurm/own-reasons.ts";
 
 /** Whether an operator, the scheduler or another tool drained the node, for a purpose that a repair does not end. */
 export function isForeignDrain({ alert, reason }: Drain): boolean {
@@ -23,8 +23,23 @@ export function drainFingerprint({
   by,
 }: Pick<Drain, "scheduler" | "reason" | "by">): string {
   const [text = ""] = reason.replaceAll(/\s+/g, " ").split(" : ");
-  const identity = [text.trim().slice(0, 150), scheduler === "slurm" ? "" : by];
-  return createHash("sha256").update(JSON.stringify(identity)).digest("base64url").slice(0, 8);
+  return digest([text.trim().slice(0, 150), scheduler === "slurm" ? "" : by], "base64url");
+}
+
+/** Like the fingerprint, but changes with the drain's owner, with text that a person appends, and with each new cordon. */
+export function drainClaim({ scheduler, owner, reason, since }: Drain): string {
+  // Leaves room for Slurm's suffixes, because one that was cut off is not recognized.
+  const text = withoutSlurmText(reason.replaceAll(/\s+/g, " ")).slice(0, 250);
+  return digest([owner, text, scheduler === "slurm" ? null : since], "base64url");
+}
+
+/** Names one hold on one node, so that its override fits no other. */
+export function holdId(node: string, { by, reason, since }: Drain): string {
+  return digest([node, by, reason, since], "hex");
+}
+
+function digest(values: readonly unknown[], encoding: "base64url" | "hex"): string {
+  return createHash("sha256").update(JSON.stringify(values)).digest(encoding).slice(0, 8);
 }
 
 /** Attaches a request to the drain for which it was made. Whoever replaces that drain thereby cancels the repair. */
@@ -33,9 +48,10 @@ export function withManualRepair(drain: Drain, request: ManualRepair | undefined
 }
 
 function appliesTo(request: ManualRepair, drain: Drain): boolean {
-  const isSame = drainFingerprint(drain) === request.drain;
+  const claim = drainClaim(drain);
+  const isSame = drainFingerprint(drain) === request.drain && (request.claim ?? claim) === claim;
   // Before version 23.11.6, a reboot timeout replaces the drain.
   if (drain.state !== undefined) return isSame && drain.reason.includes("reboot timed out");
-  if (isSame) return request.keepsDrain || !isForeignDrain(drain);
+  if (isSame && (request.keepsDrain || !isForeignDrain(drain))) return true;
   return drain.scheduler === "slurm" && drain.alert === null && isSlurmReason(drain.reason);
 }

@@ -34,7 +34,8 @@ export async function confirmWarnings(
   isConfirmed: boolean = false,
 ): Promise<void> {
   for (const warning of warnings) notice(`warning: ${warning}`);
-  const isInteractive = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY;
+  // The question goes to stderr, so a pipe such as `| tee` does not skip it.
+  const isInteractive = process.stdin.isTTY && process.stderr.isTTY;
   if (warnings.length > 0 && isInteractive && !isConfirmed) await confirmAnyway("", verb);
 }
 

@@ -1,9 +1,8 @@
 import { repairAnswerText } from "@ringrift/presentation/internal";
-import { drainListSchema, errorText, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
 import { repairAnswerSchema, shellWord } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
-import { getAnswer } from "../ask/client.ts";
-import { confirmingOnce, confirmWarnings } from "../ask/confirmation.ts";
+import { confirmingOnce } from "../ask/confirmation.ts";
 import { type LabelOption, labelOption } from "../ask/node-label.ts";
 import { byOption } from "../ask/operator-name.ts";
 import { schedulerRequests } from "../ask/scheduler-requests.ts";
@@ -14,6 +13,7 @@ interface Options extends LabelOption {
   readonly by: string;
   readonly reason?: string;
   readonly yes?: boolean;
+  readonly overrideHold?: readonly string[];
   readonly cancel?: boolean;
 }
 
@@ -24,17 +24,26 @@ export function addRepair(program: Command, line: CommandLine): void {
     .addOption(labelOption())
     .option("--reason <text>", "Reason for a new drain (one line, up to 200 characters)")
     .addOption(byOption())
-    .option("--yes", "Skip confirmation for held nodes, and when many nodes are drained or unhealthy")
-    .addOption(new Option("--cancel", "Cancel a repair; the node stays drained").conflicts("reason"))
+    .option("--yes", "Skip confirmation when many nodes are drained or unhealthy")
+    .option(
+      "--override-hold <ids>",
+      "Reboot despite these holds, whose IDs a refused repair prints (comma-separated or repeated)",
+      (text: string, earlier: readonly string[] = []) => [...earlier, ...text.split(",")],
+    )
+    .addOption(
+      new Option("--cancel", "Cancel a repair; the node stays drained").conflicts(["reason", "overrideHold"]),
+    )
     .addHelpText(
       "after",
       `
 Saves a support bundle before the reboot. A node that passes validation returns
 to service, unless it was already drained manually. Silences and the automation
 pause do not apply. Exits once the repairs have started; the servers run them.
+Skips a node that someone else has drained, or that was drained directly in the
+scheduler, and then exits with code 1.
 ${examples("ringrift repair gpu-7", 'ringrift repair --label rack=r2 --reason "new driver"', "ringrift repair --cancel gpu-7")}`,
     )
-    .action(async (words: readonly string[], { reason, by, label, yes, cancel }: Options) => {
+    .action(async (words: readonly string[], { reason, by, label, yes, cancel, overrideHold }: Options) => {
       const start = confirmingOnce(schedulerRequests(line, "repair"), "Repair", yes);
       const stop = schedulerRequests(line, "repair/cancel", false);
       // Servers of version 0.3.0 accept no name here.
@@ -44,13 +53,11 @@ ${examples("ringrift repair gpu-7", 'ringrift repair --label rack=r2 --reason "n
           throw error;
         });
       const send = (node: string, others: readonly string[]): Promise<unknown> =>
-        cancel ? stopAs(node) : start(node, { reason, by, others });
-      const before = async (nodes: readonly string[]): Promise<void> =>
-        confirmWarnings(cancel ? [] : await holdWarnings(line, nodes), "Reboot", yes);
+        cancel ? stopAs(node) : start(node, { reason, by, others, overrideHolds: overrideHold });
       await forEachNode(
         line,
         words,
-        { schema: "ringrift.repair-answers/1", label, before },
+        { schema: "ringrift.repair-answers/1", label },
         async (node, index, nodes) => {
           const json = repairAnswerSchema.parse(
             await send(node, nodes.slice(index + 1)).catch(explainMissingRoute),
@@ -62,24 +69,6 @@ ${examples("ringrift repair gpu-7", 'ringrift repair --label rack=r2 --reason "n
         },
       );
     });
-}
-
-/** A drain's reason may forbid the reboot, and a label can select nodes that the operator does not know to be drained. */
-async function holdWarnings(line: CommandLine, nodes: readonly string[]): Promise<readonly string[]> {
-  try {
-    const { value } = await line.ask((server) => getAnswer("/v1/drains", drainListSchema, server));
-    return value.drains
-      .filter(
-        ({ node, alert, manualRepair }) =>
-          nodes.includes(node) && alert === null && manualRepair?.keepsDrain !== false,
-      )
-      .map(
-        ({ node, by, reason }) =>
-          `${node} will be rebooted, although ${by || "someone"} drained it: ${reason || "no reason recorded"}`,
-      );
-  } catch (error) {
-    return [`Failed to check for manual drains: ${errorText(error)}`];
-  }
 }
 
 function explainMissingRoute(error: unknown): never {

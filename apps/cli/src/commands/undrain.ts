@@ -30,7 +30,7 @@ export function addUndrain(program: Command, line: CommandLine): void {
       "after",
       `
 Warns about open critical faults, pending inspections, offline nodes and unrelated drains.
-On a terminal, it then asks for confirmation. With redirected input or output, it proceeds.
+On a terminal, it then asks for confirmation. If stdin or stderr is redirected, it proceeds.
 A silence from \`ringrift drain --silence\` ends for these nodes.
 ${examples("ringrift undrain gpu-7", "ringrift undrain --label rack=r2")}`,
     )

@@ -8,11 +8,14 @@ export class Refusal extends Error {
   readonly status: number;
   /** As the server names the reason for programs. */
   readonly code: string;
+  /** The ID of the hold that prevents a repair. */
+  readonly hold: string | undefined;
 
-  constructor(status: number, text: string, code = "") {
+  constructor(status: number, text: string, code = "", hold?: string) {
     super(text);
     this.status = status;
     this.code = code;
+    this.hold = hold;
   }
 }
 
@@ -21,7 +24,7 @@ async function answerOf(response: Response): Promise<unknown> {
   const body = isJson ? await response.json() : null;
   if (response.ok) return body;
   const text = body?.detail ?? `The server returned status ${response.status}.`;
-  throw new Refusal(response.status, text, body?.code);
+  throw new Refusal(response.status, text, body?.code, body?.hold);
 }
 
 /** Reads from the server that the page follows now. */

@@ -11,8 +11,13 @@ interface OperatorRequest {
   readonly verb: string;
   readonly explanation: string;
   readonly fields: readonly ("reason" | "by")[];
-  /** @param confirmed The operator has accepted the server's warning. */
-  readonly send: (entered: Entered, confirmed: boolean) => Promise<unknown>;
+  readonly send: (entered: Entered, consent: Consent) => Promise<unknown>;
+}
+
+/** The server's objections that the operator has seen and accepted. */
+interface Consent {
+  readonly confirmed?: true;
+  readonly overrideHolds?: readonly string[];
 }
 
 /** Explains one request and sends it. The dialog closes on success, and otherwise shows the server's reason. */
@@ -20,18 +25,24 @@ export function openRequestDialog({ title, verb, explanation, fields, send }: Op
   // Kept outside the dialog, which closes during sign-in.
   const isBusy = signal(false);
   const problem = signal("");
-  const needsConfirmation = signal(false);
+  /** The button's label while it overrules an objection. */
+  const overrule = signal("");
+  let consent: Consent = {};
   const submit = async (entered: Entered): Promise<void> => {
     if (isBusy.value) return;
     if (entered.by !== undefined) keepName(entered.by);
     isBusy.value = true;
     problem.value = "";
     try {
-      await send(entered, needsConfirmation.value);
+      await send(entered, consent);
       close();
     } catch (error) {
       problem.value = (error as Error).message;
-      needsConfirmation.value = error instanceof Refusal && error.code === "MANY_DRAINED";
+      const { code = "", hold = "" } = error instanceof Refusal ? error : {};
+      if (hold !== "") [consent, overrule.value] = [{ overrideHolds: [hold] }, "Override hold and reboot"];
+      else if (code === "MANY_DRAINED")
+        [consent, overrule.value] = [{ ...consent, confirmed: true }, `${verb} anyway`];
+      else [consent, overrule.value] = [{}, ""];
     }
     isBusy.value = false;
   };
@@ -50,11 +61,10 @@ export function openRequestDialog({ title, verb, explanation, fields, send }: Op
           <Advice text={problem.value} />
         </p>
         <div class="acts">
-          <button type="submit" class={needsConfirmation.value ? "" : "main"}>
-            {verb}
-            {needsConfirmation.value && " anyway"}
+          <button type="submit" class={overrule.value ? "" : "main"}>
+            {overrule.value || verb}
           </button>
-          {needsConfirmation.value && (
+          {overrule.value !== "" && (
             <button type="button" class="main" onClick={close} ref={focus}>
               Cancel
             </button>

@@ -3,6 +3,7 @@ import { expect, it, vi } from "vitest";
 import {
   actionCount,
   type RecoveryServer,
+  repairOverriding as repair,
   repairUntil,
   serverWithFault,
 } from "./server-recovery.test.kit.ts";
@@ -11,7 +12,6 @@ const drain = (server: RecoveryServer, reason: string = "hold for vendor"): Prom
   server.request("POST", "nodes/gpu-1/drain", { reason });
 const cancel = (server: RecoveryServer): Promise<unknown> =>
   server.request("POST", "nodes/gpu-1/repair/cancel", { by: "on-call" });
-const repair = (server: RecoveryServer): Promise<unknown> => server.request("POST", "nodes/gpu-1/repair");
 const commands = { drain, cancel };
 
 /** The node recovers and passes any validation, and a new leader takes over. Nothing may happen to it. */

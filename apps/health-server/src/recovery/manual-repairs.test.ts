@@ -1,7 +1,7 @@
 import { createFault } from "@ringrift/protocol";
 import type { Repair } from "@ringrift/protocol/internal";
 import { expect, it, vi } from "vitest";
-import { RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
+import { RecoveryServer, repairOverriding, serverWithFault } from "./server-recovery.test.kit.ts";
 
 type Change = (server: RecoveryServer) => unknown;
 
@@ -51,7 +51,7 @@ it.each([
 it("never writes to an operator's earlier drain", async () => {
   const server = await serverWithFault("");
   server.slurm.set("gpu-1", "new fans");
-  await repair(server);
+  await repairOverriding(server);
   server.slurm.amend("gpu-1", { reason: "new fans : reboot issued", by: "slurm" });
   await finish(server);
   expect([latest(server)?.state, latest(server)?.steps.at(-1)?.state]).toEqual(["completed", "skipped"]);
@@ -62,7 +62,7 @@ it("never writes to an operator's earlier drain", async () => {
 it("restores an earlier drain that Slurm dropped at its reboot timeout", async () => {
   const server = await serverWithFault("");
   server.slurm.set("gpu-1", "new fans");
-  await repair(server);
+  await repairOverriding(server);
   await server.tick(10, 7);
   server.slurm.amend("gpu-1", { reason: "new fans : reboot timed out", state: "down" });
   await finish(server);
@@ -110,7 +110,7 @@ it.each([null, "new fans"])(
     server.node.report({
       faults: [{ ...createFault("hardware_error", "memory", "uncorrectable error"), ageSeconds: 100 }],
     });
-    await repair(server);
+    await repairOverriding(server);
     await server.tick(10, 7);
     server.node.boot();
     await server.tick(20, 7);
@@ -158,7 +158,7 @@ it.each<[string, Change, number?]>([
 it("does not apply an old request to a later drain with the same reason", async () => {
   const server = await serverWithFault("");
   server.slurm.set("gpu-1", "new fans");
-  await repair(server);
+  await repairOverriding(server);
   server.slurm.set("gpu-1", null);
   await server.tick(10, 2);
   server.slurm.set("gpu-1", "new fans");
@@ -236,7 +236,9 @@ it.each([
     const server = await serverWithFault(rules);
     await server.tick(10);
     server.slurm.set("gpu-1", reason);
-    expect(await repair(server)).toMatchObject({ drain: { manualRepair: { keepsDrain } } });
+    expect(await repairOverriding(server)).toMatchObject({ drain: { manualRepair: { keepsDrain } } });
+    await finish(server);
+    expect([server.node.reboots, server.slurm.isDrained("gpu-1")]).toEqual([1, keepsDrain]);
   },
 );
 
@@ -261,4 +263,21 @@ it("asks the client to retry until a restarted server has the node's report", as
   expect(await repair(server)).toMatchObject({ status: 503, code: "REPORT_PENDING" });
   await server.tick(1);
   expect(await repair(server)).toMatchObject({ changed: true });
+});
+
+it("keeps an earlier drain when a failed repair is retried", async () => {
+  const server = await serverWithFault("");
+  await server.request("POST", "nodes/gpu-1/drain", { by: "on-call", reason: "new fans" });
+  await repair(server);
+  await finish(server, "failed");
+  expect(await repair(server)).toMatchObject({
+    changed: true,
+    drain: { manualRepair: { keepsDrain: true } },
+  });
+  await finish(server);
+  expect([server.node.reboots, latest(server)?.state, server.slurm.isDrained("gpu-1")]).toEqual([
+    2,
+    "completed",
+    true,
+  ]);
 });

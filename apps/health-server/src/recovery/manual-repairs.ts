@@ -12,7 +12,12 @@ import {
 } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "@ringrift/recovery";
 import { planManualRepair } from "@ringrift/recovery/internal";
-import { drainFingerprint, type NodeRef, type SchedulerInventory } from "@ringrift/scheduler/internal";
+import {
+  drainClaim,
+  drainFingerprint,
+  type NodeRef,
+  type SchedulerInventory,
+} from "@ringrift/scheduler/internal";
 import { assertAgent, propose } from "../decisions/proposals.ts";
 
 export interface ManualRepairParts {
@@ -30,6 +35,7 @@ interface RepairRequest {
   readonly by: string;
   readonly reason: string;
   readonly confirmed: boolean;
+  readonly overrideHolds: readonly string[];
   /** Other nodes in the same batch. */
   readonly others: readonly string[];
 }
@@ -97,19 +103,19 @@ export async function startManualRepair(
   });
   if (plan === null) return { changed: false, drain: found.drain && { ...found.drain, node } };
   const replaces = overview.operatorDecisions().repairs?.get(node)?.id;
-  const proposalFor = (drain: string): Proposal => ({
+  const proposalFor = (drain: string, claim: string): Proposal => ({
     type: "repair",
     node,
-    repair: { ...plan, drain },
+    repair: { ...plan, drain, claim },
     replaces,
   });
   // A full state must refuse the request before the node is drained.
-  applyProposal(overview.agreedValue(), proposalText(proposalFor("-".repeat(8))));
+  applyProposal(overview.agreedValue(), proposalText(proposalFor("-".repeat(8), "-".repeat(8))));
   // An identical drain would revive the previous request.
   if (found.drain === null && replaces !== undefined)
     await propose(parts, { type: "end_repair", node, id: replaces });
   const drain = found.drain ?? (await drainForRepair(parts, found, request));
-  await propose(parts, proposalFor(drainFingerprint(drain))).catch((error: unknown) => {
+  await propose(parts, proposalFor(drainFingerprint(drain), drainClaim(drain))).catch((error: unknown) => {
     throw new RingRiftError(
       `Node ${node} is drained, but its repair was not confirmed. ${problemText(error)}`,
       {

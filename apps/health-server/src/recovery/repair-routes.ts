@@ -15,6 +15,13 @@ const repairBody = z
       .boolean()
       .default(false)
       .describe("Proceed even if more than 10% of all nodes would be drained, or many are unhealthy."),
+    overrideHolds: z
+      .array(z.string().max(20))
+      .max(1000)
+      .default([])
+      .describe(
+        "The holds to override, each from the `hold` field of a `NODE_HELD` error. `confirmed` overrides none.",
+      ),
     others: z.array(z.string().max(200)).max(10_000).default([]).describe("Other nodes in the same batch."),
   })
   .meta({ id: "RepairBody" });
@@ -27,6 +34,7 @@ export function addRepairRoutes(app: EndpointsApp, parts: ManualDrainParts): voi
     NO_SCHEDULER: { status: 503, title: "No scheduler available" },
     REPORT_PENDING: { status: 503, title: "Currently unavailable", retryAfterSeconds: 1 },
     MANY_DRAINED: { status: 409, title: "Confirmation required" },
+    NODE_HELD: { status: 409, title: "Node held" },
     default: { status: 409, title: "Rejected" },
   });
   const common = {
@@ -37,9 +45,9 @@ export function addRepairRoutes(app: EndpointsApp, parts: ManualDrainParts): voi
   const schema = "ringrift.repair/1";
   addRoute("POST /v1/nodes/:id/repair", {
     ...common,
-    does: "Starts a repair: drains the node, waits until it is empty, saves a support bundle, reboots and validates it. A pass returns it to service, unless it was already drained manually. `GET /v1/nodes/{id}` shows the progress.",
-    audit: ({ id }, result) =>
-      `Repair node ${id}${result?.changed === false ? " (already in progress)" : ""}`,
+    does: "Starts a repair: drains the node, waits until it is empty, saves a support bundle, reboots and validates it. A pass returns it to service, unless it was already drained manually. Another person's drain, or one set directly in the scheduler, requires `overrideHolds`. `GET /v1/nodes/{id}` shows the progress.",
+    audit: ({ id, body }, result) =>
+      `Repair node ${id}${body.overrideHolds.length > 0 ? " with a hold override" : ""}${result?.changed === false ? " (already in progress)" : ""}`,
     body: repairBody,
     handle: async ({ id, body }, context) => {
       const result = await startManualRepair(parts, id, { ...body, by: operatorName(context, body.by) });

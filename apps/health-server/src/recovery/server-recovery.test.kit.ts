@@ -132,3 +132,11 @@ export async function repairUntil(
     await server.tick(seconds);
   }
 }
+
+/** Requests a repair of gpu-1, and overrides the hold that a refusal names. */
+export async function repairOverriding(server: RecoveryServer): Promise<object> {
+  const post = (body: object): Promise<object> =>
+    server.request("POST", "nodes/gpu-1/repair", { by: "on-call", ...body });
+  const first = await post({});
+  return "hold" in first ? await post({ overrideHolds: [first.hold] }) : first;
+}

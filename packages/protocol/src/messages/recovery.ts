@@ -35,6 +35,13 @@ export const drainSchema = z
       .string()
       .max(100)
       .describe("The user who drained the node. Empty if the scheduler does not report it."),
+    owner: z
+      .string()
+      .max(100)
+      .optional()
+      .describe(
+        "The operator who drained it by name through RingRift Health. Others cannot repair the node without an override.",
+      ),
     reason: z.string().max(300),
     since: time.nullable().describe("Unix timestamp. Null if the scheduler does not report it."),
     alert: z

@@ -17,6 +17,7 @@ export const manualRepairSchema = z
     id: z.string().max(20).describe("Takes the place of an automatic repair's alert ID."),
     boot: z.string().max(12).describe("Identifies the only boot that the repair may end."),
     drain: z.string().max(20).describe("Fingerprint of the drain for which it was requested."),
+    claim: z.string().max(20).optional().describe("Fingerprint of that drain's owner and whole reason."),
     by: z.string().max(100),
     keepsDrain: z.boolean().describe("True if the node had a manual drain, which stays in place."),
   })

@@ -2,7 +2,12 @@
 
 import type { Drain } from "@ringrift/protocol";
 import { isManagedDrain } from "@ringrift/protocol/internal";
-import { isForeignDrain, isSlurmReason, type ScheduledNode } from "@ringrift/scheduler/internal";
+import {
+  isForeignDrain,
+  isSlurmReason,
+  type ScheduledNode,
+  withoutSlurmText,
+} from "@ringrift/scheduler/internal";
 
 /**
  * A drain of ours that never ended is still ours where Slurm itself changed its reason, and it began when it began. One
@@ -27,18 +32,9 @@ export function keepOwn(drain: Drain, before: Drain | undefined): Drain {
 
 /** Whether an operator has appended to the reason of an automatic drain, which leaves its mark in place. */
 function wasAnnotated(drain: Drain, before: Drain): boolean {
-  const [now, earlier] = [ownText(drain), ownText(before)];
+  const [now, earlier] = [withoutSlurmText(drain.reason), withoutSlurmText(before.reason)];
   if (before.alert === null) return now === earlier;
   return before.alert === drain.alert && earlier !== "" && now !== earlier && now.startsWith(earlier);
-}
-
-/** The reason without what Slurm has appended. */
-function ownText({ reason }: Drain): string {
-  return reason
-    .split(" : ")
-    .filter((part) => !isSlurmReason(part))
-    .join(" : ")
-    .trim();
 }
 
 /**

@@ -25,6 +25,7 @@ const plan = (facts: Partial<Facts>): unknown =>
     hostsServer: () => false,
     by: "",
     confirmed: false,
+    overrideHolds: [],
     others: [],
     newId: "k3f9x2m1aa",
     ...facts,

@@ -57,7 +57,8 @@ export async function restoreDrain(
     const found = await inventory.read(drain.node, [scheduler]);
     if (found?.down?.reason !== listed.reason || asRepairDrain(found.down).alert !== id) return listed;
     assertLeader();
-    await inventory.drain(found, drain);
+    // Slurm's user must not become the owner of a drain that was set directly.
+    await inventory.drain(found, { ...drain, by: drain.owner ?? "" });
     log("info", `${drain.node} drained again: its reboot exceeded Slurm's ResumeTimeout`);
     return drain;
   } catch (error) {

@@ -76,7 +76,7 @@ export class VirtualSlurm implements WorkScheduler {
 
   async drain({ name }: ScheduledNode, order: DrainOrder): Promise<void> {
     this.#note("drain", name);
-    this.#drains.set(name, this.#drainOf(name, order));
+    this.#drains.set(name, { ...this.#drainOf(name, order), ...(order.by !== "" && { owner: order.by }) });
   }
 
   async undrain({ name }: ScheduledNode): Promise<void> {

@@ -35,6 +35,15 @@ export function isSlurmReason(reason: string): boolean {
   return (openFrom < 0 ? parts : parts.slice(0, openFrom)).every((part) => fixedReason.test(part));
 }
 
+/** The reason without what Slurm has appended. */
+export function withoutSlurmText(reason: string): string {
+  return reason
+    .split(" : ")
+    .filter((part) => !isSlurmReason(part))
+    .join(" : ")
+    .trim();
+}
+
 /** Whether Slurm wrote this reason because of a failure, as opposed to a requested reboot or no reason at all. */
 export function isSlurmFailure(reason: string): boolean {
   return isSlurmReason(reason) && !reason.split(/ : |, /).every((part) => routineReason.test(part));

@@ -12,7 +12,7 @@ export function openRepairDialog(node: string): void {
     explanation:
       "Drains the node, waits for its jobs to finish, saves a support bundle, reboots it once and validates it. A pass returns it to service, unless it was already drained manually.",
     fields: ["reason", "by"],
-    send: (entered, confirmed) => change("POST", pathOf(node), { ...entered, confirmed }),
+    send: (entered, consent) => change("POST", pathOf(node), { ...entered, ...consent }),
   });
 }
 
