@@ -10,6 +10,7 @@ import {
   statusOfFaults,
   worstSignal,
 } from "@ringrift/protocol";
+import type { DrainedGpu } from "@ringrift/protocol/internal";
 
 /**
  * Gives each GPU the state of its worst fault. Agents report only the state that nvidia-smi shows, and every count
@@ -60,5 +61,20 @@ export function failedTestFaults({
     return gpu === undefined
       ? []
       : { ...failure, subject: `gpu:${gpu.busId}`, summary: `validation failed: ${summary}` };
+  });
+}
+
+/** A drained GPU is `degraded` unless a fault explains more, so that no count or list takes it for usable. */
+export function withDrainedGpus(
+  gpus: readonly GpuStatus[],
+  drained: readonly DrainedGpu[],
+): readonly GpuStatus[] {
+  if (drained.length === 0) return gpus;
+  const busIds = gpus.map(({ busId }) => busId).sort();
+  return gpus.map((gpu) => {
+    const drain = drained.find(({ position }) => busIds[position] === gpu.busId);
+    if (drain === undefined) return gpu;
+    const shown = { state: "degraded", reason: `drained in Slurm: ${drain.reason}` } as const;
+    return { ...gpu, ...(gpu.state === "healthy" && shown), isDrained: true };
   });
 }

@@ -12,9 +12,9 @@ import {
   type OpenFault,
   type SignalState,
 } from "@ringrift/protocol";
-import { advise, withNodeName } from "@ringrift/protocol/internal";
+import { advise, type DrainedGpu, withNodeName } from "@ringrift/protocol/internal";
 import type { Retirement } from "./decisions/retirements.ts";
-import { failedTestFaults, withGpuStates } from "./gpu-states.ts";
+import { failedTestFaults, withDrainedGpus, withGpuStates } from "./gpu-states.ts";
 import { withoutLostGpus, withoutOldValues } from "./present-values.ts";
 
 /**
@@ -47,6 +47,7 @@ interface DecidedState {
   readonly isInMaintenance: boolean;
   /** The faults for which the node is held for inspection. */
   readonly hiddenFaults: readonly OpenFault[];
+  readonly drainedGpus: readonly DrainedGpu[];
   /** The fault with what a user changed about its kind. */
   readonly changed: (fault: OpenFault) => OpenFault;
   /** The faults as an automatic repair changes them. */
@@ -89,7 +90,10 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
     reasons: reasonsOf(record, decided, joinGpuFaults(faults, gpusOf(record))),
     gpus:
       isCurrent && gpus !== null
-        ? withGpuStates(gpus, [...record.faults, ...failedTestFaults(record)], decided.hiddenFaults)
+        ? withDrainedGpus(
+            withGpuStates(gpus, [...record.faults, ...failedTestFaults(record)], decided.hiddenFaults),
+            decided.drainedGpus,
+          )
         : null,
     // The GPUs of a node that does not report them still count in the totals.
     expectedGpus:

@@ -25,7 +25,7 @@ import {
   RingRiftError,
   type ThresholdValues,
 } from "@ringrift/protocol";
-import type { Repair } from "@ringrift/protocol/internal";
+import type { DrainedGpu, Repair } from "@ringrift/protocol/internal";
 import type { Retirement } from "./decisions/retirements.ts";
 import { LikeHosts } from "./like-hosts/like-hosts.ts";
 import { NodeBoots } from "./node-boots.ts";
@@ -50,6 +50,8 @@ export interface OrchestratorOptions {
   readonly isInMaintenance?: (node: string) => boolean;
   /** @internal The faults that a reboot has hidden, and that keep the node drained. */
   readonly heldFaultsOf?: (node: string) => readonly OpenFault[];
+  /** @internal The node's GPUs that are drained individually in Slurm. */
+  readonly drainedGpusOf?: (node: string) => readonly DrainedGpu[] | undefined;
   /** @internal Whether an automatic repair ended this boot of the node. */
   readonly wasRebootOrdered?: (node: Pick<NodeRecord, "id" | "maintenance">, boot: string) => boolean;
 }
@@ -96,6 +98,7 @@ export class HealthCheckOrchestrator {
   readonly #repairOf: OrchestratorOptions["repairOf"];
   readonly #isInMaintenance: OrchestratorOptions["isInMaintenance"];
   readonly #heldFaultsOf: NonNullable<OrchestratorOptions["heldFaultsOf"]>;
+  readonly #drainedGpusOf: OrchestratorOptions["drainedGpusOf"];
   readonly #wasRebootOrdered: NonNullable<OrchestratorOptions["wasRebootOrdered"]>;
   readonly #monitor: ClusterMonitor;
   readonly #retired = new RetiredNodes();
@@ -117,6 +120,7 @@ export class HealthCheckOrchestrator {
     this.#repairOf = options.repairOf;
     this.#isInMaintenance = options.isInMaintenance;
     this.#heldFaultsOf = options.heldFaultsOf ?? (() => []);
+    this.#drainedGpusOf = options.drainedGpusOf;
     this.#wasRebootOrdered = options.wasRebootOrdered ?? (() => false);
     this.#monitor = createClusterMonitor({
       onTopologyChange: () => this.#changed(),
@@ -480,6 +484,7 @@ export class HealthCheckOrchestrator {
       retired,
       isInMaintenance: this.#isInMaintenance?.(record.id) ?? false,
       hiddenFaults,
+      drainedGpus: this.#drainedGpusOf?.(record.id) ?? [],
       withRepair: (faults) =>
         withRepairFault(
           [...faults, ...inspectionFaults(record.id, hiddenFaults)],

@@ -232,7 +232,13 @@ export {
 } from "./messages/reading-columns.ts";
 export { encodeTimes } from "./messages/reading-times.ts";
 export { type RebootCause, rebootCauseSchema, rebootCauseText } from "./messages/reboot-cause.ts";
-export { maxRepairable, type SchedulableNode, schedulers } from "./messages/recovery.ts";
+export {
+  type DrainedGpu,
+  maxDrainedGpus,
+  maxRepairable,
+  type SchedulableNode,
+  schedulers,
+} from "./messages/recovery.ts";
 export {
   isRebooting,
   type ManualRepair,

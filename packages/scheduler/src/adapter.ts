@@ -1,5 +1,11 @@
 import type { Drain, Scheduler, SchedulerAccess } from "@ringrift/protocol";
-import type { JobQuery, JobReply, TopologyLabels, UnavailableNodes } from "@ringrift/protocol/internal";
+import type {
+  DrainedGpu,
+  JobQuery,
+  JobReply,
+  TopologyLabels,
+  UnavailableNodes,
+} from "@ringrift/protocol/internal";
 import type { AllocationSource } from "./allocations/allocation-source.ts";
 import type { JobControl } from "./job-control.ts";
 
@@ -34,6 +40,7 @@ export type Presence = "present" | "leaving" | "deleted";
 export interface ServiceStates {
   /** The nodes that the scheduler cannot reach. */
   readonly unresponsive?: readonly string[];
+  readonly drainedGpus?: readonly DrainedGpu[];
   readonly inService: readonly string[];
   readonly unavailable: UnavailableNodes;
 }

@@ -1,5 +1,5 @@
 import type { Drain, Scheduler } from "@ringrift/protocol";
-import type { ManualRepair, TopologyLabels } from "@ringrift/protocol/internal";
+import type { DrainedGpu, ManualRepair, TopologyLabels } from "@ringrift/protocol/internal";
 import { type DrainOrder, type ScheduledNode, type SchedulerAdapter, uncached } from "./adapter.ts";
 import { isSameDrain, nodeChanged } from "./drain-mark.ts";
 import { labelValue } from "./label-value.ts";
@@ -166,6 +166,17 @@ export class SchedulerInventory {
     const { inService = [], unavailable, unresponsive = [] } = (await from.serviceStates?.()) ?? {};
     const ids = matchNodes([...inService, ...(unavailable?.keys() ?? [])], this.agentIds());
     return new Set(unresponsive.flatMap((name) => ids.get(name) ?? []));
+  }
+
+  /** The GPUs that are drained individually, by node ID. @throws SchedulerError */
+  async drainedGpus(from: SchedulerReader): Promise<readonly DrainedGpu[]> {
+    const { inService = [], unavailable, drainedGpus = [] } = (await from.serviceStates?.()) ?? {};
+    if (drainedGpus.length === 0) return [];
+    const ids = matchNodes([...inService, ...(unavailable?.keys() ?? [])], this.agentIds());
+    return drainedGpus.flatMap((gpu) => {
+      const node = ids.get(gpu.node);
+      return node === undefined ? [] : { ...gpu, node };
+    });
   }
 
   /** Those of the nodes on which a scheduler is known to be able to start jobs. */

@@ -21,12 +21,14 @@ async function readingOf(given: Given): Promise<SchedulerReading | undefined> {
   const monitor = new SchedulerMonitor({
     overview: {
       isSettled: () => true,
+      setRecovery: () => undefined,
       alerts: () => alerts as AlertRow[],
       recovery: () => ({ ...noRecovery, drains: drains as Drain[] }),
     },
     inventory: {
       allSchedulers: isInstalled ? [{ scheduler: "slurm" } as SchedulerReader] : [],
       unavailable: async () => (error ? Promise.reject(error) : new Map([["n1", "Kill task failed"]])),
+      drainedGpus: async () => [],
       unresponsive: async () => new Set(["n1"]),
     },
     isInUse: () => isInUse,

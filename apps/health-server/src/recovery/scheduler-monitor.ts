@@ -1,8 +1,9 @@
-import type { ClusterReader } from "@ringrift/overview/internal";
+import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { errorText, type Scheduler } from "@ringrift/protocol";
 import {
   isManagedDrain,
   isSchedulerFault,
+  maxDrainedGpus,
   SchedulerError,
   type SchedulerReading,
 } from "@ringrift/protocol/internal";
@@ -15,15 +16,18 @@ const minIntervalSeconds = 20;
 const detectionSeconds = 600;
 
 interface MonitorParts {
-  readonly overview: Pick<ClusterReader, "alerts" | "isSettled" | "recovery">;
-  readonly inventory: Pick<SchedulerInventory, "allSchedulers" | "unavailable" | "unresponsive">;
+  readonly overview: Pick<ClusterReader, "alerts" | "isSettled" | "recovery"> & Pick<Overview, "setRecovery">;
+  readonly inventory: Pick<
+    SchedulerInventory,
+    "allSchedulers" | "drainedGpus" | "unavailable" | "unresponsive"
+  >;
   /** Whether the scheduler has listed one of our nodes. */
   readonly isInUse: (scheduler: Scheduler) => boolean;
   readonly pollSeconds: number;
   readonly nowSeconds: () => number;
 }
 
-/** Reads the schedulers that are in use, for the alerts about them. */
+/** Reads the schedulers that are in use, for the alerts about them and for the drained GPUs. */
 export class SchedulerMonitor {
   /** Of the current term. */
   readonly readings: Map<Scheduler, SchedulerReading> = new Map();
@@ -46,9 +50,21 @@ export class SchedulerMonitor {
         const reading = await this.#read(scheduler);
         if (reading?.state === "unresponsive") task.reportFailure();
         const mayAppear = reading?.state === "absent" && nowSeconds() - startedAt < detectionSeconds;
-        if (reading !== null && !mayAppear && term.mayAct()) this.readings.set(scheduler, reading);
+        if (reading === null || mayAppear || !term.mayAct()) return;
+        this.readings.set(scheduler, reading);
+        if (scheduler === "slurm") this.#shareDrainedGpus(reading);
       },
     };
+  }
+
+  /** They outlast an outage of Slurm, but a leader without access could never end them. */
+  #shareDrainedGpus(reading: SchedulerReading): void {
+    if (reading.state === "unresponsive") return;
+    const { overview } = this.#parts;
+    const { drainedGpus: before = [], ...rest } = overview.recovery();
+    const drainedGpus = (reading.state === "listed" && reading.drainedGpus?.slice(0, maxDrainedGpus)) || [];
+    if (JSON.stringify(drainedGpus) !== JSON.stringify(before))
+      overview.setRecovery(drainedGpus.length === 0 ? rest : { ...rest, drainedGpus }, []);
   }
 
   /** Null for a scheduler that is not in use. */
@@ -68,7 +84,8 @@ export class SchedulerMonitor {
       for (const drain of overview.recovery().drains)
         if (isManagedDrain(drain) && unavailable.has(drain.node)) unavailable.set(drain.node, null);
       if (scheduler !== "slurm") return { state: "listed", unavailable };
-      return { state: "listed", unavailable, unresponsive: await inventory.unresponsive(reader) };
+      const unresponsive = await inventory.unresponsive(reader);
+      return { state: "listed", unavailable, unresponsive, drainedGpus: await inventory.drainedGpus(reader) };
     } catch (error) {
       const isForbidden = error instanceof SchedulerError && error.isForbidden;
       return isForbidden ? { state: "forbidden" } : { state: "unresponsive", error: errorText(error) };

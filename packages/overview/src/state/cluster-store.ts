@@ -86,6 +86,7 @@ export class ClusterStore {
       repairOf: (node) => leaderState.repairOf(node),
       isInMaintenance: (node) => leaderState.isInMaintenance(node),
       heldFaultsOf: (node) => leaderState.heldAlertsOf(node),
+      drainedGpusOf: (node) => leaderState.drainedGpusOf(node),
       wasRebootOrdered: (node, boot) => leaderState.wasRebootOrdered(node, boot),
     });
     this.orchestrator = orchestrator;

@@ -21,6 +21,7 @@ import {
 import {
   asRepairDrain,
   blocksUndrain,
+  type DrainedGpu,
   holdsHiddenFaults,
   needsInspection,
   type OwnerState,
@@ -58,6 +59,9 @@ export class LeaderState {
   #awaitingDrain: ReadonlySet<string | null> = new Set();
   // Indexes, because each evaluation looks up every node.
   readonly #repairs = memoize((all?: readonly Repair[]) => new Map(all?.map((each) => [each.node, each])));
+  readonly #drainedGpus = memoize((all?: readonly DrainedGpu[]) =>
+    Map.groupBy(all ?? [], ({ node }) => node),
+  );
   readonly #inMaintenance = memoize((drains: readonly Drain[]) => {
     const own = drains.filter(({ state }) => state === undefined || state === "rebooting");
     return new Set(own.map(({ node }) => node));
@@ -70,6 +74,10 @@ export class LeaderState {
   /** Whether a node is drained or has been ordered to reboot. Schedulers set the other states by themselves. */
   isInMaintenance(node: string): boolean {
     return this.#inMaintenance(this.recovery.drains).has(node);
+  }
+
+  drainedGpusOf(node: string): readonly DrainedGpu[] | undefined {
+    return this.#drainedGpus(this.recovery.drainedGpus).get(node);
   }
 
   /** The alerts whose faults a reboot has hidden, and that drain the node or keep it drained. */

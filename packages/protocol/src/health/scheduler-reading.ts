@@ -1,4 +1,5 @@
 // core: pure
+import type { DrainedGpu } from "../messages/recovery.ts";
 
 /** The nodes on which a scheduler starts no jobs, each with the scheduler's own reason, or null if that is intended. */
 export type UnavailableNodes = ReadonlyMap<string, string | null>;
@@ -10,6 +11,7 @@ export type SchedulerReading =
       readonly state: "listed";
       readonly unavailable: UnavailableNodes;
       readonly unresponsive?: ReadonlySet<string>;
+      readonly drainedGpus?: readonly DrainedGpu[];
     }
   | { readonly state: "unresponsive"; readonly error: string }
   /** It responds, but denies the listing. */

@@ -33,6 +33,7 @@ export const gpuStatusSchema = z
     name: short,
     state: z.enum(signalStates),
     reason: text,
+    isDrained: z.boolean().optional().describe("True if the GPU is drained individually in Slurm."),
     utilizationRatio: ratio,
     memoryUsedBytes: maybeNumber,
     memoryTotalBytes: maybeNumber,

@@ -116,12 +116,23 @@ const undrained = z.object({
 /** A node with a fault that was not drained, and why. */
 export interface Undrained extends Shape<typeof undrained> {}
 
+export const maxDrainedGpus = 2000;
+const drainedGpu = z.object({
+  node: id,
+  /** From 0, in PCI order, which unlike the index survives the loss of another GPU. */
+  position: count,
+  reason: z.string().max(100),
+});
+/** A GPU that Slurm does not allocate, although its node may be in service. */
+export interface DrainedGpu extends Shape<typeof drainedGpu> {}
+
 export const recoveryMemorySchema = z.object({
   /** Whether drains have been read at all. */
   isKnown: z.boolean(),
   drains: z.array(drainSchema).max(1000),
   past: z.array(pastRecovery).max(2000),
   undrained: z.array(undrained).max(200),
+  drainedGpus: z.array(drainedGpu).max(maxDrainedGpus).optional(),
   repairs: z.array(repairSchema).max(1200).optional(),
   /** Valid only while the leader refreshes it, so it is never stored. */
   schedulable: schedulableSchema,

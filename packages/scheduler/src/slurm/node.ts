@@ -16,6 +16,8 @@ export interface SlurmNode {
   readonly counters: string;
   /** Advances when the last running job ends or is suspended. */
   readonly lastBusy: string;
+  /** The GPUs, CPUs and memory that are drained individually. */
+  readonly drainedTres?: string;
   readonly reason: string;
   readonly user: string;
   readonly since: number | null;
@@ -37,7 +39,10 @@ const suffixFlags: Readonly<Record<string, string>> = {
  *
  * @param marker Precedes each timestamp, and so marks the end of the reason.
  */
-export function parseNode(line: string, marker: string): SlurmNode | null {
+export function parseNode(record: string, marker: string): SlurmNode | null {
+  // Its reasons are free text, which must not be read as fields.
+  const [tresField = "", drainedTres] = / DrainedTRES=(.*?\))(?= +[A-Z]\w*=|\s*$)/.exec(record) ?? [];
+  const line = record.replace(tresField, "");
   const [fields = ""] = line.split(/ (?:Reason|Comment|Extra)=/, 1);
   const field = (key: string): string => new RegExp(`(?:^| )${key}=(\\S*)`).exec(fields)?.[1] ?? "";
   const states = field("State").match(/[A-Z_]+|[*$@^]/g);
@@ -53,6 +58,7 @@ export function parseNode(line: string, marker: string): SlurmNode | null {
     : field("ResumeAfterTime").startsWith(marker) && "timer";
   return {
     ...(resumesAfter && { resumesAfter }),
+    ...(drainedTres && { drainedTres }),
     name: field("NodeName"),
     states: states.map((state) => suffixFlags[state] ?? state),
     configured: parseGres(field("Gres")),

@@ -108,6 +108,9 @@ it("drains with the mark, and reboots without ASAP, a next state or a new reason
 it.each([
   ["IDLE+DRAIN", ["resume"]],
   ["DOWN", ["resume"]],
+  ["IDLE+DRAIN+DEGRADED", ["resume_keep_tres"]],
+  ["DOWN+DEGRADED", ["resume_keep_tres"]],
+  ["IDLE+DEGRADED", []],
   ["MIXED+DRAIN+REBOOT_REQUESTED", ["undrain"]],
   ["DOWN+DRAIN+REBOOT_ISSUED", ["undrain"]],
   ["IDLE+NOT_RESPONDING", []],

@@ -7,6 +7,7 @@ import { isSameDrain, markedReason, nodeChanged } from "../drain-mark.ts";
 import { unlessSlow } from "../query-pacing.ts";
 import { notConfigured, slurmAccess } from "./access.ts";
 import { failedWith, runSlurm, type SlurmCall } from "./commands.ts";
+import { drainedGpus } from "./drained-tres.ts";
 import { readFreshJobs } from "./fresh-jobs.ts";
 import { type JobList, jobsOn } from "./job-list.ts";
 import { JobTracker, type TrackerOptions } from "./job-tracker.ts";
@@ -106,8 +107,9 @@ export function createSlurm(
     // A node that is only unresponsive returns by itself.
     if (!hasState(node, ...outOfService)) return;
     if (drain !== null && !isSameDrain(scheduledNode(node).drain, drain)) throw nodeChanged(name, "slurm");
-    // "resume" would cancel the reboot.
-    await change("update", `nodename=${name}`, `state=${hasPendingReboot(node) ? "undrain" : "resume"}`);
+    // "resume" would cancel the reboot, and return the drained GPUs. Only versions that can drain GPUs report DEGRADED.
+    const resume = hasState(node, "DEGRADED") ? "resume_keep_tres" : "resume";
+    await change("update", `nodename=${name}`, `state=${hasPendingReboot(node) ? "undrain" : resume}`);
     for (let attempt = 0; attempt < registration.attempts; attempt += 1) {
       const now = (await nodeList.recheck([name])).get(name);
       if (now === undefined || !isUnresponsive(now) || hasPendingReboot(now)) return;
@@ -168,6 +170,11 @@ export function createSlurm(
         unresponsive: others
           .filter((node) => isUnresponsive(node) && !hasPendingReboot(node))
           .map(({ name }) => name),
+        drainedGpus: nodes.flatMap(({ name, drainedTres, configured }) =>
+          drainedTres === undefined
+            ? []
+            : drainedGpus(drainedTres, configured).map((gpu) => ({ ...gpu, node: name })),
+        ),
       };
     },
     nodeNames: async () => [...(await nodeList.recent(2)).keys()],

@@ -51,6 +51,8 @@ export interface NodeContext extends Pick<NodeAllocations, "outage" | "isFailure
   readonly isDrained: boolean;
   readonly isReporting: boolean;
   readonly hasUnavailableGpus: boolean;
+  /** None of them is faulty or missing. */
+  readonly isOnlyDrained?: boolean;
 }
 
 /** Why the node is out of service, if it is. */
@@ -83,8 +85,9 @@ function outageFault({ faults, status }: FaultyNode, isRemoved: boolean): OpenFa
 }
 
 function undiagnosedCause({ link }: FaultyNode, context: NodeContext): Cause | null {
-  const { outage, isFailure, hasUnavailableGpus } = context;
-  if (outage === null) return hasUnavailableGpus ? faultyGpu : null;
+  const { outage, isFailure, hasUnavailableGpus, isOnlyDrained } = context;
+  if (outage === null && !hasUnavailableGpus) return null;
+  if (outage === null) return isOnlyDrained ? drained : faultyGpu;
   if (outage === "down") return link === "left" ? shutDown : nodeDown;
   return isFailure ? schedulerDrain : drained;
 }

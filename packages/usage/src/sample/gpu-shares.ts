@@ -74,7 +74,7 @@ function classify(gpu: GpuStatus, context: GpuContext): Share[] | keyof Unused {
         hang,
       };
     });
-  if (isFaulty || isDrained) return "unavailable";
+  if (isFaulty || isDrained || gpu.isDrained) return "unavailable";
   return hasNoData || (node.jobs === null && !hasScheduler) ? "unknown" : "idle";
 }
 

@@ -59,6 +59,12 @@ function account(node: SampledNode, scheduled: NodeAllocations | null): Rows {
 
 const cases: [string, SampledNode, NodeAllocations | null, Record<string, number>][] = [
   [
+    "a GPU that is drained individually",
+    withLastGpu(empty, { state: "degraded", isDrained: true }),
+    holds(0),
+    { free: 7, unavailable: 1 },
+  ],
+  [
     "a pod whose job the agent names differently",
     runs(1, "full", pod("ml/head:1")),
     holds(0, { jobs: [{ job: pod("ml/trainer"), gpus: 1 }] }),

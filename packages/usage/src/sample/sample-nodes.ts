@@ -140,6 +140,7 @@ function sampleNode(
     isDrained: outage !== null,
   });
   const hasUnavailableGpus = shares.some((share) => share.class === "unavailable");
+  const isOnlyDrained = count === gpus.length && gpus.every(({ state }) => state !== "unhealthy");
   return {
     id,
     gpus: count,
@@ -147,6 +148,13 @@ function sampleNode(
     hasScheduler,
     shares,
     rest: scheduled?.isComplete === false ? "unknown" : "free",
-    ...causeOf(node, { ...scheduled, outage, isDrained, isReporting: true, hasUnavailableGpus }),
+    ...causeOf(node, {
+      ...scheduled,
+      outage,
+      isDrained,
+      isReporting: true,
+      hasUnavailableGpus,
+      isOnlyDrained,
+    }),
   };
 }
