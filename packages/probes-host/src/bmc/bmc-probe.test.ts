@@ -179,3 +179,18 @@ it("reads healthy sensors with cached definitions, and trusts them for nothing e
   expect(await read({})).toEqual([0, full, "sdr dump cache"]);
   expect(await read({ cache: healthy.replace("PSU1", "PSU2"), elist: failed })).toEqual([1, cached, full]);
 });
+
+it("ignores an unused fan header, but not a fan that has stopped, even after reboots", async () => {
+  const host = bmcHost();
+  const fans = (first: string): string =>
+    `FAN1 | 41h | ${first}\nFAN6 | 46h | lnr | 29.6 | 0 RPM\n${supply("")}`;
+  const summaries = async (elist: string, bootId: string): Promise<readonly string[]> => {
+    host.write({ elist, "proc/sys/kernel/random/boot_id": bootId });
+    const probe = host.probe();
+    await runProbe(probe);
+    return (await runProbe(probe)).faults.map(({ summary }) => summary);
+  };
+  expect(await summaries(fans("ok  | 29.1 | 8400 RPM"), "a")).toEqual([]);
+  for (const bootId of ["a", "b", "c"])
+    expect(await summaries(fans("lnr | 29.1 | 0 RPM"), bootId)).toEqual(["Fan fault: FAN1 (0 RPM)"]);
+});

@@ -115,7 +115,7 @@ function start(host: BmcOptions): Started {
     const present = (sensors ?? []).filter(({ isPresent }) => isPresent).map(({ id }) => id);
     const added = present.filter((id) => !expected.includes(id));
     if (state !== null && added.length > 0) save({ ...state, sensors: [...expected, ...added] });
-    return judgeSensors(sensors ?? [], expected);
+    return judgeSensors(sensors ?? [], expected, state?.earlierSensors);
   }
 
   async function check(signal: AbortSignal): Promise<Checked> {

@@ -11,6 +11,7 @@ const firstReadSeconds = 900;
 /** More than one, because single records can be deleted. */
 const seenRecords = 8;
 const maxSuspects = 32;
+const maxEarlierSensors = 512;
 
 /** Times are the host's uptime in seconds, because a BMC's clock is often unset or wrong. */
 export const bmcStateSchema = z.object({
@@ -29,6 +30,8 @@ export const bmcStateSchema = z.object({
   rebootCause: rebootCauseSchema.nullable(),
   /** IDs of the sensors that have been present in this boot. */
   sensors: z.array(z.string()),
+  /** The same for earlier boots. */
+  earlierSensors: z.array(z.string()).optional(),
 });
 export interface BmcState extends Shape<typeof bmcStateSchema> {}
 
@@ -50,6 +53,10 @@ export function withRun(state: BmcState | null, bootId: string, uptime: number):
     endedBootId: wasCurrent ? state.bootId : null,
     rebootCause: null,
     sensors: [],
+    earlierSensors: [...new Set([...(state?.sensors ?? []), ...(state?.earlierSensors ?? [])])].slice(
+      0,
+      maxEarlierSensors,
+    ),
   };
 }
 

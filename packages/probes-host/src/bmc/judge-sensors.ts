@@ -8,13 +8,29 @@ import type { Sensor } from "./sensors.ts";
  * One fault for all fans and one for all supplies, because several sensors report the same failure.
  *
  * @param expected IDs of the sensors that were present earlier in this boot. Other absent ones are empty connectors.
+ * @param earlier The same for earlier boots, so that a reboot does not turn a failed fan into an unused header.
  */
-export function judgeSensors(sensors: readonly Sensor[], expected: readonly string[]): Judgement {
+export function judgeSensors(
+  all: readonly Sensor[],
+  expected: readonly string[],
+  earlier: readonly string[] = [],
+): Judgement {
+  const sensors = all.filter(
+    ({ id, mayBeUnused }) => !mayBeUnused || expected.includes(id) || earlier.includes(id),
+  );
+  const unused =
+    all.length === sensors.length
+      ? ""
+      : `; ${counted(all.length - sensors.length, "fan header")} at 0 RPM never seen in use`;
   const readable = sensors.filter(({ reading }) => reading !== "No Reading" && reading !== "Disabled");
   // A restarting BMC lists its sensors before it can read them.
   if (readable.length === 0 && expected.length > 0) return unknownState("the BMC has no sensor readings");
   if (readable.length === 0)
-    return { faults: [], absence: "not_applicable", reason: "the BMC has no fan or power supply readings" };
+    return {
+      faults: [],
+      absence: "not_applicable",
+      reason: `the BMC has no fan or power supply readings${unused}`,
+    };
   const problems = (of: Sensor["component"]): readonly string[] =>
     sensors.flatMap(({ id, name, component, reading, failure, isPresent }) => {
       const problem = failure ?? (!isPresent && expected.includes(id) ? reading || "not present" : null);
@@ -25,7 +41,7 @@ export function judgeSensors(sensors: readonly Sensor[], expected: readonly stri
       ...faultOf("power_supply_failed", "Power supply fault", problems("power")),
       ...faultOf("fan_failed", "Fan fault", problems("fan")),
     ],
-    reason: `${counted(readable.length, "fan and power supply sensor")} healthy`,
+    reason: `${counted(readable.length, "fan and power supply sensor")} healthy${unused}`,
   };
 }
 

@@ -26,7 +26,8 @@ const supplyFailures = [
 ];
 const fanFailures = [
   line("Tach 1", "lcr", "7.1", "120 RPM"),
-  line("FAN1", "lnr", "29.1", "0 RPM"),
+  line("Fan 2 Status", "ok", "29.2", "Transition to Off Line"),
+  line("Fan 3 Status", "ok", "29.3", "Transition to Degraded"),
   line("Fan Redundancy", "ok", "7.1", "Redundancy Degraded"),
   line("Module 2", "ok", "30.2", "Transition to Critical from less severe"),
 ];
@@ -37,6 +38,8 @@ const harmless = [
   line("PS1 PG", "ok", "10.1", "State Asserted"),
   line("PS1 Fault", "ok", "10.1", "State Deasserted"),
   line("PS Redundancy", "ok", "7.1", "Fully Redundant"),
+  line("FAN1", "lnr", "29.1", "0 RPM"),
+  line("Fan 4 Status", "ok", "29.4", "Transition to Running"),
   line("FAN4", "ns", "29.4", "No Reading"),
   line("FAN5", "ok", "29.5", "0 RPM"),
   line("FAN6", "ucr", "29.6", "25400 RPM"),

@@ -9,6 +9,8 @@ export interface Sensor {
   readonly reading: string;
   /** The failure that the BMC reports. */
   readonly failure: string | null;
+  /** A fan's only failure is a speed of 0, which some boards also report for an unused header. */
+  readonly mayBeUnused: boolean;
   /** It shows a spinning fan or an installed supply. */
   readonly isPresent: boolean;
 }
@@ -20,7 +22,7 @@ const fanEntities: readonly number[] = [29, 30];
 /** Some vendors assign every sensor to the system board, so the name and the unit count too. */
 const supplyName = /^(?:PSU?(?![a-z])|P(?:owe|w)r[ _]?(?:Supply|Unit|Redundan))/i;
 const failedState =
-  /^(?:Failure detected|Predictive failure(?: Asserted)?$|(?:Power Supply )?AC (?:lost|out-of-range)|Config Error|Redundancy (?:Lost|Degraded)|Non-Redundant|Transition to (?:Critical|Non-recoverable))/i;
+  /^(?:Failure detected|Predictive failure(?: Asserted)?$|(?:Power Supply )?AC (?:lost|out-of-range)|Config Error|Redundancy (?:Lost|Degraded)|Non-Redundant|Install Error|Transition to (?:Critical|Non-recoverable|Off Line|Degraded))/i;
 
 /** Returns null if the output lists no sensor of any type. */
 export function parseSensors(output: string): readonly Sensor[] | null {
@@ -38,7 +40,10 @@ function toSensor(fields: readonly string[]): Sensor | null {
   // A discrete sensor has the status "ok" in any state, including "Failure detected".
   const states = reading.split(", ");
   const failed = states.filter(
-    (state) => failedState.test(state) || (state === "State Asserted" && /fault|fail/i.test(name)),
+    (state) =>
+      failedState.test(state) ||
+      (state === "State Asserted" && /fault|fail/i.test(name)) ||
+      (component === "fan" && state === "Transition to Power Off"),
   );
   // A fast fan is reacting to heat, and has not failed.
   const isCritical = (component === "fan" ? /^l[cn]r$/ : /^[lu][cn]r$/).test(status);
@@ -48,6 +53,7 @@ function toSensor(fields: readonly string[]): Sensor | null {
     component,
     reading,
     failure: failed.join(", ") || (isCritical ? reading || "critical" : null),
+    mayBeUnused: component === "fan" && isCritical && /^0(?:\.0+)? RPM$/.test(reading),
     // A standby supply can stop its own fan.
     isPresent:
       states.some((state) => state === "Presence detected" || state === "Device Present") ||
