@@ -22,7 +22,7 @@ import { createRecurrence } from "./recurrence.ts";
 import type { DiskFacts } from "./volumes.ts";
 import { createWholeMessages } from "./whole-messages.ts";
 import { fellOffTheBus, workRemoved, xidEntry } from "./xid-catalog.ts";
-import { parseGpuIdentity, parseXidLine, type XidLine } from "./xid-line.ts";
+import { isSimulated, parseGpuIdentity, parseXidLine, type XidLine } from "./xid-line.ts";
 
 /** Errors in a report; older ones are in the event log. */
 const maxErrors = 32;
@@ -240,6 +240,7 @@ export function createKernelFaults(
 
   return {
     take: (line, nowSeconds) => {
+      if (isSimulated(line.message)) return false;
       const taken = wholeMessages(line.message).map((message, index) =>
         takeMessage(
           { ...line, message, position: index === 0 ? line.position : `${line.position}.${index}` },

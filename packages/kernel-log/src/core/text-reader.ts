@@ -43,7 +43,9 @@ export function createTextReader(hasPast: boolean): TextReader {
       const wasPast = isPast;
       if (writtenAt !== null) isPast = false;
       let before: number | null = null;
-      return lines.flatMap(({ at, isLocal, index, message, times }) => {
+      // NVLink messages end with a newline, which puts the mark of a simulated one on its own line.
+      const real = lines.filter((_, position) => lines[position + 1]?.message.trim() !== "[SIMULATED]");
+      return real.flatMap(({ at, isLocal, index, message, times }) => {
         const shifted = at === null || !isLocal ? at : wasPast ? Math.min(at + shift, now.wall) : now.wall;
         // `dmesg -e` has a date only where the minute changes.
         before = shifted ?? before;

@@ -29,11 +29,24 @@ function faultOf(message: string) {
 
 describe("the catalogue", () => {
   it("has every published code once, with the published action where there is one", () => {
-    expect(xidCatalog.map(({ code }) => code)).toEqual(published.map(({ code }) => code));
+    const codes = xidCatalog.map(({ code }) => code);
+    expect(codes).toEqual([...new Set(codes)]);
+    expect(codes).toEqual(expect.arrayContaining(published.map(({ code }) => code)));
     for (const { code, bucket } of published) {
       const wanted = actions[bucket];
       if (wanted !== undefined) expect([code, xidEntry(code)?.action]).toEqual([code, wanted]);
     }
+  });
+
+  it.each([
+    [108, "warning"],
+    [177, "info"],
+    [178, "warning"],
+    [179, "critical"],
+    [185, "info"],
+  ])("knows the driver's Xid %d as %s", (code, severity) => {
+    const fault = faultOf(`NVRM: Xid (PCI:0000:3b:00): ${code}, event`);
+    expect([fault.severity, fault.reason.includes("unrecognized")]).toEqual([severity, false]);
   });
 
   it("names an unknown code by its number and says that it does not know it", () => {

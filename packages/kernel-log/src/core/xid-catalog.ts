@@ -60,8 +60,8 @@ function engines(codes: readonly number[], name: string, first: number): XidEntr
 }
 
 /**
- * The errors that NVIDIA publishes (Xid catalogue, 2025). Actions come from its resolution buckets;
- * where it has none, ours is the safer of two. The texts are ours.
+ * The errors that NVIDIA publishes (Xid catalog, 2025) or defines in driver 620. Actions come from the catalog's
+ * resolution buckets, or else from the driver's source; in doubt, ours is the safer of two. The texts are ours.
  */
 const entries: readonly XidEntry[] = [
   entry(8, "channel idle timeout", "restart_app"),
@@ -183,7 +183,50 @@ const entries: readonly XidEntry[] = [
     "ignore",
     "If the error recurs, reseat the GPU or its riser.",
   ),
+  entry(177, "memory bank remapping event", "ignore", "The repair takes effect at the next GPU reset."),
+  entry(
+    178,
+    "poisoned NVLink remote translation",
+    "restart_app",
+    "Check this GPU and its peers for memory errors.",
+  ),
+  entry(179, "GPU containment after a C2C link error", "reboot", again),
+  entry(180, "in-system test error", "reset_gpu", again),
+  entry(181, "GPU-to-CPU (C2C) link training failure", "reboot", again),
   entry(182, "PCIe link reset failure", "reboot", again),
+  entry(183, "GSP out of memory", "restart_app", updateDriver),
+  entry(185, "hardware sparing event", "ignore", again),
+  entry(186, "coherency error", "reset_gpu", again),
+  // The driver defines these, but NVIDIA's catalog gives no resolution.
+  entry(14, "injected test error", "ignore"),
+  entry(87, "driver telemetry report", "ignore"),
+  ...Object.entries({
+    16: "display callback timeout",
+    19: "missed display notifier",
+    20: "MPEG engine method error",
+    21: "motion estimation method error",
+    22: "video processor method error",
+    27: "video processor error",
+    28: "video processor 2 error",
+    29: "bitstream processor error",
+    33: "security engine error",
+    34: "video bitstream decoder error",
+    35: "video picture decoder error",
+    36: "video post-processor error",
+    42: "video image compositor error",
+    58: "GPU memory error",
+    59: "power management unit error",
+    61: "power management unit breakpoint",
+    81: "VGA subsystem error",
+    90: "L2 cache error",
+    108: "NVLink remote translation error",
+    122: "SPI flash read failure",
+    123: "SPI flash write failure",
+    124: "SPI flash erase failure",
+    125: "infoROM file system error",
+    138: "deep learning accelerator error",
+  }).map(([code, name]) => entry(Number(code), name, "restart_app")),
+  ...engines([47, 65, 73], "video encoder", 0),
 ];
 
 const byCode: ReadonlyMap<number, XidEntry> = new Map(entries.map((item) => [item.code, item]));

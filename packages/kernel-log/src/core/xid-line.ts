@@ -71,6 +71,11 @@ export function parseXidLine(message: string): XidLine | null {
   };
 }
 
+/** Since version 620, the driver marks the Xid of a test event. Only the end counts, because a process can have any name. */
+export function isSimulated(record: string): boolean {
+  return /(?:^|\s)\[SIMULATED\](?: caused by previous Xid \d+)?$/.test(record.trimEnd());
+}
+
 /** The line with which drivers say which GPU a bus id is, just before its first Xid. */
 export function parseGpuIdentity(message: string): { readonly busId: string; readonly uuid: string } | null {
   const match = identityShape.exec(message);

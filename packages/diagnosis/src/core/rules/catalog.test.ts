@@ -118,6 +118,8 @@ it.each([
   "a:1:2 [0] NCCL WARN Failed to open libibverbs.so",
   "a:1:2 [0] NCCL WARN NET/OFI Initializing plugin failed",
   "NVRM: Xid (PCI:0000:3b:00): 13, Graphics Exception",
+  "NVRM: Xid (PCI:0000:3b:00): 79, GPU has fallen off the bus. [SIMULATED]",
+  "NVRM: Xid (PCI:0000:3b:00): 48, An uncorrectable ECC error has been detected on GPU in FECS [SIMULATED]",
   "iteration 4/10 | number of nan iterations: 0",
   "TORCH_NCCL_ASYNC_ERROR_HANDLING=1",
 ])("finds no failure in %s", (line) => {

@@ -39,7 +39,7 @@ export const nodeRules: readonly Rule[] = [
     id: "gpu_xid",
     phrases: ["NVRM: Xid"],
     // Applications trigger most other codes, such as 13, 31, 43 and 45.
-    when: /Xid \([^)]{1,40}\): (?:48|62|64|79|95|119|120|140)\b/,
+    when: /Xid \([^)]{1,40}\): (?:48|62|64|79|95|119|120|140|179)\b/,
     captures: [/\): (?<xid>\d{1,3})/],
     summary: "The GPU driver reported a hardware error",
     action: "Resubmit on other nodes. Ask an administrator to check the GPU.",

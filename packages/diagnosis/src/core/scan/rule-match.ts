@@ -27,6 +27,8 @@ export interface RuleMatch {
 
 /** The first rule that matches, among those whose flag is set. */
 export function matchRule({ text, body }: LogLine, flags: number): RuleMatch | null {
+  // NVIDIA's driver marks the Xid of a test event.
+  if (text.includes(" [SIMULATED]") && text.includes("Xid")) return null;
   const lowerCase = text.toLowerCase();
   for (const { rule, flag, phrases } of matchers) {
     if ((flags & flag) === 0) continue;
