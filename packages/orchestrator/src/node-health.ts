@@ -12,7 +12,7 @@ import {
   type OpenFault,
   type SignalState,
 } from "@ringrift/protocol";
-import { advise, type DrainedGpu, withNodeName } from "@ringrift/protocol/internal";
+import { advise, type DrainedGpu, withNodeName, withOneAdvicePerGpu } from "@ringrift/protocol/internal";
 import type { Retirement } from "./decisions/retirements.ts";
 import { failedTestFaults, withDrainedGpus, withGpuStates } from "./gpu-states.ts";
 import { withoutLostGpus, withoutOldValues } from "./present-values.ts";
@@ -67,7 +67,7 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
   const states = record.otherStates ?? record.checks.map((check) => check.state);
   const points = states.reduce((sum, each) => sum + cost[each], ofLink);
   const present = retired === null ? decided.withRepair(faultsOf(record, decided)) : [];
-  const faults = present.map(decided.changed).sort(byUrgency);
+  const faults = withOneAdvicePerGpu(present).map(decided.changed).sort(byUrgency);
   const last = withoutLostGpus(record, record.faults);
   // The last report of an agent that has ended still gives the node's state, but no values.
   const { gpus, jobs, resources, checks } =

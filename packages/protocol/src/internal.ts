@@ -106,6 +106,7 @@ export {
   blocksUndrain,
   isRepairable,
   needsInspection,
+  withOneAdvicePerGpu,
 } from "./faults/drain-advice.ts";
 export { clip, maxTextLength, withGpuFields, withRemedy } from "./faults/fault.ts";
 export { catalogEntry } from "./faults/fault-catalog.ts";

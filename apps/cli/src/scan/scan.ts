@@ -2,6 +2,7 @@ import { hostname } from "node:os";
 import type { CliConfig } from "@ringrift/config";
 import { createCustomChecks, createProbes, createTextfiles, runProbe } from "@ringrift/probes";
 import { type Fault, faultSeverities } from "@ringrift/protocol";
+import { withOneAdvicePerGpu } from "@ringrift/protocol/internal";
 import type { Scan } from "../screens/scan-screen.ts";
 import { worstFirst } from "./checks.ts";
 import { factsOfChecks, readMachine } from "./machine-facts.ts";
@@ -36,7 +37,9 @@ export async function scanHost(config: CliConfig): Promise<Scan> {
     host: hostname(),
     machine: { ...factsOfChecks(outcomes), ...machine },
     checks: worstFirst(outcomes.map(({ report }) => report)),
-    faults: outcomes.flatMap(({ faults }) => faults).sort((a, b) => rank(b) - rank(a)),
+    faults: withOneAdvicePerGpu(outcomes.flatMap(({ faults }) => faults)).toSorted(
+      (a, b) => rank(b) - rank(a),
+    ),
   };
 }
 

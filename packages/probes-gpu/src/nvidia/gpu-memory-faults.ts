@@ -91,7 +91,7 @@ function wearFaults(
   const worn = (what: string): Fault[] => [
     createFault("gpu_broken", subject, `${name} ${what}`, {
       severity: "warning",
-      remedy: [advise.task("Plan to replace the GPU. A reset will not help.")],
+      remedy: [advise.task("Plan to replace the GPU. A reset does not undo this wear.")],
     }),
   ];
   const pages = counted("gpu_retired_pages");

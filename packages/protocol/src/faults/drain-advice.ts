@@ -2,7 +2,7 @@
 import type { Fault } from "./fault.ts";
 import { catalogEntry } from "./fault-catalog.ts";
 import { drainAdviceOf } from "./legacy-advice.ts";
-import { type FaultAdvice, remedyOf } from "./remedy.ts";
+import { adviceOf, type FaultAdvice, remedyOf } from "./remedy.ts";
 import { isRestart } from "./remedy-step.ts";
 
 /** True for a fault whose node should get no new jobs. */
@@ -32,4 +32,21 @@ export function isRepairable(fault: AdvisedFault): boolean {
     remedyOf(fault).some(isRestart) &&
     !needsInspection(fault)
   );
+}
+
+/** A GPU that needs a hardware fix gets that advice from all of its faults, because a reset would only hide them. */
+export function withOneAdvicePerGpu<Own extends Fault>(faults: readonly Own[]): readonly Own[] {
+  const broken = faults.filter(
+    (fault) =>
+      fault.severity === "critical" &&
+      fault.subject.startsWith("gpu:") &&
+      needsInspection(fault) &&
+      !remedyOf(fault).some(isRestart),
+  );
+  if (broken.length === 0) return faults;
+  return faults.map((fault) => {
+    const cause = broken.find(({ subject }) => subject === fault.subject);
+    if (cause === undefined || !(fault.kind === "gpu_error" || remedyOf(fault).some(isRestart))) return fault;
+    return { ...fault, ...adviceOf(cause), remedy: remedyOf(cause) };
+  });
 }
