@@ -19,7 +19,13 @@ it.each<[string, readonly string[], readonly number[]]>([
 ])("a log with %s has only its real faults", async (_, lines, codes) => {
   const { folder, log } = emptyHost();
   write(log, ...lines);
-  const options = { procRoot: join(folder, "proc"), sysRoot: folder, roster: createGpuRoster(), nowSeconds };
+  const options = {
+    procRoot: join(folder, "proc"),
+    sysRoot: folder,
+    expectedGpus: null,
+    roster: createGpuRoster(),
+    nowSeconds,
+  };
   const kernelLog = createKernelLog({ ...options, log, memoryFile: null });
   onTestFinished(() => kernelLog.close());
   const probe = startCheck(xidCheck, { ...options, kernelLog });
