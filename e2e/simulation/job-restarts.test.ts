@@ -122,6 +122,8 @@ test.each<[JobScript["problem"], number, number]>([
   ["lostGpuHang", 1, 90],
   ["timeout", 1, 400],
   ["survivedFault", 0, 300],
+  ["lostAfterTraining", 0, 300],
+  ["xidBeforeEnd", 0, 300],
   ["logOnly", 0, 240],
 ])(
   "on a busy cluster, an unmodified job with the problem %s gets %i restarts within %i s",

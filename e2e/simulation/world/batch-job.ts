@@ -12,9 +12,17 @@ const minJobAgeSeconds = 300;
 
 /**
  * The problems of a job without instrumentation. `survivedFault`: it keeps training on a GPU that needs a reset.
- * `logOnly`: only its output blames a GPU. `timeout`: it hangs until its collective timeout.
+ * `logOnly`: only its output blames a GPU. `timeout`: it hangs until its collective timeout. `lostAfterTraining`: its
+ * GPU is lost while it uploads its results. `xidBeforeEnd`: its ranks outlive a fault, and its next command fails.
  */
-export const unmodifiedProblems = ["lostGpuHang", "survivedFault", "logOnly", "timeout"] as const;
+export const unmodifiedProblems = [
+  "lostGpuHang",
+  "survivedFault",
+  "logOnly",
+  "timeout",
+  "lostAfterTraining",
+  "xidBeforeEnd",
+] as const;
 const collectiveTimeoutSeconds = 300;
 
 export interface JobScript {
@@ -259,6 +267,14 @@ export class BatchJob {
       attempt.host.inject(faultTypes.lostGpu, gpu);
       training.linkFault(faultTypes.lostGpu, gpu);
       training.become("hung");
+    } else if (problem === "lostAfterTraining") {
+      training.become("uploading");
+      this.#later(5, () => attempt.host.inject(faultTypes.lostGpu, gpu));
+      this.#later(200, () => training.become("completed"));
+    } else if (problem === "xidBeforeEnd") {
+      attempt.host.inject(faultTypes.stuckGpu, gpu - 4);
+      training.linkFault(faultTypes.stuckGpu, gpu - 4);
+      this.#later(2, () => training.become("failed"));
     } else {
       training.become("hung");
       this.#later(collectiveTimeoutSeconds, () => {

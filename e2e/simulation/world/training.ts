@@ -12,7 +12,7 @@ const finalStates = {
 } as const;
 type Exit = keyof typeof finalStates;
 
-export type JobState = "training" | "hung" | "diverged" | "slow" | "largerBatch" | Exit;
+export type JobState = "training" | "hung" | "diverged" | "slow" | "largerBatch" | "uploading" | Exit;
 
 /** A Slurm job with two ranks on one host. */
 export class TrainingJob {
@@ -56,7 +56,7 @@ export class TrainingJob {
 
   failFrom(type: FaultType, index: number): void {
     this.linkFault(type, index);
-    this.become("failed");
+    this.failWith("cuda_error");
   }
 
   /** @param rule The log rule that its output matches. */
@@ -122,13 +122,14 @@ export class TrainingJob {
   #withoutInstrumentation(ranks: readonly NodeRank[], gpu: number): Pick<NodeRun, "ranks" | "log"> {
     const { step = 0, stepAt = null } = ranks[0]?.progress ?? {};
     const { state, at } = this.current;
+    const loads = state === "hung" ? (["idle", "weak"] as const) : [];
     return {
       ranks: ranks.map((rank, index) => ({
         ...rank,
         startedAt: this.#startedAt,
         gpu: `0000:${index + 1}${gpu}:00.0`,
         progress: null,
-        load: { kind: state !== "hung" ? "full" : index === 0 ? "idle" : "weak", at, usualWatts: 600 },
+        load: { kind: state === "uploading" ? "idle" : (loads[index] ?? "full"), at, usualWatts: 600 },
       })),
       log: {
         ...{ step, stepAt, advanced: step, stepSeconds: 1, intervalSeconds: 1, loss: 2, lossAt: stepAt },
@@ -152,7 +153,7 @@ export class TrainingJob {
 
   #rank(rank: number): NodeRank {
     const { state, at } = this.current;
-    const stepAt = state === "hung" ? at : now();
+    const stepAt = state === "hung" || state === "uploading" ? at : now();
     const slowSeconds = this.#secondsIn("slow");
     const steps = Math.floor(stepAt - this.#startedAt - (slowSeconds + this.#secondsIn("largerBatch")) / 2);
     const progress: NodeRank["progress"] = {

@@ -12,7 +12,13 @@ export { type Suspect, withSuspectText } from "./core/suspect.ts";
 export { hasInvalidLoss, showsFailure } from "./job/failure.ts";
 export { withEarlierFaultyNodes } from "./job/failure-advice.ts";
 export { canFailLaterJobs } from "./job/fault-fit.ts";
-export { faultRole, faultWindowSeconds, isFresh, kernelDelaySeconds } from "./job/fault-role.ts";
+export {
+  faultLagSeconds,
+  faultRole,
+  faultWindowSeconds,
+  isFresh,
+  kernelDelaySeconds,
+} from "./job/fault-role.ts";
 export { findInterruption, type Interruption } from "./job/interruption.ts";
 export { decidingFault, diagnoseJob } from "./job/job-diagnosis.ts";
 export { endedByTimeout } from "./job/sole-error.ts";

@@ -83,20 +83,26 @@ export function startCandidate(job: RunningJob, aheadSeconds: number): Candidate
   return { ...attempt, kind: "start", since: attempt.startedAt, cause: "", faultyNode: null, obstacle: null };
 }
 
-/** Null unless the job is hung, or a fatal fault has stopped it. */
+/** Null unless the job is hung, or a fault of its GPU may have stopped it. */
 export function runningCandidate(job: RunningJob, cluster: ClusterFacts): Candidate | null {
   const { faultsOf, now, aheadSeconds } = cluster;
   const fatal = fatalFault(job, faultsOf, now);
-  if (fatal === null) return isHung(job.judged) ? hangCandidate(job, cluster) : null;
-  const doubt = hangDoubt(job, now);
-  const ownDoubt = doubt === "rank_failed" ? null : doubt;
-  return {
+  if (isHung(job.judged) && (fatal === null || fatal.certainty === "doubtful"))
+    return hangCandidate(job, cluster);
+  if (fatal === null) return null;
+  const candidate = {
     ...runningAttempt(job, aheadSeconds),
     kind: "hang",
-    fatal: fatal.certainty,
     since: fatal.since + aheadSeconds,
     cause: `${fatal.node}: ${fatal.fault.summary}`,
     faultyNode: fatal.node,
+  } as const;
+  if (fatal.certainty === "doubtful") return { ...candidate, obstacle: "not_stopped" };
+  const doubt = hangDoubt(job, now);
+  const ownDoubt = doubt === "rank_failed" ? null : doubt;
+  return {
+    ...candidate,
+    fatal: fatal.certainty,
     obstacle: hasSharedFault(job.nodes, cluster) ? "shared_fault" : (ownDoubt ?? rasDoubt(job)),
   };
 }

@@ -20,7 +20,7 @@ describe("the owner of a failed job", () => {
     await scene.pass(90, 10);
     const fault = { kind: "gpu_lost", subject: "gpu:1", severity: "critical", summary: "Xid 79" } as const;
     const times = { firstExitAt: failedAt, endedAt: failedAt, lastSeenAt: failedAt };
-    scene.fail({ ...times, faults: [{ ...fault, at: failedAt, link: "gpu", rank: 0 }] });
+    scene.fail({ ...onlyLog, ...times, faults: [{ ...fault, at: failedAt, link: "gpu", rank: 0 }] });
     await scene.pass(20, 4);
     expect([await scene.decisions(), scene.commands]).toEqual(["released", restartElsewhere]);
   });

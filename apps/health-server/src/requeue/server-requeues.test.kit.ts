@@ -143,7 +143,7 @@ export class RequeueScene {
         },
       ],
       output: "read",
-      logs: [],
+      logs: fields.faults ? [] : [[{ rule: "cuda_error", line: 1, rank: 0, severity: "fatal" }]],
       ...fields,
     };
     this.run = null;

@@ -6,18 +6,23 @@ import { ruleOf } from "../core/rules/catalog.ts";
 import { isFatal, kernelDelaySeconds } from "./fault-role.ts";
 
 /** Whether the output or the node's faults prove a failure, even if the scheduler reports none. */
-export function showsFailure(
-  outcome: Pick<JobOutcome, "logs" | "faults" | "scheduler" | "firstExitAt" | "endedAt">,
-): boolean {
-  const { logs, faults, scheduler, endedAt } = outcome;
+export function showsFailure(outcome: Omit<JobOutcome, "nodeId">): boolean {
+  const { logs, faults, scheduler, output, endedAt } = outcome;
   const { verdict, deciding } = diagnoseLogs(logs);
   const isStopped = scheduler !== null && scheduler.state !== "completed";
   // A fault that was found later may be that of the next job on the GPU.
   const hasFatalFault = faults.some(
     (fault) => isFatal(fault, outcome) && fault.at <= endedAt + kernelDelaySeconds,
   );
-  if (hasFatalFault && (scheduler?.state !== "completed" || verdict !== "none" || logs.length === 0))
-    return true;
+  // The ranks may have finished in spite of it. Slurm will say so, and another node may read their output.
+  const mayHaveFinished =
+    verdict === "none" &&
+    !isStopped &&
+    !outcome.isRequeued &&
+    (outcome.job.kind === "slurm"
+      ? output === "read" || output === "not_a_file"
+      : scheduler !== null && logs.length > 0);
+  if (hasFatalFault && !mayHaveFinished) return true;
   if (verdict === "none") return false;
   const [lead] = deciding;
   if (lead?.rule === "cancelled" || lead?.rule === "terminated") return false;

@@ -5,6 +5,9 @@ import { catalogEntry, type JobEffect, type JobOutcome, type LinkedFault } from 
 /** A check may find a fault this long before or after the exit that it caused. */
 export const faultWindowSeconds = 60;
 
+/** A step or an exit can be observed this much later or earlier than a fault that coincided with it. */
+export const faultLagSeconds = 15;
+
 /** The kernel logs an error this soon after the exit that it caused. */
 export const kernelDelaySeconds = 10;
 

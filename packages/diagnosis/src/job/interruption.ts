@@ -1,6 +1,7 @@
 // core: pure
 import { isNvlinkXid, type JobHang, type JobOutcome } from "@ringrift/protocol/internal";
 import type { JobEvidence } from "./cause.ts";
+import { stoppedTraining } from "./fault-aftermath.ts";
 import { faultRole, faultWindowSeconds } from "./fault-role.ts";
 import { collectEvidence, findCause, peerTimeoutSeconds } from "./job-cause.ts";
 import { endedByTimeout } from "./sole-error.ts";
@@ -19,11 +20,15 @@ export function findInterruption(parts: readonly JobOutcome[], hang?: JobHang): 
   const evidence = collectEvidence(parts, hang);
   const { fault, node, isLocal, isHang, isNodeLoss, verdict } = findCause(evidence);
   const since = hang?.since ?? Math.min(...parts.map(({ firstExitAt }) => firstExitAt));
+  const isTimedOut = hang?.isSuspected === true && endedByTimeout(parts, hang);
   const role = fault && faultRole(fault);
-  if (role === "hardware" || role === "network" || isLocal || (fault && isNvlinkXid(fault)))
-    return { since, faultyNode: node };
+  if (fault && role === "hardware")
+    return stoppedTraining(evidence, fault) || hang?.isConfirmed || isTimedOut
+      ? { since, faultyNode: node }
+      : null;
+  if (role === "network" || isLocal || (fault && isNvlinkXid(fault))) return { since, faultyNode: node };
   if (isNodeLoss && followsCrash(parts, evidence)) return { since, faultyNode: null, isCrash: true };
-  if (isHang && hang?.isSuspected && endedByTimeout(parts, hang)) return { since, faultyNode: null };
+  if (isHang && isTimedOut) return { since, faultyNode: null };
   const isOwnError = !isHang && (verdict === "job" || verdict === "scheduler");
   return hang?.isConfirmed && !isOwnError ? { since, faultyNode: null } : null;
 }

@@ -8,6 +8,7 @@ import { withSuspectText } from "../core/suspect.ts";
 import type { Cause, JobEvidence } from "./cause.ts";
 import { evictionCauses } from "./evictions.ts";
 import { hasInvalidLoss } from "./failure.ts";
+import { outlivedFault } from "./fault-aftermath.ts";
 import { fitsFailure } from "./fault-fit.ts";
 import { faultRole, faultWindowSeconds, isFatal, isFresh } from "./fault-role.ts";
 import { nvlinkFailure } from "./nvlink-failure.ts";
@@ -168,7 +169,8 @@ function failedGpu(evidence: JobEvidence): Cause | null {
       each.fault.link !== "node" &&
       (isFatal(each.fault, each.part) ||
         (hasGpuError && nodeOfRank(evidence, evidence.log.rank) === each.part.nodeId)) &&
-      !isOverruled(evidence, each),
+      !isOverruled(evidence, each) &&
+      !outlivedFault(evidence, each.fault),
   );
   return found[0] === undefined
     ? null

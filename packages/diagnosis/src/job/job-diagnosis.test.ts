@@ -177,7 +177,18 @@ describe("a job that the scheduler does not call failed", () => {
       false,
     ],
     ["was cancelled after an exception", { ...cancelled, ...bug }, true],
-    ["lost its GPU", faulty("gpu_lost", "gpu"), true],
+    [
+      "lost its GPU, and its output is unreadable",
+      { ...faulty("gpu_lost", "gpu"), output: "unreadable" },
+      true,
+    ],
+    ["lost its GPU, and was requeued", { ...faulty("gpu_lost", "gpu"), isRequeued: true }, true],
+    ["lost its GPU, but its ranks printed no error", faulty("gpu_lost", "gpu"), false],
+    [
+      "completed as its GPU failed, with its output on another node",
+      { ...completed, ...faulty("gpu_lost", "gpu"), output: "not_a_file" },
+      false,
+    ],
     ["ended 30 s before its GPU was found lost", faulty("gpu_lost", "gpu", -30), false],
     ["ended beside a fault of the whole node", faulty("network_mount_down", "node"), false],
   ])("%s", (_, fields, hasFailed) => {

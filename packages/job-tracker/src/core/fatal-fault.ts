@@ -1,28 +1,24 @@
 // core: pure
-import { faultRole, faultWindowSeconds } from "@ringrift/diagnosis/internal";
+import { faultLagSeconds, faultRole, faultWindowSeconds } from "@ringrift/diagnosis/internal";
 import type { RunningJob } from "@ringrift/jobs";
 import { isHung, isLost } from "@ringrift/jobs/internal";
 import type { OpenFault } from "@ringrift/protocol";
 
 type Rank = RunningJob["run"]["ranks"][number];
 
-/** A step or an exit can be observed this much later or earlier than a fault that coincided with it. */
-const lagSeconds = 15;
 /** Without a lost GPU or an exit, only a longer silence suggests a hang. */
 const silence = { seconds: 60, intervals: 5 } as const;
 /** A launcher needs this long to stop its ranks and start new ones that use a GPU. */
 const relaunchSeconds = 120;
-/** A waiting GPU is recognized only once its usual power is known, which takes 3 minutes. */
-const quietSeconds = 240;
 
-/** A fault of one of a running job's GPUs that has stopped the job. Times are monotonic. */
+/** A hardware fault of one of a running job's GPUs that the job has not evidently survived. Times are monotonic. */
 export interface FatalFault {
   readonly node: string;
   readonly fault: OpenFault;
-  /** When progress stopped. */
+  /** When progress stopped. In doubt, when the fault began. */
   readonly since: number;
-  /** `certain`: the job cannot resume, so a grace period would be wasted. */
-  readonly certainty: "certain" | "likely";
+  /** `certain`: the job cannot resume, so a grace period would be wasted. `doubtful`: nothing shows that it has stopped. */
+  readonly certainty: "certain" | "likely" | "doubtful";
 }
 
 interface Hit extends Pick<FatalFault, "node" | "fault"> {
@@ -30,21 +26,16 @@ interface Hit extends Pick<FatalFault, "node" | "fault"> {
 }
 
 /** What followed a fault. */
-interface Aftermath {
-  readonly fault: OpenFault;
-  readonly faultAt: number;
+interface Aftermath extends Hit {
   readonly alive: readonly Rank[];
   /** A rank's GPU is lost, or a rank exited with the fault. */
   readonly isBroken: boolean;
-  /** A rank has exited, and its launcher has restarts left. */
-  readonly mayRelaunch: boolean;
-  /** The usual time between two steps. Null if no steps are measured. */
-  readonly intervalSeconds: number | null;
+  readonly steps: ReturnType<typeof measuredSteps>;
   /** For how long all nodes have reported neither a step nor an exit. */
   readonly stillSeconds: number;
 }
 
-/** Null if the job has survived the fault, is doing any work, or is being relaunched. */
+/** Null if the job has survived the fault, or is being relaunched. */
 export function fatalFault(
   job: RunningJob,
   faultsOf: (node: string) => readonly OpenFault[],
@@ -55,57 +46,93 @@ export function fatalFault(
   const hit = latestHit(ranks, faultsOf, now);
   if (hit === undefined || alive.length === 0 || ranks.some(({ pid }) => pid === 0)) return null;
   const { node, fault, at } = hit;
-  const { at: stepAt = at, intervalSeconds = null } = measuredSteps(job) ?? {};
-  if (stepAt > at + lagSeconds || alive.some(({ startedAt = 0 }) => startedAt > at)) return null;
+  if (alive.some(({ startedAt = 0 }) => startedAt > at)) return null;
+  const steps = measuredSteps(job);
+  const since = Math.max(at, steps?.at ?? at);
   const exits = ranks.flatMap((rank) =>
-    isLost(rank) && rank.processAt >= at - lagSeconds ? rank.processAt : [],
+    isLost(rank) && rank.processAt >= at - faultLagSeconds ? rank.processAt : [],
   );
   const isBroken = fault.kind === "gpu_lost" || exits.some((exitAt) => exitAt <= at + faultWindowSeconds);
-  if (!isBroken && at > stepAt + faultWindowSeconds + 2 * (intervalSeconds ?? 0)) return null;
+  const doubt: FatalFault = { node, fault, since: at, certainty: "doubtful" };
+  // The remaining steps can be those of another run in the allocation.
+  if (since > at + faultLagSeconds) return isBroken ? doubt : null;
   // A report that has not arrived yet may contain a step.
-  const stillSeconds = Math.min(...alive.map(({ seenAt = now }) => seenAt)) - Math.max(at, stepAt, ...exits);
-  const aftermath = {
-    fault,
-    faultAt: at,
-    alive,
-    isBroken,
-    mayRelaunch: exits.length > 0 && ranks.some(({ hasRetries }) => hasRetries),
-    intervalSeconds,
-    stillSeconds,
-  };
-  const certainty = judgeAftermath(job, aftermath, now);
-  return certainty && { node, fault, since: Math.max(at, stepAt), certainty };
-}
-
-function judgeAftermath(job: RunningJob, aftermath: Aftermath, now: number): FatalFault["certainty"] | null {
-  const { alive, isBroken, mayRelaunch, intervalSeconds, stillSeconds } = aftermath;
-  const { judged, run } = job;
-  const interval = intervalSeconds ?? 0;
-  const isSilent =
-    intervalSeconds !== null && stillSeconds >= Math.max(silence.seconds, silence.intervals * interval);
+  const stillSeconds = Math.min(...alive.map(({ seenAt = now }) => seenAt)) - Math.max(since, ...exits);
+  const mayRelaunch = exits.length > 0 && ranks.some(({ hasRetries }) => hasRetries);
   if (mayRelaunch && stillSeconds < relaunchSeconds) return null;
-  if (judged.motion === "stuck") return mayRelaunch ? "likely" : "certain";
-  if (isSaving(job, alive, now)) return null;
-  // The GPUs of a small model draw as much power while they wait.
-  if (mayContinue(job, aftermath)) return isBroken && isSilent && isOneGroup(run) ? "likely" : null;
-  if (isBroken) return judgeBroken(aftermath);
-  // The steps of an instrumented job are judged by the hang rule alone.
-  return (isSilent && run.ranks.every(({ progress }) => progress === null)) || isHung(judged)
-    ? "likely"
-    : null;
+  const aftermath = { ...hit, alive, isBroken, steps, stillSeconds };
+  const certainty =
+    wasWorking(ranks, aftermath) && !ranks.some(hasExitedCleanly)
+      ? judgeStop(job, aftermath, now)
+      : "doubtful";
+  if (certainty === "doubtful") return doubt;
+  return { node, fault, since, certainty: mayRelaunch ? "likely" : certainty };
 }
 
-function judgeBroken({
-  fault,
-  alive,
-  mayRelaunch,
-  intervalSeconds,
-  stillSeconds,
-}: Aftermath): FatalFault["certainty"] | null {
-  if (stillSeconds < Math.max(lagSeconds, areWaiting(alive) ? 0 : 2 * (intervalSeconds ?? 0))) return null;
-  // Without instrumentation, an exit can be a clean one. A rank that waits for it would keep its GPU busy.
-  const mayHaveFinished = fault.kind !== "gpu_lost" && alive.every(({ load }) => load?.kind === "idle");
-  return mayRelaunch || mayHaveFinished ? "likely" : "certain";
+/** Only an instrumented rank reports how it ended. */
+function hasExitedCleanly({ process, progress, end }: Rank): boolean {
+  return process === "ended" && progress !== null && end === undefined;
+}
+
+/** Whether a step or a GPU sample shows that the job was working on the GPU when it failed. */
+function wasWorking(ranks: readonly Rank[], hit: Aftermath): boolean {
+  const { at, steps } = hit;
+  if (steps !== null && steps.at >= at - faultLagSeconds) return true;
+  if (steps !== null && steps.at < at - faultWindowSeconds - 2 * steps.intervalSeconds) return false;
+  const wasComputing = ({ gpuStop, load }: Rank): boolean =>
+    gpuStop ? gpuStop.at >= at - faultLagSeconds : load?.kind === "full" || load?.kind === "mixed";
+  return ranks.some((rank) => usesGpu(rank, hit) && wasComputing(rank));
+}
+
+/** Silence alone proves nothing: a job that has finished training is silent too. Its ranks must be seen waiting. */
+function judgeStop(job: RunningJob, aftermath: Aftermath, now: number): FatalFault["certainty"] {
+  const { alive, isBroken, steps, stillSeconds } = aftermath;
+  const { judged, run } = job;
+  const interval = steps?.intervalSeconds ?? 0;
+  if (judged.motion === "stuck") return "certain";
+  const activities = alive.map((rank) => gpuActivity(rank, aftermath));
+  if (stillSeconds < faultLagSeconds || activities.includes("working") || isSaving(job, alive, now))
+    return "doubtful";
+  // One allocation can hold independent runs, which a fault of another run's GPU does not stop, even if they pause.
+  const areAllAffected =
+    isOneGroup(run) ||
+    alive.every((rank, index) => usesGpu(rank, aftermath) || activities[index] === "waiting");
+  if (!areAllAffected) return "doubtful";
+  const hasWaitingGpu = activities.includes("waiting");
+  if (isBroken)
+    return hasWaitingGpu || (stillSeconds >= 2 * interval && isInStep(run, alive)) ? "certain" : "doubtful";
+  // The steps of an instrumented job are judged by the hang rule alone.
+  const isSilent =
+    steps !== null &&
+    run.ranks.every(({ progress }) => progress === null) &&
+    stillSeconds >= Math.max(silence.seconds, silence.intervals * interval);
+  return hasWaitingGpu && (isSilent || isHung(judged)) ? "likely" : "doubtful";
+}
+
+/** A GPU that has been busy at low power since long before the fault is not waiting for the faulty one. */
+function gpuActivity({ load, gpuStop }: Rank, { at }: Hit): "working" | "waiting" | "idle" | "unknown" {
+  if (load === null) return "unknown";
+  if (load.kind === "idle") return "idle";
+  const isLow = load.kind === "weak" || gpuStop?.isWaiting === true;
+  return isLow && (gpuStop ?? load).at >= at - faultWindowSeconds ? "waiting" : "working";
+}
+
+/**
+ * Whether the ranks are stuck in a step, where no GPU can show it. An unmodified job that has finished prints something
+ * else, lets a rank exit or leaves a GPU idle.
+ */
+function isInStep({ ranks, logs = [] }: RunningJob["run"], alive: readonly Rank[]): boolean {
+  if (alive.every(({ progress }) => progress?.phase === "step" || progress?.phase === "data")) return true;
+  const stepping = logs.filter(({ intervalSeconds }) => intervalSeconds !== null);
+  return (
+    ranks.every(({ process, load }) => process !== "ended" && load === null) &&
+    stepping.length > 0 &&
+    stepping.every(({ endsWithStep }) => endsWithStep)
+  );
+}
+
+function usesGpu({ node, gpu, otherGpus = [] }: Rank, hit: Omit<Hit, "at">): boolean {
+  return node === hit.node && [gpu, ...otherGpus].some((busId) => hit.fault.subject === `gpu:${busId}`);
 }
 
 /** A lost GPU comes first, and of several the one with an Xid. A fault that is older than its rank did not keep the rank from running. */
@@ -114,11 +141,12 @@ function latestHit(
   faultsOf: (node: string) => readonly OpenFault[],
   now: number,
 ): Hit | undefined {
-  const hits = ranks.flatMap(({ node, gpu, otherGpus = [], startedAt = now, process, processAt }) =>
-    faultsOf(node).flatMap((fault): Hit | [] => {
+  const hits = ranks.flatMap((rank) =>
+    faultsOf(rank.node).flatMap((fault): Hit | [] => {
+      const { node, startedAt = now, process, processAt } = rank;
       const at = now - fault.ageSeconds;
-      const isOwn = [gpu, ...otherGpus].some((busId) => fault.subject === `gpu:${busId}`);
-      const wasRunning = startedAt <= at && (process !== "ended" || processAt >= at - lagSeconds);
+      const isOwn = usesGpu(rank, { node, fault });
+      const wasRunning = startedAt <= at && (process !== "ended" || processAt >= at - faultLagSeconds);
       return isOwn && wasRunning && faultRole(fault) === "hardware" ? { node, fault, at } : [];
     }),
   );
@@ -142,18 +170,6 @@ function measuredSteps({
   return intervals.length === 0 ? null : { at: Math.max(...times), intervalSeconds: Math.max(...intervals) };
 }
 
-/** One allocation can hold independent runs, which a fault of another run's GPU does not stop, even if they pause. */
-function mayContinue({ run }: RunningJob, { alive, fault, faultAt }: Aftermath): boolean {
-  const others = alive.filter(({ gpu }) => fault.subject !== `gpu:${gpu}`);
-  if (others.length > 0 && !isOneGroup(run) && !others.some(({ load }) => load?.kind === "weak")) return true;
-  return alive.some(({ load }) => {
-    if (load === null) return false;
-    return load.kind === "full"
-      ? load.usualWatts !== null
-      : load.kind === "mixed" || load.at > faultAt + quietSeconds;
-  });
-}
-
 /** Whether the ranks belong to one process group, in which none can continue without the others. */
 function isOneGroup({ meeting, world, ranks }: RunningJob["run"]): boolean {
   if (ranks.length === 1 && (world ?? 1) === 1) return true;
@@ -162,14 +178,10 @@ function isOneGroup({ meeting, world, ranks }: RunningJob["run"]): boolean {
   );
 }
 
-/** A job can still save a checkpoint after a fault. */
+/** A job can still save or upload a checkpoint after a fault. Its data loader's workers stop sooner. */
 function isSaving({ judged: { motion } }: RunningJob, alive: readonly Rank[], now: number): boolean {
-  const writes = ({ work }: Rank): boolean => work?.by === "files" && now - work.at <= 2 * lagSeconds;
-  return motion === "checkpoint" || motion === "evaluation" || alive.some(writes);
-}
-
-/** GPUs that are busy at low power wait in a collective, however rarely the job logs. */
-function areWaiting(alive: readonly Rank[]): boolean {
-  const loads = alive.flatMap(({ load }) => load ?? []);
-  return loads.length > 0 && loads.every(({ kind }) => kind === "weak");
+  const saves = ({ work }: Rank): boolean =>
+    (work?.by === "files" && now - work.at <= 2 * faultLagSeconds) ||
+    (work?.by === "helpers" && now - work.at <= faultLagSeconds);
+  return motion === "checkpoint" || motion === "evaluation" || alive.some(saves);
 }

@@ -57,8 +57,9 @@ export function currentDecisions({
     if (requeue.mode !== "act") return false;
     if (running === undefined) return state === "waiting" && now + aheadSeconds - at < failureWindowSeconds;
     const { judged } = running;
-    const stoppedAt =
-      fatalFault(running, faultsOf, now)?.since ?? (judged.motion === "stuck" ? judged.since : null);
+    const fatal = fatalFault(running, faultsOf, now);
+    const stuckSince = judged.motion === "stuck" ? judged.since : null;
+    const stoppedAt = fatal === null || fatal.certainty === "doubtful" ? stuckSince : fatal.since;
     return stoppedAt !== null && isSameTime(stoppedAt + aheadSeconds, since);
   });
 }

@@ -50,7 +50,7 @@ import {
 
 const stoppedStates = ["preempted", "cancelled"] as const;
 /** Raise it when the records change between releases. */
-const recordRevision = 10;
+const recordRevision = 11;
 
 export interface StoredJob extends RecordedAttempt {
   /** When any of its ranks was last seen running. */

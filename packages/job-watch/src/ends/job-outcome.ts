@@ -63,6 +63,7 @@ export function composeOutcome({
     ...describeRunEnd(group, said ?? (hasRestarted ? nodeRestarted : null)),
     ...(output.progress && fromLog(output.progress, group)),
     ...invalidLossOf(group, output.progress, firstExitAt),
+    ...lastActivity(group, output.progress),
     command: main?.command.slice(0, 200) ?? "",
     pid: Math.min(...group.map(({ pid }) => pid)),
     firstExitAt,
@@ -105,6 +106,18 @@ function fromLog(
   if (group.some(({ status }) => status?.progress != null)) return { loss };
   const isEmpty = step === null && loss === null && checkpoint === null;
   return { loss, checkpoint, ...(!isEmpty && { log: { step, ...(epoch !== undefined && { epoch }) } }) };
+}
+
+function lastActivity(
+  group: readonly KnownRank[],
+  log: LogProgress | undefined,
+): Pick<Outcome, "lastStepAt" | "gpuWorkedAt"> {
+  const steps = [log, ...group.map(({ status }) => status?.progress)].flatMap((each) => each?.stepAt ?? []);
+  const work = group.flatMap(({ gpuWork }) => gpuWork?.at ?? []);
+  return {
+    ...(steps.length > 0 && { lastStepAt: Math.round(Math.max(...steps)) }),
+    ...(work.length > 0 && { gpuWorkedAt: Math.round(Math.max(...work)) }),
+  };
 }
 
 function invalidLossOf(

@@ -1,7 +1,7 @@
 import { createFault, type FaultKind, type GpuError, type OpenFault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { endedRank, type KnownRank, seenRank } from "../ranks/known-rank.ts";
-import { now, readingOf } from "../ranks/rank.test.kit.ts";
+import { now, readingOf, statusAt } from "../ranks/rank.test.kit.ts";
 import { nextEndedJobs } from "./ended-jobs.ts";
 import { composeOutcome } from "./job-outcome.ts";
 import { linkFaults, type NodeEvidence } from "./linked-faults.ts";
@@ -137,4 +137,26 @@ it("lists a job with a standing fault only if that fault decides its verdict", (
   expect(
     ["io_error", "native_crash"].map((rule) => nextEndedJobs([], [outcomeOf(rule)], now).length),
   ).toEqual([1, 0]);
+});
+
+it.each<[string, Partial<KnownRank>, true | undefined]>([
+  ["was computing on it", { gpuWork: { at: now - 10, watts: 600, isWaiting: false } }, undefined],
+  ["had no samples of it", {}, undefined],
+  ["had stopped computing", { gpuWork: { at: now - 30, watts: 600, isWaiting: false } }, true],
+  ["started later", { startedAt: now - 1 }, true],
+])("marks a faulty GPU as unused or not if its rank %s", (_, fields, isUnused) => {
+  const ranks = group.map((rank) => ({ ...rank, ...fields }));
+  const [linked] = link({ faults: [fault("gpu_needs_reset", "gpu:gpu-1")] }, [], ranks);
+  expect([linked?.link, linked?.isUnused]).toEqual(["gpu", isUnused]);
+});
+
+it("records the last step and the last GPU work of any rank", () => {
+  const ranks = group.map((rank, index) => ({
+    ...rank,
+    status: index === 0 ? statusAt(5) : null,
+    gpuWork: { at: now - 20 + index, watts: 600, isWaiting: false },
+  }));
+  const output = { status: "read", logs: [] } as const;
+  const outcome = composeOutcome({ group: ranks, hasRestarted: false, output, faults: [], said: null });
+  expect(outcome).toMatchObject({ lastStepAt: now - 1, gpuWorkedAt: now - 19 });
 });

@@ -1,6 +1,7 @@
 // core: pure
 import {
   canFailLaterJobs,
+  faultLagSeconds,
   faultRole,
   faultWindowSeconds,
   kernelDelaySeconds,
@@ -26,7 +27,7 @@ interface Window {
   readonly lastFound: number;
 }
 
-type Link = Pick<LinkedFault, "at" | "link" | "rank" | "isRemote">;
+type Link = Pick<LinkedFault, "at" | "link" | "rank" | "isRemote" | "isUnused">;
 
 /**
  * The faults that concern these exited ranks: by PID, cgroup or GPU, or because they affect the whole node.
@@ -117,9 +118,12 @@ function linkGpuFault(
   const users = group.filter(({ gpus }) => gpus.includes(gpu));
   // An application error belongs to the process that caused it, not to others on the same GPU.
   if (users.length === 0 || role === "application" || (role !== "hardware" && at < from)) return null;
+  const wasInUse = ({ startedAt, processAt, gpuWork }: KnownRank): boolean =>
+    (startedAt ?? 0) <= at && (gpuWork?.at ?? processAt) >= at - faultLagSeconds;
   return {
     at,
     link: "gpu",
+    ...(!users.some(wasInUse) && { isUnused: true }),
     rank: new Set(users.map(({ rank }) => rank)).size === 1 ? (users[0]?.rank ?? null) : null,
   };
 }

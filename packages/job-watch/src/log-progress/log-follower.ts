@@ -49,7 +49,8 @@ export class LogFollower {
   }
 
   get log(): LogProgress | null {
-    return this.#progress.log;
+    const { log } = this.#progress;
+    return log && { ...log, endsWithStep: this.#parser.endsWithStep() };
   }
 
   get hasOpenFile(): boolean {

@@ -132,7 +132,20 @@ it("dates steps by their writes, and measures the pace without checkpoints", asy
     ...{ step: 15, stepAt: at + 30, advanced: 10, stepSeconds: 2, intervalSeconds: 10 },
     ...{ loss: 2.25, lossAt: at + 30, invalidLossSince: null },
     ...{ pausedUntil: at + 20, checkpoint: { step: 10, at: at + 20 } },
+    endsWithStep: false,
   });
+  expect(await pollAfter(`${steps(16)}\n`)).toMatchObject({ endsWithStep: true });
+});
+
+it("follows the last rank's file once the first one's has stopped", async () => {
+  await start(["first"], { meeting: "a:1" });
+  await start(["last"], { meeting: "a:1", rank: 1 });
+  for (const step of [1, 2, 3]) {
+    write(steps(step), "first");
+    expect(await pollAfter(steps(100 + step), "last")).toMatchObject({ step });
+  }
+  await pollAfter(steps(104), "last");
+  expect(await pollAfter(steps(105), "last")).toMatchObject({ step: 105 });
 });
 
 it.each([

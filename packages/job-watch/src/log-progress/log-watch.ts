@@ -110,10 +110,16 @@ export function createLogWatch(
   function logOf(training: Training | undefined): LogProgress | null {
     const logs =
       training === undefined ? [] : readable(training).flatMap(({ follower }) => follower.log ?? []);
+    // If the tasks of a sweep pass for one training, one that has stopped must not hide the other.
+    const newest = Math.max(...logs.map(({ stepAt }) => stepAt ?? 0));
+    const current = logs.filter(
+      ({ stepAt, intervalSeconds }) =>
+        newest - (stepAt ?? newest) <= pollSeconds + (intervalSeconds ?? Infinity),
+    );
     return (
       logs.find(({ loss }) => typeof loss === "string") ??
-      logs.find(({ loss, unconfirmedLoss }) => (loss ?? unconfirmedLoss) !== undefined) ??
-      logs[0] ??
+      current.find(({ loss, unconfirmedLoss }) => (loss ?? unconfirmedLoss) !== undefined) ??
+      current[0] ??
       null
     );
   }

@@ -88,3 +88,27 @@ export function usualWatts(load: GpuLoad | null): number | null {
   if (load === null || load.busyWatts === null || load.busySeconds < learningSeconds) return null;
   return Math.round(load.busyWatts);
 }
+
+/** The last time at which a GPU was seen computing. Unlike its load, this outlasts the loss of the GPU. */
+export interface GpuWork {
+  readonly at: number;
+  readonly watts: number;
+  /** It has been busy at less than half of that power since. This needs no usual power, which a new job lacks. */
+  readonly isWaiting: boolean;
+}
+
+export function nextGpuWork(
+  before: GpuWork | undefined,
+  load: GpuLoad | null,
+  gpu: GpuSample | undefined,
+  now: number,
+): GpuWork | undefined {
+  const doing = gpuDoing(load, gpu);
+  const watts = gpu?.powerWatts ?? null;
+  const isBusy = load?.kind === "full" || load?.kind === "weak";
+  const hasDropped = isBusy && watts !== null && watts < (before?.watts ?? 0) / 2;
+  // A long wait becomes the usual power of a new job.
+  const isWaiting = hasDropped && (doing === "waits" || before?.isWaiting === true);
+  if (doing === "works" && !isWaiting) return { at: now, watts: watts ?? 0, isWaiting };
+  return before && { ...before, isWaiting };
+}

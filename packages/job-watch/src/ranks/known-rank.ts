@@ -3,7 +3,15 @@
 import type { JobOwner, NodeRank, RememberedRank } from "@ringrift/protocol";
 import { rankEnds } from "@ringrift/protocol/internal";
 import type { RankNumber } from "../owners/rank-environment.ts";
-import { type GpuLoad, type GpuSample, gpuDoing, nextLoad, usualWatts } from "./gpu-load.ts";
+import {
+  type GpuLoad,
+  type GpuSample,
+  type GpuWork,
+  gpuDoing,
+  nextGpuWork,
+  nextLoad,
+  usualWatts,
+} from "./gpu-load.ts";
 import { noStops, type SeenStops } from "./rank-stops.ts";
 import { nextWork, noWork, type SeenWork, type Usage, type WorkSigns } from "./rank-work.ts";
 import type { RankStatus } from "./status-file.ts";
@@ -49,6 +57,7 @@ export interface KnownRank extends Omit<RankReading, "letter" | "usage"> {
   /** When it was last seen to run. */
   readonly aliveAt: number;
   readonly load: GpuLoad | null;
+  readonly gpuWork?: GpuWork | undefined;
   readonly seenWork: SeenWork;
   readonly stops: SeenStops;
   /** Why it ended; empty for as it should, null where unknown. */
@@ -103,6 +112,7 @@ export function seenRank(
     status,
     aliveAt: now,
     load,
+    gpuWork: nextGpuWork(before?.gpuWork, load, gpu, now),
     resources: { ...reading.resources, ...gpu?.clock },
     seenWork,
     stops: before?.stops ?? noStops,
@@ -187,7 +197,8 @@ export function recalledRank(rank: RememberedRank, now: number): KnownRank {
 export function toNodeRank(known: KnownRank): NodeRank {
   const { pid, rank, gpus, process, processAt, startedAt, end, load, thread, status, hasJoined } = known;
   const { work } = known.seenWork;
-  const { resources = {} } = known;
+  const { resources = {}, gpuWork } = known;
+  const hasGpuStopped = gpuWork !== undefined && (gpuWork.at < known.aliveAt || process === "ended");
   // Ranks that a notebook has started wait for one another, and not for a person.
   const isInteractive =
     (known.isInteractive === true || status?.isInteractive === true) && status?.isInGroup !== true;
@@ -204,6 +215,7 @@ export function toNodeRank(known: KnownRank): NodeRank {
     ...(end ? { end } : {}),
     ...(thread === null ? {} : { thread }),
     load: load && { kind: load.kind, at: load.at, usualWatts: usualWatts(load) },
+    ...(hasGpuStopped && { gpuStop: { at: gpuWork.at, isWaiting: gpuWork.isWaiting } }),
     progress: progressOf(known),
     ...(startedAt === null ? {} : { startedAt }),
     ...(status?.progress === null && { isStarting: true }),

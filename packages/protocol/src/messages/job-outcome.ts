@@ -56,6 +56,8 @@ const linkedFault = faultSchema.pick({ kind: true, subject: true, severity: true
   rank: count.nullable(),
   /** It concerns a network file system, so other nodes are no better. */
   isRemote: z.boolean().optional(),
+  /** The job's ranks had stopped using this GPU, or had not started. */
+  isUnused: z.boolean().optional(),
 });
 /** A node fault that is attributed to a job. */
 export interface LinkedFault extends Shape<typeof linkedFault> {}
@@ -72,6 +74,9 @@ export const jobOutcomeSchema = z.object({
   endedAt: z.number(),
   /** When a rank was last seen running. Long before `endedAt` if the agent was not running at the end. */
   lastSeenAt: z.number(),
+  /** When the last step was reported or logged, and when a GPU was last seen computing. */
+  lastStepAt: z.number().optional(),
+  gpuWorkedAt: z.number().optional(),
   world: count.nullable(),
   /** After an invalid loss: the step of the last checkpoint before it, if one is known. */
   validCheckpointStep: z.number().optional(),

@@ -78,6 +78,8 @@ const logProgress = z.object({
   invalidLossSince: time.nullable(),
   /** When the output last showed an evaluation or a checkpoint. */
   pausedUntil: time.nullable(),
+  /** Whether a step or loss is the last thing that the job has printed. */
+  endsWithStep: z.boolean().optional(),
   /** The last completed checkpoint, and while the loss is invalid, the last one that a finite loss covers. */
   checkpoint: savedStep.nullable(),
   validCheckpoint: savedStep.nullable().optional(),
@@ -173,6 +175,8 @@ const nodeRank = z.object({
   pod: text.optional(),
   /** The bus IDs of its further GPUs. */
   otherGpus: z.array(text).max(64).optional(),
+  /** Present once its GPU has stopped computing, or cannot be read. `isWaiting`: it is still busy, at much lower power. */
+  gpuStop: z.object({ at: time, isWaiting: z.boolean() }).optional(),
   /** Its launcher restarts the ranks if one fails. */
   hasRetries: z.boolean().optional(),
   /** It has imported ringrift.py, and has not begun a loop yet. */
@@ -266,12 +270,13 @@ export function shiftRuns(runs: readonly NodeRun[], by: number): readonly NodeRu
     }),
   });
   const ranks = (rank: NodeRank): NodeRank => {
-    const { load, progress, startedAt, work } = rank;
+    const { load, progress, startedAt, work, gpuStop } = rank;
     return {
       ...rank,
       processAt: rank.processAt + by,
       ...(startedAt === undefined ? {} : { startedAt: startedAt + by }),
       ...(work === undefined ? {} : { work: { ...work, from: work.from + by, at: work.at + by } }),
+      ...(gpuStop && { gpuStop: { ...gpuStop, at: gpuStop.at + by } }),
       load: load && { ...load, at: load.at + by },
       progress: progress && {
         ...progress,

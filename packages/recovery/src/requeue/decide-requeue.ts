@@ -35,6 +35,7 @@ const lastingObstacles: readonly Candidate["obstacle"][] = [
   "invalid_loss",
   "finished",
   "suspected",
+  "not_stopped",
 ];
 
 /** A job that may need a decision. `start`: it is healthy, and only its consent is checked. */

@@ -76,6 +76,10 @@ const explanations = {
     "its hang is only suspected, so it is restarted only if it fails with a collective timeout",
     "To restart hangs sooner, shorten that timeout, or instrument the script as `ringrift manual training` describes.",
   ],
+  not_stopped: [
+    "one of its GPUs has failed, but nothing shows that this stopped the training",
+    "It may have finished, or its other runs may continue. Check its output, and use `scontrol requeue` if it is stuck.",
+  ],
   rank_failed: [
     "a rank exited without a node fault",
     "Check that rank's error. With `srun --kill-on-bad-exit=1`, the other ranks exit too.",

@@ -17,6 +17,8 @@ export interface ProgressReader {
   /** Bytes were skipped: discards the partial line before and after the gap. */
   skip(stream?: number): void;
   current(): PrintedProgress | null;
+  /** Whether the last line with text had a step or a loss. */
+  endsWithStep(): boolean;
 }
 
 export interface ProgressHints {
@@ -53,6 +55,7 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
   const run = createRunProgress();
   const trainer = createTrainerFormat(isTrainer);
   let isLightning = false;
+  let endsWithStep = false;
   /** verl prints generated text, in which any word can occur. */
   let isVerl = false;
 
@@ -84,9 +87,11 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
   function read(line: LogLine, stream: number, followsBlank: boolean): void {
     const bar = parseTqdmBar(line.body);
     const reading = bar === null ? readText(line, stream) : readBar(bar, stream, followsBlank);
-    // A bar's prefix precedes its carriage return.
-    if (reading !== null && reading !== "pause")
+    if (reading !== null && reading !== "pause") {
+      // A bar's prefix precedes its carriage return.
       run.add(reading, stream, bar === null ? `${stream} ${line.writer}` : `${stream} `);
+      endsWithStep = true;
+    }
     if (reading === "pause" || (reading === null && !isVerl ? pause : pauseInStep).test(line.text))
       run.notePause(line.text, stream);
   }
@@ -95,8 +100,10 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
     if (splitters.has(stream) || splitters.size >= maxStreams) return splitters.get(stream);
     let followsBlank = false;
     const splitter = createLineSplitter((raw) => {
+      const isBlank = raw.trim() === "";
+      endsWithStep &&= isBlank;
       if (relevant.test(raw)) read(parseLine(raw, 0), stream, followsBlank);
-      followsBlank = raw.length > 20 && raw.trim() === "";
+      followsBlank = raw.length > 20 && isBlank;
     });
     splitters.set(stream, splitter);
     return splitter;
@@ -111,5 +118,6 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
       generics[stream] = undefined;
     },
     current: run.current,
+    endsWithStep: () => endsWithStep,
   };
 }
