@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { now } from "../../sim/index.ts";
 import { type Change, job, pause, plainRestart, RequeueScene, rejected } from "./server-requeues.test.kit.ts";
 
@@ -101,4 +101,51 @@ it("a job that is held in its reservation is detached from it, but never release
   scene.change({ hasOtherHold: true });
   await scene.pass(40);
   expect(scene.commands).toEqual([...reservedRestart, "detach"]);
+});
+
+const deposals: [string, Change][] = [
+  ["loses its lease", ({ server }) => Object.assign(server, { hasLease: false })],
+  ["is elected again", ({ server }) => server.elect()],
+];
+
+it.each(deposals)(
+  "no nodes are reserved by a leader that %s while it replicates the restart",
+  async (_, depose) => {
+    const scene = await reserving();
+    const { overview } = scene.server;
+    const apply = overview.onMeshEvent.bind(overview);
+    const applied = vi.spyOn(overview, "onMeshEvent").mockImplementation((event) => {
+      apply(event);
+      if (!overview.operatorDecisions().requeues?.length) return;
+      applied.mockRestore();
+      depose(scene);
+    });
+    scene.fail();
+    await scene.pass(12, 4);
+    expect([overview.operatorDecisions().requeues?.length, scene.commands]).toEqual([1, []]);
+  },
+);
+
+it.each(deposals)("no job is requeued by a leader that %s while it reserves the nodes", async (_, depose) => {
+  const scene = await reserving();
+  const { reserve } = scene.slurm;
+  scene.slurm.reserve = (...args) => {
+    depose(scene);
+    return reserve(...args);
+  };
+  scene.fail();
+  await scene.pass(12, 4);
+  expect([scene.commands, scene.reservations.size]).toEqual([["reserve without gpu-1"], 1]);
+});
+
+it.each(deposals)("a job is not detached by a leader that %s while it reads the job", async (_, depose) => {
+  const scene = await reserving();
+  await scene.pass(460);
+  scene.change({ hasOtherHold: true });
+  scene.slurm.read = async () => {
+    depose(scene);
+    return scene.queued;
+  };
+  await scene.pass(40);
+  expect([scene.commands, scene.reservations.size]).toEqual([reservedRestart, 1]);
 });
