@@ -10,7 +10,7 @@ export { isOccupied } from "./core/rules/gpu-memory.ts";
 export { restartPhrases } from "./core/scan/progress.ts";
 export { type Suspect, withSuspectText } from "./core/suspect.ts";
 export { hasInvalidLoss, showsFailure } from "./job/failure.ts";
-export { withEarlierFaultyNodes } from "./job/failure-advice.ts";
+export { withEarlierFaultyNodes, withoutRecoveredNodes } from "./job/failure-advice.ts";
 export { canFailLaterJobs } from "./job/fault-fit.ts";
 export {
   faultLagSeconds,

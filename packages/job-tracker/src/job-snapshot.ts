@@ -47,15 +47,20 @@ export class JobSnapshot {
   /** @param judged The running jobs that include this one, if the caller has them. */
   job(owner: JobOwner, judged?: Judged): TrackedJob & { readonly facts: JobFacts } {
     const cached = this.sources.cache?.use(jobKey(owner, ""));
-    const observed = this.factsOf(owner, cached?.records ?? [], judged);
-    const facts = { ...observed, requeue: { ...observed.requeue, declinedId: cached?.declinedId } };
+    const facts = this.factsOf(owner, cached?.records ?? [], judged);
     const tracked = stepAttempts(cached?.tracked ?? untracked, facts);
     if (cached !== undefined) cached.tracked = tracked;
     return { ...tracked, facts };
   }
 
+  /** The attempts behind records from the history. It does not begin to track the job. */
+  endedAttempts(owner: JobOwner, records: readonly StoredJob[]): readonly EndedAttempt[] {
+    const tracked = this.sources.cache?.jobs.get(jobKey(owner, ""))?.tracked ?? untracked;
+    return stepAttempts(tracked, this.factsOf(owner, records)).ended;
+  }
+
   factsOf(owner: JobOwner, records: readonly StoredJob[], judged?: Judged): JobFacts {
-    const { now, aheadSeconds, speeds, requeueOf } = this.sources;
+    const { now, aheadSeconds, speeds, requeueOf, cache } = this.sources;
     const key = jobKey(owner, "");
     const running = (judged ?? speeds.addTo(runningJobs(this.#nodesOf(owner), now), now)).get(key);
     const parts = this.#partsOf(owner);
@@ -65,7 +70,7 @@ export class JobSnapshot {
       parts,
       running,
       faultsOf: this.faultsOf,
-      requeue: requeueOf(owner),
+      requeue: { ...requeueOf(owner), declinedId: cache?.jobs.get(key)?.declinedId },
       now,
       aheadSeconds,
     };

@@ -1,6 +1,5 @@
 import { jobKey } from "@ringrift/jobs";
 import type { EndedAttempt } from "./core/attempt.ts";
-import { stepAttempts, untracked } from "./core/step-attempts.ts";
 import { findPrecedingAttempts, type PastJobQuery } from "./history/job-history.ts";
 import type { StoredJob } from "./history/job-records.ts";
 import type { JobTracker } from "./job-tracker.ts";
@@ -24,7 +23,7 @@ export async function pastAttempts(
   const attempts = jobs.flatMap(([, records], index) => {
     const { job } = records.at(-1) as StoredJob;
     const later = latest[index]?.filter((each) => each.job.endedAt > job.endedAt) ?? [];
-    return stepAttempts(untracked, snapshot.factsOf(job, [...records, ...later])).ended;
+    return snapshot.endedAttempts(job, [...records, ...later]);
   });
   return new Map(attempts.map((attempt) => [attempt.record, attempt]));
 }

@@ -61,8 +61,9 @@ export function ownerProblem(
 
 export function ownerFailure(attempt: EndedAttempt, recipient: Recipient, wallSeconds: number): OwnerFailure {
   const { job, meeting, awaitsScheduler } = attempt.record;
-  const { diagnosis, why, endedAt, restartsWithoutProgress: restarts = 0 } = job;
-  const state = endedJobAdviceState(attempt);
+  const diagnosis = attempt.verdict;
+  const { why, endedAt, restartsWithoutProgress: restarts = 0 } = job;
+  const state = endedJobAdviceState(attempt.record, attempt);
   const isRestarted = state.hasLaterAttempt;
   // The failure that ends a known crash loop is news.
   const isLoop = restarts === crashLoopRestarts || (restarts > crashLoopRestarts && isRestarted);

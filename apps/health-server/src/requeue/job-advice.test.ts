@@ -1,6 +1,6 @@
 import { jobAdvice } from "@ringrift/jobs/internal";
 import { type JobAdviceState, planJobAdvice, plannedJobAdvice } from "@ringrift/presentation/internal";
-import type { JobDetail, PastJobList } from "@ringrift/protocol";
+import { createFault, type JobDetail, type OpenFault, type PastJobList } from "@ringrift/protocol";
 import type { AdviceStep, JobOutcome, RequeueRecord } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { now } from "../../sim/index.ts";
@@ -188,15 +188,53 @@ it.each([
   expect((await lastAdvice(scene)).map(({ type }) => type)).toEqual(["task", "wait"]);
 });
 
-it("excludes the faulty nodes of all attempts", async () => {
+const crashed = { faults: [], nodeLoss: "down", confirmedLoss: "gone", failed: null } as const;
+
+it.each<[string, Partial<JobOutcome>]>([
+  ["a crash", crashed],
+  ["a GPU fault", {}],
+  ["a port error", logged("ib_port_error")],
+])("after %s, advises resubmitting only once Slurm has ended the job", async (_, outcome) => {
   const scene = await createScene();
-  scene.fail({ nodeId: "gpu-2" });
+  const times = { firstExitAt: now(), endedAt: now(), lastSeenAt: now() };
+  const adviceAfter = async (scheduler: JobOutcome["scheduler"]): Promise<string[]> => {
+    scene.fail({ ...times, ...outcome, scheduler });
+    await scene.pass(20);
+    const emails = scene.server.overview.jobTracker.snapshot().failures(0);
+    const plans = emails.map((attempt) => ownerFailure(attempt, recipient, now()).event.advice);
+    return [await lastAdvice(scene), ...plans].map((plan) => JSON.stringify(plan));
+  };
+  const before = await adviceAfter(null);
+  expect(before).toEqual(Array(2).fill(expect.stringContaining("squeue --jobs=7")));
+  expect(before.join()).not.toMatch(/resubmit/i);
+  expect(await adviceAfter({ state: "failed" })).toEqual(Array(2).fill(expect.stringMatching(/resubmit/i)));
+});
+
+it("advises no resubmission while the leader is deciding on a restart", async () => {
+  const scene = await RequeueScene.create();
+  scene.fail();
+  scene.change({ state: "completing" });
+  await scene.pass(20);
+  expect(hasRestart(await lastAdvice(scene))).toBe(false);
+  scene.change({ state: "failed", comment: "" });
+  await scene.pass(20);
+  expect(hasRestart(await lastAdvice(scene))).toBe(true);
+});
+
+it.each<[string, Partial<JobOutcome>, OpenFault[], string]>([
+  ["is still faulty", {}, [{ ...createFault("gpu_lost", "gpu:1", "Xid 79"), ageSeconds: 0 }], "gpu-2,gpu-1"],
+  ["has been repaired", {}, [], "gpu-1"],
+  ["was blamed only by the output", logged("gpu_ecc"), [], "gpu-2,gpu-1"],
+])("excludes the node of an earlier attempt or not if it %s", async (_, first, faults, nodes) => {
+  const scene = await createScene();
+  scene.peers = { "gpu-2": faults };
+  scene.fail({ ...first, nodeId: "gpu-2" });
   await scene.pass(100);
   scene.relaunch();
   await scene.pass(100);
   scene.fail();
   await scene.pass(20);
-  expect(nextOf(await lastAdvice(scene)).text).toBe("Resubmit with `--exclude=gpu-2,gpu-1`.");
+  expect(nextOf(await lastAdvice(scene)).text).toBe(`Resubmit with \`--exclude=${nodes}\`.`);
 });
 
 it("advises cordoning a pod's node only while it is in service and suspect", async () => {

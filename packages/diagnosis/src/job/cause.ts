@@ -13,6 +13,8 @@ export interface Cause {
   /** Every node that failed in the same way. If absent, only `node` did. */
   readonly faultyNodes?: readonly string[];
   readonly action: string | null;
+  /** The action is to resubmit the job, although the verdict is neither `node` nor `scheduler`. */
+  readonly resubmits?: true | undefined;
   /** The node fault that decided. */
   readonly fault?: LinkedFault;
   /** Whether the job would probably succeed on another node, although the verdict is not `node`. */

@@ -21,7 +21,7 @@ export function failureAdvice(cause: Cause, parts: readonly JobOutcome[]): reado
   // The advice for a job that the scheduler stopped is to resume from the last checkpoint.
   return [
     ...(cause.verdict === "scheduler" ? [] : steps),
-    ownerStep("restart_job", resumeAfterInvalidLoss(step)),
+    ownerStep("fix_job", resumeAfterInvalidLoss(step)),
   ];
 }
 
@@ -38,6 +38,20 @@ export function withEarlierFaultyNodes(job: PastJob, earlier: readonly PastJob[]
       : step,
   );
   return { ...job, diagnosis: { ...diagnosis, advice } };
+}
+
+/** The diagnosis, without the nodes of earlier attempts that no longer need to be avoided. */
+export function withoutRecoveredNodes(
+  { diagnosis, kind, nodes }: PastJob,
+  hasRecovered: (node: string) => boolean,
+): PastJob["diagnosis"] {
+  const isSuspect = (node: string): boolean => nodes.includes(node) || !hasRecovered(node);
+  const advice = diagnosis?.advice.map((step) =>
+    step.type === "restart_job" && step.faultyNodes?.every(isSuspect) === false
+      ? restartWithout(step.faultyNodes.filter(isSuspect), kind)
+      : step,
+  );
+  return diagnosis && advice && { ...diagnosis, advice };
 }
 
 function stepsFor(cause: Cause, parts: readonly JobOutcome[]): readonly AdviceStep[] {
@@ -69,8 +83,9 @@ function stepsFor(cause: Cause, parts: readonly JobOutcome[]): readonly AdviceSt
   return [...cordon, restartWithout(faultyNodes, kind), ...inspect];
 }
 
-function stepsOfCause({ verdict, kind, action, isHang }: Cause): readonly AdviceStep[] {
-  const isResubmission = (verdict === "node" || verdict === "scheduler") && !isHang && kind !== "requeued";
+function stepsOfCause({ verdict, kind, action, isHang, resubmits }: Cause): readonly AdviceStep[] {
+  const isResubmission =
+    resubmits || ((verdict === "node" || verdict === "scheduler") && !isHang && kind !== "requeued");
   return [
     ...(action === null ? [] : [ownerStep(isResubmission ? "restart_job" : "fix_job", action)]),
     ...(isHang || verdict === "storage" ? [ownerStep("restart_job", "After the fix, restart the job.")] : []),
@@ -81,6 +96,6 @@ function restartWithout(faultyNodes: readonly string[], kind: JobOwner["kind"] |
   const text =
     kind === "slurm"
       ? `Resubmit with \`--exclude=${faultyNodes.map((id) => shellWord(id)).join(",")}\`.`
-      : `Restart the job on a node other than ${faultyNodes.join(", ")}.`;
+      : `${kind === "kubernetes" ? "Unless its controller replaces the pods, restart" : "Restart"} the job on a node other than ${faultyNodes.join(", ")}.`;
   return { ...ownerStep("restart_job", text), faultyNodes };
 }

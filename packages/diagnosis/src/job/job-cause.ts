@@ -4,6 +4,7 @@ import { describeFinding, describeLead, findingKind } from "../core/description.
 import { diagnoseLogs } from "../core/judge/diagnosis.ts";
 import { leadSuspect } from "../core/judge/lead-suspect.ts";
 import { reportedSuspect } from "../core/reported-finding.ts";
+import { ruleOf } from "../core/rules/catalog.ts";
 import { withSuspectText } from "../core/suspect.ts";
 import type { Cause, JobEvidence } from "./cause.ts";
 import { evictionCauses } from "./evictions.ts";
@@ -353,5 +354,6 @@ function logCause(evidence: JobEvidence): Cause {
     rank,
     node,
     action: lead?.action ?? null,
+    resubmits: log.deciding[0] && ruleOf(log.deciding[0])?.resubmits,
   };
 }

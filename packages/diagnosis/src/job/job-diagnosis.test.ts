@@ -2,6 +2,7 @@ import type { FaultKind } from "@ringrift/protocol";
 import type { JobOutcome, LinkedFault, LogFinding } from "@ringrift/protocol/internal";
 import { jobOutcome } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
+import { logRules } from "../core/rules/catalog.ts";
 import { showsFailure } from "./failure.ts";
 import { diagnoseJob } from "./job-diagnosis.ts";
 
@@ -59,6 +60,12 @@ it.each([
   ["hosts", { nodeLoss: "restarted" } as const],
 ])("avoids every node if several %s failed", (_, fields) => {
   expect(diagnose(fields, fields).advice[0]?.text).toBe("Resubmit with `--exclude=gpu-16,gpu-17`.");
+});
+
+it("types every advice to resubmit as a restart, so that it can be withheld", () => {
+  const steps = logRules.flatMap(({ id }) => diagnose(logged(finding(id, 0))).advice);
+  const types = steps.filter(({ text }) => /\bresubmit\b/i.test(text)).map(({ type }) => type);
+  expect(new Set(types)).toEqual(new Set(["restart_job"]));
 });
 
 it("identifies a cause regardless of its amounts and places", () => {

@@ -23,7 +23,7 @@ const attempt = (failed: boolean | null, fields: Partial<StoredJob> = {}, starte
       endedAt: startedAt + 200,
       nodes: [],
       why: "rank 1 hung",
-      diagnosis: { verdict: "job" },
+      diagnosis: { verdict: "job", advice: [] },
     },
     ...fields,
   }) as never;

@@ -33,8 +33,19 @@ export function restartStatus(
 }
 
 /** The input of the advice planner. */
-export function endedJobAdviceState({ restart, decision }: Partial<Restart> = {}): JobAdviceState {
-  return { isRunning: false, decision, hasLaterAttempt: restart === "requeued" || restart === "relaunched" };
+export function endedJobAdviceState(
+  { job, awaitsScheduler }: StoredJob,
+  { restart, decision }: Partial<Restart> = {},
+): JobAdviceState {
+  // Slurm announces these two ends in the job's output.
+  const isOpen = awaitsScheduler && job.outcome !== "timed_out" && job.outcome !== "canceled";
+  return {
+    isRunning: false,
+    decision,
+    hasLaterAttempt: restart === "requeued" || restart === "relaunched",
+    isUndecided: restart === "undecided" && decision?.state !== "refused" && decision?.state !== "advised",
+    unendedJob: job.kind === "slurm" && isOpen ? (job.arrayId ?? job.id) : undefined,
+  };
 }
 
 /** A batch script can continue with another program, and one user's runs outside a scheduler need not be related. */

@@ -15,7 +15,7 @@ function running(starts: readonly number[], process = "running"): Step {
 }
 
 function record(startedAt: number, endedAt: number, fields: Partial<StoredJob> = {}, job = {}): StoredJob {
-  const failure = { kind: "slurm", failed: true, nodes: ["n0"], diagnosis: { verdict: "node" } };
+  const failure = { kind: "slurm", failed: true, nodes: ["n0"], diagnosis: { verdict: "node", advice: [] } };
   const base = { command: "train.py", lastSeenAt: endedAt, isLost: false };
   return { ...base, job: { ...failure, startedAt, endedAt, ...job } as never, ...fields };
 }

@@ -1,4 +1,5 @@
 // core: pure
+import { withoutRecoveredNodes } from "@ringrift/diagnosis/internal";
 import { maxPreceding } from "@ringrift/history/internal";
 import { restartedAttempt } from "@ringrift/jobs/internal";
 import type { StoredJob } from "../history/job-records.ts";
@@ -30,12 +31,17 @@ export function stepAttempts(before: TrackedJob, facts: JobFacts): TrackedJob {
   const unclaimed = new Set<Earlier>([...before.ended, before.unrecorded ?? [], before.live ?? []].flat());
   const launch = liveLaunch(facts);
   const launches = [...records.map(({ job, command }) => ({ ...job, command })), ...(launch ? [launch] : [])];
+  // A node that only a job's output has blamed never had a fault that could clear.
+  const hasRecovered = (node: string): boolean =>
+    records.some(({ job, interruption }) => interruption && job.diagnosis?.node === node) &&
+    facts.faultsOf(node).every(({ severity }) => severity === "info");
   const ended = records.map((record, index): EndedAttempt => {
-    const { startedAt, diagnosis } = record.job;
+    const { startedAt } = record.job;
+    const verdict = withoutRecoveredNodes(record.job, hasRecovered);
     const attempt = { id: claimId(unclaimed, record) ?? newId(), startedAt, record };
     const later = launches.slice(index + 1, index + 1 + maxPreceding);
     const restart = restartStatus(attempt, later, facts);
-    return { ...attempt, ...restart, phase: "ended", verdict: diagnosis, isLatest: later.length === 0 };
+    return { ...attempt, ...restart, phase: "ended", verdict, isLatest: later.length === 0 };
   });
   const previous = before.live && unclaimed.has(before.live) ? before.live : undefined;
   const same = previous && launch && !startedAfter(launch, previous.lastStartAt) ? previous : undefined;

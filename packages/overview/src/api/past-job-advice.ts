@@ -21,9 +21,11 @@ export async function withPlannedAdvice(
   const attempts = await pastAttempts(store.jobs, records, query);
   return records.map((record) => {
     const { job } = record;
-    if (job.diagnosis === undefined) return job;
-    const state = { ...endedJobAdviceState(attempts.get(record)), drainOf: drainsAfter(job, store) };
-    return { ...job, diagnosis: { ...job.diagnosis, advice: planJobAdvice(job.diagnosis.advice, state) } };
+    const attempt = attempts.get(record);
+    const diagnosis = attempt?.verdict ?? job.diagnosis;
+    if (diagnosis === undefined) return job;
+    const state = { ...endedJobAdviceState(record, attempt), drainOf: drainsAfter(job, store) };
+    return { ...job, diagnosis: { ...diagnosis, advice: planJobAdvice(diagnosis.advice, state) } };
   });
 }
 

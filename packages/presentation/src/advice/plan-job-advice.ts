@@ -1,5 +1,11 @@
 // core: pure
-import { type AdviceStep, ownerStep, parseJobStep, type RequeueRecord } from "@ringrift/protocol/internal";
+import {
+  type AdviceStep,
+  ownerStep,
+  parseJobStep,
+  type RequeueRecord,
+  shellWord,
+} from "@ringrift/protocol/internal";
 import type { TimelineAttempt } from "../jobs/attempt-timeline.ts";
 import { isRequeued } from "../jobs/requeue-status.ts";
 
@@ -9,6 +15,10 @@ export interface JobAdviceState {
   /** The current decision about its automatic restart. */
   readonly decision?: RequeueRecord | null | undefined;
   readonly hasLaterAttempt?: boolean;
+  /** The leader may still requeue the failed job. */
+  readonly isUndecided?: boolean;
+  /** The ID of a Slurm job that may still run or be requeued, although its ranks have exited. */
+  readonly unendedJob?: string | undefined;
   /** `unneeded`: the node is out of service, or has recovered. `servers`: they can drain it. */
   readonly drainOf?: (node: string) => "unneeded" | "servers" | "manual";
 }
@@ -37,7 +47,7 @@ export function planJobAdvice(
   audience: Audience = "operator",
 ): readonly AdviceStep[] {
   const own = audience === "owner" ? stepsForOwner(steps, state) : steps;
-  const block = restartBlock(state, audience);
+  const block = restartBlock(state, audience) ?? unendedBlock(own, state);
   const kept = own.filter(({ type }) => !block?.omits.includes(type));
   const planned = [
     ...kept.flatMap((step) => withNodeState(step, state)),
@@ -89,6 +99,19 @@ function restartBlock(
   const text =
     "Check whether the training has finished, or continues in another job. A restart could repeat it.";
   return { omits, replacement: ownerStep("task", text) };
+}
+
+/** A copy would write the same checkpoints as the requeued job. */
+function unendedBlock(steps: readonly AdviceStep[], state: JobAdviceState): RestartBlock | null {
+  const { unendedJob, isUndecided } = state;
+  const omits = ["restart_job"] as const;
+  const undecided = ownerStep("wait", "The job may be restarted automatically. Check again in 3 minutes.");
+  if (unendedJob === undefined) return isUndecided ? { omits, replacement: undecided } : null;
+  const nodes = steps.find(({ type }) => type === "restart_job")?.faultyNodes ?? [];
+  const exclude = nodes.map((node) => shellWord(node)).join(",");
+  const avoid = exclude === "" ? "" : ` Later jobs need \`--exclude=${exclude}\`.`;
+  const text = `Do not start a copy while the job is in the queue, because it may still run or be requeued.${avoid}`;
+  return { omits, replacement: ownerStep("wait", text, `squeue --jobs=${shellWord(unendedJob)}`) };
 }
 
 function withNodeState(step: AdviceStep, { drainOf }: JobAdviceState): readonly AdviceStep[] {

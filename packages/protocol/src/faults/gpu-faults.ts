@@ -316,7 +316,7 @@ export const gpuFaults = faultsOfPart({
       "The GPU driver logged a GPU hang or an error that terminated an application. The cause may be a hardware fault.",
     howToTell: "`dmesg -T | grep -E 'NVRM|amdgpu'` on the node shows the error and the affected process.",
     remedy: [
-      advise.task("Resubmit the failed job."),
+      advise.task("If the scheduler has ended the job, resubmit it."),
       advise.note("If other jobs also fail on this GPU, have it inspected."),
     ],
     jobEffect: "related",

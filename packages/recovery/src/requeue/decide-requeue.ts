@@ -205,7 +205,7 @@ export function conflictNotice(
     });
     const own = ownExclusions(facts);
     const spare = conflict.excludedSpares?.find((node) => !own.includes(node));
-    const text = `Submit it again when the node is repaired, or remove ${spare} from its \`--exclude\` list, which rules out every spare node.`;
+    const text = `Once it has ended or you have canceled it, wait for the repair, or remove ${spare} from its \`--exclude\` list, which rules out every spare node. Then submit it again.`;
     return spare === undefined ? refusal : { ...refusal, advice: [{ text, command: null }] };
   }
   const waiting = notice("waiting", { reason: "faulty_spare", detail: stillFaulty.join(" or ") });

@@ -38,7 +38,7 @@ const explanations = {
   required_node: ["its `--nodelist` requires the faulty node %", "Submit it without `--nodelist`."],
   no_spare_node: [
     "it cannot run without the faulty node %",
-    "Submit it again when the node is repaired, or to a partition with a spare node.",
+    "Once it has ended or you have canceled it, submit it to a partition with a spare node, or wait for the repair.",
   ],
   faulty_spare: ["it has no spare node until % has recovered"],
   dependent: [

@@ -152,6 +152,7 @@ export const launchRules: readonly Rule[] = [
       "Munge ",
     ],
     when: /\berror: (?:Task launch|Application launch|task \d+ launch|timeout waiting|Nodes \S+ are|.{0,40}[Pp]rolog|spank|Failed to invoke|Could not open std|execve\(\): \S+\/slurm_script: No such|Munge \w+ failed)/,
+    resubmits: true,
     summary: "Slurm could not launch the job's tasks",
     action:
       "Resubmit on other nodes. Ask an administrator to check the log of slurmd, its prolog and plugins, and MUNGE.",
@@ -162,6 +163,7 @@ export const launchRules: readonly Rule[] = [
     role: "exit",
     ignoresLevel: true,
     phrases: ["DUE TO JOB NOT ENDING WITH SIGNALS"],
+    resubmits: true,
     summary: "A process did not exit after SIGKILL, usually because a driver or file system blocks it",
     action: "Resubmit on other nodes. Ask an administrator to check the node's kernel log and mounts.",
   },
@@ -183,6 +185,7 @@ export const launchRules: readonly Rule[] = [
       "ping failed on ",
     ],
     unless: /github|gitlab/,
+    resubmits: true,
     summary: "The launcher could not reach its daemon on a node (MPI, PALS, SSH or slurmstepd)",
     action: "Check that the node is running and reachable, then resubmit the job.",
   },

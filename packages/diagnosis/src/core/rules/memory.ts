@@ -93,6 +93,7 @@ export const memoryRules: readonly Rule[] = [
       "Free memory on device",
     ],
     when: /out.of.memory|on startup is less than/i,
+    resubmits: true,
     summary: "The GPU had too little free memory at initialization",
     action:
       "Run nvidia-smi on the node: another process may occupy the GPU, or the GPU is faulty. Resubmit on other nodes.",
@@ -102,6 +103,7 @@ export const memoryRules: readonly Rule[] = [
     fallback: "gpu_unavailable",
     role: "symptom",
     phrases: [],
+    resubmits: true,
     summary: "CUDA out of memory on an occupied GPU",
     action:
       "Find the other process with nvidia-smi, or resubmit on other nodes. If the memory is the job's own, give each rank and framework its own GPU.",

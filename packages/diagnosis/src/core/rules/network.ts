@@ -16,6 +16,7 @@ export const networkRules: readonly Rule[] = [
     ],
     when: /port error|(?:device|port) (?:fatal|catastrophic)|event ?: local catastrophic|PORT_ERR|DEVICE_FATAL/i,
     ignoresLevel: true,
+    resubmits: true,
     summary: "An InfiniBand or RoCE port went down",
     action: "Resubmit on other nodes. Ask an administrator to check the adapter, cable and switch port.",
   },

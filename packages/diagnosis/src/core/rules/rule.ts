@@ -34,6 +34,8 @@ export interface Rule {
   readonly countsInWarnings?: true;
   /** The message is a regular report, whatever its log level. */
   readonly ignoresLevel?: true;
+  /** Its action is to resubmit the job. The verdicts `node` and `scheduler` imply that. */
+  readonly resubmits?: true;
   readonly summary: string;
   readonly action: string;
 }

@@ -102,7 +102,7 @@ export const amdgpuRules: readonly FaultRule[] = [
     ],
     words: () => ({ summary: "GPU hang detected (%)" }),
     remedy: [
-      advise.task("The driver usually resets the GPU; resubmit the failed job."),
+      advise.task("The driver usually resets the GPU. If the scheduler has ended the job, resubmit it."),
       advise.note("If the GPU does not recover, drain the node and reboot it."),
     ],
     windowSeconds: day,

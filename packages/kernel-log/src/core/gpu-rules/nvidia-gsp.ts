@@ -75,7 +75,7 @@ export const nvidiaGspRules: readonly FaultRule[] = [
     ],
     words: () => ({ summary: "A GPU appears to be locked up" }),
     remedy: [
-      advise.task("Resubmit the job."),
+      advise.task("If the scheduler has ended the job, resubmit it."),
       advise.note("If `nvidia-smi` hangs or shows errors, drain the node and reboot it."),
     ],
     windowSeconds: 10 * minute,

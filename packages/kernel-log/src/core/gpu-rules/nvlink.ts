@@ -85,7 +85,9 @@ export const nvlinkRules: readonly FaultRule[] = [
     shapes: [new RegExp(`${nvrm}.*Abrupt nvidia-imex daemon shutdown detected`)],
     severity: "warning",
     remedy: [
-      advise.task("Check the nvidia-imex log and restart the service. Then resubmit the failed jobs."),
+      advise.task(
+        "Check the nvidia-imex log and restart the service. Then resubmit the jobs that the scheduler has ended.",
+      ),
     ],
     windowSeconds: 10 * minute,
   }),
