@@ -374,7 +374,7 @@ groups:
           description: "A job's steps have taken at least 20% longer than usual for 3 minutes and 60 steps, and a cause was found: the data loader, CPU contention, a CPU quota, a throttled GPU, or a node fault that began with the slowdown. The job is never stopped, and no node is drained for it. Recommended action: Inspect the job's ranks: `ringrift job ID`"
           runbook_url: http://ringrift:8790/runbooks/job_slow
       - alert: JobStuck
-        expr: "max without (job, instance) (ringrift_job_stuck) == 1"
+        expr: "max without (job, instance) (ringrift_job_stuck) == 1 unless max without (job, instance) (ringrift_job_unallocated)"
         for: 2s
         labels: { severity: critical }
         annotations:

@@ -133,6 +133,8 @@ tests:
       - { series: 'ringrift_job_stuck{job="s", instance="s1", kind="slurm", id="7"}', values: "1x20" }
       - { series: 'ringrift_job_stuck{job="s", instance="s2", kind="slurm", id="7"}', values: "1x20" }
       - { series: 'ringrift_job_stuck{job="s", instance="s1", kind="slurm", id="8"}', values: "0x20" }
+      - { series: 'ringrift_job_stuck{job="s", instance="s1", kind="user", id="ada"}', values: "1x20" }
+      - { series: 'ringrift_job_unallocated{job="s", instance="s1", kind="user", id="ada"}', values: "1x20" }
       - { series: 'ringrift_job_loss{job="s", instance="s1", kind="slurm", id="7"}', values: "2x20" }
       - {
           series: 'ringrift_job_loss{job="s", instance="s1", kind="slurm", id="8"}',

@@ -139,7 +139,7 @@ export const faultExpressions: readonly FaultExpression[] = [
   },
 
   { kind: "job_slow", part: "id", expr: `${value("job_slow")} == 1` },
-  { kind: "job_stuck", part: "id", expr: `${value("job_stuck")} == 1` },
+  { kind: "job_stuck", part: "id", expr: `${value("job_stuck")} == 1 unless ${value("job_unallocated")}` },
   {
     kind: "loss_invalid",
     part: "id",

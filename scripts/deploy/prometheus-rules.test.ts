@@ -15,6 +15,7 @@ it("A rule asks only for metrics that agents or servers have", () => {
     "ringrift_job_loss",
     "ringrift_job_slow",
     "ringrift_job_stuck",
+    "ringrift_job_unallocated",
   ]);
   const asked = faultExpressions.flatMap(({ expr }) => expr.match(/ringrift_\w+/g) ?? []);
   expect(asked.filter((name) => !known.has(name))).toEqual([]);

@@ -23,7 +23,7 @@ export {
   readHang,
 } from "./hangs.ts";
 export { JobCurves } from "./job-curves.ts";
-export { causingFault, coincidingFault, jobProblem } from "./job-faults.ts";
+export { causingFault, coincidingFault, isUnallocated, jobProblem } from "./job-faults.ts";
 export {
   concernsJob,
   hitJobs,

@@ -92,10 +92,13 @@ function nodesText(nodes: readonly string[]): string {
   return more <= 1 ? nodes.join(", ") : `${nodes.slice(0, mostNamed).join(", ")} and ${more} more nodes`;
 }
 
-/** Any local user can fake the hang of a run that holds neither an allocation nor a GPU, so it pages nobody. */
-function hangSeverity({ owner: { kind }, run }: RunningJob): Fault["severity"] {
-  const isScheduled = kind === "slurm" || kind === "kubernetes";
-  return isScheduled || run.ranks.some(({ gpu }) => gpu !== null) ? "critical" : "warning";
+/** Whether a run has neither a scheduler job nor a GPU. Any local user can fake its hang, so that pages nobody. */
+export function isUnallocated({ owner: { kind }, run }: RunningJob): boolean {
+  return kind !== "slurm" && kind !== "kubernetes" && run.ranks.every(({ gpu }) => gpu === null);
+}
+
+function hangSeverity(job: RunningJob): Fault["severity"] {
+  return isUnallocated(job) ? "warning" : "critical";
 }
 
 function faultOf(job: RunningJob): Fault | null {

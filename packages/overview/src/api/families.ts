@@ -1,5 +1,7 @@
 // core: pure
+
 import type { RunningJob } from "@ringrift/jobs";
+import { isUnallocated } from "@ringrift/jobs/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { type MetricFamily, type MetricSample, stateSet } from "@ringrift/metrics";
 import { inventoryValues } from "@ringrift/presentation/internal";
@@ -199,7 +201,7 @@ function* jobFamilies(jobs: readonly RunningJob[], now: number): Generator<Metri
   yield gauge(
     "ringrift_job_loss",
     "Latest loss reported by the job. Absent while a logged NaN may be a single overflow.",
-    each(({ loss, isLossUnconfirmed }) => (loss === null || isLossUnconfirmed ? null : Number(loss))),
+    each(({ loss }) => (loss === null ? null : Number(loss))),
   );
   yield gauge(
     "ringrift_job_stuck",
@@ -207,6 +209,11 @@ function* jobFamilies(jobs: readonly RunningJob[], now: number): Generator<Metri
     each(({ motion }) =>
       motion === "stuck" ? 1 : motion === "unknown" || motion === "may_be_stuck" ? null : 0,
     ),
+  );
+  yield gauge(
+    "ringrift_job_unallocated",
+    "1 for a run that has neither a scheduler job nor a GPU. Absent otherwise.",
+    jobs.filter(isUnallocated).map(({ owner: { kind, id } }) => ({ value: 1, labels: { kind, id } })),
   );
 }
 
