@@ -47,3 +47,10 @@ describe("a user's own stages", () => {
     );
   });
 });
+
+it("reads a stage's users as names or UIDs, and rejects anything else", () => {
+  const usersOf = (users: unknown) => parseStages({ sync: { limit: 1, users } })[0]?.users;
+  expect([usersOf(["etl", 1200]), usersOf("etl")]).toEqual([["etl", "1200"], ["etl"]]);
+  for (const users of ["etl, ada", ["*"], [""], { etl: true }])
+    expect(() => usersOf(users)).toThrow("sync.users");
+});

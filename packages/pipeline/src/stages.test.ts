@@ -153,3 +153,14 @@ describe("a trainer's report", () => {
     expect(stages.reports(now - 100_000 + 6 * 3600 + 1)[0]?.state).toBe("degraded");
   });
 });
+
+it("a stage is not made overdue by the stalled job of a user who cannot report it", () => {
+  const stages = createStages([{ name: "training", limitHours: 1 }]);
+  const ada = { kind: "user", id: "ada", name: "", user: "ada" } as const;
+  for (let step = 0; step <= 2; step += 1) {
+    stages.recordProgress("training", { step: 1 }, step * hour, ada);
+    stages.recordProgress("training", { step: 1 }, (step + 0.5) * hour, ada);
+    stages.record("training", { step }, (step + 0.5) * hour);
+  }
+  expect(stages.state(2.5 * hour)).toBe("healthy");
+});

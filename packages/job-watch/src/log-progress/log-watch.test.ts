@@ -443,3 +443,19 @@ it("records a logged step apart from the reported one, which servers compare wit
     validCheckpointStep: 5,
   });
 });
+
+it.each([
+  [false, "NaN"],
+  [null, null],
+  [true, null],
+])("records a single final NaN only after a clean end (failed: %s)", async (failed, loss) => {
+  await start(["log"]);
+  await pollAfter(steps(1, 5) + steps(6, 6, "nan"));
+  const group = [exit(0)];
+  const output = { status: "read", logs: [], progress: (await watch.finish(group)) as LogProgress } as const;
+  const said = failed === null ? null : { failed, reason: "" };
+  expect(composeOutcome({ group, output, hasRestarted: false, faults: [], said })).toMatchObject({
+    failed,
+    loss,
+  });
+});

@@ -169,3 +169,11 @@ it("takes size and start of a job of pods that was created again from its new po
     { world: 2, startedAt: now + 1 },
   ]);
 });
+
+it("reports a job while another user has more runs than fit into a report", () => {
+  const flood = Array.from({ length: 40 }, (_, index) =>
+    readingOf(index + 1, { owner: { kind: "container", id: `c${index}`, name: "", user: "mallory" } }),
+  );
+  const runs = toNodeRuns(look([], now, { readings: [...flood, readingOf(0)] }), now);
+  expect([runs.length, runs.at(-1)?.id]).toEqual([32, owner.id]);
+});
