@@ -1,3 +1,4 @@
+import { applyProposal, proposalText } from "@ringrift/orchestrator";
 import { createFault } from "@ringrift/protocol";
 import type { Repair } from "@ringrift/protocol/internal";
 import { expect, it, vi } from "vitest";
@@ -280,4 +281,67 @@ it("keeps an earlier drain when a failed repair is retried", async () => {
     "completed",
     true,
   ]);
+});
+
+it("reboots again when it retries a failed automatic repair", async () => {
+  const server = await serverWithFault();
+  await server.tick(10, 2);
+  await finish(server, "failed");
+  expect(latest(server)?.state).toBe("failed");
+  await repair(server);
+  await finish(server);
+  expect([server.node.reboots, latest(server)?.state]).toEqual([2, "completed"]);
+});
+
+it("repairs under an own drain despite three automatic drains, and a later pass completes it", async () => {
+  const server = await serverWithFault("");
+  await server.request("POST", "nodes/gpu-1/drain", { by: "on-call", reason: "new fans" });
+  drainThreeTimes(server);
+  await repair(server);
+  await finish(server, "failed");
+  await server.request("POST", "nodes/gpu-1/validate", {});
+  server.node.finishValidation("passed");
+  await server.tick(10, 3);
+  expect([server.node.reboots, latest(server)?.state]).toEqual([1, "completed"]);
+});
+
+it("does not reopen a completed repair whose request cannot be removed yet", async () => {
+  const server = await serverWithFault("");
+  await server.request("POST", "nodes/gpu-1/drain", { by: "on-call", reason: "new fans" });
+  await repair(server);
+  server.hasQuorum = false;
+  await finish(server);
+  const completed = latest(server);
+  await server.tick(10, 3);
+  expect([completed?.state, latest(server)]).toEqual(["completed", completed]);
+});
+
+const requestOf = (id: string, replaces?: string): string =>
+  proposalText({
+    type: "repair",
+    node: "gpu-9",
+    repair: { id, boot: "0badcafe", drain: "-", by: "", keepsDrain: false },
+    replaces,
+  });
+
+it("a late or repeated proposal neither replaces nor ends a newer request", () => {
+  const value = applyProposal(applyProposal("", requestOf("first")), requestOf("second", "first"));
+  const end = proposalText({ type: "end_repair", node: "gpu-9", id: "first" });
+  for (const late of [requestOf("first"), requestOf("rival", "first"), end])
+    expect(applyProposal(value, late)).toBe(value);
+});
+
+it("a restarted leader keeps the request for a node that has not reconnected yet", async () => {
+  const server = await RecoveryServer.create();
+  server.confirmDecisions(true, applyProposal("", requestOf("first")));
+  await server.tick(2, 3);
+  expect(server.overview.operatorDecisions().repairs?.size).toBe(1);
+});
+
+it("starts one repair for two simultaneous retries", async () => {
+  const server = await serverWithFault("");
+  await repair(server);
+  await finish(server, "failed");
+  const responses = (await Promise.all([repair(server), repair(server)])) as { changed: boolean }[];
+  expect(responses.filter(({ changed }) => changed)).toHaveLength(1);
 });
