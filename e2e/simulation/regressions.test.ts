@@ -30,6 +30,18 @@ const cases: Record<string, readonly [Scenario, string]> = {
     scenario([loseGpu, step("notification", "recover", { index: 0 }), step(5, "loseGpu", { node: 1 })]),
     "critical gpu_lost gpu-b",
   ],
+  "a fault and a leader crash while Alertmanager is failing": [
+    scenario(
+      [
+        step(0, "receiverOutage", { receiver: "alertmanager", mode: "refuses", seconds: 600 }),
+        loseGpu,
+        step(20, "crashLeader", { how: "silent", seconds: 20 }),
+        step(700, "recover", { index: 0 }),
+      ],
+      { servers: 3, recovery: {} },
+    ),
+    "standby",
+  ],
   "a pause between a reboot's approval and its request, and a leader crash": [
     scenario(
       [

@@ -1,25 +1,44 @@
 import { now } from "@ringrift/health-server/test-kit";
 import type { WebhookPayload } from "../world/environment.ts";
 import { componentNames, type Fault } from "../world/faults.ts";
+import type { SimulatedReceiver } from "../world/receivers.ts";
 import type { World } from "../world/world.ts";
 import { bounds, Durations, mentions, problemsOf } from "./expectations.ts";
 import type { Guarantee, Verdicts } from "./guarantee.ts";
 
+/** The interval of the requests to Alertmanager, the grace period and a timeout. */
+const takeoverSeconds = 60 + 30 + 15;
+
 /** Each problem that needs attention is open in every receiver, under its own node and component. */
 export const delivery: Guarantee = (world, verdicts) => {
-  const receivers = world.receivers.map((receiver) => ({ receiver, undelivered: new Durations() }));
+  const { standby } = world;
+  const alertmanager = world.receivers.find(({ name }) => name === "alertmanager")?.outage;
+  /** Since when a receiver must get the alerts. */
+  const dueSince = (receiver: SimulatedReceiver): number => {
+    if (receiver !== standby) return receiver.outage.until;
+    const failing = alertmanager?.periods.find(({ until }) => until > now());
+    return (failing?.since ?? now()) + takeoverSeconds;
+  };
+  const receivers = [...world.receivers, standby].map((receiver) => ({
+    receiver,
+    undelivered: new Durations(),
+  }));
   // A problem is confirmed only after the display bound.
   const limit = bounds.delivery - bounds.display;
   return {
     onSample: () => {
       const problems = problemsOf(world).filter(({ needsAttention }) => needsAttention);
+      if (alertmanager?.until === 0 && standby.open.length > 0)
+        verdicts.violated(
+          `"${standby.open[0]?.text}" is open in the standby, but Alertmanager has never failed.`,
+        );
       for (const { receiver, undelivered } of receivers) {
-        const { name, open, outage } = receiver;
+        const { name, open } = receiver;
         const missing = problems.filter(
           (problem) => !open.some(({ text, isCritical }) => isCritical && problem.isReportedBy(text)),
         );
         const overdue = undelivered.exceeding(limit, missing);
-        if (now() - Math.max(outage.until, world.servers.leaderSince) < bounds.delivery) continue;
+        if (now() - Math.max(dueSince(receiver), world.servers.leaderSince) < bounds.delivery) continue;
         for (const { identity } of problems) verdicts.exercised("critical alerts due", identity);
         for (const problem of overdue) verdicts.violated(`${problem.name} is not open in ${name}.`);
       }

@@ -49,7 +49,7 @@ export const quiet: Guarantee = (world, { exercised, violated }) => {
         violated(`Training is paused: ${status.pipeline.text}`);
       if (now() - Math.max(troubleUntil, servers.leaderSince) < closingSeconds) return;
       exercised("healthy periods", troubleUntil);
-      for (const { name, open } of receivers)
+      for (const { name, open } of [...receivers, world.standby])
         if (open.length > 0 && (name !== "webhook" || servers.crashes.length === 0))
           violated(`"${open[0]?.text}" is still open in ${name}.`);
     },

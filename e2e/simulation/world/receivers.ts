@@ -3,12 +3,13 @@ import type { Environment, NotifiedAlert, OwnerPayload, WebhookPayload } from ".
 import { ServiceOutage } from "./outage.ts";
 
 export const receiverNames = ["webhook", "pagerduty", "alertmanager"] as const;
-export type ReceiverName = (typeof receiverNames)[number] | "owners" | "pager";
+export type ReceiverName = (typeof receiverNames)[number] | "owners" | "pager" | "standby";
 
 export const receiverRules = (deadlineSeconds: number): string => `receivers:
   pager: { type: webhook, target: "http://pager/", severity: critical, remind: never, besideAlertmanager: true, waitForAutomation: true, deadline: ${deadlineSeconds}s }
   webhook: { target: "http://webhook/", besideAlertmanager: true }
   pagerduty: { target: "http://key@pagerduty/", severity: critical, besideAlertmanager: true }
+  standby: { type: pagerduty, target: "http://key@standby/", severity: critical }
   alertmanager: http://alertmanager/
   owner-webhook: http://owners/
 `;
@@ -60,7 +61,7 @@ export class SimulatedReceiver {
     const { mode } = this.outage;
     if (mode === "refuses") return 503;
     if (this.name === "webhook" || this.name === "pager") this.#receiveWebhook(body as WebhookPayload);
-    else if (this.name === "pagerduty") this.#receiveEvent(body as PagerDutyEvent);
+    else if (this.name === "pagerduty" || this.name === "standby") this.#receiveEvent(body as PagerDutyEvent);
     else if (this.name === "owners")
       this.#environment.record({ type: "ownerNotification", payload: body as OwnerPayload });
     else this.#receiveAlerts(body as AlertmanagerAlert[]);
@@ -83,7 +84,7 @@ export class SimulatedReceiver {
 
   /** An incident's log keeps the text of each event. */
   #receiveEvent({ dedup_key: key, payload }: PagerDutyEvent): void {
-    this.#environment.trace(`pagerduty ${key.slice(0, 6)}: ${payload?.summary ?? "resolved"}`);
+    this.#environment.trace(`${this.name} ${key.slice(0, 6)}: ${payload?.summary ?? "resolved"}`);
     if (payload === undefined) this.#open.delete(key);
     else {
       const text = `${this.#open.get(key)?.text ?? ""} ${payload.class} ${payload.summary} ${payload.custom_details.text}`;

@@ -39,6 +39,8 @@ export class World {
   readonly ownerReceiver: SimulatedReceiver;
   /** Gets critical alerts, and waits for automation. */
   readonly pager: SimulatedReceiver;
+  /** Gets critical alerts only while Alertmanager is failing. */
+  readonly standby: SimulatedReceiver;
   readonly deadlineSeconds: number;
   readonly servers: Servers;
   readonly operator: Operator;
@@ -77,6 +79,7 @@ export class World {
     this.receivers = receiverNames.map((name) => new SimulatedReceiver(name, environment));
     this.ownerReceiver = new SimulatedReceiver("owners", environment);
     this.pager = new SimulatedReceiver("pager", environment);
+    this.standby = new SimulatedReceiver("standby", environment);
     this.servers = new Servers({ ...environment, ids, rules, limits, scheduler: this.scheduler, onError });
     this.operator = new Operator(this.servers);
     this.commands = new NodeCommands(this.operator, this.scheduler);
@@ -107,7 +110,7 @@ export class World {
 
   /** Handles a server's HTTP request. @returns the status */
   async receive(hostname: string, body: unknown): Promise<number> {
-    const receiver = [...this.receivers, this.ownerReceiver, this.pager].find(
+    const receiver = [...this.receivers, this.ownerReceiver, this.pager, this.standby].find(
       ({ name }) => name === hostname,
     );
     return (await receiver?.receive(body)) ?? 404;
