@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { AlertListSender } from "./alert-list-sender.ts";
 import { alert, context } from "./notification.test.kit.ts";
 import { NotifyError } from "./notify-error.ts";
@@ -53,4 +53,17 @@ it("a heartbeat that refuses a call gets the next one a minute later, and one th
 it("a program that asks for a pause is left alone until then", async () => {
   const busy = new NotifyError("busy", { code: "REFUSED", retryAfterSeconds: 43 });
   expect(await calls(50, undefined, () => Promise.reject(busy))).toEqual([0, 43]);
+});
+
+it("a reelected leader tries a receiver again at once, whatever it responded in the earlier term", async () => {
+  const busy = new NotifyError("busy", { code: "REFUSED", retryAfterSeconds: 3600 });
+  const keep = vi.fn(() => Promise.reject(busy));
+  const sender = new AlertListSender({ tell: keep, keep }, () => 0);
+  for (const term of [1, 2]) {
+    sender.renew();
+    expect(sender.isDown).toBe(false);
+    sender.run({ cluster: context.cluster, pageUrl: null, wallSeconds: 0, alerts: [] });
+    await new Promise((resolve) => setImmediate(resolve));
+    expect([keep.mock.calls.length, sender.isDown]).toEqual([term, true]);
+  }
 });

@@ -138,12 +138,21 @@ describe("an automatic repair", () => {
     expect(sentTo("alertmanager").at(-1)).toContain("GpuLost");
   });
 
-  it("that starts after the page still gets its resolution to the pager", async () => {
-    const { server, sentTo } = await withLostGpu("gpu_lost: { recovery: advise }");
-    server.server.loadRules(`${receivers}faults:\n  ${repairs}\n`);
+  it("stays open for a pager that starts to wait for automation after it was paged", async () => {
+    const { server, sentTo } = await withLostGpu();
+    const waiting = receivers.replace(
+      '"http://oncall/",',
+      '"http://oncall/", waitForAutomation: true, remind: 5m,',
+    );
+    server.server.loadRules(`${waiting}faults:\n  ${repairs}\n`);
+    await server.tick(60, 6);
+    expect(sentTo("oncall")).toHaveLength(2);
     await repairUntil(server, 5);
     await server.tick(10, 15);
-    expect(sentTo("pager").at(-1)).toContain("Repaired");
+    expect([sentTo("oncall")[0], sentTo("oncall").at(-1)]).toEqual([
+      expect.stringMatching(/^CRITICAL gpu-1/),
+      expect.stringMatching(/^RESOLVED gpu-1.*Repaired/s),
+    ]);
   });
 
   it("pages when an operator takes over its drain", async () => {

@@ -78,3 +78,18 @@ it("an older leader's deliveries are not repeated until the target changes", asy
   await add("http://new/SECRET");
   expect(sent).toEqual(["old new", "new new"]);
 });
+
+it("a test that succeeds after its target was replaced does not vouch for the new one", async () => {
+  const server = await RecoveryServer.create();
+  const add = (target: string) =>
+    server.request("POST", "receivers", { type: "webhook", target, replace: true });
+  onTestFinished(
+    interceptHttp(async () => {
+      await add("http://new/");
+      return 200;
+    }),
+  );
+  await add("http://old/");
+  expect(await server.request("POST", "receivers/webhook/test")).toMatchObject({ ok: true });
+  expect(await server.request("GET", "receivers")).toMatchObject({ receivers: [{ state: "unknown" }] });
+});

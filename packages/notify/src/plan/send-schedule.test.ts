@@ -139,3 +139,12 @@ describe("a receiver that needs minutes for an answer", () => {
     expect(receiver.got).toEqual(["0 a", "3 b", "64 b", "67 c"]);
   });
 });
+
+it("a late response to an earlier message does not hide a newer failure", () => {
+  const receiver = new Receiver();
+  receiver.due = [due("slow"), due("next")];
+  receiver.answer = (cause) => (cause === "slow" ? "later" : { fault: "receiver" });
+  receiver.run(4);
+  receiver.end(due("slow"));
+  expect(receiver.schedule.state).toMatchObject({ works: false, failingSince: 3000 });
+});
