@@ -333,8 +333,9 @@ it("a late or repeated proposal neither replaces nor ends a newer request", () =
 
 it("a restarted leader keeps the request for a node that has not reconnected yet", async () => {
   const server = await RecoveryServer.create();
+  vi.spyOn(server.overview, "isSettled").mockReturnValue(false);
   server.confirmDecisions(true, applyProposal("", requestOf("first")));
-  await server.tick(2, 3);
+  for (let step = 0; step < 2; step += 1) await server.step(10, () => undefined);
   expect(server.overview.operatorDecisions().repairs?.size).toBe(1);
 });
 
