@@ -33,7 +33,7 @@ it("the dashboard of a follower takes over a drain that waits for a job", async 
   await until(() => stateOf("agent-2"), /^drained\|hold for vendor/);
 
   await dialog.getByRole("button", { name: "Done" }).click();
-  await page.getByRole("button", { name: "Repair…" }).click();
+  await page.getByRole("button", { name: "Repair…", exact: true }).click();
   await dialog.getByRole("button", { name: "Repair", exact: true }).click();
   await dialog.getByText(/is held .*hold for vendor/).waitFor();
   await dialog.getByRole("button", { name: "Override hold and reboot" }).click();
