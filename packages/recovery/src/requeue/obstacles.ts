@@ -69,7 +69,7 @@ const explanations = {
     "Submit it again, and ask an operator to raise `MinJobAge` in slurm.conf.",
   ],
   unconfirmed: [
-    "no agent observed a node fault or a hang that caused its failure",
+    "no agent observed that a node fault or a hang stopped all of its training",
     "Check its diagnosis before you submit it again. An error message alone never triggers a restart.",
   ],
   suspected: [
