@@ -407,3 +407,38 @@ describe("an exclusion", () => {
     expect(scene.queued.excludedNodes).toEqual(["gpu-1", "gpu-2"]);
   });
 });
+
+describe("a leader that loses its lease while it reads a job", () => {
+  const loseLease = (scene: RequeueScene): void => {
+    scene.slurm.read = async () => {
+      scene.server.hasLease = false;
+      return scene.queued;
+    };
+  };
+
+  it("records no decision", async () => {
+    const scene = await failedScene({ requeue: { appends: false, uid: 1000 } });
+    loseLease(scene);
+    await scene.pass(40);
+    expect([scene.server.hasLease, await scene.decisions()]).toEqual([false, ""]);
+  });
+
+  it("does not finish its restart", async () => {
+    const scene = await requeuedScene();
+    scene.change({ state: "ended" });
+    loseLease(scene);
+    await scene.pass(40);
+    expect(scene.server.overview.operatorDecisions().requeues).toMatchObject([{ stage: "held" }]);
+  });
+});
+
+it("a new leader records no restart from a replicated state that it has not confirmed", async () => {
+  const scene = await requeuedScene();
+  const { server } = scene;
+  const decisions = server.overview.operatorDecisions();
+  const requeues = decisions.requeues?.map((intent) => ({ ...intent, stage: "released" }));
+  server.elect();
+  server.confirmDecisions(false, JSON.stringify({ ...decisions, requeues }));
+  await scene.pass(40);
+  expect(await scene.decisions()).toBe("held");
+});

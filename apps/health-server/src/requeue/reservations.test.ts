@@ -1,6 +1,14 @@
 import { expect, it, vi } from "vitest";
 import { now } from "../../sim/index.ts";
-import { type Change, job, pause, plainRestart, RequeueScene, rejected } from "./server-requeues.test.kit.ts";
+import {
+  type Change,
+  job,
+  pause,
+  plainRestart,
+  RequeueScene,
+  rejected,
+  unrecognized,
+} from "./server-requeues.test.kit.ts";
 
 const reservedRestart = ["reserve", "requeue", "postpone", "attach", "resume"];
 const reserving = (): Promise<RequeueScene> => RequeueScene.create("act\nrequeueReservations: true");
@@ -148,4 +156,30 @@ it.each(deposals)("a job is not detached by a leader that %s while it reads the 
   };
   await scene.pass(40);
   expect([scene.commands, scene.reservations.size]).toEqual([reservedRestart, 1]);
+});
+
+it("a reservation is ended on the next try if Slurm fails to end it after a withdrawn restart", async () => {
+  const scene = await reserving();
+  const { reserve } = scene.slurm;
+  scene.slurm.reserve = (...args) => {
+    scene.change({ comment: "" });
+    return reserve(...args);
+  };
+  vi.spyOn(scene.slurm, "endReservation").mockRejectedValueOnce(unrecognized);
+  scene.fail();
+  await scene.pass(100);
+  expect([scene.commands, scene.reservations.size]).toEqual([["reserve without gpu-1"], 0]);
+});
+
+it("a new leader keeps a reservation until it has confirmed the replicated state", async () => {
+  const scene = await reserving();
+  await scene.pass(460);
+  scene.server.elect();
+  scene.server.confirmDecisions(false);
+  scene.relaunch();
+  await scene.pass(40);
+  expect(scene.reservations.size).toBe(1);
+  scene.server.confirmDecisions(true);
+  await scene.pass(20);
+  expect(scene.reservations.size).toBe(0);
 });
