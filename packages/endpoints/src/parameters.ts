@@ -25,7 +25,7 @@ export interface ParameterLimits {
   readonly wildcards: number;
 }
 
-export const defaultLimits: ParameterLimits = { characters: 1000, items: 20, wildcards: 20 };
+const defaultLimits: ParameterLimits = { characters: 1000, items: 20, wildcards: 20 };
 
 /** The first limit that the text exceeds, such as "20 wildcards", or null. */
 export function exceededLimit(text: string, own?: Partial<ParameterLimits>): string | null {
