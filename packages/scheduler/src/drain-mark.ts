@@ -5,12 +5,13 @@ import type { DrainOrder } from "./adapter.ts";
 import { withoutSlurmText } from "./slurm/own-reasons.ts";
 
 /** The reason to store in the scheduler. Its mark lets every server recognize an automatic drain. */
-export function markedReason({ alert, repairBoot, by, reason }: DrainOrder): string {
+export function markedReason({ alert, repairBoot, by, reason, addedHold }: DrainOrder): string {
   const text = reason.replaceAll(/\s+/g, " ").slice(0, 200);
   // Released servers read this mark as a manual drain, so they never return the node without validation.
   if (alert !== null && repairBoot !== undefined) return `ringrift-repair:${alert}:${repairBoot} ${text}`;
   if (alert !== null) return `ringrift:${alert} ${text}`;
-  return by === "" ? text : `${text} (by ${by})`.trim();
+  const added = addedHold === undefined ? "" : ` : ${addedHold.replaceAll(/[\s()]+/g, " ").slice(0, 200)}`;
+  return by === "" ? text : `${text} (by ${by})${added}`.trim();
 }
 
 /** @param by The user that the scheduler recorded. */

@@ -40,6 +40,8 @@ it.each<[string, Change, string?]>([
   ["a drain that the same user set in the scheduler", scontrol("vendor")],
   ["a drain whose reason Slurm has replaced", both(drainBy("bob"), scontrol("Kill task failed"))],
   ["an own drain to which someone appended", both(drainBy("ada"), append)],
+  ["an own drain that a colleague has repeated", both(drainBy("ada"), drainBy("bob"))],
+  ["a colleague's drain that the requester has repeated", both(drainBy("bob"), drainBy("ada"))],
   ["a takeover of an own repair", both(repair, drainBy("bob"))],
   [
     "another person's canceled repair",
@@ -62,6 +64,13 @@ it.each<[string, Change, string?]>([
   expect(await repair(server, { by })).toMatchObject(held);
   await server.tick(10, 8);
   expect(server.node.reboots).toBe(0);
+});
+
+it("shows both holds of a node that two operators have drained, and adds each once", async () => {
+  const server = await serverWithFault("");
+  for (const by of ["ada", "ada", "bob", "bob"]) await drainBy(by)(server);
+  const drain = (await server.slurm.look("gpu-1"))?.drain;
+  expect(drain).toMatchObject({ by: "ada", reason: "vendor : also held by bob: vendor" });
 });
 
 it("repairs under an own drain, and under a hold that the request overrides", async () => {

@@ -1,7 +1,7 @@
 import { type DrainAnswer, RingRiftError, schedulerNames } from "@ringrift/protocol";
 import { problemText, shellWord } from "@ringrift/protocol/internal";
 import { hasLastingDrain, isRebootPending, keepOwn } from "@ringrift/recovery/internal";
-import { manualReason, type NodeRef, nodeChanged } from "@ringrift/scheduler/internal";
+import { manualReason, type NodeRef, nodeChanged, withoutSlurmText } from "@ringrift/scheduler/internal";
 import { assertAgent, propose } from "../decisions/proposals.ts";
 import { type ManualRepairParts, manualRepairOf, nodeToChange } from "./manual-repairs.ts";
 
@@ -38,7 +38,7 @@ export async function drainManually(
   const repair = overview.recovery().repairs?.find(({ node }) => node === id);
   const hasEnded = repair?.alert === (manualRepair?.id ?? alert) && repair?.state !== "running";
   const isRepairing = (manualRepair ?? repairBoot) !== undefined && !hasEnded;
-  const now = await writeDrain(parts, found, request);
+  const now = await addHold(parts, await writeDrain(parts, found, request), request);
   const isReplaced = now !== found;
   // A replaced drain has already canceled the repair, and the leader removes its request too.
   if (manualRepair !== undefined && (isReplaced || isRepairing))
@@ -120,6 +120,25 @@ async function writeDrain(
   }
   if (found !== first) parts.onChange();
   return found;
+}
+
+/** The owner of a drain may repair under it, which another operator's drain must prevent. */
+async function addHold(
+  parts: ManualDrainParts,
+  found: NodeRef,
+  { by, reason }: DrainRequest,
+): Promise<NodeRef> {
+  const { drain } = found;
+  if (drain?.owner === undefined || drain.owner === by) return found;
+  const addedHold = `also held${by && ` by ${by}`}: ${reason}`;
+  await parts.inventory.drain(found, {
+    reason: withoutSlurmText(drain.reason),
+    by: drain.owner,
+    alert: null,
+    addedHold,
+  });
+  parts.onChange();
+  return await nodeToChange(parts, found.id);
 }
 
 /** Reads a node again, after any change that the leader may have begun. On the leader, the inventory waits for it. */

@@ -1,5 +1,6 @@
 import type { Drain } from "@ringrift/protocol";
 import type { DrainOrder, Presence, ScheduledNode, WorkScheduler } from "@ringrift/scheduler/internal";
+import { markedReason, readReason } from "@ringrift/scheduler/internal";
 
 /** What a program asked of the job scheduler. */
 export interface SlurmCall {
@@ -76,7 +77,10 @@ export class VirtualSlurm implements WorkScheduler {
 
   async drain({ name }: ScheduledNode, order: DrainOrder): Promise<void> {
     this.#note("drain", name);
-    this.#drains.set(name, { ...this.#drainOf(name, order), ...(order.by !== "" && { owner: order.by }) });
+    this.#drains.set(name, {
+      ...this.#drainOf(name, order),
+      ...(order.by !== "" && readReason(markedReason(order), "")),
+    });
   }
 
   async undrain({ name }: ScheduledNode): Promise<void> {
