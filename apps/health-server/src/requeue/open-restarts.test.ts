@@ -432,13 +432,14 @@ describe("a leader that loses its lease while it reads a job", () => {
   });
 });
 
-it("a new leader records no restart from a replicated state that it has not confirmed", async () => {
+it("a new leader records no step of a restart until it has confirmed the replicated state", async () => {
   const scene = await requeuedScene();
-  const { server } = scene;
-  const decisions = server.overview.operatorDecisions();
-  const requeues = decisions.requeues?.map((intent) => ({ ...intent, stage: "released" }));
-  server.elect();
-  server.confirmDecisions(false, JSON.stringify({ ...decisions, requeues }));
-  await scene.pass(40);
+  scene.change({ state: "completing" });
+  scene.server.elect();
+  scene.server.confirmDecisions(false);
+  await scene.pass(400, 40);
   expect(await scene.decisions()).toBe("held");
+  scene.server.confirmDecisions(true);
+  await scene.pass(20);
+  expect(await scene.decisions()).toBe("stalled");
 });
