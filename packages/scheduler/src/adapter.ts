@@ -27,7 +27,7 @@ export interface DrainOrder {
   readonly reason: string;
   /** The operator. Empty for an automatic drain. */
   readonly by: string;
-  /** A second operator's hold, which is appended to this one. Neither of them then owns the drain. */
+  /** A second person's hold, which is appended to this one. Neither of them then owns the drain. */
   readonly addedHold?: string;
   /** The ID of the alert that triggers an automatic drain. */
   readonly alert: string | null;

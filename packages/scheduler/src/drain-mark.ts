@@ -11,7 +11,7 @@ export function markedReason({ alert, repairBoot, by, reason, addedHold }: Drain
   if (alert !== null && repairBoot !== undefined) return `ringrift-repair:${alert}:${repairBoot} ${text}`;
   if (alert !== null) return `ringrift:${alert} ${text}`;
   const added = addedHold === undefined ? "" : ` : ${addedHold.replaceAll(/[\s()]+/g, " ").slice(0, 200)}`;
-  return by === "" ? text : `${text} (by ${by})${added}`.trim();
+  return `${text}${by && ` (by ${by})`}${added}`.trim();
 }
 
 /** @param by The user that the scheduler recorded. */

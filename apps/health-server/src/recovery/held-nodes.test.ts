@@ -20,6 +20,11 @@ const scontrol =
     slurm.amend("gpu-1", readReason(text, "ada"));
   };
 
+const setDown: Change = (server) => {
+  scontrol("evidence")(server);
+  server.slurm.amend("gpu-1", { state: "down" });
+};
+
 const append: Change = async (server) => {
   const drain = (await server.slurm.look("gpu-1"))?.drain;
   scontrol(`${drain && markedReason({ ...drain, by: drain.owner ?? "" })} : do not reboot`)(server);
@@ -42,6 +47,7 @@ it.each<[string, Change, string?]>([
   ["an own drain to which someone appended", both(drainBy("ada"), append)],
   ["an own drain that a colleague has repeated", both(drainBy("ada"), drainBy("bob"))],
   ["a colleague's drain that the requester has repeated", both(drainBy("bob"), drainBy("ada"))],
+  ["an own drain of a node that was set down in the scheduler", both(setDown, drainBy("ada"))],
   ["a takeover of an own repair", both(repair, drainBy("bob"))],
   [
     "another person's canceled repair",

@@ -1,7 +1,14 @@
 import { type DrainAnswer, RingRiftError, schedulerNames } from "@ringrift/protocol";
 import { problemText, shellWord } from "@ringrift/protocol/internal";
 import { hasLastingDrain, isRebootPending, keepOwn } from "@ringrift/recovery/internal";
-import { manualReason, type NodeRef, nodeChanged, withoutSlurmText } from "@ringrift/scheduler/internal";
+import {
+  type DrainOrder,
+  isForeignDrain,
+  manualReason,
+  type NodeRef,
+  nodeChanged,
+  withoutSlurmText,
+} from "@ringrift/scheduler/internal";
 import { assertAgent, propose } from "../decisions/proposals.ts";
 import { type ManualRepairParts, manualRepairOf, nodeToChange } from "./manual-repairs.ts";
 
@@ -93,11 +100,7 @@ function withMark({ overview }: ManualDrainParts, { id, drain, down }: NodeRef):
 }
 
 /** @returns the same reference if the node already had a lasting drain */
-async function writeDrain(
-  parts: ManualDrainParts,
-  first: NodeRef,
-  { by, reason }: DrainRequest,
-): Promise<NodeRef> {
+async function writeDrain(parts: ManualDrainParts, first: NodeRef, request: DrainRequest): Promise<NodeRef> {
   const { overview, inventory } = parts;
   const { id } = first;
   const isLasting = (found: NodeRef): boolean =>
@@ -108,12 +111,10 @@ async function writeDrain(
       if (found.drain === null) break;
       throw nodeChanged(found.name, found.in.scheduler);
     }
-    const conflict = await inventory
-      .drain(found, { reason: manualReason(reason), by, alert: null })
-      .catch((error: unknown) => {
-        if (error instanceof RingRiftError && error.code === "NODE_CHANGED") return error;
-        throw error;
-      });
+    const conflict = await inventory.drain(found, drainOrder(found, request)).catch((error: unknown) => {
+      if (error instanceof RingRiftError && error.code === "NODE_CHANGED") return error;
+      throw error;
+    });
     found = await readAfterLeader(parts, found);
     // Only automation is overruled. Another operator's drain stands.
     if (conflict !== undefined && isLasting(found)) throw conflict;
@@ -122,21 +123,25 @@ async function writeDrain(
   return found;
 }
 
-/** The owner of a drain may repair under it, which another operator's drain must prevent. */
-async function addHold(
-  parts: ManualDrainParts,
-  found: NodeRef,
-  { by, reason }: DrainRequest,
-): Promise<NodeRef> {
-  const { drain } = found;
-  if (drain?.owner === undefined || drain.owner === by) return found;
-  const addedHold = `also held${by && ` by ${by}`}: ${reason}`;
-  await parts.inventory.drain(found, {
-    reason: withoutSlurmText(drain.reason),
-    by: drain.owner,
+/** Another person's hold is kept, or a drain would let its author reboot their node. */
+function drainOrder({ drain, down }: NodeRef, { by, reason }: DrainRequest): DrainOrder {
+  const held = drain ?? (down?.scheduler === "slurm" ? down : null);
+  const text =
+    held && isForeignDrain(held) && held.repairBoot === undefined ? withoutSlurmText(held.reason) : "";
+  if (held === null || held.owner === by || (text === "" && held.owner === undefined))
+    return { reason: manualReason(reason), by, alert: null };
+  return {
+    reason: text,
+    by: held.owner ?? "",
     alert: null,
-    addedHold,
-  });
+    addedHold: `also held${by && ` by ${by}`}: ${reason}`,
+  };
+}
+
+/** The owner of a drain may repair under it, which a second person's drain must prevent. */
+async function addHold(parts: ManualDrainParts, found: NodeRef, request: DrainRequest): Promise<NodeRef> {
+  if ((found.drain?.owner ?? request.by) === request.by) return found;
+  await parts.inventory.drain(found, drainOrder(found, request));
   parts.onChange();
   return await nodeToChange(parts, found.id);
 }

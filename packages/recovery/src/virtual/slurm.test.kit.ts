@@ -79,7 +79,7 @@ export class VirtualSlurm implements WorkScheduler {
     this.#note("drain", name);
     this.#drains.set(name, {
       ...this.#drainOf(name, order),
-      ...(order.by !== "" && readReason(markedReason(order), "")),
+      ...((order.by !== "" || order.addedHold !== undefined) && readReason(markedReason(order), "")),
     });
   }
 
