@@ -40,5 +40,5 @@ export async function hostUserName(hostRoot: string, uid: number): Promise<strin
   return parseUserNames(list ?? "").get(String(uid)) ?? (await hostSources.userName(String(uid))) ?? null;
 }
 
-/** For a procfs that is mounted from another system, which the local commands know nothing about. */
-export const noSources: IdentitySources = { userName: async () => null, slurmJob: async () => "no_slurm" };
+/** For a procfs that is mounted from another system. Its users are unknown here, but Slurm knows its jobs. */
+export const containerSources: IdentitySources = { ...hostSources, userName: async () => null };

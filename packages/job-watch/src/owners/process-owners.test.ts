@@ -4,6 +4,7 @@ import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync, wri
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { shareJobQueries } from "@ringrift/scheduler/internal/job-ends";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { createProcessOwners } from "./process-owners.ts";
 
@@ -111,6 +112,20 @@ describe("the owners of processes", () => {
     writeFileSync(join(folder, "7/environ"), "SLURM_JOB_ID=614");
     const found = await createProcessOwners(roots()).read(new Set([7, 5]), signal);
     expect(found.get(7)?.owner).toEqual({ kind: "user", id: "70001", name: "", user: "70001" });
+  });
+
+  it("do not join a job that runs elsewhere, also for an agent in a container", async () => {
+    shareJobQueries(async ({ job }) => (job === "615" ? ["70002", "R", job] : ["70001", "R", job]));
+    onTestFinished(() => shareJobQueries(undefined));
+    for (const pid of [615, 616]) {
+      write(pid, { cgroup: "/" });
+      writeFileSync(join(folder, `${pid}/status`), "Uid:\t70001\t70001\n");
+      writeFileSync(join(folder, `${pid}/environ`), `SLURM_JOB_ID=${pid}`);
+    }
+    const owners = createProcessOwners(roots());
+    const kinds = async (): Promise<string[]> =>
+      Array.from((await owners.read(new Set([615, 616]), signal)).values(), ({ owner }) => owner.kind);
+    await expect.poll(kinds).toEqual(["user", "slurm"]);
   });
 
   it("have the user names of the host, also for an agent in a container", async () => {

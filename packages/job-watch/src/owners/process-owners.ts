@@ -11,7 +11,7 @@ import {
 import { plainText } from "@ringrift/protocol/internal";
 import { containerClaimant, containerIdOfCgroup, seesHostFromContainer } from "./cgroup-owner.ts";
 import { commandName, isNotebook } from "./command-name.ts";
-import { hostSources, noSources } from "./identity-sources.ts";
+import { containerSources, hostSources } from "./identity-sources.ts";
 import { isInNamedPod, joinPods } from "./joined-pods.ts";
 import { createMemoryTextReader, type MemoryTextReader } from "./memory-text.ts";
 import { type Candidate, createOwnerVerifier, type VerifyOwners } from "./owner-verifier.ts";
@@ -65,7 +65,8 @@ export function createProcessOwners(
   memory: MemoryTextReader = createMemoryTextReader(),
 ): ProcessOwners {
   const { procRoot, jobOfPod } = options;
-  const verify = procRoot === "/proc" ? verifyOnHost : createOwnerVerifier(noSources, isAliveIn(procRoot));
+  const verify =
+    procRoot === "/proc" ? verifyOnHost : createOwnerVerifier(containerSources, isAliveIn(procRoot));
   let known: ReadonlyMap<number, Candidate> = new Map();
 
   function liveState(pid: number): ReturnType<typeof parseProcessState> {

@@ -144,3 +144,16 @@ it.each([
     queries,
   ]);
 });
+
+it.each([
+  [["1000", "R", "7"], { uid: 1000, isActive: true, arrayId: null }],
+  [["1000", "PD", "7"], "unavailable"],
+  [[], "unlisted"],
+  ["unavailable", "no_slurm"],
+] as const)(
+  "without a Slurm client, the server's reply %j gives the identity %j",
+  async (reply, identity) => {
+    serverReplies(reply);
+    expect(await readSlurmIdentity(slurm(fail("no configuration source")).env, "7")).toEqual(identity);
+  },
+);

@@ -67,18 +67,20 @@ export async function readRequeueTarget(
 
 /** Never throws. */
 export async function readSlurmIdentity(env: NodeJS.ProcessEnv, id: string): Promise<SlurmIdentity> {
+  let shared: SlurmIdentity = "no_slurm";
+  // A refusal is permanent, and a shared row can predate the job's start.
+  const showsActiveJob = (row: readonly string[]): boolean => {
+    const identity = parseSlurmIdentity(row);
+    shared = identity === "unlisted" ? identity : "unavailable";
+    return typeof identity === "object" && identity.isActive;
+  };
   try {
-    // A refusal is permanent, and a shared row can predate the job's start.
     return parseSlurmIdentity(await readShared({ env, timeoutMs }, id, "identity", showsActiveJob));
   } catch (error) {
     if (failedWith(error, /invalid job id/i)) return "unlisted";
-    return failedWith(error, notConfigured) ? "no_slurm" : "unavailable";
+    // An agent in a container has no Slurm client, but its server may.
+    return failedWith(error, notConfigured) ? shared : "unavailable";
   }
-}
-
-function showsActiveJob(row: readonly string[]): boolean {
-  const identity = parseSlurmIdentity(row);
-  return typeof identity === "object" && identity.isActive;
 }
 
 async function readShared(
