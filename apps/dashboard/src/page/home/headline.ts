@@ -64,7 +64,9 @@ export function nodeHeadline({ host, needs, reasons }: LiveNodePage): Headline {
   const checks = host.checks.all === 0 ? "" : `${capitalized(checksText(host))}.`;
   const state = `is ${stateText(host.state)}`;
   const texts = [
-    isKnown ? `${busyTitle(busy, { gpus: gpus.length, usableGpus: gpus.length })}.` : "",
+    isKnown
+      ? `${busyTitle(busy, { gpus: gpus.length, usableGpus: gpus.filter(({ tone }) => tone === "ok").length })}.`
+      : "",
     host.silentSince === null ? checks : `No data since ${timeText(host.silentSince)}.`,
     ...reasons.slice(0, 3).map((reason) => `${capitalized(reason.replace(/\.$/, ""))}.`),
   ];
