@@ -121,6 +121,10 @@ describe("after a fault of one of its GPUs, a running job", () => {
 
   it.each<[string, Aftermath]>([
     ["it finished long ago", { log: (at) => ({ stepAt: at - 90 }), hit: stopped(-80), peer: load("weak") }],
+    [
+      "it has just finished, and its peers wait in a barrier",
+      { log: () => ({ hasFinished: true }), peer: load("weak") },
+    ],
     ["its other rank has just finished", { peer: (at) => exited(at - 5) }],
     ["it has printed something since its last step", { log: () => ({ endsWithStep: false }) }],
     ["its other GPUs are idle", { peer: load("idle") }],
@@ -263,7 +267,9 @@ describe("a job that fails after an Xid", () => {
     ["it made a step 20 s later", { ...logged("cuda_error"), lastStepAt: 20 }, "node", 0],
     ["it no longer used the GPU", { ...logged("cuda_error"), isUnused: true }, "node", 0],
     ["it printed that it had finished", logged("finished", "cuda_error"), "node", 0],
-    ["its other runs kept computing", { ...logged("cuda_error"), gpuWorkedAt: 600 }, "node", 0],
+    ["it had made its last step", { ...logged("cuda_error"), lastStepAt: -3, hasFinished: true }, "node", 0],
+    ["an earlier stage had finished", { ...logged("finished", "cuda_error"), lastStepAt: -1 }, "node", 1],
+    ["its other runs kept computing", { ...logged("cuda_error"), gpuWorkedAt: 30 }, "node", 0],
     ["its output cannot be read", { output: "unreadable" }, "node", 0],
     ["it has an exception of its own", logged(keyError, "peer_lost"), "node", 0],
     ["that exception follows further steps", { ...logged(keyError), lastStepAt: 30 }, "job", 0],

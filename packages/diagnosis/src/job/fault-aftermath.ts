@@ -3,7 +3,7 @@ import type { LinkedFault, LogFinding } from "@ringrift/protocol/internal";
 import { isCrash, toEvidence } from "../core/judge/evidence.ts";
 import { ruleOf } from "../core/rules/catalog.ts";
 import type { JobEvidence } from "./cause.ts";
-import { faultLagSeconds, faultWindowSeconds } from "./fault-role.ts";
+import { faultLagSeconds } from "./fault-role.ts";
 
 /** The symptoms that only a process on a GPU can have. */
 const gpuSymptoms: ReadonlySet<string> = new Set([
@@ -20,19 +20,29 @@ const generalConsequences: readonly string[] = ["error_message", "terminated"];
 /** A launcher names the rank that failed. */
 const rankExits: readonly string[] = ["root_cause", "worker_exit"];
 
-/** Whether a hardware fault stopped the training: the job was working on that GPU, and its ranks then failed or waited. */
-export function stoppedTraining(evidence: JobEvidence, fault: LinkedFault): boolean {
+/**
+ * Whether a hardware fault stopped the training: the job was working on that GPU, and its ranks then failed or waited.
+ *
+ * @param isHung Its hang would justify a restart without the fault.
+ */
+export function stoppedTraining(evidence: JobEvidence, fault: LinkedFault, isHung: boolean): boolean {
+  if (hasFinishedTraining(evidence)) return false;
   const { parts, log, hang } = evidence;
   // The kernel names the process that a memory error has killed.
-  if (fault.subject.startsWith("process:")) return true;
-  const findings = parts.flatMap(({ logs }) => logs.flat());
-  if (findings.some((finding) => ruleOf(finding)?.role === "success")) return false;
+  if (isHung || fault.subject.startsWith("process:")) return true;
   // The GPUs of a small model draw as much power while they wait for a peer.
-  const hasOtherRun =
-    parts.some(({ gpuWorkedAt = 0 }) => gpuWorkedAt > fault.at + faultWindowSeconds) &&
+  const hasKeptWorking =
+    parts.some(({ gpuWorkedAt = 0 }) => gpuWorkedAt > fault.at + faultLagSeconds) &&
     hang === undefined &&
     !log.deciding.some(isPeerError);
-  return haveRanksFailed(evidence) && !isUnaffected(evidence, fault) && !hasOtherRun;
+  return haveRanksFailed(evidence) && !isUnaffected(evidence, fault) && !hasKeptWorking;
+}
+
+/** Whether the output shows the end of the training. Where steps were followed, an earlier stage's end does not count. */
+function hasFinishedTraining({ parts }: JobEvidence): boolean {
+  if (parts.some(({ lastStepAt }) => lastStepAt !== undefined))
+    return parts.some(({ hasFinished }) => hasFinished);
+  return parts.some(({ logs }) => logs.flat().some((finding) => ruleOf(finding)?.role === "success"));
 }
 
 /** Whether the ranks outlived the fault, so that something else, such as a later command, failed the job. */

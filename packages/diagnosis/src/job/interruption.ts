@@ -23,7 +23,7 @@ export function findInterruption(parts: readonly JobOutcome[], hang?: JobHang): 
   const isTimedOut = hang?.isSuspected === true && endedByTimeout(parts, hang);
   const role = fault && faultRole(fault);
   if (fault && role === "hardware")
-    return stoppedTraining(evidence, fault) || hang?.isConfirmed || isTimedOut
+    return stoppedTraining(evidence, fault, hang?.isConfirmed || isTimedOut)
       ? { since, faultyNode: node }
       : null;
   if (role === "network" || isLocal || (fault && isNvlinkXid(fault))) return { since, faultyNode: node };

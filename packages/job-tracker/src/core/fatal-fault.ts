@@ -62,16 +62,17 @@ export function fatalFault(
   if (mayRelaunch && stillSeconds < relaunchSeconds) return null;
   const aftermath = { ...hit, alive, isBroken, steps, stillSeconds };
   const certainty =
-    wasWorking(ranks, aftermath) && !ranks.some(hasExitedCleanly)
-      ? judgeStop(job, aftermath, now)
-      : "doubtful";
+    wasWorking(ranks, aftermath) && !mayHaveFinished(job.run) ? judgeStop(job, aftermath, now) : "doubtful";
   if (certainty === "doubtful") return doubt;
   return { node, fault, since, certainty: mayRelaunch ? "likely" : certainty };
 }
 
-/** Only an instrumented rank reports how it ended. */
-function hasExitedCleanly({ process, progress, end }: Rank): boolean {
-  return process === "ended" && progress !== null && end === undefined;
+/** Its output says so, or a rank has exited cleanly, which only an instrumented one reports. */
+function mayHaveFinished({ ranks, logs = [] }: RunningJob["run"]): boolean {
+  return (
+    logs.some(({ hasFinished }) => hasFinished) ||
+    ranks.some(({ process, progress, end }) => process === "ended" && progress !== null && end === undefined)
+  );
 }
 
 /** Whether a step or a GPU sample shows that the job was working on the GPU when it failed. */

@@ -111,11 +111,12 @@ function fromLog(
 function lastActivity(
   group: readonly KnownRank[],
   log: LogProgress | undefined,
-): Pick<Outcome, "lastStepAt" | "gpuWorkedAt"> {
+): Pick<Outcome, "lastStepAt" | "gpuWorkedAt" | "hasFinished"> {
   const steps = [log, ...group.map(({ status }) => status?.progress)].flatMap((each) => each?.stepAt ?? []);
-  const work = group.flatMap(({ gpuWork }) => gpuWork?.at ?? []);
+  const work = group.flatMap(({ gpuWork }) => gpuWork?.sampledAt ?? []);
   return {
     ...(steps.length > 0 && { lastStepAt: Math.round(Math.max(...steps)) }),
+    ...(log?.hasFinished && { hasFinished: true }),
     ...(work.length > 0 && { gpuWorkedAt: Math.round(Math.max(...work)) }),
   };
 }

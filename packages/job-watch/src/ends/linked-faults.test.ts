@@ -154,7 +154,7 @@ it("records the last step and the last GPU work of any rank", () => {
   const ranks = group.map((rank, index) => ({
     ...rank,
     status: index === 0 ? statusAt(5) : null,
-    gpuWork: { at: now - 20 + index, watts: 600, isWaiting: false },
+    gpuWork: { at: now, sampledAt: now - 20 + index, watts: 600, isWaiting: false },
   }));
   const output = { status: "read", logs: [] } as const;
   const outcome = composeOutcome({ group: ranks, hasRestarted: false, output, faults: [], said: null });

@@ -50,7 +50,7 @@ export class LogFollower {
 
   get log(): LogProgress | null {
     const { log } = this.#progress;
-    return log && { ...log, endsWithStep: this.#parser.endsWithStep() };
+    return log && { ...log, ...this.#parser.position() };
   }
 
   get hasOpenFile(): boolean {

@@ -132,7 +132,7 @@ it("dates steps by their writes, and measures the pace without checkpoints", asy
     ...{ step: 15, stepAt: at + 30, advanced: 10, stepSeconds: 2, intervalSeconds: 10 },
     ...{ loss: 2.25, lossAt: at + 30, invalidLossSince: null },
     ...{ pausedUntil: at + 20, checkpoint: { step: 10, at: at + 20 } },
-    endsWithStep: false,
+    ...{ endsWithStep: false, hasFinished: false },
   });
   expect(await pollAfter(`${steps(16)}\n`)).toMatchObject({ endsWithStep: true });
 });

@@ -17,6 +17,7 @@ export interface GpuLoad {
 
 /** What nvidia-smi last said of a GPU. */
 export interface GpuSample extends Pick<GpuStatus, "busId" | "utilizationRatio" | "powerWatts"> {
+  readonly sampledAt?: number | undefined;
   readonly limitWatts?: number | null;
   /** The part of the time in which its memory was read or written. */
   readonly memoryUse?: number | null;
@@ -92,6 +93,8 @@ export function usualWatts(load: GpuLoad | null): number | null {
 /** The last time at which a GPU was seen computing. Unlike its load, this outlasts the loss of the GPU. */
 export interface GpuWork {
   readonly at: number;
+  /** A sample stays current until the next one, so this can be earlier. */
+  readonly sampledAt?: number | undefined;
   readonly watts: number;
   /** It has been busy at less than half of that power since. This needs no usual power, which a new job lacks. */
   readonly isWaiting: boolean;
@@ -109,6 +112,7 @@ export function nextGpuWork(
   const hasDropped = isBusy && watts !== null && watts < (before?.watts ?? 0) / 2;
   // A long wait becomes the usual power of a new job.
   const isWaiting = hasDropped && (doing === "waits" || before?.isWaiting === true);
-  if (doing === "works" && !isWaiting) return { at: now, watts: watts ?? 0, isWaiting };
+  if (doing === "works" && !isWaiting)
+    return { at: now, sampledAt: gpu?.sampledAt, watts: watts ?? 0, isWaiting };
   return before && { ...before, isWaiting };
 }

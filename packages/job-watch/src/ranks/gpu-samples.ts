@@ -27,6 +27,7 @@ export function samplesOf(gpus: readonly GpuStatus[], checks: readonly CheckRepo
   for (const { readings } of checks)
     for (const { name, labels, value } of readings)
       if (wanted.has(name)) values.get(labels.uuid)?.set(labels.reason ?? name, value);
+  const sampledAt = checks.find(({ check }) => check === "gpu")?.observedAt;
   return gpus.map((gpu) => {
     const read = (name: string): number | null => values.get(gpu.uuid)?.get(name) ?? null;
     const hertz = read("gpu_sm_clock_hertz");
@@ -34,6 +35,7 @@ export function samplesOf(gpus: readonly GpuStatus[], checks: readonly CheckRepo
     const throttle = read("gpu_idle") === 1 ? undefined : throttles.find(([name]) => read(name) === 1)?.[1];
     return {
       ...gpu,
+      sampledAt,
       limitWatts: read("gpu_power_limit_watts"),
       memoryUse: read("gpu_memory_utilization_ratio"),
       clock: {

@@ -77,6 +77,8 @@ export const jobOutcomeSchema = z.object({
   /** When the last step was reported or logged, and when a GPU was last seen computing. */
   lastStepAt: z.number().optional(),
   gpuWorkedAt: z.number().optional(),
+  /** As in `LogProgress`. */
+  hasFinished: z.boolean().optional(),
   world: count.nullable(),
   /** After an invalid loss: the step of the last checkpoint before it, if one is known. */
   validCheckpointStep: z.number().optional(),

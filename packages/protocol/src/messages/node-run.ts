@@ -78,8 +78,10 @@ const logProgress = z.object({
   invalidLossSince: time.nullable(),
   /** When the output last showed an evaluation or a checkpoint. */
   pausedUntil: time.nullable(),
-  /** Whether a step or loss is the last thing that the job has printed. */
+  /** Whether the output ends with the usual lines of a step. */
   endsWithStep: z.boolean().optional(),
+  /** The last step reached its total, or a message says that training has finished. */
+  hasFinished: z.boolean().optional(),
   /** The last completed checkpoint, and while the loss is invalid, the last one that a finite loss covers. */
   checkpoint: savedStep.nullable(),
   validCheckpoint: savedStep.nullable().optional(),

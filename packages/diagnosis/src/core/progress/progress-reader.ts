@@ -2,6 +2,7 @@ import { type LogLine, parseLine } from "../scan/log-line.ts";
 import { restartPhrases } from "../scan/progress.ts";
 import { createGenericFormat, type GenericFormat } from "./generic-format.ts";
 import { createLineSplitter, type LineSplitter } from "./line-splitter.ts";
+import { createLoopTracker, type LoopPosition } from "./loop-position.ts";
 import { readLightningBar, readNamedLine } from "./named-formats.ts";
 import { type ProgressBar, parseRichBar, parseTqdmBar } from "./progress-bar.ts";
 import type { Reading } from "./reading.ts";
@@ -17,8 +18,7 @@ export interface ProgressReader {
   /** Bytes were skipped: discards the partial line before and after the gap. */
   skip(stream?: number): void;
   current(): PrintedProgress | null;
-  /** Whether the last line with text had a step or a loss. */
-  endsWithStep(): boolean;
+  position(): LoopPosition;
 }
 
 export interface ProgressHints {
@@ -53,9 +53,9 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
   const generics: (GenericFormat | undefined)[] = [];
   const genericOf = (stream: number): GenericFormat => (generics[stream] ??= createGenericFormat());
   const run = createRunProgress();
+  const loop = createLoopTracker(run.advanced);
   const trainer = createTrainerFormat(isTrainer);
   let isLightning = false;
-  let endsWithStep = false;
   /** verl prints generated text, in which any word can occur. */
   let isVerl = false;
 
@@ -87,11 +87,10 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
   function read(line: LogLine, stream: number, followsBlank: boolean): void {
     const bar = parseTqdmBar(line.body);
     const reading = bar === null ? readText(line, stream) : readBar(bar, stream, followsBlank);
-    if (reading !== null && reading !== "pause") {
-      // A bar's prefix precedes its carriage return.
+    // A bar's prefix precedes its carriage return.
+    if (reading !== null && reading !== "pause")
       run.add(reading, stream, bar === null ? `${stream} ${line.writer}` : `${stream} `);
-      endsWithStep = true;
-    }
+    loop.read(line.text, reading === "pause" ? null : reading);
     if (reading === "pause" || (reading === null && !isVerl ? pause : pauseInStep).test(line.text))
       run.notePause(line.text, stream);
   }
@@ -101,7 +100,7 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
     let followsBlank = false;
     const splitter = createLineSplitter((raw) => {
       const isBlank = raw.trim() === "";
-      endsWithStep &&= isBlank;
+      if (!isBlank) loop.countLine();
       if (relevant.test(raw)) read(parseLine(raw, 0), stream, followsBlank);
       followsBlank = raw.length > 20 && isBlank;
     });
@@ -118,6 +117,6 @@ export function createProgressReader({ isTrainer = () => false }: ProgressHints 
       generics[stream] = undefined;
     },
     current: run.current,
-    endsWithStep: () => endsWithStep,
+    position: loop.current,
   };
 }

@@ -30,6 +30,7 @@ export interface RunProgress {
   notePause(text: string, stream: number): void;
   skip(stream: number): void;
   restart(stream: number): void;
+  advanced(): number;
   current(): PrintedProgress | null;
 }
 
@@ -176,6 +177,7 @@ export function createRunProgress(): RunProgress {
       for (const [key, series] of allSeries) if (series.stream === stream) allSeries.delete(key);
       if (followed?.stream === stream) [followed, losses] = [null, createLossHistory(counts.advanced)];
     },
+    advanced: () => counts.advanced,
     current: () =>
       format && {
         format,
