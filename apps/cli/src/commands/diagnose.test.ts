@@ -162,6 +162,7 @@ it("shows the progress of standard input, with and without a failure", async () 
     fileWith(`Epoch 2: 9%|# | 9/99 [00:01<00:09, 1.0it/s, v_num=0]\n${crash}`),
   ]);
   expect(diagnoseScreen(report)).toContain("epoch 2, step 9\n");
+  expect(diagnoseScreen(await diagnoseFiles([fileWith(iteration(7, "-inf"))]))).toContain("loss -Infinity");
 });
 
 it.each([

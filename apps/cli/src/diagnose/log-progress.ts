@@ -1,10 +1,11 @@
 import { createProgressReader, type PrintedProgress } from "@ringrift/diagnosis/internal";
+import type { Loss } from "@ringrift/protocol";
 import { createLogTail, type LogTail } from "./log-tail.ts";
 
 export interface ReachedProgress {
   readonly step: number | null;
   readonly epoch: number | null;
-  readonly loss: number | "NaN" | null;
+  readonly loss: Loss | null;
 }
 
 /** Finds how far a job got in its logs, which are pushed one after another. */
@@ -61,7 +62,7 @@ export function createProgressSearch(fileCount: number): ProgressSearch {
       // Only the last pipeline stage has the loss, and DeepSpeed leaves it to the script.
       const sources = found.filter(({ format }) => format === best.format || best.format === "deepspeed");
       const loss = sources.find((source) => source.loss !== null)?.loss ?? null;
-      return { step, epoch: best.epoch, loss: typeof loss === "string" ? "NaN" : loss };
+      return { step, epoch: best.epoch, loss };
     },
   };
 }

@@ -42,7 +42,9 @@ export interface LogReport {
   readonly summary: string | null;
   readonly action: string | null;
   /** How far the last run got. */
-  readonly progress: Pick<ReachedProgress, "step" | "loss">;
+  readonly progress: Pick<ReachedProgress, "step"> & { readonly loss: number | "NaN" | null };
+  /** As printed, where `progress.loss` is `"NaN"` for any invalid loss. */
+  readonly invalidLoss?: Exclude<ReachedProgress["loss"], number | null>;
   /** Only if the step restarts in each epoch, or the log has no steps. */
   readonly epoch: number | null;
   readonly evidence: readonly LogEvidence[];
@@ -137,7 +139,7 @@ export async function diagnoseFiles(paths: readonly string[]): Promise<LogReport
   const files = new Set(selections.flatMap((selection) => selection.files));
   const search = createProgressSearch(files.size);
   for (const file of files) scans.push(await scanFile(file, search));
-  const { epoch, ...progress } = search.furthest();
+  const { epoch, step, loss } = search.furthest();
   const diagnosis = diagnoseLogs(scans.map(({ findings }) => findings));
   const { verdict, rank, deciding } = diagnosis;
   const lead = describeLead(diagnosis);
@@ -158,7 +160,8 @@ export async function diagnoseFiles(paths: readonly string[]): Promise<LogReport
     action: isConflict
       ? "Compare the times of the lines below, and confirm that the logs belong to one job."
       : (lead?.action ?? null),
-    progress,
+    progress: { step, loss: typeof loss === "string" ? "NaN" : loss },
+    ...(typeof loss === "string" && { invalidLoss: loss }),
     epoch,
     evidence: deciding.flatMap((finding) => {
       const description = describeFinding(finding);

@@ -54,11 +54,13 @@ function unreadableNotes(files: readonly LogFile[]): string[] {
     : notes;
 }
 
-function progressFields({ progress: { step, loss }, epoch }: LogReport): string[] {
+function progressFields({ progress, epoch, invalidLoss }: LogReport): string[] {
+  const { step } = progress;
+  const loss = invalidLoss ?? progress.loss;
   const parts = [
     ...(epoch === null ? [] : [`epoch ${epoch}`]),
     ...(step === null ? [] : [`step ${step.toLocaleString("en-US")}`]),
-    ...(loss === null ? [] : [`loss ${loss === "NaN" ? loss : Number(loss.toPrecision(5))}`]),
+    ...(loss === null ? [] : [`loss ${typeof loss === "string" ? loss : Number(loss.toPrecision(5))}`]),
   ];
   return parts.length === 0 ? [] : [field("Progress", parts.join(", "))];
 }

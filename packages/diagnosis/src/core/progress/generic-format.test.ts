@@ -133,6 +133,11 @@ it.each([
   expect(read(`${header}\n${logOf(row)}7,9\n`)).toMatchObject({ ...position, loss: 5.25 });
 });
 
+it.each(["nan", "-Infinity"])("reads the loss %s in a table", (loss) => {
+  const rows = `step loss\n${logOf("§ ¤")}6 ${loss}\n`;
+  expect(read(rows)).toMatchObject({ step: 6, loss: loss === "nan" ? "NaN" : loss });
+});
+
 describe("a loop over epochs", () => {
   const batches = (total: number, loss: number, last = total): string =>
     steps(1, last, (step) => `\r${step}/${total} [==>...] - loss: ${loss}\n`);

@@ -50,7 +50,7 @@ export function createGenericFormat(): GenericFormat {
       .match(/[^\s,|]+/g);
     if (/^\W{0,9}(?:epoch|step|iter)\w{0,5}[\s,|].*loss/i.test(line) && !/[:=]|\b\d/.test(line))
       columns = cells ?? [];
-    else if (cells?.length === columns.length && !/[a-z]{4}/i.test(line))
+    else if (cells?.length === columns.length && !/[a-z]{4}/i.test(line.replace(/infinity/gi, "")))
       return cells.map((cell, at) => `${columns[at]}: ${cell}`).join(", ");
     return cells?.length === 2 && line.startsWith("|") ? cells.join(": ") : line;
   }
