@@ -12,7 +12,7 @@ export {
   type PastJobQuery,
   scanPastJobs,
 } from "./history/job-history.ts";
-export { jobProjection, type StoredJob } from "./history/job-records.ts";
+export { followsTraining, jobProjection, type StoredJob } from "./history/job-records.ts";
 export type { JobSnapshot } from "./job-snapshot.ts";
 export { JobTracker } from "./job-tracker.ts";
 export { pastAttempts } from "./past-attempts.ts";

@@ -1,6 +1,6 @@
 // core: pure
 
-import { fatalFault, faultRole, type StoredJob } from "@ringrift/job-tracker/internal";
+import { fatalFault, faultRole, followsTraining, type StoredJob } from "@ringrift/job-tracker/internal";
 import type { RunningJob } from "@ringrift/jobs";
 import {
   causingFault,
@@ -84,7 +84,11 @@ export function startCandidate(job: RunningJob, aheadSeconds: number): Candidate
 }
 
 /** Null unless the job is hung, or a fault of its GPU may have stopped it. */
-export function runningCandidate(job: RunningJob, cluster: ClusterFacts): Candidate | null {
+export function runningCandidate(
+  job: RunningJob,
+  previous: StoredJob | undefined,
+  cluster: ClusterFacts,
+): Candidate | null {
   const { faultsOf, now, aheadSeconds } = cluster;
   const fatal = fatalFault(job, faultsOf, now);
   if (isHung(job.judged) && (fatal === null || fatal.certainty === "doubtful"))
@@ -97,7 +101,8 @@ export function runningCandidate(job: RunningJob, cluster: ClusterFacts): Candid
     cause: `${fatal.node}: ${fatal.fault.summary}`,
     faultyNode: fatal.node,
   } as const;
-  if (fatal.certainty === "doubtful") return { ...candidate, obstacle: "not_stopped" };
+  if (fatal.certainty === "doubtful" || followsTraining(previous, job.judged.step))
+    return { ...candidate, obstacle: "not_stopped" };
   const doubt = hangDoubt(job, now);
   const ownDoubt = doubt === "rank_failed" ? null : doubt;
   return {

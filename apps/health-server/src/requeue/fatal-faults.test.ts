@@ -1,5 +1,6 @@
 import { createFault, type FaultKind, type NodeRank, type NodeRun } from "@ringrift/protocol";
 import type { JobOutcome, LinkedFault, LogFinding, LogProgress } from "@ringrift/protocol/internal";
+import { jobOutcome } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { now } from "../../sim/index.ts";
 import { RequeueScene, restartElsewhere } from "./server-requeues.test.kit.ts";
@@ -290,5 +291,32 @@ describe("a job that fails after an Xid", () => {
     const [attempt] = scene.server.overview.jobTracker.snapshot().failures(0);
     expect([attempt?.verdict?.verdict, scene.queued.restarts]).toEqual([verdict, restarts]);
     if (restarts === 0 && verdict !== "job") expect(await scene.decisions()).toBe("refused unconfirmed");
+  });
+});
+
+describe.each([
+  ["has finished training", true, 0],
+  ["has not finished training", undefined, 1],
+])("after a program that %s, the script's next one", (_, hasFinished, restarts) => {
+  function recordTraining(scene: RequeueScene): void {
+    const [startedAt, endedAt] = [now() - 900, now() - 700];
+    const fields = { job: { kind: "slurm", id: "7", name: "train", user: "alice" } as const, failed: null };
+    const data = jobOutcome("gpu-1", endedAt, { ...fields, startedAt, world: 8, hasFinished });
+    scene.server.overview.events.record({ name: "JOB_OUTCOME", data }, now(), null);
+  }
+
+  it(`gets ${restarts} restarts if it fails without a step`, async () => {
+    const scene = await RequeueScene.create();
+    recordTraining(scene);
+    scene.fail({ step: null });
+    await scene.pass(100);
+    expect(scene.queued.restarts).toBe(restarts);
+  });
+
+  it(`gets ${restarts} restarts if it waits without a step`, async () => {
+    const scene = await faultyScene({ log: null, hit: stopped(), peer: load("weak") });
+    recordTraining(scene);
+    await scene.pass(100, 5);
+    expect(scene.queued.restarts).toBe(restarts);
   });
 });

@@ -52,6 +52,8 @@ export function findInterruptions(
   };
   return [
     ...failures.flatMap(({ record }) => failureCandidate(record, cluster) ?? []),
-    ...running.flatMap((job) => runningCandidate(job, cluster) ?? []),
+    ...running.flatMap(
+      (job) => runningCandidate(job, jobs.job(job.owner).ended.at(-1)?.record, cluster) ?? [],
+    ),
   ];
 }

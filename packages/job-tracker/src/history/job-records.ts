@@ -63,6 +63,8 @@ export interface StoredJob extends RecordedAttempt {
   readonly awaitsScheduler?: true;
   /** Some of its ranks have no record. */
   readonly isPartial?: true;
+  /** Its output shows that it finished training, and its script continued. */
+  readonly hasFinished?: true;
   /** Set if it is a Slurm job whose failure may justify a restart. */
   readonly interruption?: Interruption & NonNullable<JobOutcome["requeue"]>;
 }
@@ -134,6 +136,11 @@ function keyOf({ job, nodeId }: Pick<JobOutcome, "job" | "nodeId">): string {
   return jobKey(job, nodeId);
 }
 
+/** Whether a program without steps, such as an evaluation, runs after the script's training has finished. */
+export function followsTraining(previous: StoredJob | undefined, step: number | null): boolean {
+  return previous?.hasFinished === true && step === null;
+}
+
 /** Passes the restart counts and the checkpoint from each attempt to the next. */
 function chained(
   records: readonly JobRecord<StoredJob>[],
@@ -146,7 +153,9 @@ function chained(
       const before = earlier.get(record.key) ?? [];
       const attempt = withRestarts(record.body, before);
       const retried = attempt.job.restarts ? before.slice(-attempt.job.restarts).map(({ job }) => job) : [];
-      const body = { ...attempt, job: withEarlierFaultyNodes(attempt.job, retried) };
+      const { interruption, ...rest } = { ...attempt, job: withEarlierFaultyNodes(attempt.job, retried) };
+      const isSpared = interruption?.faultyNode && followsTraining(before.at(-1), attempt.job.step);
+      const body = interruption === undefined || isSpared ? rest : { ...rest, interruption };
       earlier.set(record.key, [...before, body].slice(-maxPreceding));
       return { ...record, body };
     });
@@ -173,6 +182,7 @@ function toRecord(attempt: readonly AttemptPart[], hangsOfJob: readonly ListedHa
   const isRequeued = parts.some(
     (part) => part.isRequeued || part.logs.flat().some(({ rule }) => rule === "requeued"),
   );
+  const leftAllocation = isRequeued || parts.some(({ scheduler }) => scheduler !== null);
   const ranks = parts.reduce((sum, part) => sum + part.ranks, 0);
   const namespace = job.id.split("/")[0];
   const pods = parts.flatMap((part) => part.pods ?? []).flatMap((pod) => [pod, `${namespace}/${pod}`]);
@@ -195,8 +205,9 @@ function toRecord(attempt: readonly AttemptPart[], hangsOfJob: readonly ListedHa
         parts.every(({ scheduler }) => scheduler === null) && { awaitsScheduler: true }),
       ...(parts.some(({ world }) => isDistributed({ world, ranks })) && { isPartial: true }),
       ...(interruption && { interruption: { ...interruption, ...requeueSafety(parts) } }),
+      ...(!leftAllocation && parts.some(({ hasFinished }) => hasFinished) && { hasFinished: true }),
       command: parts.find(({ command }) => command)?.command,
-      leftAllocation: isRequeued || parts.some(({ scheduler }) => scheduler !== null),
+      leftAllocation,
       isLost: parts.every(({ nodeLoss }) => nodeLoss === "down"),
     },
   };

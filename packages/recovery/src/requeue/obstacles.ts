@@ -78,7 +78,7 @@ const explanations = {
   ],
   not_stopped: [
     "one of its GPUs has failed, but nothing shows that this stopped the training",
-    "It may have finished, or its other runs may continue. Check its output, and use `scontrol requeue` if it is stuck.",
+    "It may have finished, or its other runs may continue. It is still restarted if its ranks turn out to be waiting. Check its output, and use `scontrol requeue` if it stays stuck.",
   ],
   rank_failed: [
     "a rank exited without a node fault",
