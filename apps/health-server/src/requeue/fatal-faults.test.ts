@@ -320,3 +320,18 @@ describe.each([
     expect(scene.queued.restarts).toBe(restarts);
   });
 });
+
+it.each([
+  ["whose record arrives after the job's end", true, 0],
+  ["that uses no GPU", false, 1],
+])("a GPU failure that is followed by a program %s", async (_, isRecorded, restarts) => {
+  const scene = await RequeueScene.create();
+  scene.fail({ scheduler: null });
+  scene.change({ state: "running", endedAt: null });
+  await scene.pass(100);
+  scene.change({ state: "failed", endedAt: now() });
+  await scene.pass(16, 4);
+  if (isRecorded) scene.fail({ startedAt: now() - 110, faults: [] });
+  await scene.pass(40, 4);
+  expect(scene.queued.restarts).toBe(restarts);
+});

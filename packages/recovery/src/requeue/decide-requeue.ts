@@ -119,7 +119,8 @@ function decideFinalState(
     return isLast ? notice("refused", { reason: "script_continues" }) : "ending";
   }
   if (state !== "failed" && (finalState === undefined || finalState === "CANCELLED")) return "ignore";
-  const isPartial = nodes.length < queued.nodes.length;
+  // Slurm's state goes into the record of the script's last program, which can still arrive.
+  const isPartial = nodes.length < queued.nodes.length || candidate.awaitsScheduler;
   if (isPartial && now - Math.max(queued.endedAt ?? 0, activeAt) < recordSeconds) return "ending";
   const isUnsettled = candidate.awaitsScheduler && now - (queued.endedAt ?? 0) < revisionSeconds;
   if (isUnsettled && finalState === "COMPLETED") return "ending";
