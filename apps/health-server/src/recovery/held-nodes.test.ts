@@ -79,6 +79,12 @@ it("shows both holds of a node that two operators have drained, and adds each on
   expect(drain).toMatchObject({ by: "ada", reason: "vendor : also held by bob: vendor" });
 });
 
+it("gives the drain of a colleague's repair to the operator who takes it over", async () => {
+  const server = await serverWithFault("");
+  await both(repair, drainBy("bob"))(server);
+  expect((await server.slurm.look("gpu-1"))?.drain).toMatchObject({ owner: "bob", reason: "vendor" });
+});
+
 it("repairs under an own drain, and under a hold that the request overrides", async () => {
   const server = await serverWithFault("");
   await drainBy("ada", "gpu-2")(server);

@@ -125,9 +125,10 @@ async function writeDrain(parts: ManualDrainParts, first: NodeRef, request: Drai
 
 /** Another person's hold is kept, or a drain would let its author reboot their node. */
 function drainOrder({ drain, down }: NodeRef, { by, reason }: DrainRequest): DrainOrder {
-  const held = drain ?? (down?.scheduler === "slurm" ? down : null);
-  const text =
-    held && isForeignDrain(held) && held.repairBoot === undefined ? withoutSlurmText(held.reason) : "";
+  const found = drain ?? (down?.scheduler === "slurm" ? down : null);
+  // The drain of a repair is taken over, whoever started it.
+  const held = found && isForeignDrain(found) && found.repairBoot === undefined ? found : null;
+  const text = withoutSlurmText(held?.reason ?? "");
   if (held === null || held.owner === by || (text === "" && held.owner === undefined))
     return { reason: manualReason(reason), by, alert: null };
   return {
