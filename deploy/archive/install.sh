@@ -15,7 +15,7 @@ server=
 ca=
 sum_x64=
 sum_arm64=
-# `ringrift up` reads this before it runs a server's script. Versions without it always reload systemd.
+# Without this line, `ringrift up` of 0.4.0 does not run the script while a container uses GPUs.
 # shellcheck disable=SC2034
 reload='when-safe'
 

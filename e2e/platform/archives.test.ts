@@ -49,7 +49,9 @@ it("has a wheel that installs the Python client without a package index", async 
 });
 
 it("has a Debian package in which lintian finds nothing, and scripts in which ShellCheck finds nothing", async () => {
-  const ofDebian = ["postinst", "prerm", "postrm"].map((name) => join(repository, "release/debian", name));
+  const ofDebian = ["preinst", "postinst", "prerm", "postrm"].map((name) =>
+    join(repository, "release/debian", name),
+  );
   await run("shellcheck", [
     join(release, "install.sh"),
     join(repository, "deploy/archive/launcher.sh"),

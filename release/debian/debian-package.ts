@@ -83,7 +83,8 @@ export async function packDebian(
   symlinkSync("../../lib/ringrift/dist", join(tree, "usr/libexec/ringrift/dist"));
   const facts = `Version: ${version}\nArchitecture: ${architecture}\nMaintainer: ${maintainer}\nInstalled-Size: ${kibibytes}\n`;
   write("DEBIAN/control", beside("control").replace("\n", `\n${facts}`));
-  for (const script of ["postinst", "prerm", "postrm"]) write(`DEBIAN/${script}`, beside(script), 0o755);
+  for (const script of ["preinst", "postinst", "prerm", "postrm"])
+    write(`DEBIAN/${script}`, beside(script), 0o755);
   await run("dpkg-deb", [
     "--root-owner-group",
     "-Zgzip",

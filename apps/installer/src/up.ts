@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { RingRiftError } from "@ringrift/protocol";
 import { givenArchives, publishDownloads } from "./distribution/downloads.ts";
-import { installBuild, runningInstallDir } from "./distribution/installed-builds.ts";
+import { installBuild, replacesBuild, runningInstallDir } from "./distribution/installed-builds.ts";
 import { upgradeNode } from "./distribution/node-upgrade.ts";
+import { preflightUpgrade } from "./distribution/upgrade-preflight.ts";
 import { withEtcdSource } from "./etcd/etcd-options.ts";
 import { preflightEtcd } from "./etcd/etcd-preflight.ts";
 import { runInForeground } from "./foreground/foreground.ts";
@@ -51,6 +52,7 @@ export async function up(options: UpOptions): Promise<void> {
   const upgrade =
     units !== null && upgradesFromServers(options, plan) ? await upgradeNode(plan, changes, release) : [];
   if (upgrade === true) return changes.isDryRun ? reportChanges(changes, [], options) : undefined;
+  const memberNotes = await checkMembers(plan, paths, units ?? [], options);
   if (!isAlreadyRunning) await assertPortsUsable(plan, units, options);
   if (units !== null) assertSecretsReadable(plan, units);
   const fileNotes = await checkFiles(plan, paths, units, options);
@@ -69,9 +71,34 @@ export async function up(options: UpOptions): Promise<void> {
     changes,
     script,
     isService: units !== null,
-    notes: [...plan.notes, ...fileNotes, ...etcdNotes, ...secureNotes, ...upgrade, ...notes, ...stale],
+    notes: [
+      ...plan.notes,
+      ...memberNotes,
+      ...fileNotes,
+      ...etcdNotes,
+      ...secureNotes,
+      ...upgrade,
+      ...notes,
+      ...stale,
+    ],
   };
   await finish(outcome, options, units === null && !isAlreadyRunning);
+}
+
+/** Only a new build can disconnect members, so a server that does not respond can still be reconfigured. */
+async function checkMembers(
+  plan: Plan,
+  paths: InstallPaths,
+  units: readonly Service[],
+  { join }: UpOptions,
+): Promise<readonly string[]> {
+  if (!replacesBuild(paths, units)) return [];
+  const isStopped = units.some(
+    ({ app, isEnabled, pid }) => app === "health-server" && isEnabled && pid === 0,
+  );
+  // A dry run without root cannot read the token.
+  const mayBeUnreadable = isStopped || (paths === systemPaths && !isRoot());
+  return await preflightUpgrade(plan, { join, mayBeUnreadable });
 }
 
 /**

@@ -29,6 +29,7 @@ export {
   type RepairAnswer,
   repairAnswerSchema,
 } from "./api/automation.ts";
+export { baselineVersion, isBeforeBaseline } from "./api/baseline.ts";
 export type { ElectionStatus } from "./api/election.ts";
 export {
   type FaultHistory,

@@ -15,6 +15,7 @@ import { RingRiftError } from "@ringrift/protocol";
 import { type Changes, entryExists, textOf } from "../host/changes.ts";
 import { type InstallPaths, legacyInstallDir, systemPaths } from "../host/install-paths.ts";
 import { run, tryToRun } from "../host/run-command.ts";
+import { isOlderThan, type Service } from "../systemd/services.ts";
 import { buildOf, commands, versionOf, writeInstallation } from "./archive.ts";
 
 /** The installation that this process runs from. This code is in its `dist` directory. */
@@ -38,10 +39,7 @@ export function installBuild(
   changes: Changes,
 ): { readonly directory: string; readonly isNew: boolean } {
   const { installDir, prefix } = paths;
-  const isNpm =
-    npmInstallDirs.includes(runningInstallDir) &&
-    binDirectories.some((directory) => resolvesTo(join(directory, "node"), process.execPath));
-  if (runningInstallDir === debianInstallDir || isNpm) return { directory: runningInstallDir, isNew: false };
+  if (isPackage()) return { directory: runningInstallDir, isNew: false };
   if (paths === systemPaths && existsSync(join(debianInstallDir, "bin/ringrift")))
     throw new RingRiftError(
       "RingRift is installed as a Debian package, but you are running a different copy.",
@@ -68,6 +66,20 @@ export function installBuild(
       replaceLink(legacyInstallDir, installDir);
     });
   return { directory: installDir, isNew };
+}
+
+/** Whether this run replaces the build on this host. A package manager has already replaced the files, but not the processes. */
+export function replacesBuild({ installDir }: InstallPaths, units: readonly Service[]): boolean {
+  if (!isPackage()) return textOf(join(installDir, "dist/build-id")) !== buildOf(runningInstallDir);
+  const buildFile = join(runningInstallDir, "dist/build-id");
+  return units.some((unit) => unit.isEnabled && isOlderThan(unit, [buildFile]));
+}
+
+function isPackage(): boolean {
+  const isNpm =
+    npmInstallDirs.includes(runningInstallDir) &&
+    binDirectories.some((directory) => resolvesTo(join(directory, "node"), process.execPath));
+  return isNpm || runningInstallDir === debianInstallDir;
 }
 
 /** Leaves one installation on the host, so that users and systemd start the same build. */

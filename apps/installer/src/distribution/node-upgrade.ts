@@ -1,12 +1,12 @@
 import { spawnSync } from "node:child_process";
 import { learntServers } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
+import { baselineVersion, isBeforeBaseline } from "@ringrift/protocol/internal";
 import type { Changes } from "../host/changes.ts";
 import { requestJoin, serverUrl } from "../join/join-request.ts";
 import type { Plan } from "../plan/plan.ts";
 import { withScheme } from "../plan/server-list.ts";
 import { caOf, keyringIn } from "../plan/service-config.ts";
-import { reloadRisk } from "../systemd/gpu-containers.ts";
 import { buildOf, valueIn } from "./archive.ts";
 import { runningInstallDir } from "./installed-builds.ts";
 
@@ -47,11 +47,6 @@ export async function upgradeNode(
     process.arch,
   );
   if (!("script" in offer)) return offer;
-  const risk = valueIn(offer.script, "reload") === "" ? reloadRisk() : null;
-  if (risk !== null)
-    return [
-      `The installer for the servers' ${buildText(offer.script)} always reloads systemd, and ${risk}, ${versionUnchanged}. Run \`sudo ringrift up\` again when no container uses GPUs.`,
-    ];
   const argv = process.argv.slice(2);
   const args = argv.toSpliced(argv.indexOf("up"), 1);
   changes.make(`download ${buildText(offer.script)} from ${offer.server} and run its \`up\` command`, () => {
@@ -85,6 +80,10 @@ export function chooseOffer(
     return [`Server versions differ, ${versionUnchanged}: ${list}. Upgrade all servers first.`];
   }
   if (builds.has(build)) return [];
+  if (offers.some(({ script }) => isBeforeBaseline(valueIn(script, "version")) === true))
+    return [
+      `The servers are older than ${baselineVersion}, ${versionUnchanged}. Upgrade them to ${baselineVersion} first.`,
+    ];
   return (
     offers.find(({ script }) => valueIn(script, `sum_${processor}`) !== "") ?? [
       `No server provides an archive for ${processor}, ${versionUnchanged}.`,

@@ -57,13 +57,10 @@ export async function requestJoin(
     });
   const sealed = sealedResponse.safeParse(response).data;
   if (sealed === undefined)
-    throw new RingRiftError(
-      `${server.origin} is not a RingRift server, or its version does not support join tokens.`,
-      {
-        code: "SERVER_ANSWER_BAD",
-        nextStep: "Check the address, or upgrade the servers first.",
-      },
-    );
+    throw new RingRiftError(`${server.origin} is not a RingRift server.`, {
+      code: "SERVER_ANSWER_BAD",
+      nextStep: "Check the address and port.",
+    });
   const { keys, facts } = joining.open(sealed);
   return { ...serverFacts.parse(facts), keys };
 }

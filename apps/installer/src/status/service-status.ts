@@ -3,6 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { learntServers, type NodeAgentConfig } from "@ringrift/config";
 import { HttpClient, loadClientTls, readBody } from "@ringrift/http-client";
 import { registeredAddress } from "@ringrift/mesh/internal";
+import { RingRiftError } from "@ringrift/protocol";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { inspectFile, textOf } from "../host/changes.ts";
@@ -105,29 +106,34 @@ export async function waitUntil(timeoutMs: number, condition: () => Promise<bool
   return false;
 }
 
+/** Sends a GET with the credentials of a service. @throws the connection's error, or RingRiftError for an HTTP error */
+export async function readJson(config: ServiceConfig, url: URL): Promise<unknown> {
+  const token = textOf(config.apiTokenFile ?? "")?.trim();
+  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
+  const client = new HttpClient(
+    config.meshTls === null
+      ? { ca: textOf(config.meshTlsCaFile ?? ""), own: null }
+      : loadClientTls(config.meshTls),
+  );
+  try {
+    const response = await client.ask(url, { method: "GET", headers, signal: AbortSignal.timeout(5000) });
+    const text = await readBody(response, maxResponseBytes);
+    // A service that is not ready explains why with status 503.
+    if (response.status === 200 || response.status === 503) return JSON.parse(text);
+    throw new RingRiftError(`HTTP ${response.status}`, { code: "SERVER_ANSWER_BAD" });
+  } finally {
+    client.close();
+  }
+}
+
 async function getJson<Value>(
   config: ServiceConfig,
   path: string,
   schema: z.ZodType<Value>,
 ): Promise<Value | null> {
-  const token = textOf(config.apiTokenFile ?? "")?.trim();
-  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  let client: HttpClient | undefined;
   try {
-    client = new HttpClient(
-      config.meshTls === null
-        ? { ca: textOf(config.meshTlsCaFile ?? ""), own: null }
-        : loadClientTls(config.meshTls),
-    );
-    const response = await client.ask(new URL(path, serviceUrl(config)), {
-      method: "GET",
-      headers,
-      signal: AbortSignal.timeout(5000),
-    });
-    return schema.parse(JSON.parse(await readBody(response, maxResponseBytes)));
+    return schema.parse(await readJson(config, new URL(path, serviceUrl(config))));
   } catch {
     return null;
-  } finally {
-    client?.close();
   }
 }
