@@ -43,8 +43,8 @@ esac
 
 here=$(dirname "$0")
 archive=ringrift-$version-linux-$cpu.tar.gz
-prefix=/usr/local
-[ "$(id -u)" = 0 ] || prefix=${HOME:?}/.local
+prefix=/usr/local installed=/usr/local/libexec/ringrift
+[ "$(id -u)" = 0 ] || prefix=${HOME:?}/.local installed=$HOME/.local/lib/ringrift
 # The join command saves this script as a temporary file.
 case $server:${0##*/} in ?*:tmp.??????????) rm -f "$0" ;; esac
 
@@ -68,8 +68,6 @@ for each in "x64:$sum_x64" "arm64:$sum_arm64"; do
   set -- "$@" --archive "$file"
 done
 
-# For root, this is a symlink into libexec.
-installed=$prefix/lib/ringrift
 if [ -n "$server" ] && [ "$(cat "$installed/dist/build-id" 2>/dev/null)" = "$build" ] && "$installed/bin/ringrift" --version >/dev/null 2>&1; then
   exec "$installed/bin/ringrift" up "$@"
 fi

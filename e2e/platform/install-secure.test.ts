@@ -170,7 +170,7 @@ describe("ringrift up --secure", { timeout: 300_000 }, () => {
       ["gpu-2", "ringrift up --secure"],
     ] as const)
       expect(JSON.parse(await run(name, `${command} --json`))).toMatchObject(unchanged);
-    const upgrade = "echo old > /usr/local/lib/ringrift/dist/build-id; ringrift up --quiet";
+    const upgrade = "echo old > /usr/local/libexec/ringrift/dist/build-id; ringrift up --quiet";
     expect(await run("gpu-2", upgrade)).toMatch(/download RingRift[\s\S]*restart ringrift-agent/);
     await expectConnected(4);
   });

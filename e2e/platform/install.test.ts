@@ -131,7 +131,7 @@ describe("the commands of docs/getting-started/install.md, on hosts without Node
   it("repair a program that lacks a file, also when two run at once and have no home", async () => {
     const install = `env -u HOME sh ${releaseName}/install.sh --quiet`;
     const both = await host("server-1").run(
-      `rm /usr/local/lib/ringrift/dist/node-agent.js; ${install} & ${install}; wait $!`,
+      `rm /usr/local/libexec/ringrift/dist/node-agent.js; ${install} & ${install}; wait $!`,
     );
     expect(both.match(/install RingRift/g)).toHaveLength(1);
   });
@@ -225,7 +225,7 @@ describe("the commands of the manual", () => {
       const socket = "/run/containerd/containerd.sock";
       require("node:http2").createServer().listen(socket, () => require("node:fs").chmodSync(socket, 0o600));`;
     await gpuHost.run(`
-      systemd-run --unit=containerd --property=RuntimeDirectory=containerd /usr/local/lib/ringrift/bin/node -e '${containerd}'
+      systemd-run --unit=containerd --property=RuntimeDirectory=containerd /usr/local/libexec/ringrift/bin/node -e '${containerd}'
       until [ -S /run/containerd/containerd.sock ]; do sleep 0.1; done
       systemctl restart ringrift-agent`);
     const scan = await gpuHost.run("ringrift scan --json || true");

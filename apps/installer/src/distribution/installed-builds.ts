@@ -59,12 +59,6 @@ export function installBuild(
     changes.make(`link its commands into ${join(prefix, "bin")}`, () => {
       for (const { link, target } of links) replaceLink(link, target);
     });
-  // Last, so that the commands work at every point of an interrupted migration.
-  if (paths === systemPaths && !resolvesTo(legacyInstallDir, installDir))
-    changes.make(`link ${legacyInstallDir} to ${installDir}`, () => {
-      rmSync(legacyInstallDir, { recursive: true, force: true });
-      replaceLink(legacyInstallDir, installDir);
-    });
   return { directory: installDir, isNew };
 }
 

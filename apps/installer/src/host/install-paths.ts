@@ -26,7 +26,7 @@ export const systemPaths: InstallPaths = {
   installDir: "/usr/local/libexec/ringrift",
 };
 
-/** Where earlier versions installed. Now a symlink, for `install.sh`, running processes and users' configuration. */
+/** 0.4.0 leaves a symlink to the installation here, which is removed along with it. */
 export const legacyInstallDir = "/usr/local/lib/ringrift";
 
 /** The paths of a foreground installation without root. */
