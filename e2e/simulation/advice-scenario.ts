@@ -49,7 +49,6 @@ export class AdviceScenario extends ScriptedLeader {
           return agreed;
         },
         assertLeader() {},
-        assertUpgraded() {},
         isWaking: () => false,
       },
     });

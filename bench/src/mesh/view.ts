@@ -31,7 +31,7 @@ export async function run(): Promise<Figure[]> {
     const note = `the epoch went from ${epoch} to ${(await leadership(leader)).epoch}`;
     const known = await alertsKnown();
     const nodesKnown = Math.min(...others.map((server) => savedView(server).nodes));
-    const { bytes, cut } = savedView(others[1]);
+    const { bytes } = savedView(others[1]);
     await leader.program.kill("SIGKILL");
     await waitFor("the next leader", async () => {
       const { leaderId } = await leadership(others[1]);
@@ -44,15 +44,10 @@ export async function run(): Promise<Figure[]> {
     });
     const name = `view_${nodes}_bad_nodes`;
     return [
-      { name: `${name}_nodes_known`, ...percent(nodesKnown), note: `older servers: ${cut.nodes} nodes` },
-      { name: `${name}_alerts_known`, ...percent(known), note: `older servers: ${cut.alerts} alerts` },
+      { name: `${name}_nodes_known`, ...percent(nodesKnown) },
+      { name: `${name}_alerts_known`, ...percent(known) },
       { name: `${name}_alerts_kept_by_next_leader`, ...percent(await alertsKnown()) },
-      {
-        name: `${name}_kb`,
-        unit: "KB",
-        value: bytes / 1000,
-        note: `older servers: ${Math.round(cut.bytes / 1000)} KB`,
-      },
+      { name: `${name}_kb`, unit: "KB", value: bytes / 1000 },
       { name: `${name}_leader_cpu_cores`, unit: "cores", value: ofLeader, note },
       { name: `${name}_other_server_cpu_cores`, unit: "cores", value: ofOther },
     ];

@@ -2,7 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
-import { type ReceiverList, type ServersAnswer, unpackView } from "@ringrift/protocol";
+import { inflateView } from "@ringrift/mesh";
+import type { ReceiverList, ServersAnswer } from "@ringrift/protocol";
 import { expect, vi } from "vitest";
 import { type Sink, startSink } from "../alerts/sink.ts";
 import { agreedLeader } from "../cluster/agreement.ts";
@@ -41,8 +42,11 @@ export function stateDirectory({ dataDir, id }: Member): string {
 }
 
 function savedDeliveryState(server: Member, node: string): string | undefined {
-  const { decided } = JSON.parse(readFileSync(join(stateDirectory(server), "cluster.json"), "utf8"));
-  return unpackView(decided.view).notifications.find((each) => each.node === node)?.deliveries[0]?.state;
+  const { deflatedView = "" } = JSON.parse(
+    readFileSync(join(stateDirectory(server), "cluster.json"), "utf8"),
+  );
+  return inflateView(Buffer.from(deflatedView, "base64"))?.notifications.find((each) => each.node === node)
+    ?.deliveries[0]?.state;
 }
 
 export async function kill(

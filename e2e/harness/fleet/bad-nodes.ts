@@ -2,7 +2,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { inflateView } from "@ringrift/mesh";
-import { savedOverviewSchema } from "@ringrift/overview";
 import type { AlertList, AlertRow } from "@ringrift/protocol";
 import { agreedLeader } from "../cluster/agreement.ts";
 import { type Cluster, type ClusterPlan, type Member, startCluster } from "../cluster/cluster.ts";
@@ -60,19 +59,11 @@ export async function firingAlerts(server: Member): Promise<readonly AlertRow[]>
 export function savedView({ dataDir, id }: Member): {
   readonly nodes: number;
   readonly bytes: number;
-  /** What older servers get. */
-  readonly cut: { readonly nodes: number; readonly alerts: number; readonly bytes: number };
 } {
   const file = JSON.parse(readFileSync(join(dataDir, "health-server", id, "cluster.json"), "utf8"));
-  const view = savedOverviewSchema.parse(file).decided?.view ?? { nodes: [], alerts: [] };
   const bytes = Buffer.from(file.deflatedView ?? "", "base64");
   return {
     nodes: inflateView(bytes)?.nodes.filter(({ id }) => id.startsWith("load-")).length ?? 0,
     bytes: bytes.length,
-    cut: {
-      nodes: view.nodes.length,
-      alerts: view.alerts.length,
-      bytes: Buffer.byteLength(JSON.stringify(view)),
-    },
   };
 }

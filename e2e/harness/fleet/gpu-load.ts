@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { deflateRawSync } from "node:zlib";
 import { encodeFrame, type NodeReport } from "@ringrift/protocol";
-import { firstVersionWithUpdates, nextReportChain, toReportUpdate } from "@ringrift/protocol/internal";
+import { nextReportChain, toReportUpdate } from "@ringrift/protocol/internal";
 import { connectInTime, type LoadConnection, sendHeartbeat } from "./load-connection.ts";
 import { nodeIdOf, reportTemplate } from "./report-template.ts";
 
@@ -80,11 +80,10 @@ function sendEmptyReport(node: SimulatedNode, fields: Partial<NodeReport>): void
   node.idleConnection?.socket.send(encodeFrame({ type: "report", nodeId: nodeIdOf(node.index), report }));
 }
 
-/** Like an agent, it omits unchanged series if all servers support that. */
+/** Like an agent, it omits unchanged series while it is connected to all servers. */
 function sendPartial(node: SimulatedNode, { template, updateTemplate }: (typeof schedule)[number]): void {
   const { connections, index, laterSeconds } = node;
-  const readUpdates = connections.filter(({ serverVersion }) => serverVersion >= firstVersionWithUpdates);
-  if (updateTemplate !== null && readUpdates.length === urls.split(",").length) {
+  if (updateTemplate !== null && connections.length === urls.split(",").length) {
     node.seq += 1;
     const update = updateTemplate({ node: index, seq: node.seq, laterSeconds });
     for (const { socket, chain } of connections)

@@ -15,7 +15,6 @@ export interface LoadConnection {
   readonly boot: number;
   readonly socket: WebSocket;
   /** The newest protocol version of the server. */
-  readonly serverVersion: number;
   seq: number;
 }
 
@@ -42,18 +41,16 @@ function connect(url: string, nodeId: string, boot: number, heartbeatMs: number)
         kid: null,
       }),
     );
-    let serverVersion = 0;
     const onMessage = (data: unknown): void => {
       const frame = decodeFrame(String(data));
       if (isRefused(frame)) socket.close();
       else if (frame.type === "challenge") {
-        serverVersion = frame.version;
         say({ type: "proof", mac: null });
       } else if (frame.type === "welcome") {
         // What comes after the welcome is read off the socket and left alone.
         socket.off("message", onMessage);
         socket.resume();
-        resolve({ nodeId, boot, socket, serverVersion, seq: 0 });
+        resolve({ nodeId, boot, socket, seq: 0 });
       }
     };
     socket.on("message", onMessage);

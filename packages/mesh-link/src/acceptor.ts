@@ -118,8 +118,8 @@ function issuedAtMs({ socket }: IncomingMessage): number | null {
  */
 function failureOf(reason: RefusalReason | "closed"): HandshakeFailure {
   const isHangUp = reason === "closed" || reason === "handshake_timeout" || reason === "refused_by_peer";
-  // A revoked agent that keeps retrying must not lock out others behind the same address.
-  return isHangUp || reason === "revoked" ? "hung_up" : "refused";
+  // A revoked or outdated agent that keeps retrying must not lock out others behind the same address.
+  return isHangUp || reason === "revoked" || reason === "version" ? "hung_up" : "refused";
 }
 
 const statusLines: Partial<Readonly<Record<RefusalReason, string>>> = {

@@ -21,7 +21,6 @@ const betweenServers: ReadonlySet<FrameType> = new Set([
   "election",
   "observations",
   "verdict",
-  "leader_view",
   "view_part",
   "view_taken",
   "node_revision",

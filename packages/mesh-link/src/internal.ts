@@ -23,17 +23,15 @@ export {
   readPrivateKey,
 } from "./credentials/pem-files.ts";
 export {
-  canMigrate,
   type LocalPeer,
-  listProblem,
   type RefusalReason,
-  readsList,
   takeCredentials,
   verifyCredentials,
   votersDigest,
 } from "./handshake/auth.ts";
 export type { HandshakeClock } from "./handshake/handshake.ts";
 export { isRevoked, keyringOf, peerKeyOf, trustedCa } from "./handshake/link-trust.ts";
+export { isOutdated, oldestRelease } from "./handshake/outdated-peer.ts";
 export { timingWarning, warningsOf } from "./handshake/peer-timing.ts";
 export { Refusals } from "./handshake/refusals.ts";
 export { joinToken } from "./joining/join-token.ts";
@@ -47,7 +45,7 @@ export type { LinkView, RefusedPeer } from "./link-status.ts";
 export { LinkTable, peerKey } from "./link-table.ts";
 export { agentTooOld } from "./mesh-error.ts";
 export type { MeshLog } from "./mesh-log.ts";
-export { attachmentMark, maxInflatedBytes, readsPacked } from "./packed-frame.ts";
+export { attachmentMark, maxInflatedBytes } from "./packed-frame.ts";
 export { isFault } from "./peer-fault.ts";
 export { readSentError, toSentError } from "./sent-error.ts";
 export { steadyTime } from "./steady-time.ts";

@@ -119,7 +119,7 @@ it("disconnects an agent that sends a frame that is reserved for servers", async
     "propose",
     "election",
     "verdict",
-    "leader_view",
+    "view_part",
     "change_servers",
     "forget_nodes",
     "usage",

@@ -17,7 +17,7 @@ import { type Admission, FrameBudget, type FrameKind, kindOf } from "./limits/fr
 import { limits } from "./limits.ts";
 import type { LinkView } from "./link-status.ts";
 import { OutQueue } from "./out-queue.ts";
-import { inflateFrame, maxInflatedBytes, readsPacked, reportedNode } from "./packed-frame.ts";
+import { inflateFrame, maxInflatedBytes, reportedNode } from "./packed-frame.ts";
 import { faultOf, isOfNetwork, type PeerFault } from "./peer-fault.ts";
 import { tickMs } from "./ticker.ts";
 
@@ -253,7 +253,7 @@ export class Link {
 
   /** Null for a message beyond the limits of the peer, and for an ignored report. */
   #unpack(message: Buffer): Frame | RefusedFrame | null {
-    const text = readsPacked(this.peer) ? inflateFrame(message) : null;
+    const text = inflateFrame(message);
     if (text === null) return { refused: "not_json", detail: "binary message contains no frame" };
     // What it takes to read counts as well as what came over the wire.
     const admission = this.#budget?.admitBytes(text.length, this.#now()) ?? "dropped";

@@ -1,8 +1,5 @@
 import { inflateRawSync } from "node:zlib";
-import type { PeerIdentity } from "@ringrift/protocol";
 
-/** From this version of frames on, peers read binary messages with a deflated frame. */
-const firstVersionWithPackedFrames = 3;
 /** Longest frame of a binary message as text: ten times the report of a host with 16 GPUs. */
 export const maxInflatedBytes = 2 * 1024 * 1024;
 
@@ -11,10 +8,6 @@ export const maxInflatedBytes = 2 * 1024 * 1024;
  * and then bytes that the link passes on unread.
  */
 export const attachmentMark = 0xff;
-
-export function readsPacked({ version }: Pick<PeerIdentity, "version">): boolean {
-  return version >= firstVersionWithPackedFrames;
-}
 
 /** The node that a packed report names first, without parsing or validating it; undefined for other frames. */
 export function reportedNode(text: string): string | undefined {

@@ -1,7 +1,7 @@
 import type { LocalPeer } from "@ringrift/mesh-link/internal";
-import { type CheckReport, frameVersion } from "@ringrift/protocol";
+import { frameVersion } from "@ringrift/protocol";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { emptyReport, eventually, LocalCluster, type LocalNode } from "../test/local-cluster.ts";
+import { eventually, LocalCluster, type LocalNode } from "../test/local-cluster.ts";
 import { Stranger } from "../test/stranger.ts";
 
 let cluster: LocalCluster;
@@ -41,36 +41,4 @@ it("a newer voter's unknown kind of election message and unknown field are count
     answers.some((text) => text.includes('"type":"pre_vote_reply","term":3')),
   );
   expect(server.mesh.status().links.map(({ peer }) => peer)).toEqual(["server-2"]);
-});
-
-it("an older voter gets the reports of agents in the frames that it reads, however large they are", async () => {
-  const older = { ...newerVoter, programVersion: "0.0.9", versions: { oldest: 1, newest: 2 } };
-  const made = await other.link(older);
-  if (made === null) throw new Error("the link was refused");
-  const heard: { binary: boolean; text: string }[] = [];
-  made.socket.on("message", (data, binary) => heard.push({ binary, text: String(data) }));
-  const check = (name: string): CheckReport => ({
-    check: name,
-    state: "healthy",
-    reason: "",
-    details: { text: "x".repeat(200 * 1024) },
-    readings: [],
-    observedAt: 1000,
-    durationSeconds: 0,
-  });
-  const full = { ...emptyReport(1, true), checks: [check("gpu"), check("disks")] };
-  await cluster.agent(1, { fullReport: () => full });
-  const reports = (): string[] =>
-    heard.flatMap(({ text }) => (text.startsWith('{"type":"report","nodeId":"agent-1"') ? [text] : []));
-  await eventually("both checks are there", () => reports().length === 2);
-  expect(reports().map((text) => /"check":"(\w+)"/.exec(text)?.[1])).toEqual(["gpu", "disks"]);
-  expect(heard.some(({ binary }) => binary)).toBe(false);
-});
-
-it("an older voter whose list of voters is another is refused: an old list and a new one never vote together", async () => {
-  expect(
-    await other.link({ ...newerVoter, versions: { oldest: 1, newest: 5 }, voters: ["v1", "v2", "v3"] }),
-  ).toBeNull();
-  await eventually("it is counted", () => server.mesh.status().refused.voters_differ === 1);
-  expect(server.mesh.status().links).toEqual([]);
 });

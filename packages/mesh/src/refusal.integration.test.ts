@@ -61,8 +61,8 @@ describe("a server refuses, counts and keeps nothing of", () => {
   it("a proof made with a wrong key", async () => {
     const socket = stranger.open();
     const identity: PeerIdentity = {
-      version: 1,
-      oldestVersion: 1,
+      version: frameVersion,
+      oldestVersion: frameVersion,
       clusterId: "test",
       role: "agent",
       nodeId: "intruder",
@@ -108,11 +108,9 @@ describe("a server refuses, counts and keeps nothing of", () => {
     expect(await stranger.link({ versions: { oldest: 1, newest: frameVersion + 1 } })).not.toBeNull();
   });
 
-  it("a voter that is not configured, and one that claims this server's own place", async () => {
-    expect(await intruder({ role: "server", voter: "v9" })).toBeNull();
-    await refusedFor("voter_unknown");
+  it("a voter that claims this server's own place", async () => {
     expect(await intruder({ role: "server", voter: "v1" })).toBeNull();
-    await refusedFor("voter_unknown", 2);
+    await refusedFor("voter_unknown");
   });
 
   it("an upgrade with an Origin header", async () => {
@@ -252,13 +250,13 @@ describe("a link that was made ends, is counted and changes nothing when its age
     ["deflated, but far longer than any frame", deflateRawSync(Buffer.alloc(maxInflatedBytes + 1, " "))],
     ["deflated, but no frame", deflateRawSync("no frame")],
   ])("a binary message of a newer peer that is %s", async (_name, message) => {
-    const { socket } = await taken({ versions: { oldest: 1, newest: frameVersion } });
+    const { socket } = await taken();
     socket.send(message);
     await refusedFor("bad_frame");
   });
 
   it("many short messages that are long to read", async () => {
-    const { socket } = await taken({ versions: { oldest: 1, newest: frameVersion } });
+    const { socket } = await taken();
     const text = `{"type":"from_the_future"${" ".repeat(maxInflatedBytes / 2)}}`;
     const message = deflateRawSync(text);
     for (let index = 0; index < 8; index += 1) socket.send(message);
@@ -365,18 +363,18 @@ describe("a server tells its listeners why an agent is refused", () => {
   });
 });
 
-it("A server with another list learns the name of the one that refuses it, and a stranger does not", async () => {
+it("A server with the same voter ID learns the name of the one that refuses it, and a stranger does not", async () => {
   const said = async (kid: string): Promise<unknown> => {
     const socket = stranger.open();
     const hello = {
       ...{
         type: "hello",
-        version: 1,
-        oldestVersion: 1,
+        version: frameVersion,
+        oldestVersion: frameVersion,
         clusterId: "test",
         role: "server",
         nodeId: "new",
-        voter: "v9",
+        voter: "v1",
       },
       ...{ instance: "00000000-0000-4000-8000-000000000000", votersDigest: "", boot: 1, programVersion: "1" },
       ...{ timing: { heartbeatMs: 200, election: null }, nonce: "0".repeat(64), kid },

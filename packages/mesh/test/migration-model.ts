@@ -67,7 +67,6 @@ export class MigrationModel {
       self: server.voter,
       configured: server.state.list.servers,
       peers: reached.filter((peer) => peer !== server).map(announce),
-      older: [],
       clockTerm: 100,
       nameOf: (voter) => voter,
       content: this.etcd,

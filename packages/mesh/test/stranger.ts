@@ -4,6 +4,7 @@ import { StartNumber } from "@ringrift/consensus/internal";
 import { type Keyring, parseKeyring } from "@ringrift/mesh-link";
 import type { Link, LocalPeer } from "@ringrift/mesh-link/internal";
 import { connectHandshake } from "@ringrift/mesh-link/test-kit";
+import { frameVersion, oldestFrameVersion } from "@ringrift/protocol";
 import { WebSocket } from "ws";
 
 /** A peer that a server should refuse: it can send any identity, any key and any bytes. */
@@ -64,7 +65,7 @@ export class Stranger {
       start: new StartNumber(1),
       programVersion: "1.2.3",
       timing: { heartbeatMs: 200, election: null },
-      versions: { oldest: 1, newest: 1 },
+      versions: { oldest: oldestFrameVersion, newest: frameVersion },
       credentials: { keyring: this.#keyring, tls: null },
       ...changes,
     };

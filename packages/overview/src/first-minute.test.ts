@@ -1,11 +1,4 @@
-import {
-  createFault,
-  listConcerns,
-  type OpenFault,
-  packedViewSchema,
-  packView,
-  unpackView,
-} from "@ringrift/protocol";
+import { createFault, listConcerns, type OpenFault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host } from "./overview.test.kit.ts";
@@ -125,8 +118,7 @@ it("A repaired node is not called broken while that is confirmed, by any server,
     text: "3 of 4 nodes are usable, 1 is recovering. a: recovering, clear for 20 s (was: GPU 5 is lost).",
   });
   const view = host.overview.decided();
-  const passedOn = view && unpackView(packedViewSchema.parse(JSON.parse(JSON.stringify(packView(view)))));
-  expect(passedOn?.nodes[0]?.faults[0]?.backSeconds).toBe(20);
+  expect(view?.nodes[0]?.faults[0]?.backSeconds).toBe(20);
   expect(view?.alerts).toMatchObject([{ summary: "GPU 5 is lost", state: "firing" }]);
   expect(view?.alerts[0]).not.toHaveProperty("backSeconds");
 });

@@ -3,8 +3,7 @@ import { applyProposal, proposalText } from "@ringrift/orchestrator";
 import {
   type DaemonHealth,
   type LeaderView,
-  packedViewSchema,
-  packView,
+  leaderViewSchema,
   type StageReport,
   statusDocumentSchema,
 } from "@ringrift/protocol";
@@ -562,7 +561,7 @@ it("A view fits its schema when the trainers of all hosts fail at once, and name
   at(1);
   at(31);
   const view = views.at(-1);
-  expect(view === undefined || packedViewSchema.safeParse(packView(view)).error).toBeUndefined();
+  expect(view === undefined || leaderViewSchema.safeParse(view).error).toBeUndefined();
   expect(view?.gate.reasons).toEqual(["critical_circuit_open:training"]);
   expect(view?.score.components.circuitHealth.detail).toContain("are open: training failed repeatedly");
 });

@@ -291,7 +291,6 @@ export {
   type ElectionMessage,
   type Frame,
   type FrameType,
-  firstVersionWithQuestions,
   frameVersion,
   type GateFrame,
   type HeartbeatFrame,
@@ -393,7 +392,7 @@ export {
   notificationSchema,
 } from "./messages/notification.ts";
 export { packReport, unpackReport } from "./messages/packed-readings.ts";
-export { type PackedView, packedViewSchema, packView, unpackView } from "./messages/packed-view.ts";
+export { type PackedView, packedViewSchema, unpackView } from "./messages/packed-view.ts";
 export {
   type Drain,
   noRecovery,

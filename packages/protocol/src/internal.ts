@@ -44,7 +44,6 @@ export type { JobArray } from "./api/job-array.ts";
 export { type JobRequeueAnswer, jobRequeueAnswerSchema, type RequeueCoverage } from "./api/job-requeue.ts";
 export { jobRasSchema, type RasFinding } from "./api/nccl-ras.ts";
 export type { JobDiagnosis } from "./api/past-jobs.ts";
-export { firstVersionWithDeadlines } from "./api/receivers.ts";
 export {
   type Reliability,
   type ReliabilityBreakdown,
@@ -143,12 +142,11 @@ export { readServerAddress } from "./input/server-address.ts";
 export { tokenFlaw } from "./input/token-strength.ts";
 export { type AlertAutomation, firingSeconds, recurrenceDays } from "./messages/alert.ts";
 export type { Allocation, ClusterAllocations, NodeAllocations } from "./messages/allocations.ts";
-export { type AuditMessage, firstVersionWithAudit, maxAuditSources } from "./messages/audit-message.ts";
+export { type AuditMessage, maxAuditSources } from "./messages/audit-message.ts";
 export {
   type Automation,
   type AutomationPause,
   automationPauseSchema,
-  firstVersionWithPause,
   type RecoveryPolicy,
 } from "./messages/automation.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
@@ -162,7 +160,6 @@ export {
   fabricRunSchema,
   fabricStatusSchema,
   fabricStepSchema,
-  firstVersionWithFabricTests,
   type PortMeasurement,
   type PortResult,
 } from "./messages/fabric-test.ts";
@@ -178,12 +175,10 @@ export {
   type OutputStatus,
   type SchedulerEnd,
 } from "./messages/job-outcome.ts";
-export { firstVersionWithJobQueries, type JobQuery, type JobReply } from "./messages/job-query.ts";
+export type { JobQuery, JobReply } from "./messages/job-query.ts";
 export {
   defaultRestartLimit,
   failureWindowSeconds,
-  firstVersionWithRequeue,
-  firstVersionWithReservations,
   isSameTime,
   type RequeueIntent,
   type RequeuePolicy,
@@ -214,7 +209,6 @@ export {
 } from "./messages/node-table.ts";
 export { type GroupMember, maxMemberTextLength } from "./messages/notification.ts";
 export {
-  firstVersionWithOwners,
   type OwnerEvent,
   type OwnerEventGroup,
   type OwnerQueue,
@@ -222,6 +216,7 @@ export {
   ownerEventTypes,
   ownerProblemKinds,
 } from "./messages/owner-queue.ts";
+export { emptyPackedView } from "./messages/packed-view.ts";
 export { podJobId, podJobName, rendezvousName } from "./messages/pod-job.ts";
 export {
   columnsOf,
@@ -258,7 +253,6 @@ export {
   manualRepairMark,
 } from "./messages/repair-drain.ts";
 export {
-  firstVersionWithUpdates,
   nextReportChain,
   type ReportUpdate,
   toReportUpdate,
@@ -282,7 +276,6 @@ export {
 export {
   type BlockVersion,
   blockVersionSchema,
-  firstVersionWithUsage,
   maxListedBlocks,
   type UsageMessage,
   usagePartLength,

@@ -28,16 +28,15 @@ const tokenBody = z
   .meta({ id: "TokenBody" });
 
 interface TokenRouteParts {
-  readonly mesh: Pick<ServerMesh, "propose" | "assertUpgraded">;
+  readonly mesh: Pick<ServerMesh, "propose">;
   readonly overview: Pick<Overview, "onMeshEvent" | "operatorDecisions">;
   readonly wallSeconds: () => number;
 }
 
 export function addTokenRoutes(app: EndpointsApp, parts: TokenRouteParts): void {
-  const { mesh, overview, wallSeconds } = parts;
+  const { overview, wallSeconds } = parts;
   const addRoute = routeAdder(app, "access", {
     ...decisionRefusals,
-    SERVER_TOO_OLD: { status: 409, title: "Upgrade required" },
     TOKEN_EXISTS: { status: 409, title: "Name in use" },
     TOO_MANY_TOKENS: { status: 409, title: "Rejected" },
     TOKEN_UNKNOWN: { status: 404, title: "Token not found" },
@@ -60,7 +59,6 @@ export function addTokenRoutes(app: EndpointsApp, parts: TokenRouteParts): void 
     body: tokenBody,
     answers: { 200: createdTokenSchema, ...refusedOrUndecided },
     handle: async ({ body: { name, role, expiresInSeconds } }) => {
-      mesh.assertUpgraded("createToken");
       // The prefix lets secret scanners recognize it.
       const token = `rrt_${randomBytes(32).toString("hex")}`;
       const expiresAt = expiresInSeconds === undefined ? null : Math.ceil(wallSeconds() + expiresInSeconds);
@@ -76,11 +74,7 @@ export function addTokenRoutes(app: EndpointsApp, parts: TokenRouteParts): void 
     parameters: { name: tokenNameSchema.describe("Token name.") },
     answers: { 200: tokenListSchema, 404: "Token not found.", ...refusedOrUndecided },
     handle: async ({ name }) => {
-      // Only an older leader prevents a revocation.
-      await propose(parts, { type: "revoke_token", name }).catch((error: { readonly code?: string }) => {
-        if (error.code === "PROPOSAL_INVALID") mesh.assertUpgraded("revokeToken");
-        throw error;
-      });
+      await propose(parts, { type: "revoke_token", name });
       return list();
     },
   });

@@ -1,6 +1,5 @@
 import type { EndpointsApp } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
-import { asServerMesh } from "@ringrift/mesh/internal";
 import type { AlertMessages } from "@ringrift/notify";
 import { type AlertRules, FormerAlerts, type Proposal, tidyProposal } from "@ringrift/orchestrator";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
@@ -24,7 +23,7 @@ export interface DecisionParts {
 
 /** Adds the alert, silence and receiver routes, and the task that transfers acknowledgements. */
 export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts: DecisionParts): void {
-  const { mesh, overview, notifier, rules } = parts;
+  const { overview, notifier, rules } = parts;
   const { alerts, operatorDecisions: decisions, orchestrator, events, wallSeconds } = overview;
   const shared = { alerts, propose: (proposal: Proposal) => propose(parts, proposal), wallSeconds };
   addAlertRoutes(app, {
@@ -38,7 +37,6 @@ export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts
     ...shared,
     notifier,
     isInFile,
-    assertUpgraded: (feature) => asServerMesh(mesh).assertUpgraded(feature),
   });
   const former = new FormerAlerts(alerts() ?? []);
   const until = wallSeconds() + transferWindowSeconds;

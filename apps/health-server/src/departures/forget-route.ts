@@ -46,7 +46,6 @@ export function addForgetRoute(app: EndpointsApp, parts: ForgetParts): void {
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
     NODE_LIST_INVALID: { status: 400, title: "Invalid node list" },
-    SERVER_TOO_OLD: { status: 409, title: "Upgrade required" },
     NODES_UNKNOWN: { status: 503, title: "Nodes not ready", retryAfterSeconds: 10 },
   });
   addRoute("POST /v1/nodes/forget", {

@@ -29,12 +29,9 @@ function attempt(fields: Partial<PastJob> = {}, stored: Partial<StoredJob> = {})
 async function queued(
   attempts: readonly StoredJob[],
   {
-    protocol = 7,
     tokenToRead = false,
     mode = "off" as "off" | "act",
     records = [] as object[],
-    isSettled = true,
-    ofNodes = {} as Record<string, number | undefined>,
     /** The attempts of a second run, and the seconds until then. */
     later = undefined as readonly [readonly StoredJob[], number] | undefined,
   } = {},
@@ -49,30 +46,15 @@ async function queued(
       snapshot: () => ({ atRisk: () => [], failures, sources: {} }),
       requeues: { since: () => records },
     },
-    isSettled: () => isSettled,
     wallSeconds: () => now,
     ownerState: () => state,
     setOwnerState: (next: OwnerState) => {
       state = next;
     },
   };
-  const mesh = {
-    protocolOf: (node: string) => (node in ofNodes ? ofNodes[node] : protocol),
-  };
-  const parts = {
-    overview,
-    mesh,
-    tokenToRead,
-    hasReceiver: () => true,
-    warn: () => undefined,
-  };
+  const parts = { overview, tokenToRead, hasReceiver: () => true };
   const owners = new OwnerNotifications(parts as never);
   owners.tick();
-  if (!isSettled) {
-    // The agents have connected by the next run.
-    ofNodes = {};
-    owners.tick();
-  }
   if (later) {
     // The tracker can drop an attempt for a while.
     current = [];
@@ -89,20 +71,18 @@ const interrupted = { interruption: {} as never };
 const pod = { kind: "kubernetes", id: "vision/train", name: "vision/train" } as const;
 
 it.each([
-  ["a Slurm job", attempt(), 7, ["alice"]],
-  ["a pod, whatever UID it runs as", attempt(pod), 6, ["vision"]],
-  ["a pod without a known namespace", attempt({ ...pod, id: "0f3c", name: "" }), 7, []],
-  ["a container, which chooses its UID", attempt({ kind: "container" }), 7, []],
-  ["a job whose agent trusts SLURM_JOB_USER", attempt(), 6, []],
-  ["a job whose Slurm state is still missing", attempt({}, { awaitsScheduler: true }), 7, []],
+  ["a Slurm job", attempt(), ["alice"]],
+  ["a pod, whatever UID it runs as", attempt(pod), ["vision"]],
+  ["a pod without a known namespace", attempt({ ...pod, id: "0f3c", name: "" }), []],
+  ["a container, which chooses its UID", attempt({ kind: "container" }), []],
+  ["a job whose Slurm state is still missing", attempt({}, { awaitsScheduler: true }), []],
   [
     "a canceled job",
     attempt({ diagnosis: { ...diagnosis, verdict: "scheduler" } }, { stoppedAs: "cancelled" }),
-    7,
     [],
   ],
-])("chooses the recipient of %s", async (_, ended, protocol, users) => {
-  expect((await queued([ended], { protocol })).map(({ user }) => user)).toEqual(users);
+])("chooses the recipient of %s", async (_, ended, users) => {
+  expect((await queued([ended])).map(({ user }) => user)).toEqual(users);
 });
 
 it.each([
@@ -150,23 +130,6 @@ it.each([
   expect(await queued([attempt({}, interrupted)], { mode: mode as never, records })).toMatchObject(
     types.map((type) => ({ type, count: 1 })),
   );
-});
-
-it.each([
-  ["an old agent", { ofNodes: { "gpu-2": 6 } }, 0],
-  ["an agent that is gone", { ofNodes: { "gpu-2": undefined } }, 1],
-  [
-    "an agent that connects to a new leader and is current",
-    { ofNodes: { "gpu-2": undefined }, isSettled: false },
-    1,
-  ],
-  [
-    "an agent that connects to a new leader and is old",
-    { ofNodes: { "gpu-1": undefined, "gpu-2": undefined }, isSettled: false, protocol: 6 },
-    0,
-  ],
-])("trusts a job's user according to all of its nodes, one with %s", async (_, options, count) => {
-  expect(await queued([attempt({ nodes: ["gpu-1", "gpu-2"] })], options)).toHaveLength(count);
 });
 
 it.each<[string, Partial<PastJob>, number]>([

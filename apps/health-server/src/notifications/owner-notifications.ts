@@ -1,6 +1,5 @@
 import type { JobSnapshot, StoredJob } from "@ringrift/job-tracker/internal";
 import { causingFault, jobProblem } from "@ringrift/jobs/internal";
-import type { ServerMesh } from "@ringrift/mesh/internal";
 import {
   type OwnerFailure,
   type OwnerProblem,
@@ -9,7 +8,7 @@ import {
 } from "@ringrift/notify/internal";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { alertDelaySeconds, type JobOwner, type OpenFault } from "@ringrift/protocol";
-import { firstVersionWithOwners, jobUser, ownerProblemKinds } from "@ringrift/protocol/internal";
+import { jobUser, ownerProblemKinds } from "@ringrift/protocol/internal";
 import { ownerFailure, ownerProblem, ownerRequeue, type Recipient } from "./owner-events.ts";
 
 /** An agent records an exit only after Slurm has ended the job, which can include an epilog. */
@@ -17,16 +16,13 @@ const lastRecordSeconds = 120;
 
 export interface OwnerParts {
   readonly overview: ClusterReader & Pick<Overview, "jobTracker" | "setOwnerState">;
-  readonly mesh: Pick<ServerMesh, "protocolOf">;
   readonly tokenToRead: boolean;
   hasReceiver(): boolean;
-  warn(text: string): void;
 }
 
 /** On the leader, queues each user's job problems and failures for the owner receiver. */
 export class OwnerNotifications {
   readonly #parts: OwnerParts;
-  #hasWarnedOfOldAgent = false;
   /** When each attempt with missing records was first seen as ended. Its recorded ranks can have exited long before. */
   readonly #partialSince = new Map<string, number>();
 
@@ -67,7 +63,7 @@ export class OwnerNotifications {
       const fault = found && orchestrator.rules.changed(found);
       if (fault === null || fault.ageSeconds < (alertDelaySeconds(fault) ?? Number.POSITIVE_INFINITY))
         return [];
-      const recipient = this.#isTrusted(job.owner, job.nodes) ? this.#recipient(job.owner) : null;
+      const recipient = this.#recipient(job.owner);
       const cause =
         fault.kind === "job_slow" ? null : causingFault(job, now - fault.ageSeconds, faultsOf, now);
       const nodeFault = cause ? `${cause.node}: ${cause.fault.summary}` : undefined;
@@ -89,11 +85,10 @@ export class OwnerNotifications {
           job.hungSince !== undefined ||
           typeof job.loss === "string");
       const recipient = isOnlyCanceled ? null : this.#recipient(job);
-      const isTrusted = this.#isTrusted(job, job.nodes);
-      if (recipient === null || isTrusted === null) return [];
+      if (recipient === null) return [];
       const failure = ownerFailure(attempt, recipient, now);
       const isSettled = !this.#awaitsRecord(attempt.record, now) && failure.isSettled;
-      return { ...failure, isSettled, ...(!isTrusted && { isMuted: true }) };
+      return { ...failure, isSettled };
     });
   }
 
@@ -118,20 +113,5 @@ export class OwnerNotifications {
   #recipient(job: JobOwner): Recipient | null {
     const user = job.kind === "container" || job.kind === "unknown" ? null : jobUser(job);
     return user === null ? null : { user, mayRead: !this.#parts.tokenToRead };
-  }
-
-  /** Older agents can take the user from the job's environment. Null while its agents may still be connecting. */
-  #isTrusted({ kind }: JobOwner, nodes: readonly string[]): boolean | null {
-    const { mesh, overview, warn } = this.#parts;
-    if (kind === "kubernetes") return true;
-    const old = nodes.find(
-      (node) => (mesh.protocolOf(node) ?? firstVersionWithOwners) < firstVersionWithOwners,
-    );
-    if (old === undefined)
-      return nodes.every((node) => mesh.protocolOf(node)) || overview.isSettled() ? true : null;
-    if (!this.#hasWarnedOfOldAgent)
-      warn(`Owners are not notified of jobs on nodes with an agent of 0.2.0 or earlier, such as ${old}.`);
-    this.#hasWarnedOfOldAgent = true;
-    return false;
   }
 }

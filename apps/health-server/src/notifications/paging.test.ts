@@ -479,13 +479,10 @@ describe("the heartbeat", () => {
   });
 });
 
-it("refuses a receiver that waits for automation until all servers are upgraded", async () => {
+it("validates the deadline of a receiver that waits for automation", async () => {
   const server = await RecoveryServer.create();
   const add = (more: object): Promise<object> =>
     server.request("POST", "receivers", { type: "webhook", target: "http://pager/", ...more });
-  server.isUpgraded = false;
-  expect(await add({ waitForAutomation: true })).toMatchObject({ status: 409 });
-  server.isUpgraded = true;
   expect(await add({ waitForAutomation: true })).toMatchObject({ receivers: [{ deadlineSeconds: 3600 }] });
   expect(await add({ deadlineSeconds: 600 })).toMatchObject({ status: 400 });
   expect(await add({ waitForAutomation: true, deadlineSeconds: 5 })).toMatchObject({ status: 400 });

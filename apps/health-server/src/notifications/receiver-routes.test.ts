@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addReceiverRoutes } from "./receiver-routes.ts";
 
-function setUp(assertUpgraded = (): void => undefined, isLeaderOld = false) {
+function setUp(isLeaderOld = false) {
   let agreed = "";
   const ofFile = completeReceiver({ name: "file", type: "ntfy", target: "https://ntfy.example.org/topic" });
   const notifier = new AlertMessages({
@@ -29,7 +29,6 @@ function setUp(assertUpgraded = (): void => undefined, isLeaderOld = false) {
   const app = createApp({ token: "token" });
   addReceiverRoutes(app, {
     notifier,
-    assertUpgraded,
     isInFile: (name) => name === "file",
     wallSeconds: () => 1,
     propose: async (proposal) => {
@@ -139,7 +138,7 @@ it("allows one owner receiver, which can be replaced", async () => {
 const slack = { type: "slack", target: "https://user:secret@example.org/first" };
 
 it.each([false, true])("changes a receiver only on request (old leader: %s)", async (isLeaderOld) => {
-  const { call, targetOf } = setUp(undefined, isLeaderOld);
+  const { call, targetOf } = setUp(isLeaderOld);
   const add = (body: object) => call("POST", "/v1/receivers", { ...slack, ...body });
   expect([(await add({}))[0], (await add({ severity: "warning" }))[0]]).toEqual([200, 200]);
   for (const change of [
@@ -164,15 +163,4 @@ it.each([
     [first, { ...first, ...change }].map((body) => call("POST", "/v1/receivers", body)),
   );
   expect([responses.map(([status]) => status), targetOf(first.type)]).toEqual([statuses, first.target]);
-});
-
-it("refuses an owner receiver while a server is too old for it", async () => {
-  const { call, targetOf } = setUp(() => {
-    throw new RingRiftError("Upgrade server-2 first.", { code: "SERVER_TOO_OLD" });
-  });
-  expect(await call("POST", "/v1/receivers", ownerWebhook)).toMatchObject([
-    409,
-    { detail: "Upgrade server-2 first." },
-  ]);
-  expect(targetOf("owner-webhook")).toBeUndefined();
 });

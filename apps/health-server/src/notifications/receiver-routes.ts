@@ -12,7 +12,6 @@ import {
   receiverSettingsSchema,
   receiverTestSchema,
 } from "@ringrift/protocol";
-import { isOwnerReceiver } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import type { AlertParts } from "../alerts/alert-routes.ts";
 import { decisionRefusals, refusedOrUndecided } from "../decisions/proposals.ts";
@@ -34,8 +33,6 @@ export interface ReceiverParts extends Pick<AlertParts, "propose" | "wallSeconds
   readonly notifier: AlertMessages;
   /** Whether the rules file names this receiver. */
   isInFile(name: string): boolean;
-  /** @throws if a server is too old for the feature */
-  assertUpgraded(feature: "owners" | "deadlines"): void;
 }
 
 /** Adds the routes that manage and test notification receivers. */
@@ -46,7 +43,6 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     RECEIVER_UNKNOWN: { status: 404, title: "Receiver not found" },
     RECEIVER_EXISTS: { status: 409, title: "Receiver exists" },
     SECOND_OWNER_RECEIVER: { status: 409, title: "Rejected" },
-    SERVER_TOO_OLD: { status: 409, title: "Upgrade required" },
     RECEIVER_IN_FILE: { status: 409, title: "Rejected" },
   });
   const list = (name?: string): ReceiverList => {
@@ -98,8 +94,6 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
       const before = notifier.settingsOf(name);
       const target = body.target ?? receiverForms.targetOf(type, fields, before);
       const receiver = completeReceiver({ ...body, target });
-      if (receiver.waitForAutomation) parts.assertUpgraded("deadlines");
-      if (isOwnerReceiver(receiver)) parts.assertUpgraded("owners");
       const kept = notifier.rows().filter((row) => !replace || row.name !== name);
       assertAddable(
         receiver,

@@ -1,7 +1,7 @@
 import { applyProposal } from "@ringrift/orchestrator";
 import { member } from "@ringrift/overview/test-kit";
 import { createFault, type JobOwner, type NodeRun, type OpenFault } from "@ringrift/protocol";
-import { firstVersionWithOwners, type JobOutcome } from "@ringrift/protocol/internal";
+import type { JobOutcome } from "@ringrift/protocol/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { interceptHttp, now, ScriptedLeader } from "../../sim/index.ts";
 
@@ -16,7 +16,6 @@ class Scene extends ScriptedLeader {
   runs: () => NodeRun[] = () => [];
   status = 200;
   isWaking = false;
-  protocol: number = firstVersionWithOwners;
 
   static async create(env: Record<string, string> = {}): Promise<Scene> {
     const scene = new Scene();
@@ -32,7 +31,6 @@ class Scene extends ScriptedLeader {
       agents: () => [member("gpu-1")],
       mesh: {
         isWaking: () => scene.isWaking,
-        protocolOf: () => scene.protocol,
         propose: async (proposal) => ({
           value: applyProposal(scene.overview.agreedValue(), proposal),
           stamp: "1.2",
@@ -145,22 +143,11 @@ describe.each([
 
 describe.each(["hang", "fail"] as const)("the owner of a job that goes on to %s", (event) => {
   it.each<[string, JobOwner, number, number]>([
-    ["is notified", alice, firstVersionWithOwners, 1],
-    [
-      "is not notified if the job is a container, which chooses its UID",
-      { ...alice, kind: "container" },
-      firstVersionWithOwners,
-      0,
-    ],
-    [
-      "is not notified if the job's kind is unknown",
-      { ...alice, kind: "unknown" },
-      firstVersionWithOwners,
-      0,
-    ],
-    ["is not notified if the agent trusts the job's environment", alice, firstVersionWithOwners - 1, 0],
-  ])("%s", async (_, owner, protocol, count) => {
-    const scene = Object.assign(await Scene.create(), { protocol });
+    ["is notified", alice, 1],
+    ["is not notified if the job is a container, which chooses its UID", { ...alice, kind: "container" }, 0],
+    ["is not notified if the job's kind is unknown", { ...alice, kind: "unknown" }, 0],
+  ])("%s", async (_, owner, count) => {
+    const scene = await Scene.create();
     scene[event](owner);
     await scene.pass(200);
     expect(scene.sentTo("owners")).toEqual(Array(count).fill(expect.stringContaining("alice")));

@@ -18,7 +18,7 @@ export interface NotificationParts {
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
   /** This server's URL in the server list. */
   readonly meshUrl: string | undefined;
-  readonly mesh: Pick<ServerMesh, "statusOfServers" | "isWaking" | "protocolOf">;
+  readonly mesh: Pick<ServerMesh, "statusOfServers" | "isWaking">;
   readonly file: StateFile<SavedOutage>;
   warn(text: string): void;
 }
@@ -85,7 +85,7 @@ export class ServerNotifications {
   owners(overview: OwnerParts["overview"]): OwnerNotifications {
     const { tokenToRead } = this.#parts.config;
     const hasReceiver = (): boolean => this.#settings().some(isOwnerReceiver);
-    return new OwnerNotifications({ ...this.#parts, overview, tokenToRead, hasReceiver });
+    return new OwnerNotifications({ overview, tokenToRead, hasReceiver });
   }
 }
 

@@ -1,6 +1,5 @@
 import type { RecoveryMemory } from "@ringrift/protocol";
 import type { SchedulerReader } from "@ringrift/scheduler/internal";
-import { missingUpgrade } from "../servers/missing-upgrade.ts";
 import type { ManualRepairParts } from "./manual-repairs.ts";
 import { repairableNodes } from "./repairable-nodes.ts";
 
@@ -44,13 +43,12 @@ export class AvailableRemedies {
   }
 
   #current(): RecoveryMemory["remedies"] {
-    const { mesh, overview, limits, hostsServer } = this.#parts;
+    const { overview, limits, hostsServer } = this.#parts;
     const schedulers = this.#access?.schedulers;
     if (schedulers === undefined || schedulers.size === 0) return undefined;
     const recovery = overview.recovery();
     const { schedulable = [], drains, policies = [] } = recovery;
-    if (schedulable.length + drains.length === 0 || missingUpgrade(mesh, "manualRepair"))
-      return { repairable: [] };
+    if (schedulable.length + drains.length === 0) return { repairable: [] };
     // Servers cannot see a node's rebootCommand, but a site that enables repairs has a reboot method.
     const usesRepairs = policies.some((policy) => policy.recovery === "repair");
     return {

@@ -25,7 +25,7 @@ export interface ManualRepairParts {
   readonly wallSeconds: () => number;
   /** Makes the leader list the drained nodes soon. */
   readonly onChange: () => void;
-  readonly mesh: Pick<ServerMesh, "assertUpgraded" | "propose">;
+  readonly mesh: Pick<ServerMesh, "propose">;
   readonly overview: ClusterReader & Pick<Overview, "onMeshEvent" | "setRecovery">;
   readonly limits: RecoveryLimits;
   readonly hostsServer: (node: NodeHealth) => boolean;
@@ -80,8 +80,7 @@ export async function startManualRepair(
   node: string,
   request: RepairRequest,
 ): Promise<Result> {
-  const { overview, mesh } = parts;
-  mesh.assertUpgraded("manualRepair");
+  const { overview } = parts;
   const found = await nodeToChange(parts, node);
   if (overview.decided() === null)
     throw new RingRiftError("A repair needs a leader. No changes were made.", { code: "NO_LEADER" });

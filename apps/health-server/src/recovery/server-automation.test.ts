@@ -94,17 +94,6 @@ it("keeps the first pause's author, and explains a skipped drain", async () => {
   );
 });
 
-it("refuses a pause while an older server remains, and warns if one returns", async () => {
-  const server = await RecoveryServer.create();
-  server.isUpgraded = false;
-  expect(JSON.stringify(await pause(server))).toMatch(/rules file/);
-  expect(await server.request("GET", "automation")).toMatchObject({ pause: null });
-  server.isUpgraded = true;
-  await pause(server);
-  server.isUpgraded = false;
-  expect(server.overview.status().automation?.warnings[0]).toContain("ignores the pause");
-});
-
 it("pauses although the replicated state is full, and restores a pause that new servers lack", () => {
   const full = JSON.stringify({ filler: "x".repeat(31_700) });
   const paused = applyProposal(full, proposalText({ type: "pause", by: "", reason: "", at: 1 }));

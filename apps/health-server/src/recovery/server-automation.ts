@@ -5,8 +5,6 @@ import type { MetricFamily } from "@ringrift/metrics";
 import { type AlertRules, operatorSchema, reasonSchema } from "@ringrift/orchestrator";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { shownRepairs } from "@ringrift/overview/internal";
-import { pauseAlternative } from "@ringrift/presentation/internal";
-import { RingRiftError } from "@ringrift/protocol";
 import {
   type Automation,
   type AutomationAnswer,
@@ -18,11 +16,10 @@ import { suspension } from "@ringrift/recovery/internal";
 import { z } from "zod";
 import { decisionRefusals, emptyBody, propose, refusedOrUndecided } from "../decisions/proposals.ts";
 import type { Leadership } from "../leader/leadership.ts";
-import { missingUpgrade } from "../servers/missing-upgrade.ts";
 import { listPolicies } from "./recovery-policies.ts";
 
 interface AutomationParts {
-  readonly mesh: Pick<ServerMesh, "assertUpgraded" | "propose">;
+  readonly mesh: Pick<ServerMesh, "propose">;
   readonly overview: ClusterReader & Pick<Overview, "onMeshEvent" | "setRecovery">;
   readonly rules: () => AlertRules;
   readonly leader: Pick<Leadership, "term">;
@@ -48,7 +45,7 @@ export class ServerAutomation {
   }
 
   current(): Automation {
-    const { mesh, overview } = this.#parts;
+    const { overview } = this.#parts;
     const { pause = null } = overview.operatorDecisions();
     const {
       isKnown,
@@ -57,17 +54,13 @@ export class ServerAutomation {
       requeue = { mode: this.#parts.rules().requeue ?? "off" },
     } = overview.recovery();
     const policies = shared ?? this.#ownPolicies();
-    const upgrade = pause && missingUpgrade(mesh, "pause");
     const isEnabled = policies.length > 0;
     const warnings = [
-      upgrade && `An older server ignores the pause while it leads. ${upgrade.nextStep} ${pauseAlternative}`,
       pause === null && suspended,
       isEnabled && !isKnown && "The leader has no data from a scheduler, so it cannot drain nodes.",
       requeue.mode === "act" &&
         overview.ownerState()?.since == null &&
         "No owner receiver is configured, so job owners are not notified of automatic job restarts.",
-      requeue.reservations === false &&
-        "Reserving the nodes of restarted jobs requires all servers to be upgraded. Jobs are restarted without a reservation.",
       ...(requeue.warnings ?? []).map((text) => `${text} See \`ringrift doctor\`.`),
       shared === undefined &&
         "The leader has not reported its policies. These are from this server's rules file.",
@@ -103,10 +96,9 @@ export class ServerAutomation {
   }
 
   addRoutes(app: EndpointsApp): void {
-    const { mesh, overview } = this.#parts;
+    const { overview } = this.#parts;
     const addRoute = routeAdder(app, "alerts and decisions", {
       ...decisionRefusals,
-      SERVER_TOO_OLD: { status: 409, title: "Upgrade required" },
     });
     const response = (): AutomationAnswer => ({
       schema: "ringrift.automation/1",
@@ -131,12 +123,6 @@ export class ServerAutomation {
       audit: () => "Pause automation",
       body: pauseBody,
       handle: async ({ body: { reason, by } }, context) => {
-        const upgrade = missingUpgrade(mesh, "pause");
-        if (upgrade !== null)
-          throw new RingRiftError(upgrade.message, {
-            code: upgrade.code,
-            nextStep: `${upgrade.nextStep} ${pauseAlternative}`,
-          });
         const at = Math.round(overview.wallSeconds());
         await propose(this.#parts, { type: "pause", by: operatorName(context, by), reason, at });
         return response();
@@ -148,10 +134,7 @@ export class ServerAutomation {
       audit: () => "Resume automation",
       body: emptyBody,
       handle: async () => {
-        await propose(this.#parts, { type: "resume" }).catch((error: unknown) => {
-          const isUnknown = error instanceof RingRiftError && error.code === "PROPOSAL_INVALID";
-          throw (isUnknown && missingUpgrade(mesh, "pause")) || error;
-        });
+        await propose(this.#parts, { type: "resume" });
         return response();
       },
     });

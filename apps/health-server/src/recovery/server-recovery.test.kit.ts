@@ -17,7 +17,6 @@ export class RecoveryServer extends ScriptedLeader {
   hasLease = true;
   hasQuorum = true;
   isWaking = false;
-  isUpgraded = true;
   hasOtherServers = false;
   serverUrl = "ws://server-1.invalid/mesh";
 
@@ -57,7 +56,6 @@ export class RecoveryServer extends ScriptedLeader {
           return agreed;
         },
         assertLeader: () => assert(server.hasLease, "NOT_LEADER"),
-        assertUpgraded: () => assert(server.isUpgraded, "SERVER_TOO_OLD"),
         servers: () => [
           { voter: "server-1", url: server.serverUrl },
           ...(server.hasOtherServers ? [{ voter: "server-2", url: "ws://server-2.invalid/mesh" }] : []),

@@ -72,7 +72,6 @@ it.each<[string, Change, number?]>([
   ...deposed,
   ["the rules are reloaded with act", (server) => server.loadRules("gpu_lost: { recovery: act }")],
   ["the rules are reloaded empty", (server) => server.loadRules("")],
-  ["a server is not upgraded", (server) => Object.assign(server, { isUpgraded: false })],
   [
     "a server has the node's boot ID",
     (server) => {
@@ -129,8 +128,6 @@ it.each([
   server.slurm.set("gpu-1", "validation");
   await server.tick(2);
   await server.request("POST", "nodes/gpu-1/validate");
-  // An older server that joins must not prevent the abort.
-  server.isUpgraded = false;
   await server.tick(2);
   server.slurm.set("gpu-1", null);
   await server.tick(2);

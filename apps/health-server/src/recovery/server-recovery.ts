@@ -32,7 +32,7 @@ import { hostsServer } from "./server-hosts.ts";
 import { addValidationRoutes, stopTestsForUndrain, type ValidationParts } from "./validation-routes.ts";
 
 export interface RecoveryParts {
-  readonly mesh: Pick<ServerMesh, "ask" | "assertUpgraded" | "servers" | "onEvent" | "propose">;
+  readonly mesh: Pick<ServerMesh, "ask" | "servers" | "onEvent" | "propose">;
   readonly leader: Pick<Leadership, "term">;
   readonly overview: ClusterReader & Pick<Overview, "onMeshEvent" | "setRecovery">;
   readonly rules: () => AlertRules;
@@ -214,11 +214,6 @@ export class ServerRecovery {
   }
 
   async #send(node: string, order: MaintenanceOrder): Promise<MaintenanceAnswer> {
-    const { mesh } = this.#parts;
-    // An older leader would neither supervise the tests nor finish the repair.
-    if (order.type === "validate") mesh.assertUpgraded("validation");
-    if (order.type === "validate_fabric") mesh.assertUpgraded("fabricTests");
-    if (order.type === "approve_reboot") mesh.assertUpgraded("repair");
     const response = await sendAgentRequest(this.#parts, node, { type: "maintenance", order });
     if ("maintenance" in response) return response;
     throw new RingRiftError(`${node} sent an invalid response.`, { code: "ANSWER_FAILED" });

@@ -1,12 +1,11 @@
 import type { RequeuePolicy } from "@ringrift/protocol/internal";
 import type { SchedulerReader } from "@ringrift/scheduler/internal";
 import type { RecoveryParts } from "../recovery/server-recovery.ts";
-import { missingUpgrade } from "../servers/missing-upgrade.ts";
 
 const checkSeconds = { granted: 600, denied: 20, warned: 60 } as const;
 export const noSlurm = "This server has no access to Slurm.";
 
-type PolicyParts = Pick<RecoveryParts, "mesh" | "rules" | "context" | "schedulers">;
+type PolicyParts = Pick<RecoveryParts, "rules" | "context" | "schedulers">;
 
 export function findSlurm({ schedulers }: Pick<PolicyParts, "schedulers">): SchedulerReader | undefined {
   return schedulers.inventory.schedulers.find(({ jobControl }) => jobControl);
@@ -28,16 +27,15 @@ export class PolicySource {
   }
 
   current(): RequeuePolicy {
-    const { mesh, rules } = this.#parts;
+    const { rules } = this.#parts;
     const { requeue: mode = "off", requeueLimit: limit, requeueReservations = false } = rules();
     if (mode === "off") return { mode };
-    const upgrade = mode === "act" ? missingUpgrade(mesh, "requeue") : null;
-    const problem = upgrade === null ? this.#problem : `${upgrade.message} ${upgrade.nextStep}`;
+    const problem = this.#problem;
     return {
       mode,
       ...(problem !== undefined && { problem }),
       ...(limit !== undefined && { limit }),
-      ...(requeueReservations && { reservations: missingUpgrade(mesh, "requeueReservations") === null }),
+      ...(requeueReservations && { reservations: true }),
       ...(this.#warnings.length > 0 && { warnings: this.#warnings }),
     };
   }

@@ -102,7 +102,6 @@ const stoppers: [string, Change][] = [
   ["a lost lease", server({ hasLease: false })],
   ["a suspension of the server", server({ isWaking: true })],
   ["another leader", ({ server }) => server.elect("server-2")],
-  ["an older server", server({ isUpgraded: false })],
   ["an unconfirmed replicated state", replicate({}, false)],
   ["5 other restarts", otherRestarts(5, 0)],
 ];

@@ -6,7 +6,7 @@ import type { Revocation, Revocations } from "@ringrift/protocol/internal";
 import { propose } from "../decisions/proposals.ts";
 
 export interface RevocationParts {
-  readonly mesh: Pick<ServerMesh, "propose" | "assertUpgraded" | "status">;
+  readonly mesh: Pick<ServerMesh, "propose" | "status">;
   readonly overview: Pick<Overview, "orchestrator" | "onMeshEvent" | "operatorDecisions">;
   readonly credentials: () => Credentials;
   readonly wallSeconds: () => number;
@@ -31,7 +31,6 @@ export class NodeRevocations {
       throw new RingRiftError("Invalid node ID: expected 1 to 128 letters, digits or . : @ [ ] _ -", {
         code: "PROPOSAL_INVALID",
       });
-    mesh.assertUpgraded("revokeNode");
     const role = overview.orchestrator.getNodeHealth(node)?.role;
     if (
       role === "server" ||
@@ -59,14 +58,12 @@ export class NodeRevocations {
 
   /** Unblocks the name. The revoked node key or certificate stays invalid. */
   async readmit(node: string): Promise<void> {
-    this.#parts.mesh.assertUpgraded("readmitNode");
     const at = this.all().get(node)?.at ?? 0;
     await propose(this.#parts, { type: "readmit", node, at, sources: this.#sources() });
   }
 
   /** Makes the revoked credentials valid again. */
   async undo(node: string): Promise<void> {
-    this.#parts.mesh.assertUpgraded("undoRevocation");
     await propose(this.#parts, { type: "unrevoke", node });
   }
 

@@ -2,7 +2,6 @@ import { rootCertificates } from "node:tls";
 import { bearer, outcomeOf, send } from "@ringrift/endpoints/test-kit";
 import { caFingerprints } from "@ringrift/mesh/internal";
 import { applyProposal, readDecisions } from "@ringrift/orchestrator";
-import { RingRiftError } from "@ringrift/protocol";
 import { expect, it, vi } from "vitest";
 import { addTokenRoutes } from "../access/token-routes.ts";
 import { createApp } from "../api/routes.test.kit.ts";
@@ -17,7 +16,6 @@ const [ca = ""] = rootCertificates;
 function setUp(kid?: string, credentials: object = {}) {
   let value = "";
   const mesh = {
-    assertUpgraded: vi.fn(),
     propose: vi.fn(async (proposal: string) => {
       value = applyProposal(value, proposal);
     }),
@@ -80,19 +78,9 @@ it.each([
   expect(mesh.propose).not.toHaveBeenCalled();
 });
 
-it("allows only the revocation of tokens while an older server is in the cluster", async () => {
-  const { app, mesh } = setUp();
-  const create = (name: string) => outcomeOf(app, "POST /v1/tokens", admin, { name, role: "admin" });
-  await create("leaked");
-  mesh.assertUpgraded.mockImplementation(() => {
-    throw new RingRiftError("", { code: "SERVER_TOO_OLD" });
-  });
-  for (const action of ["revoke", "readmit", "unrevoke"])
-    expect(await outcomeOf(app, `POST /v1/nodes/gpu-1/${action}`, admin)).toBe("409 SERVER_TOO_OLD");
-  expect(await create("new")).toBe("409 SERVER_TOO_OLD");
-  expect(mesh.propose).toHaveBeenCalledOnce();
-  // An older leader does not know the proposal.
-  mesh.propose.mockRejectedValueOnce(new RingRiftError("", { code: "PROPOSAL_INVALID" }));
-  for (const outcome of ["409 SERVER_TOO_OLD", "ok", "404 TOKEN_UNKNOWN"])
+it("revokes a token once", async () => {
+  const { app } = setUp();
+  await outcomeOf(app, "POST /v1/tokens", admin, { name: "leaked", role: "admin" });
+  for (const outcome of ["ok", "404 TOKEN_UNKNOWN"])
     expect(await outcomeOf(app, "DELETE /v1/tokens/leaked", admin)).toBe(outcome);
 });

@@ -14,7 +14,6 @@ const revokeBody = z
 
 export const revocationRefusals: Refusals = {
   ...decisionRefusals,
-  SERVER_TOO_OLD: { status: 409, title: "Upgrade required" },
   TOO_MANY_REVOKED: { status: 409, title: "Revocation list full" },
   NOT_REVOKED: { status: 409, title: "Node not revoked" },
 };

@@ -2,7 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { SavedOverview } from "@ringrift/overview";
-import { createFault, type LeaderView, packView } from "@ringrift/protocol";
+import { createFault, type LeaderView, packedViewSchema } from "@ringrift/protocol";
+import { emptyPackedView } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { createClusterFile } from "./cluster-file.ts";
 
@@ -23,8 +24,8 @@ const whole: LeaderView = {
   })),
   ...{ faults: [], alerts: [], notifications: [], omitted: 0, isSettled: true },
 };
-const cut = { view: packView(whole), at: 5 };
-const saved: SavedOverview = { version: 1, nodes: [], decided: { ...cut, whole } };
+const packed = { view: emptyPackedView(whole), at: 5 };
+const saved: SavedOverview = { version: 1, nodes: [], decided: { ...packed, whole } };
 
 let directory: string;
 let problems: string[];
@@ -49,11 +50,17 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-it("keeps all of 10,000 bad nodes in less than a megabyte, beside the view that older versions read", async () => {
+it("keeps all of 10,000 bad nodes in less than a megabyte", async () => {
   await save(saved);
-  expect(cut.view.omitted).toBeGreaterThan(0);
   expect(open().load()).toEqual(saved);
   expect(readFileSync(path()).length).toBeLessThan(1e6);
+});
+
+it("writes a packed view, without which 0.4.0 discards the deflated one", async () => {
+  await save(saved);
+  expect(
+    packedViewSchema.safeParse(JSON.parse(readFileSync(path(), "utf8")).decided.view).error,
+  ).toBeUndefined();
 });
 
 it("saves the latest value even if the previous save takes longer", async () => {
@@ -64,11 +71,12 @@ it("saves the latest value even if the previous save takes longer", async () => 
 it("reads the file of an older version", async () => {
   await save(saved);
   change({ deflatedView: undefined });
-  expect([open().load()?.decided, problems]).toEqual([cut, []]);
+  expect([open().load()?.decided, problems]).toEqual([packed, []]);
 });
 
-it("falls back to the truncated view if the full one is corrupt, and reports it", async () => {
+it("reports a corrupt view, and does not count its nodes as healthy", async () => {
   await save(saved);
   change({ deflatedView: "AAAA" });
-  expect([open().load()?.decided, problems]).toEqual([cut, [expect.stringContaining("is corrupt")]]);
+  expect([open().load()?.decided, problems]).toEqual([packed, [expect.stringContaining("is corrupt")]]);
+  expect(packed.view.omitted).toBe(10_000);
 });

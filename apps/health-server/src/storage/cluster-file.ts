@@ -14,7 +14,7 @@ export interface ClusterFile extends StateFile<SavedOverview> {
   readProblem(): string | null;
 }
 
-/** Stores the nodes and the leader's last view. Older versions use the same file, but only its truncated view. */
+/** Stores the nodes and the leader's last view. */
 export function createClusterFile(
   path: string,
   options: Pick<Parameters<typeof createStateFile>[1], "clock" | "onProblem">,
@@ -28,8 +28,8 @@ export function createClusterFile(
       const { decided, ...rest } = pending;
       pending = null;
       const bytes = await (decided?.whole && deflateView(decided.whole));
-      const truncated = decided && { view: decided.view, at: decided.at };
-      file.save({ ...rest, decided: truncated, deflatedView: bytes?.toString("base64") });
+      const packed = decided && { view: decided.view, at: decided.at };
+      file.save({ ...rest, decided: packed, deflatedView: bytes?.toString("base64") });
     }
     deflating = null;
   }
@@ -38,7 +38,7 @@ export function createClusterFile(
     if (decided === null || deflatedView === undefined) return { ...rest, decided };
     const whole = inflateView(Buffer.from(deflatedView, "base64")) ?? undefined;
     if (whole === undefined)
-      options.onProblem(`The file ${path} is corrupt. Some of its alerts may fire again.`, "load");
+      options.onProblem(`The file ${path} is corrupt. Its alerts may fire again.`, "load");
     return { ...rest, decided: { ...decided, whole } };
   }
 

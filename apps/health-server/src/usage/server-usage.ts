@@ -18,7 +18,6 @@ import {
   type UsageStore,
 } from "@ringrift/usage/internal";
 import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
-import { missingUpgrade } from "../servers/missing-upgrade.ts";
 import { type Task, type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 import { LeaderUsage } from "./leader-usage.ts";
 import { usageFamilies } from "./usage-metrics.ts";
@@ -171,8 +170,6 @@ export class ServerUsage {
     const texts = this.#problems();
     if (this.#isBackfilling())
       texts.push("This server is still copying records from the others, so the totals are incomplete.");
-    const upgrade = missingUpgrade(this.#parts.mesh, "usage");
-    if (upgrade !== null) texts.push(`${upgrade.message} ${upgrade.nextStep}`);
     return texts.map((text) => ({ code: "stale", text }));
   }
 

@@ -110,14 +110,19 @@ export class Connector {
       this.#options.log?.("warn", `Failed to connect to ${socket.url}. ${problem}`, { code: error?.code });
   }
 
-  #connect(): void {
+  /**
+   * A server refuses a hello without a common version before it identifies itself. So the hello offers every version, and
+   * the challenge reveals a server that is too old. A second hello with the real range lets that server report the mismatch too.
+   */
+  #connect(isSecondHello = false): void {
     this.#timer = null;
     const { url, voter, local, clock, admit } = this.#options;
     const client = new ClientSocket(url, local.credentials);
     const { socket } = client;
     this.#socket = socket;
     const certified = (): ClientSocket["certified"] => client.certified;
-    connectHandshake(socket, { local, clock, certified, admit }, voter(), {
+    const oldestVersion = isSecondHello ? local.versions.oldest : 1;
+    connectHandshake(socket, { local, clock, certified, admit, oldestVersion }, voter(), {
       onLink: (link) => {
         this.#linkedAt = clock.now();
         this.#turnedAway = 0;
@@ -132,6 +137,11 @@ export class Connector {
       },
       onRefused: (reason, peer, refusedBy) => {
         if (this.#stopped) return;
+        if (reason === "version" && !isSecondHello) {
+          this.#options.onPeerRefused(reason, peer);
+          if (!this.#stopped) this.#connect(true);
+          return;
+        }
         this.#logTlsFailure(client);
         const { busy } = client;
         this.#hadEnded ||= client.refusedByHost;
@@ -140,6 +150,7 @@ export class Connector {
         // A full server has not failed, so later waits must not grow.
         if (busy) this.#turnedAway += 1;
         else this.#failures += 1;
+        if (isSecondHello) return;
         if (cause !== "closed") this.#options.onPeerRefused(cause, peer, refusedBy);
         else if (client.refusedByHost) this.#options.onConnectionRefused();
       },

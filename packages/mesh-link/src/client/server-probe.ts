@@ -48,7 +48,8 @@ export function probeServer(server: ServerAddress, options: ServerProbeOptions):
       socket.close();
       return "not_running";
     };
-    connectHandshake(socket, { local, clock, certified, admit }, server.voter, {
+    // A server that is too old identifies itself only if the hello offers its version.
+    connectHandshake(socket, { local, clock, certified, admit, oldestVersion: 1 }, server.voter, {
       onLink: (link) => link.close(),
       onRefused: (reason) => resolve(answerOf(reason, host, client)),
     });

@@ -85,7 +85,6 @@ export type RefusalReason =
   | "cluster"
   | "role"
   | "voter_unknown"
-  | "voters_differ"
   | "timing"
   | "wrong_server"
   | "duplicate_node"
@@ -250,40 +249,14 @@ export function claimProblem(local: LocalPeer, peer: PeerIdentity): RefusalReaso
   if (peer.nodeId === local.nodeId) return "duplicate_node";
   if (peer.role === "agent") return peer.voter === null && local.role === "server" ? null : "role";
   if (peer.voter === null) return "voter_unknown";
-  // An agent may have other addresses of the servers. Only voters need the same ids for one
-  // another.
   if (local.role === "agent") return null;
   if (peer.voter === local.voter) return "voter_unknown";
-  return (
-    listProblem(local, peer) ?? (electionsFit(local.timing.election, peer.timing.election) ? null : "timing")
-  );
+  return electionsFit(local.timing.election, peer.timing.election) ? null : "timing";
 }
 
 /** Whether a server talks with this other one, though its list does not name it. */
 export function isNewToList(local: LocalPeer, peer: PeerIdentity): boolean {
-  return local.role === "server" && agreeOnLists(local, peer) && !local.voters.includes(peer.voter ?? "");
-}
-
-function agreeOnLists(local: LocalPeer, peer: PeerIdentity): boolean {
-  if (canMigrate(peer)) return true;
-  return readsList(peer) && local.timing.election !== null && peer.timing.election !== null;
-}
-
-/** Servers that agree on their list talk with any server. All others count by their start commands, which must be the same. */
-export function listProblem(local: LocalPeer, peer: PeerIdentity): RefusalReason | null {
-  if (agreeOnLists(local, peer)) return null;
-  if (!local.voters.includes(peer.voter ?? "")) return "voter_unknown";
-  return peer.votersDigest === votersDigest(local.voters) ? null : "voters_differ";
-}
-
-/** Whether the peer can register in etcd and migrate between election backends. */
-export function canMigrate({ version }: Pick<PeerIdentity, "version">): boolean {
-  return version >= 6;
-}
-
-/** Whether the peer knows the frames about the list of servers. */
-export function readsList({ version }: Pick<PeerIdentity, "version">): boolean {
-  return version >= 4;
+  return local.role === "server" && !local.voters.includes(peer.voter ?? "");
 }
 
 /**

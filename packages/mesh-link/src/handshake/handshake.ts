@@ -51,6 +51,8 @@ export interface HandshakeTerms {
   readonly certified: () => CertifiedPeer | null;
   /** The `notBefore` of an inbound client certificate, in milliseconds since 1970. */
   readonly issuedAtMs?: number | null;
+  /** The oldest version that the hello offers, by default the oldest supported one. Unsupported peers are still refused. */
+  readonly oldestVersion?: number;
   /** Decides about a peer that has proved who it is; null admits it. */
   readonly admit: (peer: PeerIdentity) => RefusalReason | null;
 }
@@ -69,9 +71,22 @@ export function acceptHandshake(
       (knowsKey(keyringOf(local), frame, clock.wallMs()) ? null : "key");
     const claim = claimProblem(local, frame);
     // With these credentials it would get the name in a challenge too.
-    const isOfList = claim === "voter_unknown" || claim === "voters_differ";
-    if (unproven === null && claim !== null && (isOfList || frame.instance === local.instance))
-      return { ...refusal(claim, frame), ownName: local.nodeId };
+    if (
+      unproven === null &&
+      claim !== null &&
+      (claim === "voter_unknown" || frame.instance === local.instance)
+    )
+      return { ...refusal(claim, frame), reply: { type: "refused", nodeId: local.nodeId } };
+    // A refusal has no reason, so the peer would report a wrong key. An unsigned challenge shows it the version mismatch.
+    if (
+      unproven === null &&
+      claim === "version" &&
+      frame.clusterId === local.clusterId &&
+      !isRevoked(local, frame, issuedAtMs)
+    ) {
+      const reply = { type: "challenge", ...identityFor(local, clock.wallMs(), frame), mac: null } as const;
+      return { ...refusal(claim, frame), reply };
+    }
     const problem = isRevoked(local, frame, issuedAtMs) ? "revoked" : (claim ?? unproven);
     if (problem !== null) return refusal(problem, frame);
     const parties = { dialer: frame, acceptor: identityFor(local, clock.wallMs(), frame) };
@@ -110,11 +125,11 @@ export function acceptHandshake(
  */
 export function connectHandshake(
   socket: WebSocket,
-  { local, clock, certified, admit }: HandshakeTerms,
+  { local, clock, certified, admit, oldestVersion = local.versions.oldest }: HandshakeTerms,
   meant: string | null,
   handlers: HandshakeHandlers,
 ): void {
-  const dialer = identityFor(local, clock.wallMs());
+  const dialer = { ...identityFor(local, clock.wallMs()), oldestVersion };
   const ca = trustedCa(local, "out");
   const onChallenge: Step = (frame) => {
     if (frame.type === "refused") return { ...refusal("refused_by_peer"), refusedBy: frame.nodeId };
@@ -125,6 +140,8 @@ export function connectHandshake(
     const problem = isMeant
       ? (claimProblem(local, frame) ?? certificateProblem(local, frame, certified(), voter ?? frame.voter))
       : "wrong_server";
+    // The server would report a refusal as a wrong key.
+    if (problem === "version") return { ...refusal(problem, frame), reply: null };
     if (problem !== null) return refusal(problem, frame);
     const parties = { dialer, acceptor: frame };
     if (!proofHolds(keyringOf(local), parties, "acceptor", frame.mac, clock.wallMs()))
@@ -152,8 +169,8 @@ export function connectHandshake(
 interface RefusalFacts {
   readonly reason: RefusalReason;
   readonly peer: PeerIdentity | null;
-  /** To be sent with the refusal. */
-  readonly ownName?: string;
+  /** The last frame to the peer, by default a plain refusal. */
+  readonly reply?: Frame | null;
   /** What came with the refusal of the other side. */
   readonly refusedBy?: string | undefined;
 }
@@ -198,11 +215,11 @@ function converse(socket: WebSocket, handlers: HandshakeHandlers, first: Step): 
     socket.off("error", onError);
     return true;
   };
-  const refuse = ({ reason, peer, ownName, refusedBy }: RefusalFacts): void => {
+  const refuse = ({ reason, peer, reply = { type: "refused" }, refusedBy }: RefusalFacts): void => {
     if (!finish()) return;
     if (socket.readyState === socket.OPEN) {
       // The peer would take it for a wrong key or certificate, and tell people so.
-      if (reason !== "handshake_timeout") socket.send(encodeFrame({ type: "refused", nodeId: ownName }));
+      if (reason !== "handshake_timeout" && reply !== null) socket.send(encodeFrame(reply));
       socket.close(1008);
     } else socket.terminate();
     handlers.onRefused(reason, peer, refusedBy);

@@ -5,6 +5,7 @@ import { limits } from "../limits.ts";
 import type { RefusedPeer } from "../link-status.ts";
 import type { MeshLog } from "../mesh-log.ts";
 import type { RefusalReason } from "./auth.ts";
+import { isOutdated, oldestRelease } from "./outdated-peer.ts";
 
 interface Refusal {
   readonly reason: RefusalReason;
@@ -28,7 +29,7 @@ export class Refusals {
 
   add(
     reason: RefusalReason,
-    peer: Pick<PeerIdentity, "nodeId" | "role" | "kid"> | null,
+    peer: Pick<PeerIdentity, "nodeId" | "role" | "kid" | "version" | "programVersion"> | null,
     address: string,
   ): void {
     const at = this.#now();
@@ -41,6 +42,11 @@ export class Refusals {
       nodeId,
       role,
       kid,
+      ...(reason === "version" &&
+        peer !== null &&
+        isOutdated(peer) && {
+          nextStep: `${nodeId} runs version ${peer.programVersion}, which is no longer supported. Upgrade it to ${oldestRelease} first.`,
+        }),
     });
   }
 

@@ -126,7 +126,6 @@ export function kindOf(frame: Frame): FrameKind | null {
       return "report";
     case "observations":
     case "verdict":
-    case "leader_view":
     case "node_revision":
     case "backend":
     case "view_age":

@@ -33,12 +33,7 @@ import {
   type ServerList,
   type StatusFrame,
 } from "@ringrift/protocol";
-import {
-  type AuditMessage,
-  firstVersionWithAudit,
-  type JobQuery,
-  type JobReply,
-} from "@ringrift/protocol/internal";
+import type { AuditMessage, JobQuery, JobReply } from "@ringrift/protocol/internal";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
 import { EventHub } from "../event-hub.ts";
 import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshQuorum, MeshStatus } from "../mesh.ts";
@@ -228,7 +223,7 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
   }
 
   sendAudit(message: AuditMessage): readonly string[] {
-    const link = this.#links.all().find(({ peer }) => peer.version >= firstVersionWithAudit);
+    const [link] = this.#links.all();
     return link?.send({ type: "audit", message }) ? [link.peer.nodeId] : [];
   }
 

@@ -3,8 +3,8 @@ import { expect, it, vi } from "vitest";
 import { JobQueries } from "./job-queries.ts";
 
 const query = { job: "7", topic: "end" };
-const linkTo = (nodeId: string, version = 8): Link =>
-  ({ peer: { nodeId, version }, isOpen: true, send: vi.fn(() => true) }) as unknown as Link;
+const linkTo = (nodeId: string): Link =>
+  ({ peer: { nodeId }, isOpen: true, send: vi.fn(() => true) }) as unknown as Link;
 
 it("queries the leader, and accepts only its reply", async () => {
   const [queries, follower, leader] = [new JobQueries(), linkTo("a"), linkTo("b")];
@@ -14,11 +14,8 @@ it("queries the leader, and accepts only its reply", async () => {
   expect(await reply).toEqual(["FAILED"]);
 });
 
-it.each([
-  ["no server", []],
-  ["a 0.3.0 server", [linkTo("a", 7)]],
-])("is unavailable with %s", async (_, links) => {
-  expect(await new JobQueries().send(query, links, "a", 0)).toBe("unavailable");
+it("is unavailable without a server", async () => {
+  expect(await new JobQueries().send(query, [], "a", 0)).toBe("unavailable");
 });
 
 it.each([

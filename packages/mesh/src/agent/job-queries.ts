@@ -1,5 +1,5 @@
 import type { Link } from "@ringrift/mesh-link/internal";
-import { firstVersionWithJobQueries, type JobQuery, type JobReply } from "@ringrift/protocol/internal";
+import type { JobQuery, JobReply } from "@ringrift/protocol/internal";
 
 /** Longer than a server waits for Slurm. */
 const timeoutMs = 60_000;
@@ -17,8 +17,7 @@ export class JobQueries {
 
   /** Prefers the leader, so that all nodes of a job use the same server. */
   send(query: JobQuery, links: readonly Link[], leaderId: string | null, now: number): Promise<JobReply> {
-    const able = links.filter(({ peer }) => peer.version >= firstVersionWithJobQueries);
-    const link = able.find(({ peer }) => peer.nodeId === leaderId) ?? able[0];
+    const link = links.find(({ peer }) => peer.nodeId === leaderId) ?? links[0];
     const id = this.#nextId++;
     if (!link?.send({ type: "job_query", id, query })) return Promise.resolve("unavailable");
     return new Promise((resolve) => this.#open.set(id, { link, sentAt: now, resolve }));

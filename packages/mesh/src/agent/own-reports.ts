@@ -1,6 +1,5 @@
 import type { Link } from "@ringrift/mesh-link/internal";
 import type { NodeReport } from "@ringrift/protocol";
-import { firstVersionWithUpdates } from "@ringrift/protocol/internal";
 import { numbersPerReport, packedWhole, sendReport } from "../report/send-report.ts";
 import { SentSeries } from "../report/sent-series.ts";
 
@@ -27,7 +26,7 @@ export class OwnReports {
     this.#seq = Math.max(this.#seq + numbersPerReport, unnumbered.seq);
     const report = { ...unnumbered, seq: this.#seq };
     const isWhole = (reachesAll && this.#sendUpdates(links, report)) || this.#sendWithSeries(links, report);
-    for (const link of links.filter(readsUpdates)) {
+    for (const link of links) {
       const sent = this.#sent.get(link) ?? new SentSeries();
       sent.record(report);
       if (isWhole) this.#sent.set(link, sent);
@@ -52,10 +51,10 @@ export class OwnReports {
     return true;
   }
 
-  /** @returns whether the servers that read updates got it in one frame */
+  /** @returns whether it fit into one frame */
   #sendWithSeries(links: readonly Link[], report: NodeReport): boolean {
     const { nodeId } = this.#options;
-    const message = links.some(readsUpdates) ? packedWhole(nodeId, report) : null;
+    const message = packedWhole(nodeId, report);
     this.#noteCut(report, sendReport(links, { nodeId, report, message: message ?? undefined }));
     return message !== null;
   }
@@ -69,8 +68,4 @@ export class OwnReports {
     this.#cut = all;
     this.#options.onCut(all);
   }
-}
-
-function readsUpdates({ peer }: Link): boolean {
-  return peer.version >= firstVersionWithUpdates;
 }

@@ -2,12 +2,12 @@ import type { Link } from "@ringrift/mesh-link/internal";
 import { expect, it } from "vitest";
 import { OwnReports } from "./own-reports.ts";
 
-/** Returns a function that sends a report, and returns the form in which each server got it. */
-function connect(...versions: number[]) {
+/** Returns a function that sends a report, and returns the form in which the server got it. */
+function connect() {
   const forms: string[] = [];
   const sendMessage = (_: unknown, message: string | Buffer): unknown =>
     forms.push(typeof message === "string" ? JSON.parse(message).type : "packed");
-  const links = versions.map((version) => ({ peer: { version }, sendMessage }) as unknown as Link);
+  const links = [{ sendMessage } as unknown as Link];
   const reports = new OwnReports({ nodeId: "a", onCut: () => undefined });
   return ({ full = false, reachesAll = true, isReset = false } = {}): string => {
     if (isReset) reports.reset(links[0] as Link);
@@ -17,7 +17,7 @@ function connect(...versions: number[]) {
 }
 
 it("sends updates from a full report until a reset, unless servers must relay them", () => {
-  const send = connect(6);
+  const send = connect();
   const forms = [
     send(),
     send({ full: true }),
@@ -27,10 +27,4 @@ it("sends updates from a full report until a reset, unless servers must relay th
     send({ isReset: true }),
   ];
   expect(forms).toEqual(["packed", "packed", "report_update", "packed", "report_update", "packed"]);
-});
-
-it("sends no updates while a server is older", () => {
-  const send = connect(6, 5);
-  send({ full: true });
-  expect(send()).toBe("packed,packed");
 });

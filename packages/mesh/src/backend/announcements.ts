@@ -1,4 +1,4 @@
-import { canMigrate, type Link, peerKey } from "@ringrift/mesh-link/internal";
+import { type Link, peerKey } from "@ringrift/mesh-link/internal";
 import type { Announcement, Peer } from "./cluster-state.ts";
 
 const repeatMs = 250;
@@ -29,7 +29,7 @@ export class Announcements {
     const isForAll = !own.isActive || this.#wasWaiting;
     this.#wasWaiting = !own.isActive;
     for (const [voter, link] of new Map(links.map((each) => [peerKey(each.peer), each]))) {
-      if (!canMigrate(link.peer) || !(isForAll || waiting.includes(voter))) continue;
+      if (!(isForAll || waiting.includes(voter))) continue;
       link.send({ type: "backend", ...own });
       this.#sentAt = now;
     }

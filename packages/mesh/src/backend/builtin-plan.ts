@@ -1,7 +1,7 @@
 // core: pure
 import { difference, majority, votersOf } from "@ringrift/consensus/internal";
 import { type ClusterState, eraOf, inEra, lowestEra, newestState, withOrigin } from "./cluster-state.ts";
-import { type Facts, type Hold, namesOf, peersOfCluster, wait, waitForUpgrade } from "./facts.ts";
+import { type Facts, type Hold, namesOf, peersOfCluster, wait } from "./facts.ts";
 
 /** `start`: vote with this state, or with the existing vote file if it is null. */
 export type BuiltinPlan = Hold | { readonly type: "start"; readonly state: ClusterState | null };
@@ -24,7 +24,6 @@ export function planBuiltin(facts: Facts): BuiltinPlan {
   const floor = lowestEra("builtin", newest, commitment);
   if (isInUse(facts, newest, floor))
     return { type: "start", state: eraOf(state) === eraOf(newest) ? null : newest };
-  if (facts.older.length > 0) return waitForUpgrade(facts, "migrate to the built-in election");
 
   const others = votersOf(newest.list).filter((voter) => voter !== self);
   const ready = peers.filter(({ voter, uses }) => uses === "builtin" && others.includes(voter));

@@ -10,7 +10,7 @@ const recentViewMs = 30_000;
 export interface CandidacyFacts {
   /** Whether an election is due and this server could win it. */
   readonly canWin: boolean;
-  /** The other listed servers, without those that are known to use another backend or an older version. */
+  /** The other listed servers, without those that are known to use another backend. */
   readonly rivals: readonly string[];
   /** Whether it could win without contacting any of the servers that followed the previous leader. */
   readonly winsAlone: boolean;

@@ -39,10 +39,6 @@ describe("a server that migrates to etcd", () => {
     );
   });
 
-  it("names an older server", () => {
-    expect(reason({ ...restarted(2, 3), older: ["s3"] })).toContain("Upgrade s3");
-  });
-
   it("leaves another cluster's keys alone, even if it had the same servers", () => {
     const facts = restarted(3, 3);
     const list = { ...startList(facts.configured), origin: "s2 1", version: 5_000_000 };

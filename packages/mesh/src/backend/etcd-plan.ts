@@ -1,7 +1,7 @@
 // core: pure
 import { majority, maxServers, names, startList, votersOf } from "@ringrift/consensus/internal";
 import type { ServerAddress } from "@ringrift/mesh-link";
-import { isLoopbackUrl } from "@ringrift/mesh-link/internal";
+import { isLoopbackUrl, oldestRelease } from "@ringrift/mesh-link/internal";
 import type { ServerList } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import {
@@ -14,7 +14,7 @@ import {
   newestState,
   withOrigin,
 } from "./cluster-state.ts";
-import { type Facts, type Hold, namesOf, peersOfCluster, wait, waitForUpgrade } from "./facts.ts";
+import { type Facts, type Hold, namesOf, peersOfCluster, wait } from "./facts.ts";
 import type { StoreChange, StoreContent } from "./store.ts";
 
 const restoreWaitMs = 15_000;
@@ -102,9 +102,6 @@ function planNewServer(facts: EtcdFacts, stored: ClusterState | null): EtcdPlan 
     );
   if (stored !== null) return planJoin(facts, stored);
   if (!hasUsedEtcd && facts.rejecting.length > 0) return waitForAcceptance(facts);
-  // Older servers that use this etcd have a leader in it.
-  if (!hasUsedEtcd && facts.older.length > 0 && content.leader === null)
-    return waitForUpgrade(facts, "register in etcd");
   const servers = facts.configured.filter(({ voter }) => !facts.aliases.includes(voter));
   return { type: "create", change: { list: withOrigin(startList(servers), self, facts.clockTerm) } };
 }
@@ -112,7 +109,6 @@ function planNewServer(facts: EtcdFacts, stored: ClusterState | null): EtcdPlan 
 /** A majority that has left the built-in election includes the newest state, and leaves too few to elect a leader there. */
 function planImport(facts: EtcdFacts, newest: ClusterState, floor: number): EtcdPlan {
   const { self, commitment, content, nameOf } = facts;
-  if (facts.older.length > 0) return waitForUpgrade(facts, "migrate to etcd");
   const voters = votersOf(newest.list);
   const need = majority(voters.length);
   const others = need - Number(voters.includes(self));
@@ -138,7 +134,6 @@ function planJoin(facts: EtcdFacts, stored: ClusterState): EtcdPlan {
   const { self, address, aliases, peers } = facts;
   const { list } = stored;
   if (names(list, self)) return { type: "start", state: stored };
-  if (facts.older.length > 0) return waitForUpgrade(facts, "register in etcd");
   if (facts.rejecting.length > 0) return waitForAcceptance(facts);
   const refuse = (reason: string, action: string): Hold =>
     wait(`${facts.nameOf(self)} cannot register in etcd because ${reason}`, action);
@@ -188,6 +183,6 @@ function waitForEmptyEtcd({ content: { prefix }, self, nameOf }: EtcdFacts): Hol
 function waitForAcceptance({ rejecting, self, nameOf }: EtcdFacts): Hold {
   return wait(
     `${nameOf(self)} cannot register in etcd because it is rejected by ${rejecting.join(", ")}`,
-    `Upgrade ${rejecting.join(", ")} to the same version, and check that all servers have the same cluster key. Separate clusters that share an etcd need different values of RINGRIFT_CLUSTER_ID.`,
+    `Check that all servers run ${oldestRelease} or later and have the same cluster key. Separate clusters that share an etcd need different values of RINGRIFT_CLUSTER_ID.`,
   );
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { maxServers } from "@ringrift/consensus/internal";
 import type { MeshError, ServerAddress } from "@ringrift/mesh-link";
-import { canMigrate, isLoopbackUrl, limits, peerKey } from "@ringrift/mesh-link/internal";
+import { isLoopbackUrl, limits, peerKey } from "@ringrift/mesh-link/internal";
 import { errorText } from "@ringrift/protocol";
 import type { ServersChange } from "../mesh.ts";
 import { refusal, unconfirmed } from "../server/list-changes.ts";
@@ -43,8 +43,7 @@ export class EtcdServerList {
     const current = content()?.list?.servers ?? [];
     const corrected = this.#corrected(current, now() - this.#startedAt < scaleDownMs ? unconfigured : []);
     const servers = JSON.stringify(corrected);
-    if (servers === JSON.stringify(current) || corrected.length === 0 || this.#olderServer() !== undefined)
-      this.#due = null;
+    if (servers === JSON.stringify(current) || corrected.length === 0) this.#due = null;
     else if (servers !== this.#due?.servers) this.#due = { servers, since: now() };
     else if (now() - this.#due.since >= settleMs) {
       this.#due = null;
@@ -65,13 +64,6 @@ export class EtcdServerList {
         "SERVERS_FIXED",
         "A reset does not apply to etcd, where any single server can lead",
         "Check etcd with `ringrift leader`. To remove a failed server, run: ringrift servers remove NAME",
-      );
-    const older = this.#olderServer();
-    if (older !== undefined)
-      throw refusal(
-        "SERVERS_FIXED",
-        `${older} runs an older version with a fixed server list`,
-        `Upgrade ${older} first.`,
       );
     if (content() === null) throw unavailable();
     const removed = change.remove === undefined ? undefined : voterCalled(change.remove, parts());
@@ -136,12 +128,5 @@ export class EtcdServerList {
         throw unconfirmed();
       });
     if (!isWritten) throw refusal("SERVERS_BUSY", "The server list was changed concurrently", "Try again.");
-  }
-
-  #olderServer(): string | undefined {
-    return this.#options
-      .parts()
-      .links.servers()
-      .find(({ peer }) => !canMigrate(peer))?.peer.nodeId;
   }
 }

@@ -12,8 +12,6 @@ export interface Facts {
   readonly state: ClusterState | null;
   readonly commitment: Commitment | null;
   readonly peers: readonly Peer[];
-  /** Connected servers whose version cannot migrate or register. */
-  readonly older: readonly string[];
   /** A term above all earlier ones, from the wall clock. */
   readonly clockTerm: number;
   readonly nameOf: (voter: string) => string;
@@ -34,11 +32,4 @@ export function namesOf({ nameOf }: Pick<Facts, "nameOf">, voters: readonly stri
 
 export function peersOfCluster({ peers }: Facts, { list }: ClusterState): readonly Peer[] {
   return peers.filter(({ state }) => state !== null && isSameCluster(state.list, list));
-}
-
-export function waitForUpgrade(facts: Facts, purpose: string): Hold {
-  return wait(
-    `${facts.nameOf(facts.self)} cannot ${purpose} until all servers are upgraded`,
-    `Upgrade ${namesOf(facts, facts.older)} without changing the election backend.`,
-  );
 }

@@ -9,7 +9,7 @@ import {
   votersOf,
 } from "@ringrift/consensus/internal";
 import { MeshError } from "@ringrift/mesh-link";
-import { canMigrate, type Link, peerKey } from "@ringrift/mesh-link/internal";
+import { type Link, peerKey } from "@ringrift/mesh-link/internal";
 import type { ServerList } from "@ringrift/protocol";
 import { type AgreedView, noAgreedValue } from "../agreed.ts";
 import { diskAdvice, diskText } from "../elector/disk-errors.ts";
@@ -135,7 +135,7 @@ export abstract class GatedElector<Inner extends Elector = Elector> implements E
     const { self, parts } = this.options;
     const { leader, quorum } = this.view();
     const isOutside = ({ peer }: Link): boolean =>
-      !canMigrate(peer) || (peer.timing.election === null) !== (this.backend === "etcd");
+      (peer.timing.election === null) !== (this.backend === "etcd");
     const rivals = votersOf(this.list).filter((id) => id !== self && !parts().links.of(id).some(isOutside));
     const facts = { canWin: leader === null && quorum.held, rivals, winsAlone: this.winsAlone };
     return this.viewAges.defers(facts) && leader !== self;
@@ -239,11 +239,11 @@ export abstract class GatedElector<Inner extends Elector = Elector> implements E
   }
 
   /** Whether the servers that are running have had time to announce themselves. */
-  protected hasListened({ peers, older }: Facts): boolean {
+  protected hasListened({ peers }: Facts): boolean {
     const { parts, now } = this.options;
     const { links } = parts();
     const elapsedMs = now() - (this.#listeningSince ?? now());
-    const known = [...older, ...peers.map(({ voter }) => voter)];
+    const known = peers.map(({ voter }) => voter);
     const hasHeardAll =
       links.hasTriedAll && links.allOfServers().every(({ peer }) => known.includes(peerKey(peer)));
     return elapsedMs >= (hasHeardAll ? listenMs.least : listenMs.most);
@@ -251,16 +251,13 @@ export abstract class GatedElector<Inner extends Elector = Elector> implements E
 
   protected facts(): Facts {
     const { self, mesh, parts, now, wallMs } = this.options;
-    const { links, views } = parts();
+    const { views } = parts();
     return {
       self,
       configured: mesh.servers,
       state: this.local.state,
       commitment: this.local.commitment,
       peers: this.#announcements.peers(now()),
-      older: [
-        ...new Set(links.allOfServers().flatMap(({ peer }) => (canMigrate(peer) ? [] : peerKey(peer)))),
-      ],
       clockTerm: firstTermAt(wallMs()) + termMargin,
       nameOf: (voter) => views.called(voter),
     };

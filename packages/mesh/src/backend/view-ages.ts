@@ -1,4 +1,4 @@
-import { canMigrate, type Link, peerKey } from "@ringrift/mesh-link/internal";
+import { type Link, peerKey } from "@ringrift/mesh-link/internal";
 import type { MeshOptions } from "../mesh.ts";
 import { Candidacy, type CandidacyFacts } from "./candidacy.ts";
 
@@ -14,7 +14,7 @@ export class ViewAges {
   }
 
   greet(link: Link): void {
-    if (link.peer.role === "server" && canMigrate(link.peer))
+    if (link.peer.role === "server")
       link.send({ type: "view_age", ageMs: this.#candidacy?.viewAgeMs(this.#now()) ?? null });
   }
 

@@ -1,14 +1,6 @@
 import { maxInflatedBytes } from "@ringrift/mesh-link/internal";
 import { inflateFrame } from "@ringrift/mesh-link/test-kit";
-import {
-  type CheckReport,
-  decodeFrame,
-  isRefused,
-  maxFrameBytes,
-  type NodeReport,
-  type PeerIdentity,
-  unpackReport,
-} from "@ringrift/protocol";
+import { type CheckReport, decodeFrame, isRefused, type NodeReport, unpackReport } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { type ReportPeer, sendReport } from "./send-report.ts";
 
@@ -42,11 +34,10 @@ const report = (checks: readonly CheckReport[]): NodeReport => ({
   checks,
 });
 
-function peer(version: number): ReportPeer & { readonly messages: (string | Buffer)[] } {
+function peer(): ReportPeer & { readonly messages: (string | Buffer)[] } {
   const messages: (string | Buffer)[] = [];
   return {
     messages,
-    peer: { version } as PeerIdentity,
     sendMessage: (_kind, message) => messages.push(message) > 0,
   };
 }
@@ -54,57 +45,44 @@ function peer(version: number): ReportPeer & { readonly messages: (string | Buff
 /** The reports in the messages of a peer, as it reads them. */
 function sentTo({ messages }: ReturnType<typeof peer>): NodeReport[] {
   return messages.flatMap((message) => {
-    const frame =
-      typeof message === "string"
-        ? decodeFrame(message)
-        : decodeFrame(inflateFrame(message) ?? "", maxInflatedBytes);
+    const frame = decodeFrame(inflateFrame(Buffer.from(message)) ?? "", maxInflatedBytes);
     if (isRefused(frame)) throw new Error(frame.detail);
-    if (frame.type === "packed_report") return [unpackReport(frame)];
-    return frame.type === "report" ? [frame.report] : [];
+    return frame.type === "packed_report" ? [unpackReport(frame)] : [];
   });
 }
 
 describe("the report of a host with 16 GPUs", () => {
   const whole = report([gpuCheck(16)]);
 
-  it("is one short message for a newer peer, which unpacks what was sent", () => {
-    const newer = peer(3);
-    expect(sendReport([newer], { nodeId: "gpu-1", report: whole })).toEqual([]);
-    expect(newer.messages).toHaveLength(1);
-    const [message = ""] = newer.messages;
+  it("is one short message", () => {
+    const server = peer();
+    expect(sendReport([server], { nodeId: "gpu-1", report: whole })).toEqual([]);
+    expect(server.messages).toHaveLength(1);
+    const [message = ""] = server.messages;
     expect(message.length).toBeLessThan(20_000);
-    expect(sentTo(newer)).toEqual([whole]);
+    expect(sentTo(server)).toEqual([whole]);
   });
 
-  it("comes in parts that an older peer reads, and names what those leave out", () => {
-    const older = peer(2);
-    const cut = sendReport([older], { nodeId: "gpu-1", report: report([gpuCheck(8), gpuCheck(16)]) });
-    expect(cut).toEqual(["gpu"]);
-    const parts = sentTo(older);
-    expect(parts.map(({ full, seq }) => [full, seq])).toEqual([
+  it("is sent in parts if it exceeds a frame, and names the truncated checks", () => {
+    const server = peer();
+    const long = (check: string, share: number): CheckReport => ({
+      ...gpuCheck(0),
+      check,
+      details: { text: "x".repeat(maxInflatedBytes * share) },
+    });
+    const checks = [long("a", 0.75), long("b", 0.75), long("c", 1)];
+    expect(sendReport([server], { nodeId: "gpu-1", report: report(checks) })).toEqual(["c"]);
+    expect(sentTo(server).map(({ full, seq }) => [full, seq])).toEqual([
       [true, 128],
       [false, 129],
     ]);
-    expect(parts[0]?.checks).toEqual([gpuCheck(8)]);
-    expect(parts[1]?.checks[0]?.readings).toEqual(gpuCheck(16).readings.slice(0, 976));
+    expect(sentTo(server).flatMap((part) => part.checks.map(({ check }) => check))).toEqual(["a", "b", "c"]);
   });
 
-  it("never has more readings or bytes for an older peer than that takes", () => {
-    const older = peer(2);
-    const short = { name: "a", labels: {}, source: "", observedAt: 1, value: 1 };
-    const many = { ...gpuCheck(0), readings: Array.from({ length: 2_001 }, () => short) };
-    const long = { ...gpuCheck(0), check: "long", details: { text: "x".repeat(maxFrameBytes - 500) } };
-    expect(sendReport([older], { nodeId: "gpu-1", report: report([many, long]) })).toEqual(["gpu", "long"]);
-    expect(sentTo(older).flatMap(({ checks }) => checks.map(({ readings }) => readings.length))).toEqual([
-      2_000, 0,
-    ]);
-  });
-
-  it("goes on to newer peers as it came", () => {
-    const [newer, older] = [peer(3), peer(2)];
+  it("is relayed as it arrived", () => {
+    const server = peer();
     const message = Buffer.from("as it came");
-    sendReport([newer, older], { nodeId: "gpu-1", report: report([]), message });
-    expect(newer.messages).toEqual([message]);
-    expect(sentTo(older)).toEqual([report([])]);
+    sendReport([server], { nodeId: "gpu-1", report: report([]), message });
+    expect(server.messages).toEqual([message]);
   });
 });

@@ -1,7 +1,7 @@
 // core: pure
 
 import { isLed, votersOf } from "@ringrift/consensus/internal";
-import { hostOfVoter, type RefusalReason } from "@ringrift/mesh-link/internal";
+import { hostOfVoter, isOutdated, oldestRelease, type RefusalReason } from "@ringrift/mesh-link/internal";
 import type { PeerIdentity, ServerList } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 
@@ -17,6 +17,8 @@ interface Side {
 export interface Difference {
   readonly own: Side;
   readonly other: Side;
+  /** The other server must be upgraded, whichever side has the majority. */
+  readonly isOutdated?: boolean;
 }
 
 export interface Problem {
@@ -77,7 +79,6 @@ export function refusalDifference(
         unknown("a different cluster ID", "Check that RINGRIFT_CLUSTER_ID is the same on all servers.")
       );
     case "voter_unknown":
-    case "voters_differ":
       return (
         ((other.peer.timing.election === null) === (own.timing.election === null)
           ? null
@@ -98,6 +99,14 @@ export function refusalDifference(
         "Set the election timing on NAME to match the other servers, and restart it.",
       );
     case "version":
+      if (isOutdated(other.peer))
+        return {
+          ...unknown(
+            `unsupported version ${plain(other.peer.programVersion)}`,
+            `Upgrade NAME to ${oldestRelease} first.`,
+          ),
+          isOutdated: true,
+        };
       return unknown(
         "an incompatible protocol version",
         "Install the same version on NAME as on the other servers.",

@@ -9,7 +9,7 @@ import {
   votersOf,
 } from "@ringrift/consensus/internal";
 import { MeshError, type ServerAddress } from "@ringrift/mesh-link";
-import { isLoopbackUrl, limits, peerKey, readsList } from "@ringrift/mesh-link/internal";
+import { isLoopbackUrl, isOutdated, limits, oldestRelease, peerKey } from "@ringrift/mesh-link/internal";
 import type { PeerIdentity } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import type { MeshElector } from "../elector/mesh-elector.ts";
@@ -58,20 +58,17 @@ export class ListChanges {
   needAllToAgree(): void {
     const [peer] = this.#fixing();
     if (peer === undefined) return;
-    const why = readsList(peer) ? "uses a different elector" : `runs an older build (${peer.programVersion})`;
     throw new MeshError(
-      `Cannot change the server list: ${peer.nodeId} ${why} and takes the list from its startup configuration.`,
+      `Cannot change the server list: ${peer.nodeId} uses a different elector and takes the list from its startup configuration.`,
       {
         code: "SERVERS_FIXED",
-        nextStep: readsList(peer)
-          ? `Configure ${peer.nodeId} with the same elector as the other servers.`
-          : `Upgrade ${peer.nodeId} first.`,
+        nextStep: `Configure ${peer.nodeId} with the same elector as the other servers.`,
       },
     );
   }
 
   #fixing(): PeerIdentity[] {
-    return this.#peers().filter((peer) => !readsList(peer) || peer.timing.election === null);
+    return this.#peers().filter((peer) => peer.timing.election === null);
   }
 
   #peers(): PeerIdentity[] {
@@ -148,6 +145,12 @@ export class ListChanges {
         "SERVER_NOT_READY",
         `No server is responding at ${url}`,
         "Start the server first, and check its address and port.",
+      );
+    if ("refusal" in outcome && outcome.claimed !== null && isOutdated(outcome.claimed))
+      throw refusal(
+        "SERVER_NOT_READY",
+        `The server at ${url} runs an unsupported version`,
+        `Upgrade it to ${oldestRelease} first.`,
       );
     if ("refusal" in outcome)
       throw refusal(

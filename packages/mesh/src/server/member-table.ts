@@ -31,8 +31,6 @@ const namesInPassing = 100;
 interface MemberName {
   readonly nodeId: string;
   readonly version: string;
-  /** The mesh protocol version of its last connection to this server. */
-  readonly protocol?: number | undefined;
   /** The key that it last connected with. */
   readonly kid?: string | undefined;
   /** Where an agent's connection came from last. */
@@ -137,7 +135,6 @@ export class MemberTable {
     this.#names.set(peerKey(peer), {
       nodeId: peer.nodeId,
       version: peer.programVersion,
-      protocol: peer.version,
       kid: peer.kid ?? undefined,
       address,
     });

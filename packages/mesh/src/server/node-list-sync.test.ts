@@ -14,7 +14,6 @@ function createCluster(nodes: readonly string[] = ["live", "dead", "gone"]) {
   const state = {
     leader: "a" as Name | null,
     isolated: null as Name | null,
-    older: null as Name | null,
     now: 0,
     hasLease: true,
     loses: (_frame: SyncFrame): boolean => false,
@@ -22,7 +21,7 @@ function createCluster(nodes: readonly string[] = ["live", "dead", "gone"]) {
   const inFlight: (() => void)[] = [];
   const link = (from: Name, to: Name): Link =>
     ({
-      peer: { voter: to, nodeId: `server-${to}`, instance: to, version: to === state.older ? 5 : 6 },
+      peer: { voter: to, nodeId: `server-${to}`, instance: to },
       sendMessage: (_kind: unknown, text: string) => {
         const frame = decodeFrame(text) as SyncFrame;
         if (!state.loses(frame)) inFlight.push(() => servers[to].sync.receive(link(to, from), frame));
@@ -115,20 +114,18 @@ it("a lagging leader catches up before it forgets more nodes", async () => {
   expect(lists()).toEqual(["live"]);
 });
 
-it("a lagging server cannot introduce nodes, and an older one only running nodes", async () => {
+it("a lagging server cannot introduce nodes", async () => {
   const { state, servers, link, forget } = createCluster();
   const { sync } = servers.a;
   state.isolated = "c";
   await forget("a", "gone");
-  expect(sync.accepts(link("a", "c"), "gone", true)).toBe(false);
-  expect(sync.accepts(link("a", "c"), "dead", false)).toBe(true);
-  expect(sync.accepts(link("a", "b"), "new", false)).toBe(true);
+  expect(sync.accepts(link("a", "c"), "gone")).toBe(false);
+  expect(sync.accepts(link("a", "c"), "dead")).toBe(true);
+  expect(sync.accepts(link("a", "b"), "new")).toBe(true);
   expect([true, false].map((isFull) => sync.acceptsReport(link("a", "b"), "gone", isFull))).toEqual([
     true,
     false,
   ]);
-  state.older = "c";
-  expect([true, false].map((isUp) => sync.accepts(link("a", "c"), "new", isUp))).toEqual([true, false]);
 });
 
 it("an unconfirmed removal is reported, and its stale list does not erase newer nodes", async () => {
@@ -166,14 +163,9 @@ it("a server from another cluster does not impose its list", () => {
   expect(servers.a.ids.size).toBe(3);
 });
 
-it("is refused without a leader, and names a server that needs an upgrade", async () => {
+it("is refused without a leader", async () => {
   const { state, forget, lists } = createCluster();
-  state.older = "c";
-  await expect(forget("a", "gone")).rejects.toMatchObject({
-    code: "SERVER_TOO_OLD",
-    nextStep: expect.stringContaining("server-c"),
-  });
-  Object.assign(state, { older: null, leader: null });
+  state.leader = null;
   await expect(forget("a", "gone")).rejects.toMatchObject({ code: "NO_LEADER" });
   expect(lists()).toEqual(["live,dead,gone"]);
 });

@@ -9,7 +9,6 @@ import type { MemberTable } from "./member-table.ts";
 
 type SyncFrame = Extract<Frame, { type: "node_revision" | "node_list" | "forget_nodes" }>;
 
-const firstVersionWithNodeList = 6;
 const requestTimeoutMs = 4000;
 /** Keeps the lists well below a link's limit of 50 membership frames per second. */
 const gapPerFrameMs = 100;
@@ -65,12 +64,6 @@ export class NodeListSync {
 
   async forget(departures: Departures): Promise<void> {
     const { voter, elector, servers, now } = this.#options;
-    const older = this.#olderServers();
-    if (older.length > 0)
-      throw new MeshError("Forgetting nodes requires all servers to be upgraded.", {
-        code: "SERVER_TOO_OLD",
-        nextStep: `Upgrade ${older.join(", ")} first, or retire the nodes in the meantime.`,
-      });
     const { leader } = elector.view();
     const toLeader = servers().filter(({ peer }) => peerKey(peer) === leader);
     if (leader === voter) this.#queue(departures);
@@ -88,8 +81,7 @@ export class NodeListSync {
 
   /** Call it for each new link and once a second. A server that is ahead responds with its list. */
   announce(links: readonly Link[] = this.#options.servers()): void {
-    if (this.table !== null)
-      sendAll(links.filter(canSync), { type: "node_revision", revision: this.#revision() });
+    if (this.table !== null) sendAll(links, { type: "node_revision", revision: this.#revision() });
   }
 
   receive(link: Link, frame: SyncFrame): void {
@@ -114,23 +106,16 @@ export class NodeListSync {
     }
   }
 
-  /**
-   * Whether another server's information about an agent counts.
-   *
-   * @param isResponding The information shows that the agent is running. Older servers never catch up, but must still be
-   *   able to introduce new agents.
-   */
-  accepts(link: Link, agent: string, isResponding: boolean): boolean {
+  /** Whether another server's information about an agent counts. */
+  accepts(link: Link, agent: string): boolean {
     if (this.#isRevoked(agent)) return false;
-    if (this.table === null || this.#knows(agent) || this.#numberOf(link) >= this.#revision().number)
-      return true;
-    return isResponding && !canSync(link);
+    return this.table === null || this.#knows(agent) || this.#numberOf(link) >= this.#revision().number;
   }
 
   /** Reports have a lower priority than revisions, so an agent's last update can arrive after it was forgotten. */
   acceptsReport(link: Link, agent: string, isFull: boolean): boolean {
     if (this.#isRevoked(agent)) return false;
-    return isFull ? this.accepts(link, agent, true) : this.#knows(agent) || this.#revision().number === 0;
+    return isFull ? this.accepts(link, agent) : this.#knows(agent) || this.#revision().number === 0;
   }
 
   /** A revocation is its own tombstone, so each server removes the node without a new revision. */
@@ -174,7 +159,6 @@ export class NodeListSync {
   }
 
   #queue(departures: Departures): void {
-    if (this.#olderServers().length > 0) return;
     for (const [id, reason] of departures) if (this.#knows(id)) this.#queued.set(id, reason);
   }
 
@@ -213,7 +197,7 @@ export class NodeListSync {
     // The clock keeps two leaders from choosing the same number. The order does not depend on it.
     const number = Math.max(above + 1, Math.floor(wallMs()));
     this.table?.remove(ids, { origin: origin(), number }, departures);
-    this.#sendList(servers().filter(canSync));
+    this.#sendList(servers());
     this.#nextChangeAt = now() + gapPerFrameMs * Math.ceil(this.#ids().length / maxMembersPerFrame);
   }
 
@@ -255,14 +239,6 @@ export class NodeListSync {
     this.#peers.set(peerKey(peer), state);
     return state;
   }
-
-  #olderServers(): readonly string[] {
-    return this.#options.servers().flatMap((link) => (canSync(link) ? [] : link.peer.nodeId));
-  }
-}
-
-function canSync({ peer }: Link): boolean {
-  return peer.version >= firstVersionWithNodeList;
 }
 
 function notConfirmed(): MeshError {

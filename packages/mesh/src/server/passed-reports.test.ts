@@ -9,7 +9,7 @@ function link(peer: Partial<PeerIdentity>): Link & { readonly sent: (Frame | "re
   const fake = {
     sent,
     hasGap: false,
-    peer: { version: 3, voter: null, instance: "first", ...peer },
+    peer: { voter: null, instance: "first", ...peer },
     send: (frame: Frame) => sent.push(frame) > 0,
     sendMessage: () => sent.push("report") > 0,
     takeGap: () => {
@@ -64,23 +64,23 @@ describe("a server that passes on reports asks an agent for its full one", () =>
     expect(asked(agent)).toBe(0);
   });
 
-  it("again for one that missed reports, and never an agent that does not know the question", () => {
-    const [agent, old] = [link({ nodeId: "gpu-1" }), link({ nodeId: "gpu-2", version: 2 })];
+  it("again for one that missed reports", () => {
+    const agent = link({ nodeId: "gpu-1" });
     const server = link({ nodeId: "server-2", voter: "v2" });
     const passed = set(server);
-    for (const each of [agent, old]) passed.pass(each, report(true), "");
+    passed.pass(agent, report(true), "");
     server.hasGap = true;
-    for (const each of [agent, old]) passed.pass(each, report(false), "");
+    passed.pass(agent, report(false), "");
     now += 10_001;
-    for (const each of [agent, old]) passed.pass(each, report(false), "");
-    expect([agent, old].map(asked)).toEqual([1, 0]);
+    passed.pass(agent, report(false), "");
+    expect(asked(agent)).toBe(1);
   });
 });
 
 describe("a server that is connected to the agent itself", () => {
   const connected = { member: "gpu-1", state: "alive", heardMsAgo: 100, closedMsAgo: null } as const;
-  function start(version = 3) {
-    const [agent, server] = [link({ nodeId: "gpu-1", version }), link({ nodeId: "server-2", voter: "v2" })];
+  function start() {
+    const [agent, server] = [link({ nodeId: "gpu-1" }), link({ nodeId: "server-2", voter: "v2" })];
     let now = 0;
     const passed = new PassedReports({
       heartbeatMs: 1_000,
@@ -110,10 +110,4 @@ describe("a server that is connected to the agent itself", () => {
       expect([agent.sent, server.sent]).toEqual([[{ type: "want_report" }], ["report"]]);
     },
   );
-
-  it("is relayed every report of an agent that cannot be asked for a full one", () => {
-    const { agent, server, passed } = start(2);
-    passed.pass(agent, report(false), "");
-    expect(server.sent).toEqual(["report"]);
-  });
 });

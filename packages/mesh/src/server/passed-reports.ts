@@ -1,4 +1,4 @@
-import { type Link, limits, peerKey, readsPacked, TokenBucket } from "@ringrift/mesh-link/internal";
+import { type Link, limits, peerKey, TokenBucket } from "@ringrift/mesh-link/internal";
 import type { NodeReport, ObservationFrame } from "@ringrift/protocol";
 import { routineFields } from "../report/report-batch.ts";
 import { sendReport } from "../report/send-report.ts";
@@ -49,7 +49,6 @@ export class PassedReports {
     const servers = links.servers();
     const others = servers.map((server) => this.#other(server));
     const mayOmit =
-      readsPacked(agent.peer) &&
       !report.full &&
       (message === undefined || Object.keys(report).every((field) => routineFields.has(field)));
     const receivers = servers.filter((_, index) => !(mayOmit && others[index]?.ownAgents.has(nodeId)));
@@ -57,7 +56,7 @@ export class PassedReports {
     if (report.full) for (const { knownAgents } of others) knownAgents.add(nodeId);
     const dueBefore = now() - graceHeartbeats * heartbeatMs;
     const isMissing = others.some(({ since, knownAgents }) => since < dueBefore && !knownAgents.has(nodeId));
-    if (isMissing && readsPacked(agent.peer) && this.#asks.take(now())) agent.send({ type: "want_report" });
+    if (isMissing && this.#asks.take(now())) agent.send({ type: "want_report" });
   }
 
   /** Another server passed on a report of this node, so it has a link with it. */

@@ -8,7 +8,6 @@ import {
 } from "@ringrift/protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { eventually, LocalCluster, type LocalNode } from "../../test/local-cluster.ts";
-import { Stranger } from "../../test/stranger.ts";
 import type { MeshOptions } from "../mesh.ts";
 import { Questions } from "./questions.ts";
 
@@ -117,20 +116,6 @@ describe("a question of a server to an agent", () => {
     expect(server.mesh.status().dropped).toEqual({});
   });
 
-  it("is not sent to an agent of an older version, which stays connected", async () => {
-    const server = await cluster.server(1);
-    const old = new Stranger(cluster.servers[0]?.url ?? "", cluster.keyring);
-    await old.link({ nodeId: "old", programVersion: "0.9.0", versions: { oldest: 1, newest: 1 } });
-    await eventually("it is linked", () => server.mesh.status().links.length === 1);
-    await expect(server.mesh.ask("old", question)).rejects.toMatchObject({
-      code: "AGENT_TOO_OLD",
-      message: expect.stringContaining("0.9.0"),
-      nextStep: expect.stringContaining("Upgrade"),
-    });
-    expect(server.mesh.status().links).toHaveLength(1);
-    old.close();
-  });
-
   it("that only a newer server knows is refused with the agent's version", async () => {
     const { server } = await pair(async () => logs());
     const future = { type: "from_the_future" } as unknown as AgentQuestion;
@@ -148,7 +133,7 @@ describe("a server's questions, on a clock that the test moves", () => {
     const dropped = new Counts();
     const links = new Map<string, Link>();
     const linkOf = (nodeId: string): Link => {
-      const peer = { role: "agent", nodeId, version: 2, programVersion: "1" };
+      const peer = { role: "agent", nodeId, programVersion: "1" };
       const link = links.get(nodeId) ?? ({ isOpen: true, peer, send: () => true } as unknown as Link);
       links.set(nodeId, link);
       return link;

@@ -1,19 +1,6 @@
 import { MeshError } from "@ringrift/mesh-link";
-import {
-  agentTooOld,
-  type Counts,
-  type Link,
-  limits,
-  readSentError,
-  TokenBucket,
-} from "@ringrift/mesh-link/internal";
-import {
-  type AgentAnswer,
-  type AgentQuestion,
-  type AnswerFrame,
-  firstVersionWithQuestions,
-  type RingRiftError,
-} from "@ringrift/protocol";
+import { type Counts, type Link, limits, readSentError, TokenBucket } from "@ringrift/mesh-link/internal";
+import type { AgentAnswer, AgentQuestion, AnswerFrame, RingRiftError } from "@ringrift/protocol";
 import type { ServerLinks } from "./server-links.ts";
 
 export interface QuestionsOptions {
@@ -49,7 +36,6 @@ export class Questions {
     const { nodeId, links, now } = this.#options;
     const [link] = links.ofNode(agent);
     if (link?.peer.role !== "agent") throw notConnected(agent, nodeId);
-    if (link.peer.version < firstVersionWithQuestions) throw agentTooOld(agent, link.peer.programVersion);
     if (this.#open.size >= limits.questionsOpen)
       throw full(`${nodeId} already has ${this.#open.size} pending requests`);
     const toAgent = [...this.#open.values()].filter((open) => open.link === link).length;

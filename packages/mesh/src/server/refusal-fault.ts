@@ -1,6 +1,6 @@
 // core: pure
 
-import type { RefusalReason } from "@ringrift/mesh-link/internal";
+import { isOutdated, oldestRelease, type RefusalReason } from "@ringrift/mesh-link/internal";
 import { createFault, type Fault, type PeerIdentity } from "@ringrift/protocol";
 import { advise } from "@ringrift/protocol/internal";
 import { plain } from "./differences.ts";
@@ -62,7 +62,9 @@ function causeOf(reason: RefusalReason, peer: PeerIdentity, own: OwnSettings): C
     case "version":
       return [
         `version ${plain(peer.programVersion)} is incompatible with the servers`,
-        "Install the same version on the node as on the servers.",
+        isOutdated(peer)
+          ? `Upgrade the node's agent to ${oldestRelease} first.`
+          : "Install the same version on the node as on the servers.",
       ];
     case "certificate":
       return [

@@ -17,7 +17,6 @@ const ofSettings: ReadonlySet<RefusalReason> = new Set([
   "version",
   "cluster",
   "voter_unknown",
-  "voters_differ",
   "timing",
   "key",
   "certificate",
@@ -74,10 +73,11 @@ export class RefusedNodes {
    *
    * @param name What people call that server.
    */
-  outgoing(voter: string, reason: RefusalReason, name: string): void {
+  outgoing(voter: string, reason: RefusalReason, peer: PeerIdentity | null, name: string): void {
     const { local, ballots, log, now } = this.#options;
     if (!ofSettings.has(reason) || !local.voters.includes(voter)) return;
-    if (!this.refuses(voter))
+    if (reason === "version" && peer !== null) this.#claims.set(voter, { peer, reason });
+    else if (!this.refuses(voter))
       log("warn", `${name} rejected this server. Run \`ringrift servers\` to see how to fix it.`);
     this.#servers.set(voter, { name, at: now() });
     ballots?.refusedBy(voter);

@@ -72,7 +72,7 @@ export class Roster {
     this.#said.delete(voter);
   }
 
-  /** Null for a server that has not said it, as those of an older version. */
+  /** Null until the server has sent its list. */
   saidBy(peer: PeerIdentity): ServersFrame | null {
     const said = this.#said.get(peerKey(peer));
     return said?.instance === peer.instance ? said : null;

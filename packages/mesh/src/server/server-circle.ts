@@ -1,13 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { majority, names, votersOf } from "@ringrift/consensus/internal";
-import {
-  type Link,
-  type LocalPeer,
-  listenFirstMs,
-  listProblem,
-  peerKey,
-  readsList,
-} from "@ringrift/mesh-link/internal";
+import { type Link, type LocalPeer, listenFirstMs, peerKey } from "@ringrift/mesh-link/internal";
 import type { ServerList } from "@ringrift/protocol";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { EventHub } from "../event-hub.ts";
@@ -69,8 +62,7 @@ export class ServerCircle {
   async listenFirst(): Promise<void> {
     const { links, roster, now } = this.#options;
     const isAnswered = (): boolean =>
-      links.hasTriedAll &&
-      links.allOfServers().every(({ peer }) => !readsList(peer) || roster.saidBy(peer) !== null);
+      links.hasTriedAll && links.allOfServers().every(({ peer }) => roster.saidBy(peer) !== null);
     const end = now() + longestListenMs;
     // Only the steps count: while a busy machine holds this process up, it hears nobody.
     for (let listenedMs = 0; now() < end; listenedMs += listenStepMs) {
@@ -81,7 +73,7 @@ export class ServerCircle {
 
   /** A link is open. The list is the first thing that the peer gets. */
   greet(link: Link): void {
-    if (readsList(link.peer)) link.send(this.#options.roster.frame());
+    link.send(this.#options.roster.frame());
     if (link.peer.role === "server") this.#weigh();
   }
 
@@ -103,15 +95,11 @@ export class ServerCircle {
     if (roster.list === this.#list) return;
     this.#list = roster.list;
     local.voters = votersOf(roster.list);
-    sendAll(
-      links.all().filter(({ peer }) => readsList(peer)),
-      roster.frame(),
-    );
+    sendAll(links.all(), roster.frame());
     const addresses = JSON.stringify(roster.addresses());
     const isOther = addresses !== this.#addresses;
     this.#addresses = addresses;
     if (isOther) for (const id of memberTable.setServers(local.voters)) hub.forget(id);
-    for (const link of links.allOfServers()) if (listProblem(local, link.peer) !== null) link.close();
     this.#weigh();
     if (!isOther) return;
     hub.servers(roster.addresses());

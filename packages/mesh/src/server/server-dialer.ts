@@ -19,7 +19,10 @@ export interface DialTarget extends ServerAddress {
 }
 
 /** What came of the attempts at one address; null before the first answer. */
-export type DialOutcome = { readonly peer: PeerIdentity } | { readonly refusal: RefusalReason } | null;
+export type DialOutcome =
+  | { readonly peer: PeerIdentity }
+  | { readonly refusal: RefusalReason; readonly claimed: PeerIdentity | null }
+  | null;
 
 export interface ServerDialerOptions {
   readonly local: LocalPeer;
@@ -129,7 +132,7 @@ export class ServerDialer {
         onHostRefused(dial.target);
       },
       onPeerRefused: (reason, peer, by) => {
-        dial.outcome = { refusal: reason };
+        dial.outcome = { refusal: reason, claimed: peer };
         dial.isOwn = by === local.nodeId;
         if (!dial.isOwn) onRefused(dial.target, reason, peer, by);
       },

@@ -7,7 +7,6 @@ import {
   unpackReport,
   type VerdictMemberFrame,
 } from "@ringrift/protocol";
-import { firstVersionWithUpdates } from "@ringrift/protocol/internal";
 import type { GatedElector } from "../backend/gated-elector.ts";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { Elector } from "../elector.ts";
@@ -173,7 +172,6 @@ export class ServerInbox {
       case "answer":
         this.#options.questions.receive(link, frame);
         break;
-      case "leader_view":
       case "view_part":
       case "view_taken":
         this.#options.hearView(link, frame, message);
@@ -236,7 +234,7 @@ export class ServerInbox {
       passed.passedBy(link, nodeId);
     } else if (nodeId !== link.peer.nodeId) link.end("role", "received a report for a different node");
     else {
-      if (link.peer.version >= firstVersionWithUpdates) this.#series.record(link, report);
+      this.#series.record(link, report);
       hub.report(nodeId, report);
       passed.pass(link, report, message);
     }
@@ -257,8 +255,8 @@ export class ServerInbox {
   #fromServer(link: Link, frame: FromServer): void {
     const { memberTable, elector, ballots, publisher, dropped, nodeList, now } = this.#options;
     const voter = peerKey(link.peer);
-    const counts = ({ member, role, state }: Omit<VerdictMemberFrame, "accusers">): boolean =>
-      role === "server" || nodeList.accepts(link, member, state === "alive");
+    const counts = ({ member, role }: Pick<VerdictMemberFrame, "member" | "role">): boolean =>
+      role === "server" || nodeList.accepts(link, member);
     if (frame.type === "election") {
       if (ballots === null) dropped.add("unwanted_election");
       else ballots.receive(voter, frame.message);

@@ -54,7 +54,12 @@ export interface ServerLinksOptions {
   /** This server has refused a connection. */
   readonly onRefused: AcceptorOptions["onRefused"];
   /** A connection to a voter was refused, and no link to it is left. `name`: its node id, where it says it. */
-  readonly onVoterRefused: (voter: string, reason: RefusalReason, name: string | undefined) => void;
+  readonly onVoterRefused: (
+    voter: string,
+    reason: RefusalReason,
+    peer: PeerIdentity | null,
+    name: string | undefined,
+  ) => void;
 }
 
 /** A server's connections: it connects to the other servers and accepts peers. */
@@ -98,7 +103,7 @@ export class ServerLinks {
       },
       onRefused: ({ voter, url }, reason, peer, refusedBy) => {
         options.refusals.add(reason, peer, url);
-        if (!this.#table.has(voter)) options.onVoterRefused(voter, reason, refusedBy);
+        if (!this.#table.has(voter)) options.onVoterRefused(voter, reason, peer, refusedBy);
       },
     });
   }

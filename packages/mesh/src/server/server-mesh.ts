@@ -1,7 +1,6 @@
 import { MeshError } from "@ringrift/mesh-link";
 import type { Revocations, UsageMessage } from "@ringrift/protocol/internal";
 import type { Mesh, MeshStatus } from "../mesh.ts";
-import type { ClusterFeature } from "./cluster-features.ts";
 
 /** Which servers could lead instead of this one, by node ID. */
 export interface Succession {
@@ -17,20 +16,12 @@ export interface Succession {
 
 /** The internal operations that only a server's mesh has. */
 export interface ServerMesh extends Mesh {
-  /**
-   * Checks that no listed server, running or not, was last seen by this process with a protocol too old for the feature.
-   *
-   * @throws MeshError `SERVER_TOO_OLD`, naming the servers
-   */
-  assertUpgraded(feature: ClusterFeature): void;
-  /** The mesh protocol version of an agent's last connection to this process, if there was one. */
-  protocolOf(nodeId: string): number | undefined;
   succession(): Succession;
   /** A leader hands over to this server. With etcd, the followers must call it first, so that they do not compete. */
   yieldTo(nodeId: string): void;
   /** The status without the members, links and warnings of agents, which are expensive to list in a large cluster. */
   statusOfServers(): MeshStatus;
-  /** Without `to`, sends it to all other servers that support it. */
+  /** Without `to`, sends it to all other servers. */
   sendUsage(message: UsageMessage, to?: string): void;
   /** Disconnects, rejects and forgets revoked agents. Call it before `start`. `read` must return the same map until it changes. */
   enforceRevocations(read: () => Revocations): void;

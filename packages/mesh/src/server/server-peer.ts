@@ -32,14 +32,12 @@ import {
   type NodeReport,
   type StatusRetirement,
 } from "@ringrift/protocol";
-import {
-  type AuditMessage,
-  type Departures,
-  firstVersionWithAudit,
-  firstVersionWithUsage,
-  type NodeTable,
-  type Revocations,
-  type UsageMessage,
+import type {
+  AuditMessage,
+  Departures,
+  NodeTable,
+  Revocations,
+  UsageMessage,
 } from "@ringrift/protocol/internal";
 import type { AgreedView } from "../agreed.ts";
 import { createBackend, viewSource } from "../backend/create-backend.ts";
@@ -52,7 +50,6 @@ import { EventHub } from "../event-hub.ts";
 import type { MemberView, MeshEvent, MeshOptions, MeshStatus, ServersChange } from "../mesh.ts";
 import { ViewExchange } from "../view/view-exchange.ts";
 import { sendAll } from "./broadcast.ts";
-import { assertSupported, type ClusterFeature, clusterFeatures } from "./cluster-features.ts";
 import { LinkGuard } from "./link-guard.ts";
 import { ListKeeping } from "./list-keeping.ts";
 import { MemberTable } from "./member-table.ts";
@@ -190,8 +187,8 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
         this.#inbox.hostRefused(other);
       },
       onRefused: (reason, peer, address) => this.#refused.incoming(reason, peer, address),
-      onVoterRefused: (other, reason, name) =>
-        this.#refused.outgoing(other, reason, name ?? memberTable.nodeIdOf(other)),
+      onVoterRefused: (other, reason, peer, name) =>
+        this.#refused.outgoing(other, reason, peer, name ?? memberTable.nodeIdOf(other)),
     });
     const shared = { memberTable, hub, links: this.#links, elector, gate, now };
     this.#list = new ListKeeping({
@@ -388,17 +385,17 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
   }
 
   sendAudit(message: AuditMessage, to?: string): readonly string[] {
-    return this.#sendToMembers({ type: "audit", message }, firstVersionWithAudit, to);
+    return this.#sendToMembers({ type: "audit", message }, to);
   }
 
   sendUsage(message: UsageMessage, to?: string): void {
-    this.#sendToMembers({ type: "usage", message }, firstVersionWithUsage, to);
+    this.#sendToMembers({ type: "usage", message }, to);
   }
 
-  #sendToMembers(frame: Frame, minVersion: number, to: string | undefined): readonly string[] {
+  #sendToMembers(frame: Frame, to: string | undefined): readonly string[] {
     const members = this.#links.servers().filter((link) => this.#list.circle.standingOf(link) === "member");
     return members
-      .filter(({ peer }) => peer.version >= minVersion && (to ?? peer.nodeId) === peer.nodeId)
+      .filter(({ peer }) => (to ?? peer.nodeId) === peer.nodeId)
       .flatMap((link) => (link.send(frame) ? link.peer.nodeId : []));
   }
 
@@ -468,15 +465,6 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
   yieldTo(nodeId: string): void {
     const voter = this.#local.voters.find((each) => this.#memberTable.nodeIdOf(each) === nodeId);
     if (voter !== undefined && voter !== this.#voter) this.#gate?.yieldTo(voter);
-  }
-
-  assertUpgraded(feature: ClusterFeature): void {
-    const servers = this.#local.voters.flatMap((voter) => this.#memberTable.nameOf(voter) ?? []);
-    assertSupported(clusterFeatures[feature], servers);
-  }
-
-  protocolOf(nodeId: string): number | undefined {
-    return this.#memberTable.nameOf(nodeId)?.protocol;
   }
 
   enforceRevocations(read: () => Revocations): void {

@@ -70,13 +70,14 @@ export class ServerViews {
       ({ voter }) => voter === self || (links.reaches(voter) && !differences.has(voter)),
     );
     const isWithMajority = agreeing.length >= majority(list.servers.length);
+    const disputed = new Map([...differences].filter(([, { isOutdated }]) => !isWithMajority && !isOutdated));
     const problemOf = (voter: string): Problem | null => {
-      if (voter === self) return this.#ownProblem(isWithMajority ? new Map() : differences);
+      if (voter === self) return this.#ownProblem(disputed);
       // A server that is waiting itself reports the common cause once, in its own row.
       const announced = gate?.isActive === true ? gate.waitingPeer(voter)?.problem : undefined;
       if (announced !== undefined) return announced;
       const difference = differences.get(voter);
-      return difference !== undefined && isWithMajority
+      return difference !== undefined && !disputed.has(voter)
         ? problemOfOther(this.called(voter), difference)
         : misplacement(this.#options, voter, this.called(voter));
     };

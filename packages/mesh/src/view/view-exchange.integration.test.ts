@@ -108,19 +108,10 @@ describe("the view between two servers", () => {
     await expect.poll(totals).toEqual([1]);
   });
 
-  it("is one cut frame of text for an older server", async () => {
-    out = new Way("b", 4);
-    // Its texts have more bytes than letters.
-    await send({ ...large, alerts: large.alerts.map((alert) => ({ ...alert, summary: "ö".repeat(200) })) });
-    expect(out.messages).toEqual([expect.stringMatching(/^{"type":"leader_view"/)]);
-    deliverAll();
-    expect(heard[0]?.omitted).toBe(4_000 - (heard[0]?.nodes.length ?? 0));
-  });
-
-  it("is cut, and that is counted, where it is beyond all bounds", async () => {
+  it("is dropped and counted if it exceeds the limits", async () => {
     await send({ ...badView(1), returned: Array(1_000_000).fill(["a", 1]) });
     deliverAll();
-    expect(heard[0]?.returned).toHaveLength(1000);
+    expect(heard).toEqual([]);
     expect(dropped.snapshot()).toEqual({ sent_view_too_large: 1 });
   });
 });

@@ -1,17 +1,9 @@
 import { attachmentMark, type Counts, type Link, peerKey } from "@ringrift/mesh-link/internal";
-import {
-  encodeFrame,
-  type Frame,
-  type LeaderView,
-  maxFrameBytes,
-  packView,
-  unpackView,
-} from "@ringrift/protocol";
+import { encodeFrame, type Frame, type LeaderView } from "@ringrift/protocol";
 import type { Elector } from "../elector.ts";
 import { deflateView, inflating, maxViewBytes } from "./deflated-view.ts";
 import { inSlices, newestOnly } from "./slices.ts";
 
-const firstVersionWithWholeViews = 5;
 const partBytes = 64 * 1024;
 /** Sent and not yet confirmed. A leader's heartbeat waits behind no more than this, however slow the network is. */
 const windowBytes = 4 * partBytes;
@@ -49,10 +41,7 @@ interface Incoming {
   filled: number;
 }
 
-/**
- * Brings the leader's view to the other servers: whole and in parts, or cut to one frame for older
- * ones. Where deflating, the network or inflating cannot keep up, views are skipped and never cut.
- */
+/** Sends the leader's view to the other servers in parts. If deflating, the network or inflating cannot keep up, views are skipped. */
 export class ViewExchange {
   readonly #elector: Pick<Elector, "view">;
   readonly #dropped: Pick<Counts, "add">;
@@ -61,7 +50,6 @@ export class ViewExchange {
   /** Those that get the next view that is deflated. */
   readonly #waiting = new Set<ViewPeer>();
   readonly #outgoing = new WeakMap<ViewPeer, Outgoing>();
-  readonly #cutFrames = new WeakMap<LeaderView, { readonly term: number; readonly text: string }>();
   #lastId = 0;
   #incoming: Incoming | null = null;
   #heard: LeaderView | null = null;
@@ -81,42 +69,23 @@ export class ViewExchange {
 
   /** As the leader of `term`. */
   send(links: readonly ViewPeer[], view: LeaderView, term: number): void {
-    for (const link of links) {
-      if (link.peer.version >= firstVersionWithWholeViews) this.#waiting.add(link);
-      else this.#sendCut(link, { view, term });
-    }
+    for (const link of links) this.#waiting.add(link);
     if (this.#waiting.size > 0) this.#deflate({ view, term });
   }
 
   /** @param message the frame as it came */
-  receive(
-    link: ViewPeer,
-    frame: FrameOf<"leader_view" | "view_part" | "view_taken">,
-    message: string | Buffer,
-  ): void {
+  receive(link: ViewPeer, frame: FrameOf<"view_part" | "view_taken">, message: string | Buffer): void {
     if (frame.type === "view_taken") this.#hearTaken(link, frame);
-    else if (frame.type === "view_part") this.#hearPart(link, frame, attachmentOf(message));
-    else if (this.#leads(link, frame.term)) this.#onView(unpackView(frame.view));
-    else this.#dropped.add("stale_leader_view");
-  }
-
-  #sendCut(link: ViewPeer, { view, term }: Decided): void {
-    const known = this.#cutFrames.get(view);
-    const text = known?.term === term ? known.text : cutFrame({ view, term });
-    this.#cutFrames.set(view, { term, text });
-    link.sendMessage("membership", text);
+    else this.#hearPart(link, frame, attachmentOf(message));
   }
 
   readonly #deflate = newestOnly(async ({ view, term }: Decided) => {
     const links = [...this.#waiting];
     this.#waiting.clear();
     const bytes = await deflateView(view);
-    if (bytes === null) this.#dropped.add("sent_view_too_large");
     this.#lastId += 1;
-    for (const link of links) {
-      if (bytes === null) this.#sendCut(link, { view, term });
-      else this.#offer(link, { id: this.#lastId, term, bytes });
-    }
+    if (bytes === null) this.#dropped.add("sent_view_too_large");
+    else for (const link of links) this.#offer(link, { id: this.#lastId, term, bytes });
   });
 
   #offer(link: ViewPeer, view: Deflated): void {
@@ -198,18 +167,6 @@ export class ViewExchange {
     const { leader, epoch } = this.#elector.view();
     return peerKey(peer) === leader && term === epoch.term;
   }
-}
-
-/** `packView` only estimates its length, and a frame that is too long is not sent at all. */
-function cutFrame({ view, term }: Decided): string {
-  const packed = packView(view);
-  const text = encodeFrame({ type: "leader_view", term, view: packed });
-  const kept = packed.nodes.length + packed.alerts.length;
-  if (Buffer.byteLength(text) <= maxFrameBytes || kept === 0) return text;
-  const nodes = view.nodes.slice(0, Math.floor(packed.nodes.length * 0.9));
-  const alerts = view.alerts.slice(0, Math.floor(packed.alerts.length * 0.9));
-  const omitted = view.omitted + view.nodes.length - nodes.length;
-  return cutFrame({ view: { ...view, nodes, alerts, omitted }, term });
 }
 
 function attach(frame: Frame, attachment: Buffer): Buffer {

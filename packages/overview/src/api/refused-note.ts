@@ -14,7 +14,7 @@ const causes: Readonly<Record<string, string>> = {
   certificate: "invalid certificate",
   revoked: "revoked credentials",
   cluster: "wrong cluster ID",
-  version: "incompatible version",
+  version: "incompatible version: upgrade agents before 0.4.0 to 0.4.0 first",
 };
 
 /** The unknown nodes that a server rejected recently. Anyone can claim a name, so this is never a fault. */

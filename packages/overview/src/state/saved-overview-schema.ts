@@ -41,7 +41,7 @@ export const savedOverviewSchema = z.object({
   // An unreadable view from another version must not discard the nodes.
   decided: z
     .object({
-      /** The subset that older versions read. They neither read nor write `whole`. */
+      /** Only used if `whole` is missing, as in old files. */
       view: packedViewSchema,
       whole: leaderViewSchema.optional().catch(undefined),
       at: z.number(),

@@ -1,5 +1,6 @@
 import type { KnownNode } from "@ringrift/cluster-monitor";
-import { type LeaderView, packView, unpackView } from "@ringrift/protocol";
+import { type LeaderView, unpackView } from "@ringrift/protocol";
+import { emptyPackedView } from "@ringrift/protocol/internal";
 import type { DatedView } from "./dated-view.ts";
 import type { SavedOverview } from "./saved-overview-schema.ts";
 
@@ -10,7 +11,7 @@ export function savedOverview(nodes: readonly KnownNode[], decided: DatedView | 
     decided:
       decided === null
         ? null
-        : { view: packView(decided.view), whole: persistable(decided.view), at: decided.at },
+        : { view: emptyPackedView(decided.view), whole: persistable(decided.view), at: decided.at },
   };
 }
 

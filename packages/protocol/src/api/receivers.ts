@@ -2,9 +2,6 @@ import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { answer, pageHeadline } from "./answer.ts";
 
-/** The first mesh protocol version whose leaders withhold the alerts that automation is handling. */
-export const firstVersionWithDeadlines = 8;
-
 export const receiverSettingsSchema = z.object({
   name: z.string().regex(/^[a-z0-9][a-z0-9-]{0,29}$/, "must be 1 to 30 lowercase letters, digits or hyphens"),
   type: z.string().max(30).describe("Such as `slack`, `pagerduty` or `email`."),

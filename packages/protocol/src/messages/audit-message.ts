@@ -2,7 +2,6 @@ import { z } from "zod";
 import { auditCategories, auditEntrySchema, auditRecordSchema } from "../api/audit.ts";
 import type { Shape } from "../shape.ts";
 
-export const firstVersionWithAudit = 6;
 /** This many positions fit into one frame. */
 export const maxAuditSources = 5000;
 

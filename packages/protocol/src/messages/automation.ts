@@ -2,9 +2,6 @@ import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { requeuePolicySchema } from "./job-requeue.ts";
 
-/** The first mesh protocol version with the automation pause and manual repairs. */
-export const firstVersionWithPause = 7;
-
 export const automationPauseSchema = z
   .object({ by: z.string(), reason: z.string(), at: z.number().describe("Unix timestamp.") })
   .meta({ id: "AutomationPause" });

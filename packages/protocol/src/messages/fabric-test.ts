@@ -2,8 +2,6 @@ import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { fabricLimits } from "./fabric-limits.ts";
 
-export const firstVersionWithFabricTests = 8;
-
 const name = z.string().max(60);
 const text = z.string().max(300);
 const bytesPerSecond = z.number().min(0);

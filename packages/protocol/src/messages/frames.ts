@@ -9,16 +9,13 @@ import { gateDecisionSchema } from "./leader-view.ts";
 import { nodeReportSchema } from "./node-report.ts";
 import { nodeListRevisionSchema } from "./node-table.ts";
 import { packedReportSchema } from "./packed-readings.ts";
-import { packedViewSchema } from "./packed-view.ts";
 import { reportUpdateSchema } from "./report-update.ts";
 import { usageMessageSchema } from "./usage-message.ts";
 
 /** Newest version of the mesh's frames that this code speaks; the hello names it. */
 export const frameVersion = 8;
-/** Oldest version that it still speaks. Two peers use the newest one that both speak. */
-export const oldestFrameVersion = 1;
-/** Agents that speak an older version do not answer `ask`. */
-export const firstVersionWithQuestions = 2;
+/** The oldest version that it speaks, that of 0.4.0. Two peers use the newest one that both speak. */
+export const oldestFrameVersion = 8;
 /** Longest message, in bytes, and longest frame that is sent as text. */
 export const maxFrameBytes = 256 * 1024;
 /** Longest answer of an agent, in bytes of JSON: the rest of its frame needs fewer than 100. */
@@ -186,7 +183,7 @@ const backend = z.enum(["builtin", "etcd"]);
 /** From etcd, the copy's version is the key's revision and its term is 0. */
 export const clusterStateSchema = z.object({ from: backend, list: serverListSchema, copy: agreedCopy });
 
-/** The sender's list; absent before version 4. */
+/** The sender's list. Only a voter of the consensus library can have none. */
 const listed = { list: serverListSchema.optional() };
 const stamp = agreedStamp.optional();
 const copy = agreedCopy.optional();
@@ -272,13 +269,13 @@ export const frameSchemas = {
     members: z.array(member).max(maxMembersPerFrame),
     full: z.boolean(),
   }),
-  /** An agent's report. Servers pass on only what came on the agent's own link. */
+  /** A server's own report. */
   report: z.object({ type: z.literal("report"), nodeId, report: nodeReportSchema }),
-  /** For version 3 and newer: the readings of each check stand beside the report, in its order. */
+  /** An agent's report. Servers relay only what arrived on the agent's own link. */
   packed_report: packedReportSchema.extend({ type: z.literal("packed_report"), nodeId }),
-  /** From version 6 on, from an agent. `chain` identifies the reports that preceded it on this link. */
+  /** From an agent. `chain` identifies the reports that preceded it on this link. */
   report_update: z.object({ type: z.literal("report_update"), chain: count, update: reportUpdateSchema }),
-  /** Sent to an agent that speaks version 3 or newer: a server needs its full report. */
+  /** Sent to an agent: a server needs its full report. */
   want_report: z.object({ type: z.literal("want_report") }),
   observations: z.object({
     type: z.literal("observations"),
@@ -291,13 +288,11 @@ export const frameSchemas = {
     term: count,
     members: z.array(verdictMember).max(maxMembersPerFrame),
   }),
-  /** For version 4 and older: what the leader of `term` decided, as far as it fits. */
-  leader_view: z.object({ type: z.literal("leader_view"), term: count, view: packedViewSchema }),
-  /** From version 5 on: all that it decided, deflated. Attached are those of its `bytes` that begin at `from`. */
+  /** The view of the leader of `term`, deflated. Attached are those of its `bytes` that begin at `from`. */
   view_part: z.object({ type: z.literal("view_part"), term: count, id: count, from: count, bytes: count }),
   /** The answer to each part: the view with this `id` has arrived up to byte `to`. */
   view_taken: z.object({ type: z.literal("view_taken"), id: count, to: count }),
-  /** From version 6 on: the revision of the sender's node list. */
+  /** The revision of the sender's node list. */
   node_revision: z.object({ type: z.literal("node_revision"), revision: nodeListRevisionSchema }),
   /** Part of the `total` agents that the sender knows, for a server with a lower revision. */
   node_list: z.object({
@@ -330,7 +325,7 @@ export const frameSchemas = {
     proposed.extend({ ok: z.literal(true), value: z.string().max(maxAgreedLength), stamp: epoch }),
     proposed.extend(sentError.shape),
   ]),
-  /** From version 4 on: a server's list, on each new link and after each change. `started`: that of its start command. */
+  /** A server's list, on each new link and after each change. `started`: that of its start command. */
   servers: z.object({
     type: z.literal("servers"),
     list: serverListSchema,
@@ -338,7 +333,7 @@ export const frameSchemas = {
     /** The sender's address, where its start command has it. */
     url: serverEntry.shape.url.optional(),
   }),
-  /** From version 6 on: repeated between two servers while either is waiting to take part in elections. */
+  /** Repeated between two servers while either is waiting to take part in elections. */
   backend: z.object({
     type: z.literal("backend"),
     uses: backend,
@@ -350,7 +345,7 @@ export const frameSchemas = {
     state: clusterStateSchema.nullable(),
     problem: z.object({ summary: z.string().max(2_000), action: z.string().max(2_000) }).optional(),
   }),
-  /** From version 6 on: the first frame between two servers. The age of the sender's last leader view, or null without one. */
+  /** The first frame between two servers. The age of the sender's last leader view, or null without one. */
   view_age: z.object({ type: z.literal("view_age"), ageMs: z.number().min(0).nullable() }),
   /** A server asks the leader to add the server at a URL, to remove a voter, or both. */
   change_servers: z.object({
@@ -367,7 +362,7 @@ export const frameSchemas = {
     answer.extend({ ok: z.literal(true), answer: agentAnswerSchema }),
     answer.extend(sentError.shape),
   ]),
-  /** From version 8 on, from an agent. The reply has the same `id`. */
+  /** From an agent. The reply has the same `id`. */
   job_query: z.object({ type: z.literal("job_query"), id: count, query: jobQuerySchema }),
   job_reply: z.object({ type: z.literal("job_reply"), id: count, reply: jobReplySchema }),
   /** An agent asks a server for its time. `askedAt` is on the agent's clock. */
@@ -382,9 +377,9 @@ export const frameSchemas = {
   newer_start: z.object({ type: z.literal("newer_start"), shown: count, newest: count }),
   /** What programs say to one another about events. */
   history: z.object({ type: z.literal("history"), message: historyMessageSchema }),
-  /** From version 6 on: replication of the audit log. */
+  /** Replication of the audit log. */
   audit: z.object({ type: z.literal("audit"), message: auditMessageSchema }),
-  /** From version 6 on: replication of the usage ledger. */
+  /** Replication of the usage ledger. */
   usage: z.object({ type: z.literal("usage"), message: usageMessageSchema }),
   leave: z.object({ type: z.literal("leave") }),
 };

@@ -1,8 +1,6 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
 
-export const firstVersionWithJobQueries = 8;
-
 /** `topic` selects the `squeue` columns. A server that does not know it responds with `unavailable`. */
 export const jobQuerySchema = z.object({ job: z.string().max(200), topic: z.string().max(40) });
 /** An agent's request to read a Slurm job, which the server does once for all of the job's nodes. */

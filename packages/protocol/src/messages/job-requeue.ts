@@ -3,12 +3,6 @@ import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { jobOwnerSchema } from "./node-job.ts";
 
-/** The first mesh protocol version whose servers finish a restart that another leader began. */
-export const firstVersionWithRequeue = 7;
-
-/** The first one whose servers attach a job to its reservation, and end that. */
-export const firstVersionWithReservations = 8;
-
 /** Both a job's and the cluster's limit, unless the owner and the operator choose others. */
 export const defaultRestartLimit = 3;
 

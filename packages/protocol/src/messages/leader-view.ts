@@ -91,11 +91,11 @@ export interface LeaderView {
   readonly returned?: readonly (readonly [id: string, seconds: number])[] | undefined;
   /** @internal Undefined from an older leader, and until an owner receiver is added. */
   readonly owners?: OwnerState | undefined;
-  /** @internal Only in a whole view, and only if there are any. */
+  /** @internal Only if there are any. */
   readonly slowdowns?: readonly JobSlowdown[] | undefined;
   /** @internal Undefined from an older leader. */
   readonly topology?: readonly TopologyGroup[] | undefined;
-  /** Nodes that are left out of `nodes` because the view came in the cut form of older servers. */
+  /** Nodes that are missing from `nodes`: unreadable ones, and those that a packed view omitted. */
   readonly omitted: number;
   /** False while agents may still be connecting for the first time since the leader started. */
   readonly isSettled: boolean;

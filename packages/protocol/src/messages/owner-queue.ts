@@ -3,9 +3,6 @@ import { z } from "zod";
 import { adviceStepSchema } from "../api/advice.ts";
 import type { Shape } from "../shape.ts";
 
-/** From this mesh protocol version, servers notify owners, and agents never take a user from a job's environment. */
-export const firstVersionWithOwners = 7;
-
 /** In display order. */
 export const ownerEventTypes = [
   "hang",

@@ -65,7 +65,7 @@ export const packedReportSchema = z.object({
 });
 interface PackedReport extends Shape<typeof packedReportSchema> {}
 
-/** The report as newer peers read it; for a large host it is a third as long. */
+/** The report with its readings in columns. For a large host, that is a third of the size. */
 export function packReport(
   nodeId: string,
   report: NodeReport,

@@ -5,7 +5,6 @@ import { maxChecksPerReport, type NodeReport, nodeReportSchema } from "./node-re
 import { valuesSchema } from "./packed-readings.ts";
 import { encodeTimes } from "./reading-times.ts";
 
-export const firstVersionWithUpdates = 6;
 /** A prime that keeps the products exact. */
 const chainModulus = 4_294_967_291;
 

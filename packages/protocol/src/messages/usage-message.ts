@@ -1,7 +1,6 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
 
-export const firstVersionWithUsage = 6;
 /** Each of these fits into one frame. */
 export const maxListedBlocks = 2000;
 export const usagePartLength = 128 * 1024;
