@@ -142,7 +142,7 @@ describe.each([
 });
 
 describe.each(["hang", "fail"] as const)("the owner of a job that goes on to %s", (event) => {
-  it.each<[string, JobOwner, number, number]>([
+  it.each<[string, JobOwner, number]>([
     ["is notified", alice, 1],
     ["is not notified if the job is a container, which chooses its UID", { ...alice, kind: "container" }, 0],
     ["is not notified if the job's kind is unknown", { ...alice, kind: "unknown" }, 0],
