@@ -203,6 +203,9 @@ importers:
 
   apps/health-server:
     dependencies:
+      '@ringrift/cluster-monitor':
+        specifier: workspace:*
+        version: link:../../packages/cluster-monitor
       '@ringrift/config':
         specifier: workspace:*
         version: link:../../packages/config
@@ -869,9 +872,6 @@ importers:
       '@ringrift/cluster-monitor':
         specifier: workspace:*
         version: link:../cluster-monitor
-      '@ringrift/pipeline':
-        specifier: workspace:*
-        version: link:../pipeline
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit
@@ -1065,9 +1065,6 @@ importers:
       '@ringrift/cluster-monitor':
         specifier: workspace:*
         version: link:../cluster-monitor
-      '@ringrift/kubernetes-client':
-        specifier: workspace:*
-        version: link:../kubernetes-client
       '@ringrift/presentation':
         specifier: workspace:*
         version: link:../presentation

@@ -1,5 +1,5 @@
-import { alertAfterSeconds, type FaultKind, faultCatalog, HealthThresholds } from "@ringrift/protocol";
-import { sharedWindowSeconds } from "@ringrift/protocol/internal";
+import { type FaultKind, faultCatalog, HealthThresholds } from "@ringrift/protocol";
+import { alertAfterSeconds, sharedWindowSeconds } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { reportedSeconds } from "../apps/node-agent/src/own-delay.ts";
 import { crashLoopRestarts, productiveSeconds } from "../packages/jobs/src/restarts.ts";

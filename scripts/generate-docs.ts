@@ -1,7 +1,7 @@
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { settings } from "@ringrift/config";
-import { thresholds } from "@ringrift/protocol";
+import { thresholds } from "@ringrift/protocol/internal";
 import { checkList, checkPackages } from "./checks/check-list.ts";
 import { readingsOfChecks } from "./checks/readings-of-checks.ts";
 import { clusterDashboard } from "./deploy/grafana/cluster.ts";

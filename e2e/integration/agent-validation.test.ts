@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { NodeDetail } from "@ringrift/protocol";
+import type { NodeDetail } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { type Member, startCluster } from "../harness/cluster/cluster.ts";
 import { startProgram } from "../harness/cluster/program.ts";

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { AlertList } from "@ringrift/protocol";
+import type { AlertList } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../harness/cluster/cluster.ts";
 import { startProgram, waitFor } from "../harness/cluster/program.ts";

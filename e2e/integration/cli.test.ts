@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
-import { statusDocumentSchema } from "@ringrift/protocol";
+import { statusDocumentSchema } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, freePort, startCluster } from "../harness/cluster/cluster.ts";
 import { startProgram, waitFor } from "../harness/cluster/program.ts";

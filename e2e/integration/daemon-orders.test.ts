@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { DaemonAnswer, DaemonLogsAnswer } from "@ringrift/protocol";
+import type { DaemonAnswer, DaemonLogsAnswer } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
 import { startProgram, waitFor } from "../harness/cluster/program.ts";

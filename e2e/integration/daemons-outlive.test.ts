@@ -1,7 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { DaemonLogsAnswer, StatusDocument } from "@ringrift/protocol";
+import type { StatusDocument } from "@ringrift/protocol";
+import type { DaemonLogsAnswer } from "@ringrift/protocol/internal";
 import { afterAll, afterEach, expect, it } from "vitest";
 import { freePort } from "../harness/cluster/cluster.ts";
 import { killLeftovers, type Program, startProgram, waitFor } from "../harness/cluster/program.ts";

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
-import { jobListSchema } from "@ringrift/protocol";
+import { jobListSchema } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { killLeftovers, startCommand } from "../harness/cluster/program.ts";
 import { watchGpu } from "../harness/hosts/gpu-work.ts";

@@ -1,27 +1,15 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readingCatalog } from "@ringrift/protocol";
+import { readingCatalog } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
 import { waitFor } from "../harness/cluster/program.ts";
-import {
-  apiNames,
-  commandNames,
-  exportsOf,
-  missingNames,
-  type Names,
-  settingNames,
-} from "../harness/releases/names.ts";
+import { apiNames, commandNames, missingNames, type Names, settingNames } from "../harness/releases/names.ts";
 
 const released = JSON.parse(
   readFileSync(new URL("../released/names.json", import.meta.url), "utf8"),
-) as Readonly<
-  Record<
-    "types" | "values" | "commands" | "settings" | "methods" | "parameters" | "fields" | "metrics",
-    Names
-  >
->;
+) as Readonly<Record<"commands" | "settings" | "methods" | "parameters" | "fields" | "metrics", Names>>;
 const folder = mkdtempSync(join(tmpdir(), "ringrift-names-"));
 let cluster: Cluster;
 beforeAll(async () => {
@@ -47,11 +35,6 @@ afterAll(async () => {
 async function textsOf(members: readonly Member[], path: string): Promise<readonly string[]> {
   return await Promise.all(members.map(async ({ url }) => await (await fetch(`${url}${path}`)).text()));
 }
-
-it.each(["types", "values"] as const)("packages export every %s of the release", (kind) => {
-  const today = Object.keys(released[kind]).map((entry) => [entry, exportsOf(entry)[kind]]);
-  expect(missingNames(released[kind], Object.fromEntries(today))).toEqual([]);
-});
 
 it("programs know every verb, option and setting of the release", async () => {
   expect(missingNames(released.commands, await commandNames())).toEqual([]);

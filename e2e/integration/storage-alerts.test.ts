@@ -1,7 +1,8 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
-import { type Alert, nodeDetailSchema } from "@ringrift/protocol";
+import type { Alert } from "@ringrift/protocol";
+import { nodeDetailSchema } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { startSink } from "../harness/alerts/sink.ts";
 import { startCluster } from "../harness/cluster/cluster.ts";

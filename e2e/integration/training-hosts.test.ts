@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Condition, TrainingHost } from "@ringrift/local/training-host";
-import { type NodeHealth, nodeDetailSchema } from "@ringrift/protocol";
+import type { NodeHealth } from "@ringrift/protocol";
+import { nodeDetailSchema } from "@ringrift/protocol/internal";
 import { afterEach, it } from "vitest";
 import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
 import { waitFor } from "../harness/cluster/program.ts";

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { AlertList, OpenFault, ReceiverList } from "@ringrift/protocol";
+import type { OpenFault } from "@ringrift/protocol";
+import type { AlertList, ReceiverList } from "@ringrift/protocol/internal";
 import type { Browser, BrowserContextOptions, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { startMailSink } from "../harness/alerts/mail-sink.ts";

@@ -12,7 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { AlertList, GpuList, JobDetail, NodeDetail, StatusDocument } from "@ringrift/protocol";
+import type { GpuList, JobDetail, StatusDocument } from "@ringrift/protocol";
+import type { AlertList, NodeDetail } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { openPage, startBrowser } from "../harness/browser/browser.ts";
 import { killLeftovers, type Program, startCommand, waitFor } from "../harness/cluster/program.ts";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AlertList } from "@ringrift/protocol";
+import type { AlertList } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { buildHastyPrograms } from "../harness/cluster/hasty-programs.ts";
 import { waitFor } from "../harness/cluster/program.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { TrainingHost } from "@ringrift/local/training-host";
-import { jobListSchema } from "@ringrift/protocol";
+import { jobListSchema } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { freePort } from "../harness/cluster/cluster.ts";
 import { killLeftovers, startCommand, startProgram } from "../harness/cluster/program.ts";

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import type { ServersAnswer } from "@ringrift/protocol";
+import type { ServersAnswer } from "@ringrift/protocol/internal";
 import { beforeAll, describe, expect, it } from "vitest";
 import { DebianHosts } from "../harness/hosts/debian-hosts.ts";
 import { secureCluster } from "../harness/hosts/secure-cluster.ts";

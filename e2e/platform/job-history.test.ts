@@ -1,6 +1,7 @@
 import { TrainingHost } from "@ringrift/local/training-host";
 import { TrainingRun } from "@ringrift/local/training-run";
-import type { JobList, NodeDetail, PastJobList } from "@ringrift/protocol";
+import type { JobList, PastJobList } from "@ringrift/protocol";
+import type { NodeDetail } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
 import { startProgram, todaysPrograms } from "../harness/cluster/program.ts";

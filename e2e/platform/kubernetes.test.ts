@@ -3,7 +3,7 @@ import { createServer, request } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { DrainAnswer, DrainList } from "@ringrift/protocol";
+import type { DrainAnswer, DrainList } from "@ringrift/protocol/internal";
 import { findSchedulers } from "@ringrift/recovery";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../harness/cluster/cluster.ts";

@@ -10,7 +10,6 @@ import { startCluster } from "../harness/cluster/cluster.ts";
 import { freePort } from "../harness/cluster/ports.ts";
 import { waitFor } from "../harness/cluster/program.ts";
 import { installNode, oldestNodeVersion } from "../harness/releases/installed-node.ts";
-import type { Names } from "../harness/releases/names.ts";
 import { startEtcd } from "../harness/services/etcd.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
@@ -152,23 +151,10 @@ describe("the README example, type-checked and run from tarballs with the oldest
 });
 
 describe("a library in an empty folder, with the oldest Node", () => {
-  it("provides every released export, with types", async () => {
-    const released: Record<"types" | "values", Names> = JSON.parse(
-      readFileSync(join(root, "e2e/released/names.json"), "utf8"),
-    );
-    const statements = (["types", "values"] as const).flatMap((kind) =>
-      Object.entries(released[kind]).map(([entry, names], index) => {
-        const aliases = names.match(/\w+/g)?.map((name) => `${name} as ${kind}${index}${name}`) ?? [];
-        return `export ${kind === "types" ? "type " : ""}{ ${aliases} } from "${entry}";`;
-      }),
-    );
-    expect(await checkAndRun(together, `${statements.join("\n")}\nconsole.log("linked");`)).toBe("linked\n");
-  });
-
   it("all libraries load with their types, share one protocol, and bring no tests and no sources", async () => {
     const names = [...libraries, "dashboard"];
     const project = together;
-    const entries = [...names, "probes/schedule", "program/node-version"];
+    const entries = [...names, "probes/schedule"];
     const printed = await checkAndRun(
       project,
       `${entries.map((entry) => `import * as ${entry.replace(/\W/g, "")} from "@ringrift/${entry}";`).join("\n")}

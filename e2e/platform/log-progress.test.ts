@@ -1,7 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { alertListSchema, type JobRow, jobListSchema } from "@ringrift/protocol";
+import type { JobRow } from "@ringrift/protocol";
+import { alertListSchema, jobListSchema } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { freePort } from "../harness/cluster/cluster.ts";
 import { waitFor } from "../harness/cluster/program.ts";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { NodeDetail } from "@ringrift/protocol";
+import type { NodeDetail } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { freePort } from "../harness/cluster/cluster.ts";
 import { buildHastyPrograms } from "../harness/cluster/hasty-programs.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
-import { nodeDetailSchema } from "@ringrift/protocol";
+import { nodeDetailSchema } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { startCluster } from "../harness/cluster/cluster.ts";
 import { hastyServer, todaysPrograms } from "../harness/cluster/program.ts";

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { ServersAnswer } from "@ringrift/protocol";
+import type { ServersAnswer } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { secureEtcd, withEndpoint } from "../harness/hosts/secure-etcd.ts";
 import { Images, image, useImage } from "../harness/pods/images.ts";

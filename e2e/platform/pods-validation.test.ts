@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { NodeDetail } from "@ringrift/protocol";
+import type { NodeDetail } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { maintenanceYaml, records, savedReport, writeGpuTestTools } from "../harness/hosts/gpu-test-tools.ts";
 import { Images } from "../harness/pods/images.ts";

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { AlertList, JobList, NodeList, PastJobList } from "@ringrift/protocol";
+import type { JobList, NodeList, PastJobList } from "@ringrift/protocol";
+import type { AlertList } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import {
   ask,

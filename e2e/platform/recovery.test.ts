@@ -1,4 +1,5 @@
-import type { ListedEvent, NodeDetail } from "@ringrift/protocol";
+import type { ListedEvent } from "@ringrift/protocol";
+import type { NodeDetail } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Member } from "../harness/cluster/cluster.ts";
 import { waitFor } from "../harness/cluster/program.ts";

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AlertList, JobList } from "@ringrift/protocol";
+import type { JobList } from "@ringrift/protocol";
+import type { AlertList } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { type SlowJobPlan, startSlowJobs } from "../harness/training/slow-jobs.ts";
 

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { NodeDetail } from "@ringrift/protocol";
+import type { NodeDetail } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Member } from "../harness/cluster/cluster.ts";
 import { startCommand, startProgram, waitFor } from "../harness/cluster/program.ts";

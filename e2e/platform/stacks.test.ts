@@ -1,7 +1,7 @@
 import { globSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { JobDetail, NodeDetail, NodeRank } from "@ringrift/protocol";
-import { jobStacksSchema } from "@ringrift/protocol/internal";
+import type { JobDetail, NodeRank } from "@ringrift/protocol";
+import { jobStacksSchema, type NodeDetail } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { buildHastyPrograms } from "../harness/cluster/hasty-programs.ts";
 import { waitFor } from "../harness/cluster/program.ts";

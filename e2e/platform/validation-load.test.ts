@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { createValidationCheck, inspectHost } from "@ringrift/maintenance/internal";
-import type { NodeDetail } from "@ringrift/protocol";
+import type { NodeDetail } from "@ringrift/protocol/internal";
 import { afterEach, expect, it, vi } from "vitest";
 import { freePort, startCluster } from "../harness/cluster/cluster.ts";
 import {

@@ -1,15 +1,14 @@
 import { checkCluster, checkNode, nodeScreen, statusScreen } from "@ringrift/cli/test-kit";
 import { interceptHttp, now, ScriptedLeader } from "@ringrift/health-server/test-kit";
-import { applyProposal } from "@ringrift/orchestrator";
+import { applyProposal } from "@ringrift/orchestrator/internal";
 import { member } from "@ringrift/overview/test-kit";
+import { createFault, type FaultKind } from "@ringrift/protocol";
 import {
-  createFault,
-  type FaultKind,
   faultsByPart,
   type LiveNeed,
   nodeDetailSchema,
   statusDocumentSchema,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { UnguardedNode, VirtualSlurm } from "@ringrift/recovery/test-kit";
 
 const ids = ["gpu-1", "gpu-2", "gpu-3", "gpu-4", "gpu-5", "gpu-6"];

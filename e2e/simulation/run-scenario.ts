@@ -1,6 +1,7 @@
 import { inspect } from "node:util";
 import { interceptHttp, now, type SimulatedServer, VirtualClock } from "@ringrift/health-server/test-kit";
-import type { AlertList, LiveSummary, StatusDocument } from "@ringrift/protocol";
+import type { LiveSummary, StatusDocument } from "@ringrift/protocol";
+import type { AlertList } from "@ringrift/protocol/internal";
 import { actions } from "./actions.ts";
 import { automation } from "./guarantees/automation.ts";
 import { delivery } from "./guarantees/delivery.ts";

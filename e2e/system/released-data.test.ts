@@ -8,7 +8,7 @@ import type {
   PipelineAnswer,
   ReceiverList,
   SilenceList,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { afterEach, expect, it, vi } from "vitest";
 import { type Sink, startSink } from "../harness/alerts/sink.ts";
 import { agreedLeader } from "../harness/cluster/agreement.ts";

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type AlertList, createFault } from "@ringrift/protocol";
+import { createFault } from "@ringrift/protocol";
+import type { AlertList } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { agreedLeader, disconnectedFrom } from "../harness/cluster/agreement.ts";
 import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";

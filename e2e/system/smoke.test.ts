@@ -1,5 +1,6 @@
 import { TrainingHost } from "@ringrift/local/training-host";
-import type { AlertList, AlertRow, NodeDetail } from "@ringrift/protocol";
+import type { AlertRow } from "@ringrift/protocol";
+import type { AlertList, NodeDetail } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { agreedLeader, compareEpochs } from "../harness/cluster/agreement.ts";
 import { type Member, startCluster } from "../harness/cluster/cluster.ts";

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AlertList, EventList, JobList, NodeDetail, PastJobList } from "@ringrift/protocol";
+import type { JobList, PastJobList } from "@ringrift/protocol";
+import type { AlertList, EventList, NodeDetail } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from "vitest";
 import { VmCluster } from "../harness/vm/vm-cluster.ts";
 

@@ -1,4 +1,4 @@
-import type { CatalogedReading } from "@ringrift/protocol";
+import type { CatalogedReading } from "@ringrift/protocol/internal";
 import type { Check } from "../../packages/probe-kit/src/check.ts";
 import { customReadings } from "../../packages/probes/src/custom/plugin-output.ts";
 import { textfileReadings } from "../../packages/probes/src/custom/textfiles.ts";

@@ -1,4 +1,4 @@
-import { readingCatalog } from "@ringrift/protocol";
+import { readingCatalog } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { faultExpressions } from "./fault-expressions.ts";
 import { faultRules } from "./prometheus-rules.ts";

@@ -1,10 +1,5 @@
-import {
-  alertDelaySeconds,
-  alertName,
-  type CatalogedFault,
-  faultCatalog,
-  runbookOf,
-} from "@ringrift/protocol";
+import { type CatalogedFault, faultCatalog } from "@ringrift/protocol";
+import { alertDelaySeconds, alertName, runbookOf } from "@ringrift/protocol/internal";
 import type { GeneratedPage } from "../generated-page.ts";
 import { type FaultExpression, faultExpressions } from "./fault-expressions.ts";
 

@@ -1,5 +1,5 @@
-import { alertDelaySeconds, createFault, faultCatalog, saidOutright } from "@ringrift/protocol";
-import { directReportText } from "@ringrift/protocol/internal";
+import { createFault, faultCatalog } from "@ringrift/protocol";
+import { alertDelaySeconds, directReportText, saidOutright } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { checks } from "../../packages/probes/src/checks.ts";
 

@@ -1,4 +1,4 @@
-import type { CatalogedReading } from "@ringrift/protocol";
+import type { CatalogedReading } from "@ringrift/protocol/internal";
 import type { Check } from "../../packages/probe-kit/src/check.ts";
 import { capitalized, type GeneratedPage, pageWithReference } from "../generated-page.ts";
 

@@ -1,11 +1,13 @@
+import type { CatalogedFault } from "@ringrift/protocol";
 import {
   alertAfterSeconds,
   alertDelaySeconds,
-  type CatalogedFault,
+  directReportText,
   durationText,
   faultsByPart,
-} from "@ringrift/protocol";
-import { directReportText, procedureOf, procedures } from "@ringrift/protocol/internal";
+  procedureOf,
+  procedures,
+} from "@ringrift/protocol/internal";
 import { type GeneratedPage, manualPage } from "../generated-page.ts";
 
 const introduction = [

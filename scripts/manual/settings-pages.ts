@@ -1,5 +1,6 @@
-import { acceptedText, type Setting } from "@ringrift/config";
-import type { Threshold } from "@ringrift/protocol";
+import type { Setting } from "@ringrift/config";
+import { acceptedText } from "@ringrift/config/internal";
+import type { Threshold } from "@ringrift/protocol/internal";
 import {
   capitalized,
   type GeneratedPage,

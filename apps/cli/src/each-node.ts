@@ -1,4 +1,4 @@
-import { exitCodes } from "@ringrift/program";
+import { exitCodes } from "@ringrift/program/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import type { LabelOption } from "./ask/node-label.ts";
 import { isPlainName, targetNodes } from "./ask/node-names.ts";

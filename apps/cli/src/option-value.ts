@@ -1,5 +1,5 @@
-import { exitCodes } from "@ringrift/program";
-import { readSpan, spanText } from "@ringrift/protocol";
+import { exitCodes } from "@ringrift/program/internal";
+import { readSpan, spanText } from "@ringrift/protocol/internal";
 import { CommanderError } from "commander";
 import { momentText, readMoment } from "./screens/moment.ts";
 

@@ -1,7 +1,6 @@
-import { exitCodes, guardOutput } from "@ringrift/program";
-import { warnOnRepeatedOptions } from "@ringrift/program/internal";
-import { errorText, RingRiftError } from "@ringrift/protocol";
-import { readChoice } from "@ringrift/protocol/internal";
+import { exitCodes, guardOutput, warnOnRepeatedOptions } from "@ringrift/program/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText, readChoice } from "@ringrift/protocol/internal";
 import { Command, CommanderError, Help } from "commander";
 import { CommandLine, examples, notice, typed } from "./command-line.ts";
 import { addAccept } from "./commands/accept.ts";

@@ -1,10 +1,5 @@
-import {
-  type Drain,
-  type OpenFault,
-  type StatusDocument,
-  type StatusNode,
-  statusSchemaName,
-} from "@ringrift/protocol";
+import type { Drain, OpenFault, StatusDocument } from "@ringrift/protocol";
+import { type StatusNode, statusSchemaName } from "@ringrift/protocol/internal";
 
 /** A healthy agent; `fields` say what matters to a test. */
 export function node(id: string, fields: Partial<StatusNode> = {}): StatusNode {

@@ -1,6 +1,7 @@
 import { EventLog, MemoryStore, type SqliteStore } from "@ringrift/history";
-import { savedOutageSchema } from "@ringrift/notify";
-import { type SavedOverview, savedOverviewSchema } from "@ringrift/overview";
+import { savedOutageSchema } from "@ringrift/notify/internal";
+import type { SavedOverview } from "@ringrift/overview";
+import { savedOverviewSchema } from "@ringrift/overview/internal";
 import type { StateFile } from "@ringrift/program";
 import { savedScheduledNodesSchema } from "@ringrift/recovery/internal";
 import type { UsageStore } from "@ringrift/usage/internal";

@@ -1,16 +1,15 @@
 import type { AgreedView, MeshEvent, MeshStatus } from "@ringrift/mesh";
 import type { ServerMesh } from "@ringrift/mesh/internal";
-import { applyProposal } from "@ringrift/orchestrator";
+import { applyProposal } from "@ringrift/orchestrator/internal";
 import { meshStatus } from "@ringrift/overview/test-kit";
 import {
   type AgentAnswer,
   type AgentQuestion,
   type HistoryMessage,
-  leaderViewSchema,
   type NodeReport,
   RingRiftError,
 } from "@ringrift/protocol";
-import type { Departures, NodeTable } from "@ringrift/protocol/internal";
+import { type Departures, leaderViewSchema, type NodeTable } from "@ringrift/protocol/internal";
 import { type Disconnection, SimulatedMembers } from "./simulated-members.ts";
 import { stubMesh } from "./stub-mesh.ts";
 import { after, now, sleep } from "./virtual-clock.ts";

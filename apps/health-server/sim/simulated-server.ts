@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadConfig } from "@ringrift/config";
 import type { ServerMesh } from "@ringrift/mesh/internal";
-import type { Logger } from "@ringrift/program";
+import type { Logger } from "@ringrift/program/internal";
 import { type ComposedServer, composeServer, type ServerPorts } from "../src/compose-server.ts";
 import type { SimulatedDisk } from "./simulated-disk.ts";
 import { clock, now } from "./virtual-clock.ts";

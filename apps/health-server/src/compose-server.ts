@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type HealthServerConfig, serverEntries } from "@ringrift/config";
+import type { HealthServerConfig } from "@ringrift/config";
+import { serverEntries } from "@ringrift/config/internal";
 import type { EndpointsApp } from "@ringrift/endpoints";
 import type { Mesh, MeshStatus } from "@ringrift/mesh";
 import { asServerMesh } from "@ringrift/mesh/internal";

@@ -8,10 +8,10 @@ import {
   type Mesh,
   type MeshLog,
   parseServers,
-  type SelfFacts,
   type ServerAddress,
 } from "@ringrift/mesh";
-import { applyProposal, missingProposals } from "@ringrift/orchestrator";
+import type { SelfFacts } from "@ringrift/mesh/internal";
+import { applyProposal, missingProposals } from "@ringrift/orchestrator/internal";
 import type { ProgramContext } from "@ringrift/program";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import { advertisedHost, isWildcard } from "./servers/advertised-address.ts";

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { runProgram } from "@ringrift/program";
-import { type RecoveryLimits, recoveryLimits } from "@ringrift/recovery";
+import type { RecoveryLimits } from "@ringrift/recovery";
+import { recoveryLimits } from "@ringrift/recovery/internal";
 import { startHealthServer } from "./health-server.ts";
 
 /** The demo repairs the same node in every round, within minutes of its start. */

@@ -1,5 +1,6 @@
-import { type HealthServerConfig, learntServersWriter } from "@ringrift/config";
-import { listenOnceThere } from "@ringrift/endpoints";
+import type { HealthServerConfig } from "@ringrift/config";
+import { learntServersWriter } from "@ringrift/config/internal";
+import { listenOnceThere } from "@ringrift/endpoints/internal";
 import { type ProgramContext, type Running, WatchedFiles } from "@ringrift/program";
 import { Reloads } from "@ringrift/program/internal";
 import { hostAndPort } from "@ringrift/protocol/internal";

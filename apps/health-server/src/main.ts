@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { setFlagsFromString } from "node:v8";
-import { requireNode } from "@ringrift/program/node-version";
+import { requireNode } from "@ringrift/program/internal/node-version";
 
 requireNode(22, 13);
 // By default, V8 lets the heap grow to four times its live size on a host with plenty of memory.

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type HealthServerConfig, serverEntries } from "@ringrift/config";
+import type { HealthServerConfig } from "@ringrift/config";
+import { serverEntries } from "@ringrift/config/internal";
 import {
   createEndpoints,
   createLoopWatchdog,
@@ -10,7 +11,8 @@ import {
 import type { LastHour } from "@ringrift/history";
 import type { MeshStatus } from "@ringrift/mesh";
 import { asServerMesh } from "@ringrift/mesh/internal";
-import { MetricsPage, ProcessMetrics, ReadingsExporter } from "@ringrift/metrics";
+import { MetricsPage, ReadingsExporter } from "@ringrift/metrics";
+import { ProcessMetrics } from "@ringrift/metrics/internal";
 import type { AlertMessages } from "@ringrift/notify";
 import { addLiveRoute, addReadingRoutes, type Overview } from "@ringrift/overview";
 import { describeElection } from "@ringrift/presentation/internal";

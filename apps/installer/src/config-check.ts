@@ -1,7 +1,9 @@
 import { resolve } from "node:path";
-import { ConfigError, type ConfigInput, loadConfig, settingsOf } from "@ringrift/config";
+import { ConfigError, type ConfigInput, loadConfig } from "@ringrift/config";
+import { settingsOf } from "@ringrift/config/internal";
 import { type ConfigFile, inspectConfigFiles } from "@ringrift/program/internal";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { isRoot, systemPaths } from "./host/install-paths.ts";
 import { configsOf, makePlan } from "./plan/plan.ts";
 import { type App, keyringIn, type ServiceConfig } from "./plan/service-config.ts";

@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { learntServers, loadConfig, type NodeAgentConfig } from "@ringrift/config";
+import { loadConfig, type NodeAgentConfig } from "@ringrift/config";
+import { learntServers } from "@ringrift/config/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import { debianInstallDir, linksInto, npmInstallDirs } from "./distribution/installed-builds.ts";

@@ -14,15 +14,16 @@ import {
   ServiceProcess,
   sshTunnel,
 } from "@ringrift/installer/internal";
+import type { StatusDocument } from "@ringrift/protocol";
 import {
   commandName,
   jobDetailSchema,
+  jobRequeueAnswerSchema,
   nodeDetailSchema,
-  type StatusDocument,
+  shellWord,
   statusDocumentSchema,
   withCommandName,
-} from "@ringrift/protocol";
-import { jobRequeueAnswerSchema, shellWord } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { repairedNodeJobs } from "./demo/repair-scene.ts";
 import { awaitManualRepairs, simulateRepairedHosts } from "./demo/repaired-hosts.ts";
 import { scenes } from "./demo/scenes.ts";

@@ -3,9 +3,10 @@ import { lookup } from "node:dns/promises";
 import { isIP, isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
-import { isLoopback, loadConfig } from "@ringrift/config";
+import { loadConfig } from "@ringrift/config";
+import { isLoopback } from "@ringrift/config/internal";
 import { pathExists, replaceFile } from "@ringrift/files";
-import { makeDataFolder } from "@ringrift/program";
+import { makeDataFolder } from "@ringrift/program/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import { hostAndPort, shellWord } from "@ringrift/protocol/internal";
 

@@ -10,7 +10,7 @@ import {
   ServiceProcess,
   sshTunnel,
 } from "@ringrift/installer/internal";
-import { commandName, statusDocumentSchema, withCommandName } from "@ringrift/protocol";
+import { commandName, statusDocumentSchema, withCommandName } from "@ringrift/protocol/internal";
 import { openToOthers } from "./open-to-others.ts";
 
 /** What is not known by then is told as it is. */

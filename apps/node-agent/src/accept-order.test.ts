@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { createClock } from "@ringrift/program";
+import { createClock } from "@ringrift/program/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { createAcceptOrder } from "./accept-order.ts";
 import { createStateFiles } from "./state-files.ts";

@@ -1,9 +1,9 @@
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { hostProbe, type Probe } from "@ringrift/probes";
-import { makeDataFolder } from "@ringrift/program";
-import { createFault, errorText, type Fault } from "@ringrift/protocol";
-import { advise } from "@ringrift/protocol/internal";
+import { makeDataFolder } from "@ringrift/program/internal";
+import { createFault, type Fault } from "@ringrift/protocol";
+import { advise, errorText } from "@ringrift/protocol/internal";
 
 /** More than a file system keeps beside a file's name: a full disk refuses it. */
 const writtenBytes = 4096;

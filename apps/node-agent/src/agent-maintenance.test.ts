@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { makeUnreadable, scratchDirectory } from "@ringrift/files/test-kit";
 import * as maintenance from "@ringrift/maintenance/internal";
-import { createClock } from "@ringrift/program";
+import { createClock } from "@ringrift/program/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { createAgentMaintenance } from "./agent-maintenance.ts";

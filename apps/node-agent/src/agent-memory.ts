@@ -1,8 +1,9 @@
 import { join } from "node:path";
 import type { NodeAgentConfig } from "@ringrift/config";
 import { EventLog, FileStore } from "@ringrift/history";
-import { conditionTimes, type SavedCondition, savedConditionSchema } from "@ringrift/orchestrator";
-import { createStages, loadStages, type Stages, stageMemorySchema, stageTimes } from "@ringrift/pipeline";
+import { conditionTimes, type SavedCondition, savedConditionSchema } from "@ringrift/orchestrator/internal";
+import { createStages, loadStages, type Stages } from "@ringrift/pipeline";
+import { stageMemorySchema, stageTimes } from "@ringrift/pipeline/internal";
 import type { ProgramContext } from "@ringrift/program";
 import { maskReport } from "@ringrift/protocol/internal";
 import { createStateFiles, type StateFiles } from "./state-files.ts";

@@ -3,7 +3,7 @@ import { loadDaemonsFile } from "@ringrift/daemon-supervisor";
 import { loadMaintenanceConfig, maintenanceFileOf } from "@ringrift/maintenance/internal";
 import { loadCredentials } from "@ringrift/mesh";
 import { loadStages } from "@ringrift/pipeline";
-import { checkCustomChecks } from "@ringrift/probes";
+import { checkCustomChecks } from "@ringrift/probes/internal";
 import type { ConfigFile } from "@ringrift/program/internal";
 import { loadAgentTls } from "./agent-tls.ts";
 

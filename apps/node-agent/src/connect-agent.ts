@@ -1,12 +1,13 @@
 import type { NodeAgentConfig } from "@ringrift/config";
-import { answerQuestion } from "@ringrift/endpoints";
+import { answerQuestion } from "@ringrift/endpoints/internal";
 import { EventExchange } from "@ringrift/history";
 import { noStacks } from "@ringrift/job-watch/internal";
 import { loadCredentials, type Mesh, parseServers } from "@ringrift/mesh";
 import { createAgentMesh } from "@ringrift/mesh/internal";
-import { LagRecord } from "@ringrift/metrics";
+import { LagRecord } from "@ringrift/metrics/internal";
 import { createOverview, type Overview } from "@ringrift/overview";
-import { type ProgramContext, RegularWork } from "@ringrift/program";
+import type { ProgramContext } from "@ringrift/program";
+import { RegularWork } from "@ringrift/program/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
 import { shareJobQueries } from "@ringrift/scheduler/internal/job-ends";
 import { type AgentMaintenance, createAgentMaintenance } from "./agent-maintenance.ts";

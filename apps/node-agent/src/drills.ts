@@ -1,12 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { createDrill, type DrillGpu } from "@ringrift/probes";
-import {
-  type DrillAnswer,
-  type DrillOrder,
-  drillSchemaName,
-  type Fault,
-  RingRiftError,
-} from "@ringrift/protocol";
+import { createDrill, type DrillGpu } from "@ringrift/probes/internal";
+import { type Fault, RingRiftError } from "@ringrift/protocol";
+import { type DrillAnswer, type DrillOrder, drillSchemaName } from "@ringrift/protocol/internal";
 
 export interface DrillOptions {
   readonly nodeId: string;

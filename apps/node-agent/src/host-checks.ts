@@ -2,7 +2,8 @@ import { join } from "node:path";
 import type { NodeAgentConfig } from "@ringrift/config";
 import { needsFreshGpuSamples } from "@ringrift/job-watch/internal";
 import { createValidationCheck } from "@ringrift/maintenance/internal";
-import { credentialFaults, credentialsReport, type Mesh } from "@ringrift/mesh";
+import type { Mesh } from "@ringrift/mesh";
+import { credentialFaults, credentialsReport } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
 import {
   createCustomChecks,
@@ -13,12 +14,16 @@ import {
   type Probe,
   type ProbeOptions,
   type ProbeOutcome,
-  partsMemorySchema,
   type ScheduledCheck,
   type WatchedProbe,
   watchedProbe,
 } from "@ringrift/probes";
-import { bmcStateSchema, createBootCheck, defaultSmiIntervalSeconds } from "@ringrift/probes/internal";
+import {
+  bmcStateSchema,
+  createBootCheck,
+  defaultSmiIntervalSeconds,
+  partsMemorySchema,
+} from "@ringrift/probes/internal";
 import type { ProgramContext } from "@ringrift/program";
 import { type HealthCheckable, HealthCheckBase } from "@ringrift/protocol";
 import { createAgentCheck } from "./agent-check.ts";

@@ -7,9 +7,9 @@ import {
   type GpuError,
   type GpuStatus,
   type NodeRun,
-  nodeReportSchema,
   type SignalState,
 } from "@ringrift/protocol";
+import { nodeReportSchema } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { createHostReport, type HostReportOptions } from "./host-report.ts";
 

@@ -1,6 +1,6 @@
 // core: pure
 
-import { NodeCondition, type SavedCondition, withoutLostGpus } from "@ringrift/orchestrator";
+import { NodeCondition, type SavedCondition, withoutLostGpus } from "@ringrift/orchestrator/internal";
 import type { ProbeOutcome } from "@ringrift/probes";
 import {
   type CheckReport,
@@ -14,13 +14,10 @@ import {
   type NodeReport,
   type NodeRun,
   type OpenFault,
-  type SomeFacts,
   type StageReport,
-  shiftRuns,
   type ThresholdValues,
-  unknownFacts,
 } from "@ringrift/protocol";
-import { withNodeName } from "@ringrift/protocol/internal";
+import { type SomeFacts, shiftRuns, unknownFacts, withNodeName } from "@ringrift/protocol/internal";
 import { eventOfFault, eventsOfGpuErrors } from "./host-events.ts";
 
 export interface HostReportOptions {

@@ -2,12 +2,8 @@ import { EventEmitter } from "node:events";
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { NodeAgentConfig } from "@ringrift/config";
-import {
-  createDaemonManager,
-  type DaemonManager,
-  daemonFaults,
-  loadDaemonsFile,
-} from "@ringrift/daemon-supervisor";
+import { createDaemonManager, type DaemonManager, loadDaemonsFile } from "@ringrift/daemon-supervisor";
+import { daemonFaults } from "@ringrift/daemon-supervisor/internal";
 import {
   createJobRas,
   createJobStacks,
@@ -15,15 +11,11 @@ import {
   type JobStackWatch,
 } from "@ringrift/job-watch/internal";
 import { readPodLabels } from "@ringrift/kubernetes-client";
-import { Circuits, circuitFaults, type StageDefinition, stageFaults } from "@ringrift/pipeline";
+import type { StageDefinition } from "@ringrift/pipeline";
+import { Circuits, circuitFaults, stageFaults } from "@ringrift/pipeline/internal";
 import type { ProgramContext } from "@ringrift/program";
-import {
-  type EventOccurrence,
-  errorText,
-  type Fault,
-  type JobOwner,
-  type SomeFacts,
-} from "@ringrift/protocol";
+import type { EventOccurrence, Fault, JobOwner } from "@ringrift/protocol";
+import { errorText, type SomeFacts } from "@ringrift/protocol/internal";
 import { readPodEnd } from "@ringrift/scheduler/internal/job-ends";
 import type { AgentMemory } from "./agent-memory.ts";
 import { createDrills, type Drills } from "./drills.ts";

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { setFlagsFromString } from "node:v8";
-import { requireNode } from "@ringrift/program/node-version";
+import { requireNode } from "@ringrift/program/internal/node-version";
 
 requireNode(22, 13);
 // An agent does little and shares its host with training: memory before peak speed. Set here and not on a command line, so

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadConfig } from "@ringrift/config";
 import { NodeMaintenance } from "@ringrift/maintenance/internal";
-import { createClock } from "@ringrift/program";
+import { createClock } from "@ringrift/program/internal";
 import { expect, it, onTestFinished, vi } from "vitest";
 import * as hostChecks from "./host-checks.ts";
 import { startNodeAgent } from "./node-agent.ts";

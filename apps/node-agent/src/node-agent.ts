@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { learntServersWriter, type NodeAgentConfig } from "@ringrift/config";
+import type { NodeAgentConfig } from "@ringrift/config";
+import { learntServersWriter } from "@ringrift/config/internal";
 import { loadDaemonsFile } from "@ringrift/daemon-supervisor";
 import { loadCredentials } from "@ringrift/mesh";
 import { loadStages } from "@ringrift/pipeline";

@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import type { ServerAddress } from "@ringrift/mesh";
-import { isLoopbackAddress, type NodeEndpoint } from "@ringrift/protocol";
+import { isLoopbackAddress, type NodeEndpoint } from "@ringrift/protocol/internal";
 
 /** Networks come up later than programs, and addresses change. */
 const lookAgainMs = 60_000;

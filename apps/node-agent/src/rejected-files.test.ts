@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadDaemonsFile } from "@ringrift/daemon-supervisor";
-import { checkCustomChecks } from "@ringrift/probes";
+import { checkCustomChecks } from "@ringrift/probes/internal";
 import { Reloads } from "@ringrift/program/internal";
 import type { Fault } from "@ringrift/protocol";
 import { expect, it, onTestFinished } from "vitest";

@@ -1,9 +1,11 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { ReportCaller } from "@ringrift/endpoints";
+import type { ReportCaller } from "@ringrift/endpoints/internal";
 import { createProcessOwners } from "@ringrift/job-watch";
-import { gpuProcessRoot, type ProbeOptions } from "@ringrift/probes";
-import { isJobCalled, type JobOwner, type NodeJob } from "@ringrift/protocol";
+import type { ProbeOptions } from "@ringrift/probes";
+import { gpuProcessRoot } from "@ringrift/probes/internal";
+import type { JobOwner, NodeJob } from "@ringrift/protocol";
+import { isJobCalled } from "@ringrift/protocol/internal";
 
 /** Trainers report with every step, and their jobs last. */
 const rememberedSeconds = 60;

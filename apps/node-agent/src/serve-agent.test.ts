@@ -2,9 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadConfig } from "@ringrift/config";
-import * as endpoints from "@ringrift/endpoints";
+import type { EndpointsApp } from "@ringrift/endpoints";
+import * as endpoints from "@ringrift/endpoints/internal";
 import { bearer, expectRouteRoles, outcomeOf, send } from "@ringrift/endpoints/test-kit";
-import { createClock } from "@ringrift/program";
+import { createClock } from "@ringrift/program/internal";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { serveAgent } from "./serve-agent.ts";
 
@@ -17,7 +18,7 @@ it("requires the agent's token on every route that is not public", async () => {
     flags: { "api-token-file": file, "token-to-read": "true" },
     env: {},
   });
-  const served = Promise.withResolvers<endpoints.EndpointsApp>();
+  const served = Promise.withResolvers<EndpointsApp>();
   vi.spyOn(endpoints, "listenOnceThere").mockImplementation(async ({ app }) => {
     served.resolve(app);
     return { port: 0, close: vi.fn(), renewTls: vi.fn() };

@@ -1,17 +1,16 @@
 import type { NodeAgentConfig } from "@ringrift/config";
 import {
-  addAgentRoutes,
   createEndpoints,
   createLoopWatchdog,
   type EndpointSources,
   type LoopWatchdog,
-  listenOnceThere,
   type ReadinessCheck,
 } from "@ringrift/endpoints";
-import { createPolledRoutes } from "@ringrift/endpoints/internal";
+import { addAgentRoutes, createPolledRoutes, listenOnceThere } from "@ringrift/endpoints/internal";
 import { readTrainerModule } from "@ringrift/job-watch";
 import { hostUserName } from "@ringrift/job-watch/internal";
-import { MetricsPage, ProcessMetrics, ReadingsExporter } from "@ringrift/metrics";
+import { MetricsPage, ReadingsExporter } from "@ringrift/metrics";
+import { ProcessMetrics } from "@ringrift/metrics/internal";
 import { addReadingRoutes, type Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import type { ReloadedFiles } from "@ringrift/program/internal";

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { loadConfig } from "@ringrift/config";
-import { createClock } from "@ringrift/program";
+import { createClock } from "@ringrift/program/internal";
 import type { NodeReport } from "@ringrift/protocol";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Host } from "./host.ts";

@@ -1,6 +1,6 @@
 // core: pure
 import type { DirectoryScan } from "@ringrift/pipeline/internal";
-import type { ProgramRun } from "@ringrift/probes";
+import type { ProgramRun } from "@ringrift/probes/internal";
 
 /** What one look at the source of a stage gave. */
 export type StageSignal =

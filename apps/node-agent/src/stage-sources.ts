@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import type { CommandSource, FolderSource, StageDefinition, Stages } from "@ringrift/pipeline";
-import { createProgramRunner, createSchedule, type ProgramRun, type ScheduledCheck } from "@ringrift/probes";
+import { createSchedule, type ScheduledCheck } from "@ringrift/probes";
+import { createProgramRunner, type ProgramRun } from "@ringrift/probes/internal";
 import type { ProgramContext } from "@ringrift/program";
 import { folderScript } from "./folder-script.ts";
 import { type StageSignal, signalOfCommand, signalOfFolder } from "./stage-signal.ts";

@@ -1,8 +1,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { makeUnreadable, scratchDirectory } from "@ringrift/files/test-kit";
-import { createHostParts, partsMemorySchema } from "@ringrift/probes";
-import { createClock } from "@ringrift/program";
+import { createHostParts } from "@ringrift/probes";
+import { partsMemorySchema } from "@ringrift/probes/internal";
+import { createClock } from "@ringrift/program/internal";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { createAcceptOrder } from "./accept-order.ts";
 import { createAgentCheck } from "./agent-check.ts";

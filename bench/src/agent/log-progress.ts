@@ -2,7 +2,7 @@ import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { unpackRelease } from "@ringrift/e2e/released";
 import { TrainingHost } from "@ringrift/local/training-host";
-import { jobListSchema } from "@ringrift/protocol";
+import { jobListSchema } from "@ringrift/protocol/internal";
 import type { Figure } from "../figure.ts";
 import { compareAgents } from "./probes/compare-agents.ts";
 import { type Lab, withLab } from "./probes/lab.ts";

@@ -1,4 +1,5 @@
-import { createSqliteStore, type HistoryMinute, nodeSeries } from "@ringrift/history";
+import { createSqliteStore, type HistoryMinute } from "@ringrift/history";
+import { nodeSeries } from "@ringrift/history/internal";
 import type { ListedEvent } from "@ringrift/protocol";
 
 /**

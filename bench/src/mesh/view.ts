@@ -1,7 +1,7 @@
 import { ask, firingAlerts, savedView, startBadCluster } from "@ringrift/e2e/bad-nodes";
 import type { Member } from "@ringrift/e2e/cluster";
 import { waitFor } from "@ringrift/e2e/program";
-import type { LeaderAnswer } from "@ringrift/protocol";
+import type { LeaderAnswer } from "@ringrift/protocol/internal";
 import type { Figure } from "../figure.ts";
 import { processCost } from "../process-cost.ts";
 import { sleep } from "../timed.ts";

@@ -1,14 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  type AlertList,
-  type AlertRow,
-  createFault,
-  type EventList,
-  type FaultKind,
-  type LeaderAnswer,
-} from "@ringrift/protocol";
+import { type AlertRow, createFault, type FaultKind } from "@ringrift/protocol";
+import type { AlertList, EventList, LeaderAnswer } from "@ringrift/protocol/internal";
 import { type Cluster, type Member, startCluster } from "../cluster/cluster.ts";
 import { MeshAgent } from "../cluster/mesh-agent.ts";
 import { waitFor } from "../cluster/program.ts";

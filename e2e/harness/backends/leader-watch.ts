@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ServersAnswer } from "@ringrift/protocol";
+import type { ServersAnswer } from "@ringrift/protocol/internal";
 import type { Member } from "../cluster/cluster.ts";
 
 const pollMs = 50;

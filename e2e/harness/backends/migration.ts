@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ServersAnswer } from "@ringrift/protocol";
+import type { ServersAnswer } from "@ringrift/protocol/internal";
 import { expect, onTestFinished } from "vitest";
 import type { ClusterPlan, Member } from "../cluster/cluster.ts";
 import { type EtcdCluster, startEtcd } from "../services/etcd.ts";

@@ -1,4 +1,5 @@
-import type { AlertList, AlertRow, ReceiverList, SilenceList } from "@ringrift/protocol";
+import type { AlertRow } from "@ringrift/protocol";
+import type { AlertList, ReceiverList, SilenceList } from "@ringrift/protocol/internal";
 import type { Member } from "../cluster/cluster.ts";
 
 /** @throws unless the response is a success */

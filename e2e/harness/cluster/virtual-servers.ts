@@ -2,13 +2,8 @@ import { EventLog, MemoryStore } from "@ringrift/history";
 import type { MeshStatus } from "@ringrift/mesh";
 import { AlertMessages, completeReceiver, type Message, type ReceiverType } from "@ringrift/notify";
 import { createOverview, type Overview } from "@ringrift/overview";
-import {
-  createFault,
-  HealthThresholds,
-  type LeaderView,
-  type NodeReport,
-  saidOutright,
-} from "@ringrift/protocol";
+import { createFault, HealthThresholds, type LeaderView, type NodeReport } from "@ringrift/protocol";
+import { saidOutright } from "@ringrift/protocol/internal";
 import { quietMember, quietMesh } from "./quiet-mesh.ts";
 
 /** One message, as people see it. */

@@ -1,12 +1,7 @@
 import { randomInt, randomUUID } from "node:crypto";
 import { createProbes, runProbe } from "@ringrift/probes";
-import {
-  createFault,
-  encodeFrame,
-  type GpuStatus,
-  type NodeReport,
-  type OpenFault,
-} from "@ringrift/protocol";
+import { createFault, type GpuStatus, type NodeReport, type OpenFault } from "@ringrift/protocol";
+import { encodeFrame } from "@ringrift/protocol/internal";
 import { WebSocket } from "ws";
 import { connectInTime, type LoadConnection, sendHeartbeat } from "./load-connection.ts";
 

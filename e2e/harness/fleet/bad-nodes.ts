@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { inflateView } from "@ringrift/mesh";
-import type { AlertList, AlertRow } from "@ringrift/protocol";
+import { inflateView } from "@ringrift/mesh/internal";
+import type { AlertRow } from "@ringrift/protocol";
+import type { AlertList } from "@ringrift/protocol/internal";
 import { agreedLeader } from "../cluster/agreement.ts";
 import { type Cluster, type ClusterPlan, type Member, startCluster } from "../cluster/cluster.ts";
 import { type Program, startCommand, waitFor } from "../cluster/program.ts";

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { deflateRawSync } from "node:zlib";
-import { encodeFrame, type NodeReport } from "@ringrift/protocol";
-import { nextReportChain, toReportUpdate } from "@ringrift/protocol/internal";
+import type { NodeReport } from "@ringrift/protocol";
+import { encodeFrame, nextReportChain, toReportUpdate } from "@ringrift/protocol/internal";
 import { connectInTime, type LoadConnection, sendHeartbeat } from "./load-connection.ts";
 import { nodeIdOf, reportTemplate } from "./report-template.ts";
 

@@ -3,13 +3,8 @@ import { createEndpoints, createLoopWatchdog, type Listening, listen } from "@ri
 import { EventLog, LastHour, MemoryStore } from "@ringrift/history";
 import type { MeshStatus } from "@ringrift/mesh";
 import { addLiveRoute, addReadingRoutes, createOverview, type Overview } from "@ringrift/overview";
-import {
-  HealthCheckResult,
-  HealthThresholds,
-  type NodeReport,
-  nodeHourSchemaName,
-  type OpenFault,
-} from "@ringrift/protocol";
+import { HealthCheckResult, HealthThresholds, type NodeReport, type OpenFault } from "@ringrift/protocol";
+import { nodeHourSchemaName } from "@ringrift/protocol/internal";
 import { quietMember, quietMesh } from "../cluster/quiet-mesh.ts";
 import { gpuRun } from "../hosts/gpu-run.ts";
 

@@ -6,7 +6,7 @@ import {
   frameVersion,
   isRefused,
   oldestFrameVersion,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { WebSocket } from "ws";
 
 /** The connection of a simulated agent to one server. */

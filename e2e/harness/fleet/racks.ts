@@ -1,5 +1,6 @@
 import { TrainingHost } from "@ringrift/local/training-host";
-import type { AlertList, AlertRow, NodeDetail } from "@ringrift/protocol";
+import type { AlertRow } from "@ringrift/protocol";
+import type { AlertList, NodeDetail } from "@ringrift/protocol/internal";
 import { expect } from "vitest";
 import { type Cluster, type Member, startCluster } from "../cluster/cluster.ts";
 import { waitFor } from "../cluster/program.ts";

@@ -1,5 +1,5 @@
-import { type NodeReport, packReport } from "@ringrift/protocol";
-import type { ReportUpdate } from "@ringrift/protocol/internal";
+import type { NodeReport } from "@ringrift/protocol";
+import { packReport, type ReportUpdate } from "@ringrift/protocol/internal";
 
 /** What distinguishes one replay of a recorded report from another. */
 interface Replay {

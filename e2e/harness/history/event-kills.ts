@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type EventList, type EventOccurrence, eventId, type ListedEvent } from "@ringrift/protocol";
+import type { EventOccurrence, ListedEvent } from "@ringrift/protocol";
+import { type EventList, eventId } from "@ringrift/protocol/internal";
 import { type Cluster, type Member, startCluster } from "../cluster/cluster.ts";
 import { MeshAgent } from "../cluster/mesh-agent.ts";
 import { startProgram, waitFor } from "../cluster/program.ts";

@@ -1,4 +1,5 @@
-import type { EventList, ListedEvent } from "@ringrift/protocol";
+import type { ListedEvent } from "@ringrift/protocol";
+import type { EventList } from "@ringrift/protocol/internal";
 import type { Member } from "../cluster/cluster.ts";
 
 /** Every event that a server has, page by page. */

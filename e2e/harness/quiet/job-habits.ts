@@ -1,4 +1,4 @@
-import type { RankPhase } from "@ringrift/protocol";
+import type { RankPhase } from "@ringrift/protocol/internal";
 
 /** What the kernel and nvidia-smi show of a rank. Processor time is in cores, bytes are those of a second. */
 export interface Signs {

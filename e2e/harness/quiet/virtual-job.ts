@@ -8,7 +8,8 @@ import {
   statusAt,
   toNodeRuns,
 } from "@ringrift/job-watch/test-kit";
-import type { NodeRun, RankPhase } from "@ringrift/protocol";
+import type { NodeRun } from "@ringrift/protocol";
+import type { RankPhase } from "@ringrift/protocol/internal";
 import { type JobHabits, type Signs, type Stop, signs } from "./job-habits.ts";
 
 export const startSeconds = 1_800_000_000;

@@ -1,7 +1,8 @@
 import { interceptHttp, now, ScriptedLeader } from "@ringrift/health-server/test-kit";
 import type { MemberView } from "@ringrift/mesh";
 import type { Message } from "@ringrift/notify";
-import { alertDelaySeconds, faultCatalog, type LeaderView } from "@ringrift/protocol";
+import { faultCatalog, type LeaderView } from "@ringrift/protocol";
+import { alertDelaySeconds } from "@ringrift/protocol/internal";
 import type { VirtualSlurm } from "@ringrift/recovery/test-kit";
 import { quietMember } from "../cluster/quiet-mesh.ts";
 import type { Told } from "./real-faults.ts";

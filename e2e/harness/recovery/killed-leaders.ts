@@ -1,5 +1,5 @@
 import { now } from "@ringrift/health-server/test-kit";
-import { recoveryLimits } from "@ringrift/recovery";
+import { recoveryLimits } from "@ringrift/recovery/internal";
 import { seededRandom } from "../quiet/seeded-random.ts";
 import { VirtualRepairs } from "./virtual-repairs.ts";
 

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
-import type { NodeDetail } from "@ringrift/protocol";
+import type { NodeDetail } from "@ringrift/protocol/internal";
 import { expect } from "vitest";
 import { type Member, startCluster } from "../cluster/cluster.ts";
 import { hastyServer, type Program, startProgram, todaysPrograms, waitFor } from "../cluster/program.ts";

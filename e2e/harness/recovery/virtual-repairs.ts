@@ -1,7 +1,8 @@
 import { now, ScriptedLeader } from "@ringrift/health-server/test-kit";
-import { type Drain, type LeaderView, noRecovery, RingRiftError } from "@ringrift/protocol";
-import type { Repair } from "@ringrift/protocol/internal";
-import { type RecoveryLimits, recoveryLimits, type WorkScheduler } from "@ringrift/recovery";
+import { type Drain, type LeaderView, RingRiftError } from "@ringrift/protocol";
+import { noRecovery, type Repair } from "@ringrift/protocol/internal";
+import type { RecoveryLimits, WorkScheduler } from "@ringrift/recovery";
+import { recoveryLimits } from "@ringrift/recovery/internal";
 import { VirtualSlurm } from "@ringrift/recovery/test-kit";
 import { VirtualRepairNode } from "./virtual-repair-node.ts";
 

@@ -1,28 +1,7 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { parseSync } from "rolldown/utils";
 import { startProgram } from "../cluster/program.ts";
 
-/** The names that belong to one package, program, path or schema, separated by spaces. */
+/** The names that belong to one program, path or schema, separated by spaces. */
 export type Names = Readonly<Record<string, string>>;
-
-const packages = fileURLToPath(new URL("../../../packages/", import.meta.url));
-
-/** What an entry such as `@ringrift/probes/schedule` exports: the lists of the file that names it. */
-export function exportsOf(entry: string): { readonly types: string; readonly values: string } {
-  const [, name = "", ...path] = entry.split("/");
-  const manifest = JSON.parse(readFileSync(join(packages, name, "package.json"), "utf8")) as {
-    readonly exports: Readonly<Record<string, string | undefined>>;
-  };
-  const source = manifest.exports[[".", ...path].join("/")];
-  const text = source === undefined ? "" : readFileSync(join(packages, name, source), "utf8");
-  const entries = parseSync("index.ts", text).module.staticExports.flatMap((statement) => statement.entries);
-  const namesOf = (list: typeof entries): string =>
-    list.flatMap(({ exportName }) => exportName.name ?? []).join(" ");
-  // A class is a type, too.
-  return { types: namesOf(entries), values: namesOf(entries.filter(({ isType }) => !isType)) };
-}
 
 /** The verbs and options of `ringrift`, by what may stand before them, and the options of the other programs. */
 export async function commandNames(): Promise<Names> {

@@ -1,11 +1,11 @@
 // Adds the public names of this checkout to e2e/released/names.json. Run it at a release commit, after `bundle`.
-import { globSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readingCatalog } from "@ringrift/protocol";
+import { readingCatalog } from "@ringrift/protocol/internal";
 import { agreedLeader } from "../cluster/agreement.ts";
 import { type Member, startCluster } from "../cluster/cluster.ts";
 import { waitFor } from "../cluster/program.ts";
-import { apiNames, commandNames, exportsOf, type Names, settingNames } from "./names.ts";
+import { apiNames, commandNames, type Names, settingNames } from "./names.ts";
 import { repository } from "./release.ts";
 
 const file = join(repository, "e2e/released/names.json");
@@ -24,13 +24,6 @@ async function read(members: readonly Member[], path: string): Promise<string> {
   return (await Promise.all(members.map(async ({ url }) => await (await fetch(url + path)).text()))).join(
     "\n",
   );
-}
-
-for (const manifest of globSync(join(repository, "packages/*/package.json"))) {
-  const { name, exports } = JSON.parse(readFileSync(manifest, "utf8"));
-  for (const path of Object.keys(exports).filter((key) => !/internal|test-kit/.test(key)))
-    for (const [kind, names] of Object.entries(exportsOf(join(name, path))))
-      record(kind, { [join(name, path)]: names });
 }
 
 const { "health-server": serverHelp = "", "node-agent": agentHelp = "", ...commands } = await commandNames();

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { NodeDetail } from "@ringrift/protocol";
+import type { NodeDetail } from "@ringrift/protocol/internal";
 import { afterEach, expect, it, vi } from "vitest";
 import { agreedLeader } from "../cluster/agreement.ts";
 import { type Cluster, type Member, startCluster } from "../cluster/cluster.ts";

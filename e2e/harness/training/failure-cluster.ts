@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type PastJob, pastJobListSchema } from "@ringrift/protocol";
+import type { PastJob } from "@ringrift/protocol";
+import { pastJobListSchema } from "@ringrift/protocol/internal";
 import { freePort } from "../cluster/cluster.ts";
 import { killLeftovers, startCommand, startProgram, waitFor } from "../cluster/program.ts";
 import { condaPrograms } from "../services/conda.ts";

@@ -1,5 +1,5 @@
 import { now } from "@ringrift/health-server/test-kit";
-import { recoveryLimits } from "@ringrift/recovery";
+import { recoveryLimits } from "@ringrift/recovery/internal";
 import type { BatchJob } from "../world/batch-job.ts";
 import type { NotifiedAlert, WebhookPayload } from "../world/environment.ts";
 import type { Fault } from "../world/faults.ts";

@@ -1,5 +1,6 @@
 import { now } from "@ringrift/health-server/test-kit";
-import type { AlertList, ListedEvent } from "@ringrift/protocol";
+import type { ListedEvent } from "@ringrift/protocol";
+import type { AlertList } from "@ringrift/protocol/internal";
 import type { NotifiedAlert, WebhookPayload } from "../world/environment.ts";
 import type { Host } from "../world/host.ts";
 import { alertText } from "../world/receivers.ts";

@@ -1,5 +1,5 @@
 import { now } from "@ringrift/health-server/test-kit";
-import type { AlertList } from "@ringrift/protocol";
+import type { AlertList } from "@ringrift/protocol/internal";
 import type { Host } from "./host.ts";
 import type { Servers } from "./servers.ts";
 

@@ -1,5 +1,6 @@
 import { now } from "@ringrift/health-server/test-kit";
-import type { AlertList, AlertRow } from "@ringrift/protocol";
+import type { AlertRow } from "@ringrift/protocol";
+import type { AlertList } from "@ringrift/protocol/internal";
 import type { World } from "./world.ts";
 
 /** Sends the request of `ringrift ack --label rack=RACK`, which lists the rack's alerts and its shared incidents. */

@@ -1,5 +1,5 @@
 import { now, SimulatedMesh } from "@ringrift/health-server/test-kit";
-import { recoveryLimits } from "@ringrift/recovery";
+import { recoveryLimits } from "@ringrift/recovery/internal";
 import type { Effect, Environment } from "./environment.ts";
 import { Host } from "./host.ts";
 import { NodeCommands } from "./node-commands.ts";

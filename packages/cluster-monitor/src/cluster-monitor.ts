@@ -8,8 +8,8 @@ import {
   type NodeReport,
   type NodeRole,
   type OpenFault,
-  unknownFacts,
 } from "@ringrift/protocol";
+import { unknownFacts } from "@ringrift/protocol/internal";
 import { type Refusal, RefusedNodes } from "./refused-nodes.ts";
 import { aged, agedStages, inOwnTime, withOlderAge } from "./report-times.ts";
 import { SharedReports, shared } from "./shared-reports.ts";

@@ -1,4 +1,5 @@
-import { gpuListSchema, type NodeHealth } from "@ringrift/protocol";
+import type { NodeHealth } from "@ringrift/protocol";
+import { gpuListSchema } from "@ringrift/protocol/internal";
 import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { composeGpus } from "./gpus.ts";

@@ -1,12 +1,6 @@
 // core: pure
-import {
-  type GpuList,
-  type GpuRow,
-  type GpuStatus,
-  gpuListSchemaName,
-  type NodeHealth,
-} from "@ringrift/protocol";
-import { jobOwnerOf } from "@ringrift/protocol/internal";
+import type { GpuList, GpuStatus, NodeHealth } from "@ringrift/protocol";
+import { type GpuRow, gpuListSchemaName, jobOwnerOf } from "@ringrift/protocol/internal";
 
 /** Every GPU of every node, with its last values and its last error. */
 export function composeGpus(

@@ -1,5 +1,5 @@
 // core: pure
-import { naturalOrder } from "@ringrift/protocol";
+import { naturalOrder } from "@ringrift/protocol/internal";
 
 interface Named {
   readonly role: "server" | "agent";

@@ -1,5 +1,6 @@
 // core: pure
-import { type NodeFacts, type NodeReport, type OpenFault, shiftRuns } from "@ringrift/protocol";
+import type { NodeFacts, NodeReport, OpenFault } from "@ringrift/protocol";
+import { shiftRuns } from "@ringrift/protocol/internal";
 
 /** The faults as they are so many seconds after the report. */
 export function aged(faults: NodeFacts["faults"], seconds: number): NodeFacts["faults"] {

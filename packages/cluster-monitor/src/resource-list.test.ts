@@ -1,5 +1,6 @@
 import { runningJobs } from "@ringrift/jobs";
-import { type GpuStatus, type NodeHealth, type NodeJob, resourceListSchema } from "@ringrift/protocol";
+import type { GpuStatus, NodeHealth, NodeJob } from "@ringrift/protocol";
+import { resourceListSchema } from "@ringrift/protocol/internal";
 import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { composeResources } from "./resource-list.ts";

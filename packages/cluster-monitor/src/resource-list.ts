@@ -1,17 +1,15 @@
 // core: pure
 
 import { jobKey, type RunningJob } from "@ringrift/jobs";
+import type { GpuStatus, NodeHealth, ResourceList } from "@ringrift/protocol";
 import {
   durationText,
-  type GpuStatus,
   jobText,
-  type NodeHealth,
   type ResourceAmount,
   type ResourceGroup,
-  type ResourceList,
   type ResourceRemark,
   resourceListSchemaName,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { countedAgents, gpuCounts, overloaded, takesWork, underutilized } from "./resources.ts";
 
 /** A label may have another value on each node. */

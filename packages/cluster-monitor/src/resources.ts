@@ -1,11 +1,6 @@
 // core: pure
-import {
-  type ClusterHealthSummary,
-  type NodeHealth,
-  type NodeState,
-  nodeStates,
-  type StatusNode,
-} from "@ringrift/protocol";
+import type { ClusterHealthSummary, NodeHealth, NodeState } from "@ringrift/protocol";
+import { nodeStates, type StatusNode } from "@ringrift/protocol/internal";
 
 export const underutilized = { gpu: 0.2, cpu: 0.3 } as const;
 export const overloaded = { gpu: 0.95, cpu: 0.9, memory: 0.9 } as const;

@@ -1,5 +1,6 @@
 // core: pure
-import { type NodeHealth, type Scheduler, schedulerOfJobs } from "@ringrift/protocol";
+import type { NodeHealth, Scheduler } from "@ringrift/protocol";
+import { schedulerOfJobs } from "@ringrift/protocol/internal";
 
 /** Whose jobs the nodes run; null while there are none of a known scheduler. */
 export function schedulerOf(nodes: readonly Pick<NodeHealth, "jobs" | "endedJobs">[]): Scheduler | null {

@@ -1,14 +1,10 @@
 // core: pure
-import {
-  maxLabelLength,
-  maxLabels,
-  type NodeHealth,
-  type NodeReport,
-  type Scheduler,
-} from "@ringrift/protocol";
+import type { NodeHealth, NodeReport, Scheduler } from "@ringrift/protocol";
 import {
   type LabelSource,
   labelSources,
+  maxLabelLength,
+  maxLabels,
   type TopologyGroup,
   type TopologyLabels,
   topologyLabelNames,

@@ -1,4 +1,4 @@
-import { errorText, nearestName } from "@ringrift/protocol";
+import { errorText, nearestName } from "@ringrift/protocol/internal";
 import type { ConfigEntry } from "./config.ts";
 import type { ConfigProblem } from "./config-error.ts";
 import { readConfigText } from "./config-file.ts";

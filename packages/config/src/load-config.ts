@@ -1,5 +1,6 @@
 import { join } from "node:path/posix";
-import { errorText, HealthThresholds, type ThresholdName, type ThresholdValues } from "@ringrift/protocol";
+import { HealthThresholds, type ThresholdName, type ThresholdValues } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { judgeToken } from "./check-access.ts";
 import { checkTogether } from "./check-together.ts";
 import type { CliConfig, ConfigByProgram, ConfigEntry } from "./config.ts";

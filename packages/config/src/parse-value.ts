@@ -1,6 +1,8 @@
 import { resolve } from "node:path/posix";
-import { isLoopbackAddress, maxLabelLength, maxLabels } from "@ringrift/protocol";
 import {
+  isLoopbackAddress,
+  maxLabelLength,
+  maxLabels,
   readBoolean,
   readChoice,
   readNumber,

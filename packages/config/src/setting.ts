@@ -1,4 +1,5 @@
-import { maxLabelLength, maxLabels, type ThresholdName } from "@ringrift/protocol";
+import type { ThresholdName } from "@ringrift/protocol";
+import { maxLabelLength, maxLabels } from "@ringrift/protocol/internal";
 import type { Machine } from "./machine.ts";
 
 export type ProgramId = "health-server" | "node-agent" | "cli";

@@ -1,4 +1,5 @@
-import { type Threshold, type ThresholdName, thresholds } from "@ringrift/protocol";
+import type { ThresholdName } from "@ringrift/protocol";
+import { type Threshold, thresholds } from "@ringrift/protocol/internal";
 import { accessSettings } from "./access-settings.ts";
 import { everywhere, services, setting } from "./declare-setting.ts";
 import { isManaged } from "./managed.ts";

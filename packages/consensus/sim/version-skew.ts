@@ -1,4 +1,4 @@
-import { decodeFrame, encodeFrame, isRefused } from "@ringrift/protocol";
+import { decodeFrame, encodeFrame, isRefused } from "@ringrift/protocol/internal";
 import type { ElectionMessage } from "../src/core/election.ts";
 
 /** What comes of a frame: a message for the voter, nothing, or the end of the link. */

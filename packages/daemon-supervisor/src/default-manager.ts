@@ -1,5 +1,5 @@
-import { definedNames, type EventSubscriber, HealthCheckResult } from "@ringrift/protocol";
-import { EventSubscribers } from "@ringrift/protocol/internal";
+import { type EventSubscriber, HealthCheckResult } from "@ringrift/protocol";
+import { definedNames, EventSubscribers } from "@ringrift/protocol/internal";
 import { Manager } from "./manager.ts";
 import type { DaemonManager } from "./manager-options.ts";
 

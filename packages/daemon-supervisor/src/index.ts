@@ -1,9 +1,9 @@
-export { daemonFaults } from "./core/daemon-faults.ts";
-export { agedMemory, type DaemonMemory, daemonMemorySchema } from "./core/daemon-memory.ts";
+export type { DaemonMemory } from "./core/daemon-memory.ts";
 export type { TotalRestartLimits } from "./core/total-restart-limit.ts";
 export { type DefaultDaemonManager, getDaemonManager } from "./default-manager.ts";
 export type { DaemonDefinition, DefinitionProblem } from "./definition/definition.ts";
-export { loadDaemonsFile, parseDaemonsFile } from "./definition/definition-file.ts";
+export { loadDaemonsFile } from "./definition/definition-file.ts";
+export type { DefinitionHost } from "./definition/definition-host.ts";
 export { defineService, readDefinitions } from "./definition/definition-reader.ts";
 export type { DaemonLogs } from "./log/daemon-log.ts";
 export type { LogLine, LogStream } from "./log/log-ring.ts";

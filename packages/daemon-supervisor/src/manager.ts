@@ -3,12 +3,12 @@ import { setImmediate } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import {
   type DaemonHealth,
-  definedNames,
   HealthCheckBase,
   HealthCheckResult,
   processThresholds,
   RingRiftError,
 } from "@ringrift/protocol";
+import { definedNames } from "@ringrift/protocol/internal";
 import type { DaemonMemory } from "./core/daemon-memory.ts";
 import { DaemonPlan } from "./core/daemon-plan.ts";
 import {

@@ -3,7 +3,7 @@
 export { describeLead } from "./core/description.ts";
 export { diagnoseLogs } from "./core/judge/diagnosis.ts";
 export { leadSuspect } from "./core/judge/lead-suspect.ts";
-export { createProgressReader, type ProgressReader } from "./core/progress/progress-reader.ts";
+export { createProgressReader } from "./core/progress/progress-reader.ts";
 export type { PrintedProgress } from "./core/progress/run-progress.ts";
 export { suspectNumbers, withReportedRule } from "./core/reported-finding.ts";
 export { isOccupied } from "./core/rules/gpu-memory.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { type ClientTls, type ClientTlsFiles, loadClientTls } from "@ringrift/http-client";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { EtcdError } from "./elector-error.ts";
 
 /** How this server logs in to etcd, and which certificates of etcd it accepts. */

@@ -1,17 +1,13 @@
 import { randomUUID } from "node:crypto";
+import type { AgreedView, Elector, ElectorView, Epoch, MeshLog } from "@ringrift/mesh";
 import {
-  type AgreedView,
-  type Elector,
-  type ElectorView,
-  type Epoch,
   type Generation,
   generationAtLeast,
-  type MeshLog,
   noAgreedValue,
   openGeneration,
   steadyTime,
-} from "@ringrift/mesh";
-import { errorText } from "@ringrift/protocol";
+} from "@ringrift/mesh/internal";
+import { errorText } from "@ringrift/protocol/internal";
 import { agreementError } from "./agreement-error.ts";
 import { Connection } from "./connection.ts";
 import { agreedAt, guardOf, outcomeOf } from "./core/etcd-agreed.ts";

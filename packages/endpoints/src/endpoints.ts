@@ -1,10 +1,6 @@
 import type { HttpBindings } from "@hono/node-server";
-import {
-  errorText,
-  healthCheckResultSchema,
-  type StatusDocument,
-  statusDocumentSchema,
-} from "@ringrift/protocol";
+import type { StatusDocument } from "@ringrift/protocol";
+import { errorText, healthCheckResultSchema, statusDocumentSchema } from "@ringrift/protocol/internal";
 import { Hono } from "hono";
 import { guard } from "./access/authorize.ts";
 import { policies, singleTokenPolicy } from "./access/policy.ts";

@@ -2,7 +2,7 @@ import { lookup, lookupService } from "node:dns/promises";
 import { readFile } from "node:fs/promises";
 import { hostname, networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isLoopbackAddress } from "@ringrift/protocol";
+import { isLoopbackAddress } from "@ringrift/protocol/internal";
 import { fullServiceName, isOfSite, listedNames, ownNames, plainName } from "./host-names.ts";
 
 const lookupMs = 2000;

@@ -1,5 +1,6 @@
 // core: pure
-import { type HealthCheckable, healthStatuses, type Shape } from "@ringrift/protocol";
+import type { HealthCheckable, Shape } from "@ringrift/protocol";
+import { healthStatuses } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 /** One condition of readiness, with the reason for its answer. */

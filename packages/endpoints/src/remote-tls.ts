@@ -1,7 +1,7 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import { createServer, type TlsOptions, type Server as TlsServer } from "node:tls";
-import { isLoopbackAddress } from "@ringrift/protocol";
+import { isLoopbackAddress } from "@ringrift/protocol/internal";
 
 /** Makes an HTTP server require TLS from all but loopback clients, on the same port. */
 export function requireRemoteTls(http: Server, options: TlsOptions): TlsServer {

@@ -1,5 +1,6 @@
 import { setImmediate as nextRound } from "node:timers/promises";
-import { eventId, type HistoryMessage, type NodeRole } from "@ringrift/protocol";
+import type { HistoryMessage, NodeRole } from "@ringrift/protocol";
+import { eventId } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { EventExchange } from "./event-exchange.ts";
 import { EventLog } from "./event-log.ts";

@@ -1,11 +1,5 @@
-import {
-  type HistoryMessage,
-  type KnownStart,
-  maxKnownStarts,
-  maxSentEvents,
-  type NodeRole,
-  type RecordedEvent,
-} from "@ringrift/protocol";
+import type { HistoryMessage, KnownStart, NodeRole, RecordedEvent } from "@ringrift/protocol";
+import { maxKnownStarts, maxSentEvents } from "@ringrift/protocol/internal";
 import { type EventPage, eventsOf, pageOf } from "./core/event-pages.ts";
 import type { EventLog } from "./event-log.ts";
 

@@ -1,13 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import {
-  checkEventData,
   type EventOccurrence,
   HealthCheckBase,
   type KnownStart,
   type ListedEvent,
   type RecordedEvent,
 } from "@ringrift/protocol";
-import { type JobErrorDetail, maskEvent } from "@ringrift/protocol/internal";
+import { checkEventData, type JobErrorDetail, maskEvent } from "@ringrift/protocol/internal";
 import { findEvents } from "./core/event-filter.ts";
 import { KnownStarts } from "./core/known-starts.ts";
 import type { EventQuery, EventStore, QueuedEvent, StoredBefore } from "./event-store.ts";

@@ -1,8 +1,9 @@
 import { appendFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { readIfExists, replaceFile } from "@ringrift/files";
-import { makeDataFolder } from "@ringrift/program";
-import { errorText, type KnownStart, type ListedEvent, listedEventSchema } from "@ringrift/protocol";
+import { makeDataFolder } from "@ringrift/program/internal";
+import type { KnownStart, ListedEvent } from "@ringrift/protocol";
+import { errorText, listedEventSchema } from "@ringrift/protocol/internal";
 import { findEvents } from "./core/event-filter.ts";
 import type { EventQuery, EventStore, StoredBefore } from "./event-store.ts";
 

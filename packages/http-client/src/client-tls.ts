@@ -1,6 +1,6 @@
 import type { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { HttpClientError } from "./http-client-error.ts";
 import { cryptoModule, tlsModule } from "./late-modules.ts";
 

@@ -1,5 +1,5 @@
 // core: pure
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 
 /** Why there was no answer; what to do depends on it. */
 export type ConnectionFault =

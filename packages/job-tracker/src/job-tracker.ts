@@ -1,7 +1,7 @@
 import { jobFaults, jobKey, type RunningJob } from "@ringrift/jobs";
 import { crashLoopFault, isHung, isInCrashLoop, JobCurves, JobSpeeds } from "@ringrift/jobs/internal";
-import { jobOfSubject, type NodeHealth, type OpenFault } from "@ringrift/protocol";
-import type { Resolution } from "@ringrift/protocol/internal";
+import type { NodeHealth, OpenFault } from "@ringrift/protocol";
+import { jobOfSubject, type Resolution } from "@ringrift/protocol/internal";
 import type { EndedAttempt } from "./core/attempt.ts";
 import { type JobProblem, jobResolution } from "./core/job-resolution.ts";
 import { hasLeftCrashLoop } from "./core/job-row.ts";

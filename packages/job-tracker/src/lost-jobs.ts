@@ -1,7 +1,7 @@
 import { jobKey } from "@ringrift/jobs";
 import { liveParts, lostParts, requeuedRuns, silentNodeSeconds } from "@ringrift/jobs/internal";
-import { type EventOccurrence, type NodeHealth, type NodeReport, readOccurrence } from "@ringrift/protocol";
-import { bootTag, type JobOutcome, type SchedulerReading } from "@ringrift/protocol/internal";
+import type { EventOccurrence, NodeHealth, NodeReport } from "@ringrift/protocol";
+import { bootTag, type JobOutcome, readOccurrence, type SchedulerReading } from "@ringrift/protocol/internal";
 import type { TrackerOptions } from "./tracker-options.ts";
 
 const intervalSeconds = 10;

@@ -1,6 +1,6 @@
 // core: pure
-import { type ListedEvent, readOccurrence } from "@ringrift/protocol";
-import type { JobOutcome } from "@ringrift/protocol/internal";
+import type { ListedEvent } from "@ringrift/protocol";
+import { type JobOutcome, readOccurrence } from "@ringrift/protocol/internal";
 import { jobKey } from "./job-key.ts";
 
 /** One node's part of an attempt, with the events that describe it. */

@@ -1,6 +1,7 @@
 // core: pure
 
-import { isJobCalled, type JobRow } from "@ringrift/protocol";
+import type { JobRow } from "@ringrift/protocol";
+import { isJobCalled } from "@ringrift/protocol/internal";
 import { jobKey } from "./job-key.ts";
 import type { RunningJob } from "./running-jobs.ts";
 

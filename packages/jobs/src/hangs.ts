@@ -1,7 +1,7 @@
 // core: pure
 
-import { type RecordedEvent, readOccurrence } from "@ringrift/protocol";
-import type { JobHang, JobOutcome } from "@ringrift/protocol/internal";
+import type { RecordedEvent } from "@ringrift/protocol";
+import { type JobHang, type JobOutcome, readOccurrence } from "@ringrift/protocol/internal";
 import { hangDoubt, isObservedHang } from "./confirmed-hang.ts";
 import type { RunningJob } from "./running-jobs.ts";
 import { reportedStep, stoppedAt } from "./runs/logged-progress.ts";

@@ -31,7 +31,6 @@ export {
   type LivePart,
   liveParts,
   mostHitJobs,
-  progressOf,
   silentNodeSeconds,
 } from "./jobs.ts";
 export { lostParts } from "./lost-parts.ts";
@@ -72,7 +71,6 @@ export {
   failureIn,
   invalidReport,
   lossIn,
-  parseTrainerReport,
   placeIn,
   readReportText,
   type TrainerReport,

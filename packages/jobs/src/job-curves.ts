@@ -1,6 +1,6 @@
 // core: pure
 
-import type { JobPoint } from "@ringrift/protocol";
+import type { JobPoint } from "@ringrift/protocol/internal";
 import type { RunningJob } from "./running-jobs.ts";
 
 const everySeconds = 15;

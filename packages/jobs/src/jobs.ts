@@ -1,23 +1,25 @@
 // core: pure
 
+import type {
+  EndedJob,
+  JobList,
+  JobOwner,
+  JobProgress,
+  JobRow,
+  NodeHealth,
+  NodeJob,
+  NodeRun,
+  OpenFault,
+} from "@ringrift/protocol";
 import {
-  type EndedJob,
   faultSeverities,
   isSameFault,
-  type JobList,
   type JobNode,
-  type JobOwner,
-  type JobProgress,
-  type JobRow,
   jobListSchemaName,
+  jobOwnerOf,
   jobText,
   joinGpuFaults,
-  type NodeHealth,
-  type NodeJob,
-  type NodeRun,
-  type OpenFault,
-} from "@ringrift/protocol";
-import { jobOwnerOf } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { jobKey } from "./job-key.ts";
 import { requeuedRuns } from "./requeued-runs.ts";
 import { type RunningJob, runningJobs } from "./running-jobs.ts";

@@ -1,7 +1,7 @@
 // core: pure
 
-import { endOrder, jobEndText, type PastJob } from "@ringrift/protocol";
-import type { JobDiagnosis, JobOutcome } from "@ringrift/protocol/internal";
+import type { PastJob } from "@ringrift/protocol";
+import { endOrder, type JobDiagnosis, type JobOutcome, jobEndText } from "@ringrift/protocol/internal";
 
 /** An agent sees within this time that a process is gone. */
 const lookSeconds = 10;

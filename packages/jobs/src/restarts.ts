@@ -1,6 +1,6 @@
 // core: pure
-import { createFault, type JobOwner, jobText, type OpenFault, type PastJob } from "@ringrift/protocol";
-import { advise, jobUser, shellWord } from "@ringrift/protocol/internal";
+import { createFault, type JobOwner, type OpenFault, type PastJob } from "@ringrift/protocol";
+import { advise, jobText, jobUser, shellWord } from "@ringrift/protocol/internal";
 import { lostGpuHoursOf } from "./past-jobs.ts";
 
 export const crashLoopRestarts = 3;

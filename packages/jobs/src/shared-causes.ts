@@ -1,7 +1,7 @@
 // core: pure
 
-import { type Alert, jobOfSubject, type OpenFault, stopsWork } from "@ringrift/protocol";
-import { catalogEntry } from "@ringrift/protocol/internal";
+import type { Alert, OpenFault } from "@ringrift/protocol";
+import { catalogEntry, jobOfSubject, stopsWork } from "@ringrift/protocol/internal";
 import { reachingFaults } from "./reaching-faults.ts";
 import type { RunningJob } from "./running-jobs.ts";
 import { isLost, type PlacedRank, phaseOf } from "./runs/placed-rank.ts";

@@ -1,6 +1,6 @@
 // core: pure
-import { type Loss, RingRiftError, type Shape } from "@ringrift/protocol";
-import { maskJobError } from "@ringrift/protocol/internal";
+import { RingRiftError, type Shape } from "@ringrift/protocol";
+import { type Loss, maskJobError } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 const maxDetails = 50;

@@ -1,4 +1,4 @@
-import { drillNames } from "@ringrift/protocol";
+import { drillNames } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { createDrill } from "./drill.ts";
 

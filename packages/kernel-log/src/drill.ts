@@ -1,7 +1,8 @@
 // core: pure
 
 import { createGpuRoster, type GpuRoster } from "@ringrift/probes-gpu/internal";
-import { createFault, type DrillName, type Fault } from "@ringrift/protocol";
+import { createFault, type Fault } from "@ringrift/protocol";
+import type { DrillName } from "@ringrift/protocol/internal";
 import { createKernelFaults } from "./core/kernel-faults.ts";
 import { reportedGpuFault } from "./core/reported-fault.ts";
 

@@ -1,6 +1,6 @@
 import { type FileHandle, open, stat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { KernelLine } from "./core/kernel-line.ts";
 import { createTextReader, type TextReader } from "./core/text-reader.ts";
 import type { KernelLogSource, SourceOptions, SourceProblem, SourceRead } from "./source.ts";

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { parseJournalEntry } from "./core/journal-entry.ts";
 import type { KernelLine } from "./core/kernel-line.ts";
 import type { KernelLogCursor } from "./core/kernel-memory.ts";

@@ -10,7 +10,7 @@ import {
   type SharedStorage,
 } from "@ringrift/probe-kit/internal";
 import type { GpuRoster } from "@ringrift/probes-gpu/internal";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { KernelLogEvidence } from "./core/judge-kernel-log.ts";
 import { createKernelFaults, type KernelFaults } from "./core/kernel-faults.ts";
 import type { KernelLogCursor } from "./core/kernel-memory.ts";

@@ -1,5 +1,5 @@
 import { closeSync, constants, openSync, readSync } from "node:fs";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { type KernelLine, wallTime } from "./core/kernel-line.ts";
 import { parseKmsgRecord } from "./core/kmsg-record.ts";
 import type { KernelLogSource, SourceOptions, SourceProblem, SourceRead } from "./source.ts";

@@ -1,8 +1,7 @@
 import { delimiter, dirname, join, resolve } from "node:path";
 import { isPresent } from "@ringrift/files/internal";
 import type { ClientTls } from "@ringrift/http-client";
-import { errorText } from "@ringrift/protocol";
-import { hostAndPort, SchedulerError } from "@ringrift/protocol/internal";
+import { errorText, hostAndPort, SchedulerError } from "@ringrift/protocol/internal";
 import { loadYamlText, parseYaml, readYamlText } from "@ringrift/protocol/internal/yaml";
 import { type CredentialPlugin, credentialPlugin } from "./credential-plugin.ts";
 import { badKubeconfig, readKubeconfig } from "./kubeconfig.ts";

@@ -1,7 +1,6 @@
 import { spawn } from "node:child_process";
 import type { ClientTls } from "@ringrift/http-client";
-import { errorText } from "@ringrift/protocol";
-import { SchedulerError } from "@ringrift/protocol/internal";
+import { errorText, SchedulerError } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { parseJson } from "./api-errors.ts";
 import type { ExecConfig } from "./exec-config.ts";

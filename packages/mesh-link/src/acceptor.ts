@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { TLSSocket } from "node:tls";
-import { isLoopbackAddress, type PeerIdentity } from "@ringrift/protocol";
+import { isLoopbackAddress, type PeerIdentity } from "@ringrift/protocol/internal";
 import { WebSocketServer } from "ws";
 import { isOpenToOthers } from "./credentials/credentials.ts";
 import { type CertifiedPeer, certifiedPeer } from "./credentials/mesh-tls.ts";

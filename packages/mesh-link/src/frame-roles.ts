@@ -1,5 +1,7 @@
 // core: pure
-import type { FrameType, NodeRole } from "@ringrift/protocol";
+
+import type { NodeRole } from "@ringrift/protocol";
+import type { FrameType } from "@ringrift/protocol/internal";
 
 const fromAgents: ReadonlySet<FrameType> = new Set([
   "heartbeat",

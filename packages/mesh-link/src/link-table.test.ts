@@ -1,4 +1,4 @@
-import type { PeerIdentity } from "@ringrift/protocol";
+import type { PeerIdentity } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import type { Link } from "./link.ts";
 import { LinkTable } from "./link-table.ts";

@@ -1,4 +1,4 @@
-import type { PeerIdentity } from "@ringrift/protocol";
+import type { PeerIdentity } from "@ringrift/protocol/internal";
 import type { RefusalReason } from "./handshake/auth.ts";
 import type { Link, LinkEnd } from "./link.ts";
 

@@ -1,3 +1,4 @@
+import type { NodeRole } from "@ringrift/protocol";
 import {
   decodeFrame,
   encodeFrame,
@@ -5,10 +6,9 @@ import {
   type HeartbeatFrame,
   isRefused,
   maxFrameBytes,
-  type NodeRole,
   type PeerIdentity,
   type RefusedFrame,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import type { RawData, WebSocket } from "ws";
 import { directWriter, readDirectly } from "./direct-frames.ts";
 import { maySend } from "./frame-roles.ts";

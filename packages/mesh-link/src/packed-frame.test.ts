@@ -1,4 +1,4 @@
-import { encodeFrame, packReport } from "@ringrift/protocol";
+import { encodeFrame, packReport } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { reportedNode } from "./packed-frame.ts";
 

@@ -1,4 +1,5 @@
-import type { RingRiftError, SentError } from "@ringrift/protocol";
+import type { RingRiftError } from "@ringrift/protocol";
+import type { SentError } from "@ringrift/protocol/internal";
 import { MeshError } from "./mesh-error.ts";
 
 const maxTextLength = 500;

@@ -1,7 +1,7 @@
 // core: pure
 
 import { MeshError } from "@ringrift/mesh-link";
-import { maxAgreedLength, maxProposalLength } from "@ringrift/protocol";
+import { maxAgreedLength, maxProposalLength } from "@ringrift/protocol/internal";
 
 /** What the servers have agreed on, as this server knows it. */
 export interface AgreedView {

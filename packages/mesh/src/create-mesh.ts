@@ -3,7 +3,7 @@ import { defaultElectionTiming, type ElectionTiming } from "@ringrift/consensus"
 import { StartNumber, validateTiming } from "@ringrift/consensus/internal";
 import { MeshError } from "@ringrift/mesh-link";
 import { type HandshakeClock, type LocalPeer, takeCredentials, withTls } from "@ringrift/mesh-link/internal";
-import { frameVersion, oldestFrameVersion } from "@ringrift/protocol";
+import { frameVersion, oldestFrameVersion } from "@ringrift/protocol/internal";
 import { AgentPeer } from "./agent/agent-peer.ts";
 import type { Mesh, MeshOptions } from "./mesh.ts";
 import { ServerPeer } from "./server/server-peer.ts";

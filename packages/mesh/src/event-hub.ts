@@ -1,16 +1,21 @@
 import type { ServerAddress } from "@ringrift/mesh-link";
 import { BoundedLog, limits, type MeshLog } from "@ringrift/mesh-link/internal";
-import {
-  errorText,
-  type GateFrame,
-  type HistoryMessage,
-  type LeaderView,
-  type LinkState,
-  type NodeReport,
-  type NodeRole,
-  type StatusRetirement,
+import type {
+  GateFrame,
+  HistoryMessage,
+  LeaderView,
+  LinkState,
+  NodeReport,
+  NodeRole,
+  StatusRetirement,
 } from "@ringrift/protocol";
-import type { AuditMessage, JobQuery, JobReply, UsageMessage } from "@ringrift/protocol/internal";
+import {
+  type AuditMessage,
+  errorText,
+  type JobQuery,
+  type JobReply,
+  type UsageMessage,
+} from "@ringrift/protocol/internal";
 import { type AgreedView, noAgreedValue } from "./agreed.ts";
 import type { MassFailureView, MemberView, MeshEvent, MeshQuorum } from "./mesh.ts";
 

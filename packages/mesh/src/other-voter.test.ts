@@ -1,5 +1,5 @@
 import type { LocalPeer } from "@ringrift/mesh-link/internal";
-import { frameVersion } from "@ringrift/protocol";
+import { frameVersion } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { eventually, LocalCluster, type LocalNode } from "../test/local-cluster.ts";
 import { Stranger } from "../test/stranger.ts";

@@ -3,7 +3,13 @@ import { deflateRawSync } from "node:zlib";
 import { parseKeyring } from "@ringrift/mesh-link";
 import { type Link, type LocalPeer, limits, maxInflatedBytes } from "@ringrift/mesh-link/internal";
 import { readRetryAfterMs } from "@ringrift/mesh-link/test-kit";
-import { encodeFrame, type Frame, frameVersion, maxFrameBytes, type PeerIdentity } from "@ringrift/protocol";
+import {
+  encodeFrame,
+  type Frame,
+  frameVersion,
+  maxFrameBytes,
+  type PeerIdentity,
+} from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { WebSocket } from "ws";
 import { eventually, LocalCluster, type LocalNode } from "../test/local-cluster.ts";

@@ -4,7 +4,7 @@ import { StartNumber } from "@ringrift/consensus/internal";
 import { type Keyring, parseKeyring } from "@ringrift/mesh-link";
 import type { Link, LocalPeer } from "@ringrift/mesh-link/internal";
 import { connectHandshake } from "@ringrift/mesh-link/test-kit";
-import { frameVersion, oldestFrameVersion } from "@ringrift/protocol";
+import { frameVersion, oldestFrameVersion } from "@ringrift/protocol/internal";
 import { WebSocket } from "ws";
 
 /** A peer that a server should refuse: it can send any identity, any key and any bytes. */

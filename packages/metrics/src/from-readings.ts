@@ -1,5 +1,7 @@
 // core: pure
-import { meaningOf, type Reading } from "@ringrift/protocol";
+
+import type { Reading } from "@ringrift/protocol";
+import { meaningOf } from "@ringrift/protocol/internal";
 import type { MetricFamily, MetricType } from "./metric-family.ts";
 import { hasLine, isCounter, type NodeReadings, type NodeText, writeNodeText } from "./node-text.ts";
 
@@ -77,7 +79,7 @@ export class ReadingsExporter {
 }
 
 /** Help of `ringrift_dropped_total`. Other parts of a program add series with other values of `what`. */
-export const droppedHelp = "Items dropped because a limit was reached, by kind.";
+const droppedHelp = "Items dropped because a limit was reached, by kind.";
 
 function seriesIn(readings: readonly Reading[]): number {
   let count = 0;

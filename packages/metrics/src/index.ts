@@ -1,6 +1,6 @@
 export { contentTypeOf, type ExpositionFormat, writeExposition } from "./exposition.ts";
-export { droppedHelp, ReadingsExporter, type ReadingsOptions } from "./from-readings.ts";
-export { familiesFromRegistry, RegistryReader } from "./from-registry.ts";
+export { ReadingsExporter, type ReadingsOptions } from "./from-readings.ts";
+export { familiesFromRegistry } from "./from-registry.ts";
 export {
   type MetricFamily,
   type MetricSample,
@@ -10,5 +10,4 @@ export {
 export { MetricsPage, type MetricsPageSources, type WrittenPage } from "./metrics-page.ts";
 export { negotiate } from "./negotiate.ts";
 export type { NodeReadings } from "./node-text.ts";
-export { LagRecord, ProcessMetrics } from "./process-metrics.ts";
 export { stateSet } from "./state-set.ts";

@@ -1,3 +1,4 @@
 // For RingRift packages only. These names can change in any version.
 
 export { withSamplesAsText } from "./exposition.ts";
+export { LagRecord, ProcessMetrics } from "./process-metrics.ts";

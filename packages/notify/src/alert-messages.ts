@@ -6,14 +6,19 @@ import {
   HealthCheckBase,
   HealthCheckResult,
   type Notification,
-  notificationSchema,
   type OpenFault,
   type ReceiverRow,
   type ReceiverSettings,
   type ReceiverTest,
   type Shape,
 } from "@ringrift/protocol";
-import { advise, isOwnerReceiver, remedyOf, remedyText } from "@ringrift/protocol/internal";
+import {
+  advise,
+  isOwnerReceiver,
+  notificationSchema,
+  remedyOf,
+  remedyText,
+} from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { composeMessage, type Message, type MessageContext, testMessage } from "./message.ts";
 import type { Outbox } from "./message-sender.ts";

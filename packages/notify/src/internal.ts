@@ -1,5 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
+export { savedOutageSchema } from "./alert-messages.ts";
 export { inertText } from "./inert-text.ts";
 export {
   type OwnerFailure,
@@ -7,4 +8,5 @@ export {
   ownerWindowSeconds,
   stepOwners,
 } from "./owners/step-owners.ts";
+export { receiverForms } from "./settings.ts";
 export { targetTag } from "./target-tag.ts";

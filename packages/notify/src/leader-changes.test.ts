@@ -1,6 +1,6 @@
 import { setImmediate as settle } from "node:timers/promises";
-import type { Delivery, Notification } from "@ringrift/protocol";
-import type { OwnerEvent, OwnerState } from "@ringrift/protocol/internal";
+import type { Notification } from "@ringrift/protocol";
+import type { Delivery, OwnerEvent, OwnerState } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { AlertMessages } from "./alert-messages.ts";
 import type { Message } from "./message.ts";

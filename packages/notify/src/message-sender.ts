@@ -1,4 +1,5 @@
-import { errorText, type Notification } from "@ringrift/protocol";
+import type { Notification } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { Message, MessageContext } from "./message.ts";
 import { describeFailure, NotifyError } from "./notify-error.ts";
 import {

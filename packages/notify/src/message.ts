@@ -1,6 +1,6 @@
 // core: pure
-import { durationText, type FaultSeverity, type Notification } from "@ringrift/protocol";
-import { type OwnerEvent, type OwnerEventGroup, singleLine } from "@ringrift/protocol/internal";
+import type { FaultSeverity, Notification } from "@ringrift/protocol";
+import { durationText, type OwnerEvent, type OwnerEventGroup, singleLine } from "@ringrift/protocol/internal";
 import { closingTitle, hasUnrecoveredJob } from "./closing-title.ts";
 import { inertText, withInertTexts } from "./inert-text.ts";
 import {

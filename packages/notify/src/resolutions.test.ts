@@ -1,6 +1,6 @@
 import { setImmediate as settle } from "node:timers/promises";
-import { createFault, type Delivery } from "@ringrift/protocol";
-import type { GroupMember } from "@ringrift/protocol/internal";
+import { createFault } from "@ringrift/protocol";
+import type { Delivery, GroupMember } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { composeMessage, type Message } from "./message.ts";
 import { MessageSender, type Outbox } from "./message-sender.ts";

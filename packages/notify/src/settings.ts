@@ -1,11 +1,5 @@
-import {
-  type NewReceiver,
-  nearestName,
-  type ReceiverKind,
-  type ReceiverSettings,
-  receiverSettingsSchema,
-} from "@ringrift/protocol";
-import { isOwnerReceiver } from "@ringrift/protocol/internal";
+import type { NewReceiver, ReceiverKind, ReceiverSettings } from "@ringrift/protocol";
+import { isOwnerReceiver, nearestName, receiverSettingsSchema } from "@ringrift/protocol/internal";
 import { exampleLines } from "./example-message.ts";
 import { mistake } from "./mistake.ts";
 import { readQuietHours } from "./quiet-hours.ts";

@@ -1,16 +1,13 @@
 // core: pure
+import type { GpuStatus, NodeFacts, OpenFault, SignalState } from "@ringrift/protocol";
 import {
   byUrgency,
-  type GpuStatus,
+  type DrainedGpu,
   isDrill,
-  type NodeFacts,
-  type OpenFault,
-  type SignalState,
   shownFault,
   statusOfFaults,
   worstSignal,
-} from "@ringrift/protocol";
-import type { DrainedGpu } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 
 /**
  * Gives each GPU the state of its worst fault. Agents report only the state that nvidia-smi shows, and every count

@@ -1,14 +1,9 @@
 // core: pure
 import type { NodeRecord } from "@ringrift/cluster-monitor";
-import {
-  type EventOccurrence,
-  type Fault,
-  isSameFault,
-  type LeaderView,
-  type LinkState,
-} from "@ringrift/protocol";
+import type { EventOccurrence, Fault, LeaderView, LinkState } from "@ringrift/protocol";
 import {
   bootTag,
+  isSameFault,
   needsInspection,
   type RebootCause,
   rebootCauseSchema,

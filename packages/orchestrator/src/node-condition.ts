@@ -1,24 +1,19 @@
 // core: pure
 
+import type { Fault, NodeState, OpenFault, Shape, SignalState, ThresholdValues } from "@ringrift/protocol";
 import {
   byUrgency,
   endedJobSchema,
-  type Fault,
   faultSchema,
   isDrill,
-  type NodeState,
   nodeReportSchema,
-  type OpenFault,
   rememberedJobSchema,
   rememberedRankSchema,
-  type Shape,
-  type SignalState,
   signalStates,
   stopsWork,
-  type ThresholdValues,
+  withGpuFields,
   worstSeverity,
-} from "@ringrift/protocol";
-import { withGpuFields } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 /** One run of one check. */

@@ -2,17 +2,22 @@
 
 import type { NodeRecord } from "@ringrift/cluster-monitor";
 import {
-  byUrgency,
   createFault,
   type HealthStatus,
-  joinGpuFaults,
   type NodeFacts,
   type NodeHealth,
   type NodeState,
   type OpenFault,
   type SignalState,
 } from "@ringrift/protocol";
-import { advise, type DrainedGpu, withNodeName, withOneAdvicePerGpu } from "@ringrift/protocol/internal";
+import {
+  advise,
+  byUrgency,
+  type DrainedGpu,
+  joinGpuFaults,
+  withNodeName,
+  withOneAdvicePerGpu,
+} from "@ringrift/protocol/internal";
 import type { Retirement } from "./decisions/retirements.ts";
 import { failedTestFaults, withDrainedGpus, withGpuStates } from "./gpu-states.ts";
 import { withoutLostGpus, withoutOldValues } from "./present-values.ts";

@@ -3,15 +3,12 @@ import {
   type ClusterMonitor,
   createClusterMonitor,
   type DroppedCounts,
-  isAvailable,
-  isOverloaded,
-  isUnderutilized,
   type KnownNode,
   type MemberSighting,
   type NodeRecord,
   summarize,
-  unseenNode,
 } from "@ringrift/cluster-monitor";
+import { isAvailable, isOverloaded, isUnderutilized, unseenNode } from "@ringrift/cluster-monitor/internal";
 import { createSchedule, type Schedule, type ScheduleOptions } from "@ringrift/probe-kit";
 import {
   type ClusterHealthSummary,

@@ -1,14 +1,6 @@
 // core: pure
-import {
-  type CheckReport,
-  type Fault,
-  type GpuStatus,
-  maxReasonLength,
-  type NodeHealth,
-  type NodeJob,
-  stateText,
-} from "@ringrift/protocol";
-import { gpuIndexOf } from "@ringrift/protocol/internal";
+import type { CheckReport, Fault, GpuStatus, NodeHealth, NodeJob } from "@ringrift/protocol";
+import { gpuIndexOf, maxReasonLength, stateText } from "@ringrift/protocol/internal";
 
 /** Where the measured values of a node are. */
 type NodeValues = Pick<NodeHealth, "gpus" | "jobs" | "resources" | "checks">;

@@ -1,4 +1,5 @@
-import { checkEventData, type EventOccurrence, type NodeHealth } from "@ringrift/protocol";
+import type { EventOccurrence, NodeHealth } from "@ringrift/protocol";
+import { checkEventData } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { down, fault, heard, unheard } from "./alerts/alerts.test.kit.ts";
 import { type StoppedNodes, stepReturnedNodes, stepStoppedNodes } from "./stopped-nodes.ts";

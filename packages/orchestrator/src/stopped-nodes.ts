@@ -1,6 +1,7 @@
 // core: pure
-import { isAvailable } from "@ringrift/cluster-monitor";
-import { durationText, type EventOccurrence, type NodeHealth, stopsWork } from "@ringrift/protocol";
+import { isAvailable } from "@ringrift/cluster-monitor/internal";
+import type { EventOccurrence, NodeHealth } from "@ringrift/protocol";
+import { durationText, stopsWork } from "@ringrift/protocol/internal";
 
 /** For how many seconds each node that stopped taking work has taken none, by id. */
 export type StoppedNodes = ReadonlyMap<string, number>;

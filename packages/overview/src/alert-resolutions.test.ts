@@ -1,5 +1,5 @@
 import type { MemberView } from "@ringrift/mesh";
-import { noRules, pastAlerts } from "@ringrift/orchestrator";
+import { noRules, pastAlerts } from "@ringrift/orchestrator/internal";
 import { type AlertRow, type CheckReport, createFault, type NodeReport } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { member } from "./mesh-status.test.kit.ts";

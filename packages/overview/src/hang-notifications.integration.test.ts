@@ -1,10 +1,5 @@
-import {
-  createFault,
-  type NodeRank,
-  type Notification,
-  notificationSchema,
-  type OpenFault,
-} from "@ringrift/protocol";
+import { createFault, type NodeRank, type Notification, type OpenFault } from "@ringrift/protocol";
+import { notificationSchema } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, start } from "./overview.test.kit.ts";

@@ -7,3 +7,4 @@ export { notifierFacts } from "./leader/notifier-facts.ts";
 export type { Overview } from "./overview.ts";
 export type { ClusterReader } from "./state/cluster-reader.ts";
 export { memoize } from "./state/memoize.ts";
+export { overviewTimes, savedOverviewSchema } from "./state/saved-overview-schema.ts";

@@ -1,10 +1,5 @@
-import {
-  type GpuStatus,
-  groupRanks,
-  type NodeRank,
-  type NodeRun,
-  type RankProgress,
-} from "@ringrift/protocol";
+import type { GpuStatus, NodeRank, NodeRun } from "@ringrift/protocol";
+import { groupRanks, type RankProgress } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { createHost, type Host, start } from "./overview.test.kit.ts";
 

@@ -1,12 +1,7 @@
 import { writeExposition } from "@ringrift/metrics";
-import { applyProposal, proposalText } from "@ringrift/orchestrator";
-import {
-  type DaemonHealth,
-  type LeaderView,
-  leaderViewSchema,
-  type StageReport,
-  statusDocumentSchema,
-} from "@ringrift/protocol";
+import { applyProposal, proposalText } from "@ringrift/orchestrator/internal";
+import type { DaemonHealth, LeaderView, StageReport } from "@ringrift/protocol";
+import { leaderViewSchema, statusDocumentSchema } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host, type HostPlan, lostGpu, start } from "./overview.test.kit.ts";

@@ -1,6 +1,6 @@
-import { noRules } from "@ringrift/orchestrator";
-import { createFault, noRecovery } from "@ringrift/protocol";
-import type { Repair, RepairStep } from "@ringrift/protocol/internal";
+import { noRules } from "@ringrift/orchestrator/internal";
+import { createFault } from "@ringrift/protocol";
+import { noRecovery, type Repair, type RepairStep } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host, start } from "./overview.test.kit.ts";

@@ -1,5 +1,6 @@
-import { applyProposal, proposalText } from "@ringrift/orchestrator";
-import { type GpuStatus, type NodeReport, needsPerson, noRecovery } from "@ringrift/protocol";
+import { applyProposal, proposalText } from "@ringrift/orchestrator/internal";
+import type { GpuStatus, NodeReport } from "@ringrift/protocol";
+import { needsPerson, noRecovery } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host, lostGpu, start } from "./overview.test.kit.ts";

@@ -1,5 +1,6 @@
 // core: pure
-import type { CircuitState, CircuitStatus, EventOccurrence, ThresholdValues } from "@ringrift/protocol";
+import type { CircuitState, EventOccurrence, ThresholdValues } from "@ringrift/protocol";
+import type { CircuitStatus } from "@ringrift/protocol/internal";
 import { type Breaker, createBreaker } from "./breaker.ts";
 import type { PipelineMemory } from "./stage-memory.ts";
 

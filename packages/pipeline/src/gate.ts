@@ -1,10 +1,6 @@
 // core: pure
-import {
-  type GateDecision,
-  HealthThresholds,
-  pauseReasonText,
-  type ThresholdValues,
-} from "@ringrift/protocol";
+import { type GateDecision, HealthThresholds, type ThresholdValues } from "@ringrift/protocol";
+import { pauseReasonText } from "@ringrift/protocol/internal";
 
 export interface GateInput {
   /** Null when unknown: it neither pauses nor resumes. */

@@ -1,4 +1,5 @@
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { parseYaml, readYamlText } from "@ringrift/protocol/internal/yaml";
 import { defaultStages, type StageDefinition } from "./stage-definition.ts";
 import { readStages } from "./stage-file.ts";

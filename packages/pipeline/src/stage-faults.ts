@@ -1,13 +1,13 @@
 // core: pure
+import { createFault, type Fault, type StageReport } from "@ringrift/protocol";
 import {
+  advise,
   type CircuitStatus,
-  createFault,
   durationText,
-  type Fault,
   jobText,
-  type StageReport,
-} from "@ringrift/protocol";
-import { advise, type Remedy, shellWord } from "@ringrift/protocol/internal";
+  type Remedy,
+  shellWord,
+} from "@ringrift/protocol/internal";
 
 /** A fault for each stage that is overdue. */
 export function stageFaults(stages: readonly StageReport[]): readonly Fault[] {

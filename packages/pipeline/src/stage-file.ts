@@ -1,6 +1,6 @@
 // core: pure
-import { nearestName, RingRiftError, readSpan } from "@ringrift/protocol";
-import { readBoolean, readNumber } from "@ringrift/protocol/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { nearestName, readBoolean, readNumber, readSpan } from "@ringrift/protocol/internal";
 import type { StageDefinition, StageSource } from "./stage-definition.ts";
 
 // As many as one node's report carries.

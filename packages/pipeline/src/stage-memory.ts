@@ -1,4 +1,5 @@
-import { jobOwnerSchema, lossSchema, type Shape } from "@ringrift/protocol";
+import type { Shape } from "@ringrift/protocol";
+import { jobOwnerSchema, lossSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { scanMemorySchema } from "./directory-freshness.ts";
 

@@ -1,5 +1,7 @@
 // core: pure
-import { durationText, type StageReport } from "@ringrift/protocol";
+
+import type { StageReport } from "@ringrift/protocol";
+import { durationText } from "@ringrift/protocol/internal";
 import { type StageDefinition, sourceText } from "./stage-definition.ts";
 import type { StageMemory } from "./stage-memory.ts";
 

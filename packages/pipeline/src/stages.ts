@@ -7,15 +7,13 @@ import {
   type TrainerReport,
 } from "@ringrift/jobs/internal";
 import {
-  definedNames,
   type JobOwner,
-  maxJobsPerStage,
   type NodeRun,
-  nearestName,
   RingRiftError,
   type SignalState,
   type StageReport,
 } from "@ringrift/protocol";
+import { definedNames, maxJobsPerStage, nearestName } from "@ringrift/protocol/internal";
 import { arrivalTime, type DirectoryScan, rememberScan } from "./directory-freshness.ts";
 import { defaultStages, type StageDefinition, sourceText } from "./stage-definition.ts";
 import type { PipelineMemory, StageMemory } from "./stage-memory.ts";

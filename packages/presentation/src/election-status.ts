@@ -1,7 +1,6 @@
 // core: pure
 import type { StatusCluster } from "@ringrift/protocol";
-import { durationText } from "@ringrift/protocol";
-import type { ElectionStatus } from "@ringrift/protocol/internal";
+import { durationText, type ElectionStatus } from "@ringrift/protocol/internal";
 
 interface Obstacle {
   readonly summary: string;

@@ -1,5 +1,5 @@
 // core: pure
-import { eventTitle } from "@ringrift/protocol";
+import { eventTitle } from "@ringrift/protocol/internal";
 import { automationNames } from "./nodes/automation.ts";
 
 const labels: ReadonlyMap<string, string> = new Map([

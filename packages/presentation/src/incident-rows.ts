@@ -1,6 +1,6 @@
 // core: pure
-import { type AlertRow, joinEvents, type ListedEvent, naturalOrder } from "@ringrift/protocol";
-import { isGroupAlert } from "@ringrift/protocol/internal";
+import type { AlertRow, ListedEvent } from "@ringrift/protocol";
+import { isGroupAlert, joinEvents, naturalOrder } from "@ringrift/protocol/internal";
 
 /** A row of an event list. `members` are the events of single nodes that it stands for. */
 export interface EventRow extends ListedEvent {

@@ -36,7 +36,6 @@ export {
 export { manualName } from "./manual/page-name.ts";
 export { createTextSearch, type SearchSection } from "./manual/text-search.ts";
 export {
-  automationNames,
   automationWarnings,
   noAutomationText,
   pauseAlternative,

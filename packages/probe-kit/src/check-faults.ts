@@ -1,14 +1,13 @@
 // core: pure
 
+import { createFault, type Fault, type SignalState } from "@ringrift/protocol";
 import {
-  createFault,
-  type Fault,
   faultSeverities,
-  type SignalState,
+  type Remedy,
   statusOfFaults,
+  withGpuFields,
   worstSignal,
-} from "@ringrift/protocol";
-import { type Remedy, withGpuFields } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 
 /** More summaries than this make no readable reason. The faults themselves are complete. */
 const maxSummaries = 3;

@@ -1,4 +1,5 @@
-import { type CatalogedReading, type FaultKind, faultCatalog, statusOfFaults } from "@ringrift/protocol";
+import { type FaultKind, faultCatalog } from "@ringrift/protocol";
+import { type CatalogedReading, statusOfFaults } from "@ringrift/protocol/internal";
 import type { Coverage } from "./coverage.ts";
 import { type Checked, hostProbe, outcomeOf } from "./host-probe.ts";
 import type { CheckRule, Probe } from "./probe.ts";

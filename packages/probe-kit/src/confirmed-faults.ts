@@ -1,11 +1,6 @@
 // core: pure
-import {
-  type CatalogedFault,
-  type Fault,
-  faultCatalog,
-  saidOutright,
-  statusOfFaults,
-} from "@ringrift/protocol";
+import { type CatalogedFault, type Fault, faultCatalog } from "@ringrift/protocol";
+import { saidOutright, statusOfFaults } from "@ringrift/protocol/internal";
 import { distinctFaults, faultKey, withEvidence } from "./check-faults.ts";
 import { type Held, type HysteresisCounts, hold, nothingHeld } from "./hysteresis.ts";
 

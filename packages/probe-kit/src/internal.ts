@@ -1,6 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
-export { bootSeconds, createBootCheck, isStartupFault } from "./boot-grace.ts";
+export { createBootCheck, isStartupFault } from "./boot-grace.ts";
 export { type Check, type Clock, gpuReading, probeOf, reading, type Started } from "./check.ts";
 export {
   distinctFaults,

@@ -1,4 +1,5 @@
-import { checkReportSchema, createFault, maxReadingsPerCheck } from "@ringrift/protocol";
+import { createFault } from "@ringrift/protocol";
+import { checkReportSchema, maxReadingsPerCheck } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { byteText, clip, conclude, type Judgement, type Measure, percent, toFinding } from "./judgement.ts";
 

@@ -5,11 +5,10 @@ import {
   type CheckReport,
   createFault,
   type Fault,
-  maxReadingsPerCheck,
   type Reading,
   type SignalState,
 } from "@ringrift/protocol";
-import type { Remedy } from "@ringrift/protocol/internal";
+import { maxReadingsPerCheck, type Remedy } from "@ringrift/protocol/internal";
 import { distinctFaults, noResult, reasonOfFaults, stateOfFaults } from "./check-faults.ts";
 
 /** Whether a check had access to a source that needs privileges or the host's namespaces. */

@@ -1,6 +1,6 @@
 import { closeSync, open, openSync, read, readdirSync, readSync } from "node:fs";
 import { promisify } from "node:util";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { ProbeError } from "./probe-error.ts";
 
 /** Larger than any real file of procfs or sysfs that a probe reads; the rest of a longer one is refused. */

@@ -2,7 +2,7 @@ import { type ChildProcess, type ChildProcessByStdio, spawn } from "node:child_p
 import { resolve as toPath } from "node:path";
 import type { Readable } from "node:stream";
 import { isPresent } from "@ringrift/files/internal";
-import { errorText, shortageOf, shortageSaid, shortages } from "@ringrift/protocol";
+import { errorText, shortageOf, shortageSaid, shortages } from "@ringrift/protocol/internal";
 import { earlierRunHangs } from "./earlier-runs.ts";
 import { killLeftoverProcesses, lastPid } from "./leftover-processes.ts";
 import { kill, listPids, ownName, processEntry, runOf, runVariable } from "./marked-process.ts";

@@ -1,5 +1,5 @@
-import { errorText, RingRiftError } from "@ringrift/protocol";
-import { advise, type Remedy } from "@ringrift/protocol/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { advise, errorText, type Remedy } from "@ringrift/protocol/internal";
 import { toFinding } from "./judgement.ts";
 import type { Probe, ProbeOutcome } from "./probe.ts";
 import { systemSeconds } from "./system-clock.ts";

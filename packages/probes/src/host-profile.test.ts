@@ -1,7 +1,7 @@
 import { createHostParts, type HostParts } from "@ringrift/probe-kit";
 import type { Part, PartsMemory } from "@ringrift/probe-kit/internal";
 import type { SmiReport } from "@ringrift/probes-gpu/internal";
-import { hostProfileSchema } from "@ringrift/protocol";
+import { hostProfileSchema } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { type HostIdentity, hostProfile, profileParts } from "./host-profile.ts";
 

@@ -1,13 +1,4 @@
 export {
-  createProcessOwners,
-  createRunWatch,
-  type ProcessOwners,
-  type RunWatch,
-  type RunWatchOptions,
-  readTrainerModule,
-} from "@ringrift/job-watch";
-export { createDrill, type DrillGpu } from "@ringrift/kernel-log/internal";
-export {
   type CheckRule,
   createHostParts,
   type HostParts,
@@ -21,20 +12,9 @@ export {
   type WatchedProbe,
   watchedProbe,
 } from "@ringrift/probe-kit";
-export {
-  createProgramRunner,
-  gpuProcessRoot,
-  type PartsMemory,
-  type ProgramRun,
-  partsMemorySchema,
-} from "@ringrift/probe-kit/internal";
+export type { PartsMemory } from "@ringrift/probe-kit/internal";
 export type { ProbeOptions } from "./agent-host.ts";
-export {
-  type CustomCheckPlaces,
-  type CustomChecks,
-  checkCustomChecks,
-  createCustomChecks,
-} from "./custom/custom-check.ts";
+export { type CustomCheckPlaces, type CustomChecks, createCustomChecks } from "./custom/custom-check.ts";
 export type { TextFamily } from "./custom/textfile-parse.ts";
 export { createTextfiles, type Textfiles } from "./custom/textfiles.ts";
 export { createProbes } from "./registry.ts";

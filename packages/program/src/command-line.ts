@@ -1,4 +1,5 @@
-import { acceptedText, type ProgramId, type Setting, settingsOf } from "@ringrift/config";
+import type { ProgramId, Setting } from "@ringrift/config";
+import { acceptedText, settingsOf } from "@ringrift/config/internal";
 import { Command, CommanderError, Option } from "commander";
 import { listOption, warnOnRepeatedOptions } from "./repeated-options.ts";
 

@@ -1,4 +1,5 @@
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 
 /** Files that a service loads together, such as a certificate and its key. */
 export interface ConfigFile {

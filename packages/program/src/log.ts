@@ -1,4 +1,4 @@
-import type { LogLevel } from "@ringrift/config";
+import type { LogLevel } from "@ringrift/config/internal";
 import { type DestinationStream, type Logger, pino } from "pino";
 import { Output } from "./output.ts";
 

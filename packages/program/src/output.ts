@@ -1,5 +1,5 @@
 import { fstatSync, writeSync } from "node:fs";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { exitCodes } from "./exit-codes.ts";
 
 /** Where nothing could be written, it is tried again after this, to say how much is missing. */

@@ -1,5 +1,6 @@
 import { assertAccess } from "@ringrift/files/internal";
-import { errorText, type Fault } from "@ringrift/protocol";
+import type { Fault } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { type ConfigFile, inspectConfigFiles } from "./config-files.ts";
 import { rejectedReloadFault } from "./rejected-reload.ts";
 import { WatchedFiles } from "./watched-files.ts";

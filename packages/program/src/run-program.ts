@@ -5,13 +5,8 @@ import {
   printConfig,
   printConfigJson,
 } from "@ringrift/config";
-import {
-  commandName,
-  errorText,
-  RingRiftError,
-  setProcessThresholds,
-  withCommandName,
-} from "@ringrift/protocol";
+import { RingRiftError, setProcessThresholds } from "@ringrift/protocol";
+import { commandName, errorText, withCommandName } from "@ringrift/protocol/internal";
 import type { Logger } from "pino";
 import { type Clock, createClock } from "./clock.ts";
 import { readCommandLine } from "./command-line.ts";

@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { type LoadResult, loadFileSync, replaceFile, retryLoad } from "@ringrift/files";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import type { Clock } from "./clock.ts";
 import { moveTimes, secondsBetween } from "./clock-reading.ts";

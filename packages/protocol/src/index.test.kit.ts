@@ -1,5 +1,6 @@
-import { type NodeHealth, unknownFacts } from "./index.ts";
+import type { NodeHealth } from "./api/nodes.ts";
 import type { JobOutcome } from "./messages/job-outcome.ts";
+import { unknownFacts } from "./messages/node-report.ts";
 
 export { clusterUsage, idleJobUsage, sweepArray } from "./api/usage.test.kit.ts";
 

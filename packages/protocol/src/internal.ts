@@ -12,6 +12,16 @@ export {
   tokenNameSchema,
 } from "./api/access.ts";
 export type { AdviceStep } from "./api/advice.ts";
+export {
+  type AlertList,
+  type AlertMessage,
+  alertListSchema,
+  alertListSchemaName,
+  alertRowSchema,
+  type SilenceList,
+  silenceListSchema,
+  silenceListSchemaName,
+} from "./api/alerts.ts";
 export { type ArrayOutcome, arrayIdOf, arrayOutcomes, singleJobId } from "./api/array-tasks.ts";
 export {
   type AuditCategory,
@@ -30,7 +40,50 @@ export {
   repairAnswerSchema,
 } from "./api/automation.ts";
 export { baselineVersion, isBeforeBaseline } from "./api/baseline.ts";
+export {
+  type AcceptAnswer,
+  acceptAnswerSchema,
+  acceptSchemaName,
+  type LeaderAnswer,
+  leaderAnswerSchema,
+  leaderSchemaName,
+  type MemberList,
+  memberListSchema,
+  memberListSchemaName,
+  type RetirementAnswer,
+  retirementAnswerSchema,
+} from "./api/cluster.ts";
+export {
+  type DaemonAnswer,
+  type DaemonList,
+  type DaemonLogLine,
+  type DaemonLogsAnswer,
+  daemonAnswerSchema,
+  daemonListSchema,
+  daemonListSchemaName,
+  daemonLogLineSchema,
+  daemonLogsSchema,
+  daemonLogsSchemaName,
+  daemonSchemaName,
+  type StatusDaemon,
+} from "./api/daemons.ts";
+export {
+  type DrainAnswer,
+  type DrainList,
+  drainAnswerSchema,
+  drainAnswerSchemaName,
+  drainListSchema,
+  drainListSchemaName,
+} from "./api/drains.ts";
+export {
+  type DrillAnswer,
+  type DrillOrder,
+  drillAnswerSchema,
+  drillOrderSchema,
+  drillSchemaName,
+} from "./api/drill.ts";
 export type { ElectionStatus } from "./api/election.ts";
+export { type EventList, eventListSchema, eventListSchemaName, listedEventSchema } from "./api/events.ts";
 export {
   type FaultHistory,
   faultHistorySchema,
@@ -38,12 +91,72 @@ export {
   type GpuHistory,
   type PastFault,
 } from "./api/fault-history.ts";
+export {
+  type FirstRun,
+  firstRunSchema,
+  type HostAmount,
+  type NamedCheck,
+  type NextStep,
+} from "./api/first-run.ts";
 export { type ForgetAnswer, forgetAnswerSchema, forgetSchemaName } from "./api/forget.ts";
+export { gpuHourSchema, gpuHourSchemaName } from "./api/gpu-hour.ts";
+export { type GpuRow, gpuListSchema, gpuListSchemaName } from "./api/gpus.ts";
+export { historyAnswerSchema, historySchemaName } from "./api/history.ts";
 export type { InventoryEntry, InventoryGroup, NodeInventory } from "./api/inventory.ts";
 export type { JobArray } from "./api/job-array.ts";
+export {
+  type JobAdvice,
+  type JobFault,
+  type JobPoint,
+  type JobRank,
+  jobDetailSchema,
+  jobDetailSchemaName,
+} from "./api/job-detail.ts";
 export { type JobRequeueAnswer, jobRequeueAnswerSchema, type RequeueCoverage } from "./api/job-requeue.ts";
+export { type JobMotion, type JobNode, jobListSchema, jobListSchemaName } from "./api/jobs.ts";
+export {
+  type LiveGpu,
+  type LiveHandling,
+  type LiveNeed,
+  type LiveNode,
+  type LiveNodes,
+  liveNodesSchema,
+  liveSummarySchema,
+} from "./api/live.ts";
+export { liveAlertsSchema } from "./api/live-alerts.ts";
+export { type LiveJob, liveHomeSchema, liveNodePageSchema, liveNodePageSchemaName } from "./api/live-home.ts";
+export type { LiveHost } from "./api/live-host.ts";
+export { maxMeshEntries, type StatusMesh, statusMeshSchema } from "./api/mesh.ts";
 export { jobRasSchema, type RasFinding } from "./api/nccl-ras.ts";
-export type { JobDiagnosis } from "./api/past-jobs.ts";
+export { nodeHourSchema, nodeHourSchemaName } from "./api/node-hour.ts";
+export {
+  type NodeDetail,
+  nodeDetailSchema,
+  nodeDetailSchemaName,
+  nodeListSchema,
+  nodeListSchemaName,
+  type StatusNode,
+} from "./api/nodes.ts";
+export { type JobDiagnosis, pastJobListSchema, pastJobListSchemaName } from "./api/past-jobs.ts";
+export {
+  gateAnswerSchema,
+  type PipelineAnswer,
+  pipelineAnswerSchema,
+  pipelineSchemaName,
+  type StatusPipeline,
+  type StatusStage,
+  stageRecordedSchema,
+} from "./api/pipeline.ts";
+export {
+  type ReceiverKinds,
+  type ReceiverList,
+  receiverKindsSchema,
+  receiverListSchema,
+  receiverListSchemaName,
+  receiverSettingsSchema,
+  receiverTestSchema,
+  receiverTestSchemaName,
+} from "./api/receivers.ts";
 export {
   type Reliability,
   type ReliabilityBreakdown,
@@ -54,6 +167,13 @@ export {
   reliabilitySchemaName,
 } from "./api/reliability.ts";
 export {
+  type ResourceAmount,
+  type ResourceGroup,
+  type ResourceRemark,
+  resourceListSchema,
+  resourceListSchemaName,
+} from "./api/resources.ts";
+export {
   credentialTypes,
   type Revocation,
   type RevocationAnswer,
@@ -62,7 +182,10 @@ export {
   revocationAnswerSchema,
   revocationSchemaName,
 } from "./api/revocation.ts";
+export { type RuleTest, type RuleTestNode, ruleTestSchema, ruleTestSchemaName } from "./api/rule-test.ts";
 export { type SearchHit, type SearchResults, searchResultsSchema } from "./api/search.ts";
+export { type ServerRow, type ServersAnswer, serversAnswerSchema, serversSchemaName } from "./api/servers.ts";
+export { type Session, sessionSchema } from "./api/session.ts";
 export type { SetupNote } from "./api/setup-note.ts";
 export {
   type JobStacks,
@@ -74,6 +197,7 @@ export {
   type StackProcess,
   stackLimits,
 } from "./api/stacks.ts";
+export { type StatusHeadline, statusDocumentSchema, statusSchemaName } from "./api/status.ts";
 export {
   type LostWork,
   type RepeatOffender,
@@ -100,23 +224,45 @@ export {
   validationAnswerSchema,
   validationListSchema,
 } from "./api/validations.ts";
-export type { CatalogEntry, JobEffect } from "./faults/cataloged-fault.ts";
+export type { JobEffect } from "./faults/cataloged-fault.ts";
 export {
-  type AdvisedFault,
+  asksForDrain,
   blocksUndrain,
   isRepairable,
   needsInspection,
   withOneAdvicePerGpu,
 } from "./faults/drain-advice.ts";
-export { clip, maxTextLength, withGpuFields, withRemedy } from "./faults/fault.ts";
-export { catalogEntry } from "./faults/fault-catalog.ts";
+export { type DrillName, drillNames, drillSeconds, drills, isDrill } from "./faults/drill.ts";
+export {
+  alertAfterSeconds,
+  alertDelaySeconds,
+  clip,
+  createCustomFault,
+  faultSchema,
+  maxTextLength,
+  saidOutright,
+  statusOfFaults,
+  stopsWork,
+  withGpuFields,
+  withRemedy,
+} from "./faults/fault.ts";
+export { catalogEntry, faultsByPart } from "./faults/fault-catalog.ts";
+export { byUrgency, faultSeverities, worstSeverity } from "./faults/fault-severity.ts";
 export { operatorStep, ownerStep } from "./faults/job-step.ts";
 export { asRecurred, drainAdviceOf, parseJobStep } from "./faults/legacy-advice.ts";
 export { blocksVoting, gpuIndexOf, xidOf } from "./faults/legacy-summary.ts";
 export { isNvlinkXid } from "./faults/nvlink-xid.ts";
-export { adviceOf, type FaultAdvice, remedyOf } from "./faults/remedy.ts";
+export { type CatalogedReading, meaningOf, readingCatalog } from "./faults/reading-catalog.ts";
+export { adviceOf, remedyOf } from "./faults/remedy.ts";
 export { advise, isRestart, type Remedy, type RemedyStep, remedyText } from "./faults/remedy-step.ts";
-export { directReportText, procedureOf, procedures } from "./faults/runbook.ts";
+export {
+  alertName,
+  directReportText,
+  procedureOf,
+  procedures,
+  type Runbook,
+  runbookOf,
+} from "./faults/runbook.ts";
 export { isSchedulerFault } from "./faults/scheduler-faults.ts";
 export {
   domainLabels,
@@ -126,13 +272,30 @@ export {
   memberKindOf,
   sharedWindowSeconds,
 } from "./faults/shared-fault.ts";
+export { type ActivityVerdict, judgeActivity } from "./health/activity.ts";
+export { errorText } from "./health/errors.ts";
 export { EventSubscribers } from "./health/event-subscribers.ts";
+export {
+  circuitStates,
+  type DaemonState,
+  daemonStates,
+  healthCheckResultSchema,
+  healthLevels,
+  healthStatuses,
+  linkStates,
+  nodeStates,
+  worseStatus,
+} from "./health/health.ts";
 export { NodeHeldError } from "./health/node-held-error.ts";
+export { rankPatience } from "./health/rank-patience.ts";
 export { SchedulerError } from "./health/scheduler-error.ts";
 export type { SchedulerReading, UnavailableNodes } from "./health/scheduler-reading.ts";
+export { type Shortage, shortageOf, shortageSaid, shortages } from "./health/shortage.ts";
+export { SlidingWindow } from "./health/sliding-window.ts";
+export { type Threshold, thresholds } from "./health/thresholds.ts";
 export { checkpointBeforeInvalidLoss, resumeAfterInvalidLoss } from "./health/valid-checkpoint.ts";
 export { hostAndPort } from "./host-and-port.ts";
-export { readSeconds } from "./input/duration.ts";
+export { readSeconds, readSpan, spanText } from "./input/duration.ts";
 export { matchesGlob } from "./input/glob.ts";
 export { expandNodeList } from "./input/node-list.ts";
 export { matchNodeList, matchNodes, selectNodes } from "./input/node-selection.ts";
@@ -140,7 +303,15 @@ export { priceFormat, readPrice } from "./input/price.ts";
 export { readBoolean, readChoice, readNumber } from "./input/scalar.ts";
 export { readServerAddress } from "./input/server-address.ts";
 export { tokenFlaw } from "./input/token-strength.ts";
-export { type AlertAutomation, firingSeconds, recurrenceDays } from "./messages/alert.ts";
+export { isLoopbackAddress } from "./loopback.ts";
+export {
+  type DaemonAct,
+  daemonActs,
+  logLineCount,
+  readLogLines,
+  type UnknownQuestion,
+} from "./messages/agent-question.ts";
+export { type AlertAutomation, alertSchema, firingSeconds, recurrenceDays } from "./messages/alert.ts";
 export type { Allocation, ClusterAllocations, NodeAllocations } from "./messages/allocations.ts";
 export { type AuditMessage, maxAuditSources } from "./messages/audit-message.ts";
 export {
@@ -151,7 +322,23 @@ export {
 } from "./messages/automation.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
+export {
+  checkReportSchema,
+  maxReadingsPerCheck,
+  maxReasonLength,
+  signalStates,
+  worstSignal,
+} from "./messages/check-report.ts";
 export { type CheckSeries, SeriesPool } from "./messages/check-series.ts";
+export {
+  type CloudEvent,
+  checkEventData,
+  cloudEventSchema,
+  eventId,
+  eventSchemas,
+  readOccurrence,
+  toCloudEvent,
+} from "./messages/events.ts";
 export { fabricLimits, fabricSubject } from "./messages/fabric-limits.ts";
 export {
   type FabricEndpoint,
@@ -163,10 +350,41 @@ export {
   type PortMeasurement,
   type PortResult,
 } from "./messages/fabric-test.ts";
+export { decodeFrame, encodeFrame, isRefused, type RefusedFrame } from "./messages/frame-codec.ts";
+export {
+  type AgreedStamp,
+  type AnswerFrame,
+  type Frame,
+  type FrameType,
+  frameVersion,
+  type HeartbeatFrame,
+  type MemberFrame,
+  maxAgreedLength,
+  maxAnswerBytes,
+  maxFrameBytes,
+  maxMembersPerFrame,
+  maxProposalLength,
+  type ObservationFrame,
+  oldestFrameVersion,
+  type PeerIdentity,
+  type ProposedFrame,
+  type ProposeFrame,
+  type SentError,
+  type StatusFrame,
+  serverListSchema,
+  type VerdictMemberFrame,
+} from "./messages/frames.ts";
 export { gpuIdentities } from "./messages/gpu-identities.ts";
 export type { GpuInventory, InventoryGpu } from "./messages/gpu-inventory.ts";
 export { gpuNumbers } from "./messages/gpu-numbers.ts";
-export type { HistoryState, StoredStart } from "./messages/history-message.ts";
+export {
+  type HistoryState,
+  historyMessageSchema,
+  maxKnownStarts,
+  maxSentEvents,
+  type StoredStart,
+} from "./messages/history-message.ts";
+export { type HostProfile, hostProfileSchema } from "./messages/host-profile.ts";
 export type { JobHang } from "./messages/job-hang.ts";
 export {
   type JobOutcome,
@@ -186,6 +404,7 @@ export {
   requeueIntentSchema,
 } from "./messages/job-requeue.ts";
 export type { JobSlowdown, SlowdownCause } from "./messages/job-slowdown.ts";
+export type { ScoreComponent } from "./messages/leader-view.ts";
 export {
   type LogFinding,
   logFindingSchema,
@@ -199,15 +418,60 @@ export {
   type MaintenanceOrder,
   maintenanceSchema,
 } from "./messages/maintenance.ts";
-export { maxChecksPerReport, type StorageReport } from "./messages/node-report.ts";
-export { type LogProgress, noLogReasons, type RankResources, type RankStack } from "./messages/node-run.ts";
+export {
+  endedJobSchema,
+  type JobProcess,
+  jobKinds,
+  jobOwnerSchema,
+  maxEndedJobs,
+  maxListedProcesses,
+  nodeJobSchema,
+  rememberedJobSchema,
+} from "./messages/node-job.ts";
+export {
+  type CircuitStatus,
+  gpuErrorSchema,
+  labelsSchema,
+  maxChecksPerReport,
+  maxJobsPerStage,
+  maxLabelLength,
+  maxLabels,
+  type NodeEndpoint,
+  nodeReportSchema,
+  type SomeFacts,
+  type StorageReport,
+  unknownFacts,
+} from "./messages/node-report.ts";
+export {
+  type LogProgress,
+  type Loss,
+  lossSchema,
+  maxRanksPerRun,
+  maxRunsPerNode,
+  noLogReasons,
+  type RankPhase,
+  type RankProgress,
+  type RankResources,
+  type RankStack,
+  type RankStops,
+  type RankWork,
+  rankPhases,
+  rememberedRankSchema,
+  shiftRuns,
+} from "./messages/node-run.ts";
 export {
   type Departures,
   type NodeListRevision,
   type NodeTable,
   nodeListRevisionSchema,
 } from "./messages/node-table.ts";
-export { type GroupMember, maxMemberTextLength } from "./messages/notification.ts";
+export {
+  type Delivery,
+  type DeliveryState,
+  type GroupMember,
+  maxMemberTextLength,
+  notificationSchema,
+} from "./messages/notification.ts";
 export {
   type OwnerEvent,
   type OwnerEventGroup,
@@ -216,7 +480,8 @@ export {
   ownerEventTypes,
   ownerProblemKinds,
 } from "./messages/owner-queue.ts";
-export { emptyPackedView } from "./messages/packed-view.ts";
+export { packReport, unpackReport } from "./messages/packed-readings.ts";
+export { emptyPackedView, packedViewSchema, unpackView } from "./messages/packed-view.ts";
 export { podJobId, podJobName, rendezvousName } from "./messages/pod-job.ts";
 export {
   columnsOf,
@@ -233,8 +498,12 @@ export {
   type DrainedGpu,
   maxDrainedGpus,
   maxRepairable,
+  noRecovery,
+  type PastRecovery,
   type SchedulableNode,
   schedulers,
+  slurmPath,
+  type Undrained,
 } from "./messages/recovery.ts";
 export {
   isRebooting,
@@ -294,6 +563,7 @@ export {
   validationProgressSchema,
   validationResultSchema,
 } from "./messages/validation.ts";
+export { leaderViewSchema } from "./messages/whole-view.ts";
 export { fairShare } from "./untrusted/fair-share.ts";
 export {
   type JobErrorDetail,
@@ -306,10 +576,23 @@ export { maskSecrets } from "./untrusted/mask-secrets.ts";
 export { plainText } from "./untrusted/plain-text.ts";
 export { shellWord } from "./untrusted/shell-word.ts";
 export { singleLine } from "./untrusted/single-line.ts";
+export { alertCountText, needsPerson, withoutExplained } from "./words/alert-count.ts";
 export { hangText } from "./words/attempt-text.ts";
-export { pendingFaultText } from "./words/concerns.ts";
-export { runOnText } from "./words/drain-text.ts";
-export { rankEnds } from "./words/end-text.ts";
+export { commandName, withCommandName } from "./words/command-text.ts";
+export {
+  type Cause,
+  type Concern,
+  causeOf,
+  joinIncidents,
+  listConcerns,
+  pendingFaultText,
+  worstFaultText,
+} from "./words/concerns.ts";
+export { drainAnswerText, drainsText, runOnText, schedulerNames } from "./words/drain-text.ts";
+export { durationText } from "./words/duration.ts";
+export { endOrder, rankEnds } from "./words/end-text.ts";
+export { eventTitle, occurrenceText } from "./words/event-text.ts";
+export { figureText } from "./words/figure-text.ts";
 export {
   gpuModelName,
   type InventoryAttribute,
@@ -318,22 +601,48 @@ export {
 } from "./words/inventory-attributes.ts";
 export {
   endedJobState,
+  isJobCalled,
   type JobStateName,
   jobAliases,
+  jobFaultText,
+  jobOfSubject,
   jobOwnerOf,
+  jobState,
+  jobText,
   jobUser,
   trainingTone,
 } from "./words/job-text.ts";
-export { isCausedByLostGpu } from "./words/joined-faults.ts";
+export { joinEvents } from "./words/join-events.ts";
+export { isCausedByLostGpu, isSameFault, joinGpuFaults } from "./words/joined-faults.ts";
 export { outcomeLabels, problemText, repairStepLabels, validationText } from "./words/maintenance-text.ts";
 export { withNodeName } from "./words/named-action.ts";
-export { drainCommand, drainTool } from "./words/next-command.ts";
-export { stepText } from "./words/progress-text.ts";
-export { isOwnerReceiver } from "./words/receiver-text.ts";
+export { naturalOrder } from "./words/natural-order.ts";
+export { definedNames, nearestName } from "./words/nearest-name.ts";
+export { drainCommand, drainTool, schedulerOfJobs } from "./words/next-command.ts";
+export { pauseReasonText } from "./words/pause-reason.ts";
+export {
+  heldUpText,
+  jobEndText,
+  motionText,
+  motionTones,
+  rankText,
+  rateText,
+  runText,
+  stepText,
+} from "./words/progress-text.ts";
+export { doingText, groupRanks, type RankGroup, rankRow } from "./words/rank-groups.ts";
+export { getsText, isOwnerReceiver } from "./words/receiver-text.ts";
 export { recurrenceText } from "./words/recurrence-text.ts";
+export { shownFault } from "./words/shown-fault.ts";
 export {
   drainSilencePrefix,
   isDrainSilence,
   isScheduled,
+  maxSilencedLength,
   recordedSilenceText,
+  silencedNodes,
+  silenceText,
 } from "./words/silence-text.ts";
+export { type StateTone, signs, stateText, stateTone } from "./words/state-text.ts";
+export { toldText } from "./words/told-text.ts";
+export { byVersion } from "./words/version-order.ts";

@@ -1,4 +1,3 @@
-export { readPodLabels } from "@ringrift/kubernetes-client";
 export { SchedulerError } from "@ringrift/protocol/internal";
 export {
   type DrainOrder,
@@ -6,6 +5,11 @@ export {
   type ScheduledNode,
   type WorkScheduler,
 } from "@ringrift/scheduler/internal";
-export { type RecoveryLimits, recoveryLimits } from "./core/recovery-limits.ts";
-export { LeaderRecovery, type LeaderRecoveryOptions, type RecoveryCluster } from "./leader-recovery.ts";
+export type { RecoveryLimits } from "./core/recovery-limits.ts";
+export {
+  type LeaderOptions,
+  LeaderRecovery,
+  type LeaderRecoveryOptions,
+  type RecoveryCluster,
+} from "./leader-recovery.ts";
 export { type FoundNode, findNode, listDrains } from "./schedulers.ts";

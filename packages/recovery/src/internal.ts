@@ -4,6 +4,7 @@ export type { AutomationVerdict } from "./core/alert-automation.ts";
 export type { AutomationState } from "./core/automation-hold.ts";
 export { suspension } from "./core/brakes.ts";
 export { hasLastingDrain, keepOwn } from "./core/own-drain.ts";
+export { recoveryLimits } from "./core/recovery-limits.ts";
 export { isRebootPending } from "./core/return-gate.ts";
 export { ProblemPublisher } from "./node-problems/problem-publisher.ts";
 export { LeaderRepairs, type LeaderRepairsOptions } from "./repair/leader-repairs.ts";

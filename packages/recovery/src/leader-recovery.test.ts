@@ -1,5 +1,5 @@
-import { createFault, type Drain, noRecovery, type RecoveryMemory, type Scheduler } from "@ringrift/protocol";
-import { SchedulerError } from "@ringrift/protocol/internal";
+import { createFault, type Drain, type RecoveryMemory, type Scheduler } from "@ringrift/protocol";
+import { noRecovery, SchedulerError } from "@ringrift/protocol/internal";
 import type { WorkScheduler } from "@ringrift/scheduler/internal";
 import { expect, it } from "vitest";
 import { recoveryLimits } from "./core/recovery-limits.ts";

@@ -1,21 +1,21 @@
-import { schedulerOf } from "@ringrift/cluster-monitor";
-import {
-  asksForDrain,
-  type Drain,
-  type EventOccurrence,
-  errorText,
-  type NodeHealth,
-  type OpenFault,
-  type RecoveryMemory,
-  type Scheduler,
-  schedulerNames,
-  type ViewNode,
+import { schedulerOf } from "@ringrift/cluster-monitor/internal";
+import type {
+  Drain,
+  EventOccurrence,
+  NodeHealth,
+  OpenFault,
+  RecoveryMemory,
+  Scheduler,
+  ViewNode,
 } from "@ringrift/protocol";
 import {
+  asksForDrain,
   asRepairDrain,
+  errorText,
   holdsHiddenFaults,
   isManagedDrain,
   SchedulerError,
+  schedulerNames,
 } from "@ringrift/protocol/internal";
 import type { WorkScheduler } from "@ringrift/scheduler/internal";
 import {

@@ -1,5 +1,5 @@
-import { errorText, type Scheduler, type Shape, schedulerNames } from "@ringrift/protocol";
-import { type Departures, schedulers } from "@ringrift/protocol/internal";
+import type { Scheduler, Shape } from "@ringrift/protocol";
+import { type Departures, errorText, schedulerNames, schedulers } from "@ringrift/protocol/internal";
 import { matchNodes } from "@ringrift/scheduler";
 import type { Presence, SchedulerReader } from "@ringrift/scheduler/internal";
 import { z } from "zod";

@@ -1,6 +1,6 @@
 // core: pure
-import { type Drain, type Scheduler, schedulerNames } from "@ringrift/protocol";
-import { SchedulerError } from "@ringrift/protocol/internal";
+import type { Drain, Scheduler } from "@ringrift/protocol";
+import { SchedulerError, schedulerNames } from "@ringrift/protocol/internal";
 import type { DrainOrder } from "./adapter.ts";
 import { withoutSlurmText } from "./slurm/own-reasons.ts";
 

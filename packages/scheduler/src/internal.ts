@@ -1,14 +1,7 @@
 // For RingRift packages only. These names can change in any version.
 
 export { readCredentials as readKubernetesCredentials } from "@ringrift/kubernetes-client";
-export type {
-  DrainOrder,
-  Presence,
-  RestartWarning,
-  ScheduledNode,
-  SchedulerAdapter,
-  WorkScheduler,
-} from "./adapter.ts";
+export type { DrainOrder, Presence, ScheduledNode, SchedulerAdapter, WorkScheduler } from "./adapter.ts";
 export { type ConnectionOptions, findSchedulers, SchedulerConnection } from "./connection.ts";
 export { markedReason, nodeChanged, readReason } from "./drain-mark.ts";
 export { type NodeRef, SchedulerInventory, type SchedulerReader } from "./inventory.ts";

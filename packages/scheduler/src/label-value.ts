@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { maxLabelLength } from "@ringrift/protocol";
+import { maxLabelLength } from "@ringrift/protocol/internal";
 
 const hashLength = 8;
 

@@ -1,4 +1,4 @@
-export { explainScore, reasonsOf } from "./explain.ts";
+export { explainScore } from "./explain.ts";
 export { SystemHealthLevel } from "./level.ts";
 export {
   getSystemHealthLevel,
@@ -7,5 +7,5 @@ export {
   UnifiedHealthManager,
   type UnifiedHealthManagerOptions,
 } from "./manager.ts";
-export { type Cap, levelOf, type SystemInputs, type SystemScore, scoreSystem } from "./score.ts";
+export { type Cap, type SystemInputs, type SystemScore, scoreSystem } from "./score.ts";
 export { setSystemHealthSource } from "./source.ts";

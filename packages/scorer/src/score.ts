@@ -2,14 +2,12 @@
 import {
   type CircuitState,
   type ClusterScore,
-  circuitStates,
-  durationText,
   type HealthLevel,
   HealthThresholds,
   RingRiftError,
-  type ScoreComponent,
   type ThresholdValues,
 } from "@ringrift/protocol";
+import { circuitStates, durationText, type ScoreComponent } from "@ringrift/protocol/internal";
 
 /** What the score is made of; null means not known. */
 export interface SystemInputs {

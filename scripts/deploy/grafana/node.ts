@@ -1,4 +1,4 @@
-import type { DaemonState } from "@ringrift/protocol";
+import type { DaemonState } from "@ringrift/protocol/internal";
 import { nodeStateWords } from "./cluster.ts";
 import type { Dashboard } from "./dashboard.ts";
 import { stateQuery, stateWords } from "./state-query.ts";

@@ -1,5 +1,5 @@
-import { type AlertRow, alertListSchema } from "@ringrift/protocol";
-import { expandNodeList, matchNodes } from "@ringrift/protocol/internal";
+import type { AlertRow } from "@ringrift/protocol";
+import { alertListSchema, expandNodeList, matchNodes } from "@ringrift/protocol/internal";
 import type { CommandLine } from "../command-line.ts";
 import { getAnswer } from "./client.ts";
 import { findById } from "./id-prefix.ts";

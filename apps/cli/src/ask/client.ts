@@ -6,7 +6,8 @@ import {
   type HttpQuestion,
   readBody,
 } from "@ringrift/http-client";
-import { RingRiftError, type StatusDocument, statusDocumentSchema } from "@ringrift/protocol";
+import { RingRiftError, type StatusDocument } from "@ringrift/protocol";
+import { statusDocumentSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { cleanText, readJson } from "../screens/clean-text.ts";
 

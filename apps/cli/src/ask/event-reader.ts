@@ -4,7 +4,7 @@ import {
   type EventList,
   eventListSchema,
   toCloudEvent,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { readJson } from "../screens/clean-text.ts";
 import { type ClientOptions, getAnswer } from "./client.ts";
 import { firstAnswer } from "./first-answer.ts";

@@ -1,4 +1,5 @@
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { ClientOptions } from "./client.ts";
 
 /** What one of several servers answered. */

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { learntServersWriter } from "@ringrift/config";
+import { learntServersWriter } from "@ringrift/config/internal";
 import { afterAll, expect, it } from "vitest";
 import { askingSettings } from "./host-settings.ts";
 

@@ -1,5 +1,6 @@
 import { accessSync, constants } from "node:fs";
-import { type CliConfig, ConfigError, learntServers, loadConfig } from "@ringrift/config";
+import { type CliConfig, ConfigError, loadConfig } from "@ringrift/config";
+import { learntServers } from "@ringrift/config/internal";
 import { HttpClient, loadClientTls } from "@ringrift/http-client";
 import { readServerAddress } from "@ringrift/protocol/internal";
 

@@ -1,4 +1,4 @@
-import type { DaemonLogLine } from "@ringrift/protocol";
+import type { DaemonLogLine } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { newLines } from "./new-lines.ts";
 

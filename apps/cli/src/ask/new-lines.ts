@@ -1,5 +1,5 @@
 // core: pure
-import type { DaemonLogLine } from "@ringrift/protocol";
+import type { DaemonLogLine } from "@ringrift/protocol/internal";
 
 /** What a daemon wrote since the last answer, when each answer has its last lines. `isWhole`: no line between is missing. */
 export function newLines(

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type DaemonLogLine, type DaemonLogsAnswer, errorText } from "@ringrift/protocol";
+import { type DaemonLogLine, type DaemonLogsAnswer, errorText } from "@ringrift/protocol/internal";
 import { newLines } from "./new-lines.ts";
 
 const askEveryMs = 1000;

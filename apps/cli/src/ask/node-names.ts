@@ -1,4 +1,4 @@
-import { exitCodes } from "@ringrift/program";
+import { exitCodes } from "@ringrift/program/internal";
 import { expandNodeList, matchNodeList, matchNodes, selectNodes } from "@ringrift/protocol/internal";
 import { CommanderError } from "commander";
 import { z } from "zod";

@@ -1,4 +1,5 @@
-import { drainListSchema, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
+import { RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
+import { drainListSchema } from "@ringrift/protocol/internal";
 import type { CommandLine } from "../command-line.ts";
 import { type ClientOptions, getAnswer, postJson } from "./client.ts";
 

@@ -1,6 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { networkInterfaces } from "node:os";
-import { isLoopbackAddress } from "@ringrift/protocol";
+import { isLoopbackAddress } from "@ringrift/protocol/internal";
 
 /** Whether this address leads to the host on which the command runs. */
 export async function isOfThisHost(address: string): Promise<boolean> {

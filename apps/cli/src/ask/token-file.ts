@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 
 /** Some servers let only those read who have the token. Others do not ask, so a file that this user may not read is no fault. */
 export function tokenIfReadable(path: string | null): string | null {

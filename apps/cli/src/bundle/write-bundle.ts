@@ -8,8 +8,9 @@ import {
   type Manifest,
   writeArchive,
 } from "@ringrift/maintenance/internal";
-import { exitCodes } from "@ringrift/program";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { exitCodes } from "@ringrift/program/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { configFile } from "../ask/host-settings.ts";
 import { type CommandLine, interrupted, notice } from "../command-line.ts";
 import { badValue } from "../option-value.ts";

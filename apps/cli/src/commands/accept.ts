@@ -1,4 +1,4 @@
-import { acceptAnswerSchema } from "@ringrift/protocol";
+import { acceptAnswerSchema } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
 import { type LabelOption, labelOption } from "../ask/node-label.ts";

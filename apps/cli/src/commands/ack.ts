@@ -1,5 +1,12 @@
-import { type AlertRow, alertListSchema, causeOf, RingRiftError } from "@ringrift/protocol";
-import { isGroupAlert, isSharedFault, selectNodes, shellWord } from "@ringrift/protocol/internal";
+import { type AlertRow, RingRiftError } from "@ringrift/protocol";
+import {
+  alertListSchema,
+  causeOf,
+  isGroupAlert,
+  isSharedFault,
+  selectNodes,
+  shellWord,
+} from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { alertTargets } from "../ask/alert-targets.ts";
 import { postJson } from "../ask/client.ts";

@@ -1,5 +1,6 @@
 import { text } from "node:stream/consumers";
-import type { AlertRow, SilenceList } from "@ringrift/protocol";
+import type { AlertRow } from "@ringrift/protocol";
+import type { SilenceList } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { nodesResponse, ringrift, SmallServer } from "../cli.test.kit.ts";
 

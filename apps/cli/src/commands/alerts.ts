@@ -5,7 +5,7 @@ import {
   needsPerson,
   ruleTestSchema,
   withoutExplained,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { filteredNodes } from "../ask/node-names.ts";

@@ -1,6 +1,5 @@
-import { exitCodes } from "@ringrift/program";
-import { errorText } from "@ringrift/protocol";
-import { expandNodeList, matchNodes } from "@ringrift/protocol/internal";
+import { exitCodes } from "@ringrift/program/internal";
+import { errorText, expandNodeList, matchNodes } from "@ringrift/protocol/internal";
 import { type Command, CommanderError } from "commander";
 import { getStatus } from "../ask/client.ts";
 import { type LabelOption, labelOption } from "../ask/node-label.ts";

@@ -1,5 +1,5 @@
 import { listOption } from "@ringrift/program/internal";
-import { daemonAnswerSchema } from "@ringrift/protocol";
+import { daemonAnswerSchema } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
 import { type LabelOption, labelOption } from "../ask/node-label.ts";

@@ -1,12 +1,13 @@
-import { exitCodes } from "@ringrift/program";
+import { exitCodes } from "@ringrift/program/internal";
 import {
   type DrainAnswer,
   drainAnswerSchema,
   drainAnswerText,
+  isManagedDrain,
+  problemText,
   type SilenceList,
   silenceListSchema,
-} from "@ringrift/protocol";
-import { isManagedDrain, problemText } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
 import { confirmingOnce } from "../ask/confirmation.ts";

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { exitCodes } from "@ringrift/program";
+import { exitCodes } from "@ringrift/program/internal";
+import { type AlertRow, type ReceiverRow, RingRiftError } from "@ringrift/protocol";
 import {
-  type AlertRow,
   alertListSchema,
   type DrillAnswer,
   drillAnswerSchema,
@@ -11,11 +11,9 @@ import {
   leaderAnswerSchema,
   nearestName,
   type ReceiverList,
-  type ReceiverRow,
-  RingRiftError,
   receiverListSchema,
-} from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+  shellWord,
+} from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
 import { targetNode } from "../ask/node-names.ts";

@@ -1,5 +1,6 @@
 import type { ServerResponse } from "node:http";
-import { type ListedEvent, toCloudEvent } from "@ringrift/protocol";
+import type { ListedEvent } from "@ringrift/protocol";
+import { toCloudEvent } from "@ringrift/protocol/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { nodesResponse, onTerminal, ringrift, SmallServer, StartedCli } from "../cli.test.kit.ts";
 

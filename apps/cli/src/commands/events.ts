@@ -1,16 +1,15 @@
 import { eventLabel } from "@ringrift/presentation/internal";
-import { exitCodes } from "@ringrift/program";
-import { listOption } from "@ringrift/program/internal";
+import { exitCodes, listOption } from "@ringrift/program/internal";
 import {
   type CloudEvent,
   type EventList,
   eventSchemas,
   eventTitle,
   joinEvents,
+  matchNodeList,
   nearestName,
   toCloudEvent,
-} from "@ringrift/protocol";
-import { matchNodeList } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { type EventFilter, EventReader, mostPerPage } from "../ask/event-reader.ts";
 import { type LabelOption, labeledNodes, labelOption } from "../ask/node-label.ts";

@@ -1,6 +1,6 @@
-import { exitCodes } from "@ringrift/program";
-import { RingRiftError, spanText } from "@ringrift/protocol";
-import { expandNodeList, type ForgetAnswer, forgetAnswerSchema } from "@ringrift/protocol/internal";
+import { exitCodes } from "@ringrift/program/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { expandNodeList, type ForgetAnswer, forgetAnswerSchema, spanText } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { postJson } from "../ask/client.ts";
 import { type LabelOption, labelOption } from "../ask/node-label.ts";

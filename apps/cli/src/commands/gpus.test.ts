@@ -1,4 +1,4 @@
-import { type GpuRow, gpuListSchemaName } from "@ringrift/protocol";
+import { type GpuRow, gpuListSchemaName } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { onTerminal, ringrift, SmallServer } from "../cli.test.kit.ts";
 

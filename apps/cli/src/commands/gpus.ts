@@ -1,5 +1,5 @@
-import { exitCodes } from "@ringrift/program";
-import { gpuListSchema, naturalOrder } from "@ringrift/protocol";
+import { exitCodes } from "@ringrift/program/internal";
+import { gpuListSchema, naturalOrder } from "@ringrift/protocol/internal";
 import { type Command, CommanderError } from "commander";
 import { getAnswer, getCsv } from "../ask/client.ts";
 import { filteredNodes } from "../ask/node-names.ts";

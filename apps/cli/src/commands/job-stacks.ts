@@ -1,5 +1,5 @@
-import { jobDetailSchema, RingRiftError } from "@ringrift/protocol";
-import { jobRasSchema, jobStacksSchema } from "@ringrift/protocol/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { jobDetailSchema, jobRasSchema, jobStacksSchema } from "@ringrift/protocol/internal";
 import { getAnswer, postJson } from "../ask/client.ts";
 import type { CommandLine } from "../command-line.ts";
 import { stacksScreen } from "../screens/stacks-screen.ts";

@@ -1,4 +1,5 @@
-import { type JobRow, jobListSchemaName, type PastJob, pastJobListSchemaName } from "@ringrift/protocol";
+import type { JobRow, PastJob } from "@ringrift/protocol";
+import { jobListSchemaName, pastJobListSchemaName } from "@ringrift/protocol/internal";
 import { afterEach, expect, it } from "vitest";
 import { ringrift, SmallServer, StartedCli } from "../cli.test.kit.ts";
 

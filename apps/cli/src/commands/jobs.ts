@@ -1,17 +1,21 @@
 import { isRequeued, maxTimelineAttempts, plannedJobAdvice } from "@ringrift/presentation/internal";
 import {
-  isJobCalled,
   type JobOwner,
   type JobRow,
+  type PastJob,
+  type PastJobList,
+  RingRiftError,
+} from "@ringrift/protocol";
+import {
+  arrayIdOf,
+  expandNodeList,
+  isJobCalled,
   jobDetailSchema,
   jobListSchema,
   jobState,
-  type PastJob,
-  type PastJobList,
+  jobUser,
   pastJobListSchema,
-  RingRiftError,
-} from "@ringrift/protocol";
-import { arrayIdOf, expandNodeList, jobUser } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { filteredNodes } from "../ask/node-names.ts";

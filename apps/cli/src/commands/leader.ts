@@ -1,4 +1,4 @@
-import { leaderAnswerSchema } from "@ringrift/protocol";
+import { leaderAnswerSchema } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";

@@ -1,4 +1,4 @@
-import type { DaemonLogsAnswer } from "@ringrift/protocol";
+import type { DaemonLogsAnswer } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { nodesResponse, ringrift, SmallServer, StartedCli } from "../cli.test.kit.ts";
 

@@ -1,13 +1,13 @@
+import { RingRiftError } from "@ringrift/protocol";
 import {
   type DaemonLogLine,
   type DaemonLogsAnswer,
   daemonListSchema,
   daemonLogLineSchema,
   daemonLogsSchema,
-  RingRiftError,
   readLogLines,
-} from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+  shellWord,
+} from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { z } from "zod";
 import { type ClientOptions, getAnswer } from "../ask/client.ts";

@@ -1,4 +1,4 @@
-import { memberListSchema } from "@ringrift/protocol";
+import { memberListSchema } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";

@@ -1,4 +1,4 @@
-import { nodeDetailSchemaName, unknownFacts } from "@ringrift/protocol";
+import { nodeDetailSchemaName, unknownFacts } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { nodesResponse, ringrift, SmallServer } from "../cli.test.kit.ts";
 import { fault, node } from "../status.test.kit.ts";

@@ -1,5 +1,10 @@
-import { errorText, nodeDetailSchema, RingRiftError } from "@ringrift/protocol";
-import { type FaultHistory, faultHistorySchema } from "@ringrift/protocol/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import {
+  errorText,
+  type FaultHistory,
+  faultHistorySchema,
+  nodeDetailSchema,
+} from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { type ClientOptions, getAnswer } from "../ask/client.ts";
 import { type LabelOption, labelOption } from "../ask/node-label.ts";

@@ -1,4 +1,4 @@
-import { nodeListSchemaName, nodeStates } from "@ringrift/protocol";
+import { nodeListSchemaName, nodeStates } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ringrift, SmallServer } from "../cli.test.kit.ts";
 import { node } from "../status.test.kit.ts";

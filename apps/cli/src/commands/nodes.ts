@@ -1,8 +1,7 @@
 import { groupInventory, parseInventoryFilter } from "@ringrift/presentation/internal";
-import { exitCodes } from "@ringrift/program";
-import { listOption } from "@ringrift/program/internal";
-import { errorText, nodeListSchema, RingRiftError } from "@ringrift/protocol";
-import { inventoryAttributes } from "@ringrift/protocol/internal";
+import { exitCodes, listOption } from "@ringrift/program/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText, inventoryAttributes, nodeListSchema } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { filteredNodes } from "../ask/node-names.ts";

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ReceiverList, ReceiverTest } from "@ringrift/protocol";
+import type { ReceiverTest } from "@ringrift/protocol";
+import type { ReceiverList } from "@ringrift/protocol/internal";
 import { afterEach, expect, it } from "vitest";
 import { ringrift, SmallServer } from "../cli.test.kit.ts";
 

@@ -1,5 +1,5 @@
-import { exitCodes } from "@ringrift/program";
-import { receiverListSchema, receiverTestSchema } from "@ringrift/protocol";
+import { exitCodes } from "@ringrift/program/internal";
+import { receiverListSchema, receiverTestSchema } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { deleteJson, getAnswer, postJson } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";

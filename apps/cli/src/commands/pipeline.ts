@@ -4,7 +4,7 @@ import {
   type PipelineAnswer,
   pipelineAnswerSchema,
   type StatusStage,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";

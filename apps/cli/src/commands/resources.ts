@@ -1,4 +1,4 @@
-import { resourceListSchema } from "@ringrift/protocol";
+import { resourceListSchema } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";

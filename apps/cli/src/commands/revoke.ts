@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { memberListSchema, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
 import {
   expandNodeList,
+  memberListSchema,
   type RevocationAnswer,
   revocationAnswerSchema,
   selectNodes,

@@ -1,5 +1,5 @@
 import { text } from "node:stream/consumers";
-import type { ServerRow } from "@ringrift/protocol";
+import type { ServerRow } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { ringrift, SmallServer } from "../cli.test.kit.ts";
 

@@ -1,7 +1,13 @@
 import { createInterface } from "node:readline/promises";
-import { exitCodes } from "@ringrift/program";
-import { RingRiftError, type ServerRow, type ServersAnswer, serversAnswerSchema } from "@ringrift/protocol";
-import { matchNodes, readServerAddress } from "@ringrift/protocol/internal";
+import { exitCodes } from "@ringrift/program/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import {
+  matchNodes,
+  readServerAddress,
+  type ServerRow,
+  type ServersAnswer,
+  serversAnswerSchema,
+} from "@ringrift/protocol/internal";
 import { type Command, CommanderError } from "commander";
 import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
 import type { FirstAnswer } from "../ask/first-answer.ts";

@@ -1,7 +1,15 @@
-import { exitCodes } from "@ringrift/program";
-import { listOption } from "@ringrift/program/internal";
-import { errorText, type SilenceList, silenceListSchema, silenceText, spanText } from "@ringrift/protocol";
-import { expandNodeList, isSharedFault, matchNodeList, memberKindOf } from "@ringrift/protocol/internal";
+import { exitCodes, listOption } from "@ringrift/program/internal";
+import {
+  errorText,
+  expandNodeList,
+  isSharedFault,
+  matchNodeList,
+  memberKindOf,
+  type SilenceList,
+  silenceListSchema,
+  silenceText,
+  spanText,
+} from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { alertTargets } from "../ask/alert-targets.ts";
 import { deleteJson, getAnswer, postJson } from "../ask/client.ts";

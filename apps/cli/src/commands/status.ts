@@ -1,11 +1,5 @@
-import {
-  asksForDrain,
-  jobListSchema,
-  RingRiftError,
-  type Scheduler,
-  type StatusDocument,
-  schedulerOfJobs,
-} from "@ringrift/protocol";
+import { RingRiftError, type Scheduler, type StatusDocument } from "@ringrift/protocol";
+import { asksForDrain, jobListSchema, schedulerOfJobs } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { getAnswer, getStatus } from "../ask/client.ts";
 import type { FirstAnswer } from "../ask/first-answer.ts";

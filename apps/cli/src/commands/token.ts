@@ -1,9 +1,9 @@
-import { exitCodes } from "@ringrift/program";
-import { spanText } from "@ringrift/protocol";
+import { exitCodes } from "@ringrift/program/internal";
 import {
   createdTokenSchema,
   type Role,
   roles,
+  spanText,
   type TokenList,
   tokenListSchema,
   tokenNameSchema,

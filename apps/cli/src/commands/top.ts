@@ -1,4 +1,4 @@
-import { exitCodes } from "@ringrift/program";
+import { exitCodes } from "@ringrift/program/internal";
 import { type Command, CommanderError } from "commander";
 import { type CommandLine, examples } from "../command-line.ts";
 

@@ -1,4 +1,4 @@
-import { jobListSchemaName, pastJobListSchemaName } from "@ringrift/protocol";
+import { jobListSchemaName, pastJobListSchemaName } from "@ringrift/protocol/internal";
 import { clusterReliability, clusterUsage, idleJobUsage, sweepArray } from "@ringrift/protocol/test-kit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ringrift, SmallServer } from "../cli.test.kit.ts";

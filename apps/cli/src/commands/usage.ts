@@ -1,5 +1,5 @@
 import { periodText } from "@ringrift/presentation/internal";
-import { exitCodes } from "@ringrift/program";
+import { exitCodes } from "@ringrift/program/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import {
   priceFormat,

@@ -2,7 +2,8 @@ import { readSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { pipeline, Readable } from "node:stream";
 import { constants, createGunzip } from "node:zlib";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 
 type Chunks = AsyncIterable<Uint8Array>;
 

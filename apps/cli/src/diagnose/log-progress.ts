@@ -1,5 +1,5 @@
 import { createProgressReader, type PrintedProgress } from "@ringrift/diagnosis/internal";
-import type { Loss } from "@ringrift/protocol";
+import type { Loss } from "@ringrift/protocol/internal";
 import { createLogTail, type LogTail } from "./log-tail.ts";
 
 export interface ReachedProgress {

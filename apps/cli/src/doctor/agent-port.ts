@@ -1,7 +1,6 @@
 import { createServer } from "node:net";
 import { type HttpClient, readBody } from "@ringrift/http-client";
-import { errorText } from "@ringrift/protocol";
-import { hostAndPort } from "@ringrift/protocol/internal";
+import { errorText, hostAndPort } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { type Finding, finding } from "./finding.ts";
 

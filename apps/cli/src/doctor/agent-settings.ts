@@ -5,7 +5,7 @@ import {
   type NodeAgentConfig,
   settings,
 } from "@ringrift/config";
-import { nearestName } from "@ringrift/protocol";
+import { nearestName } from "@ringrift/protocol/internal";
 import { type Finding, finding } from "./finding.ts";
 
 type Values = Readonly<Record<string, string | undefined>>;

@@ -1,12 +1,7 @@
-import { isLoopback, type NodeAgentConfig } from "@ringrift/config";
-import {
-  type Credentials,
-  describeCredentials,
-  judgeCredentials,
-  loadCredentials,
-  type ServerAddress,
-  verifyCredentials,
-} from "@ringrift/mesh";
+import type { NodeAgentConfig } from "@ringrift/config";
+import { isLoopback } from "@ringrift/config/internal";
+import { type Credentials, loadCredentials, type ServerAddress } from "@ringrift/mesh";
+import { describeCredentials, judgeCredentials, verifyCredentials } from "@ringrift/mesh/internal";
 import { type Finding, failure, finding } from "./finding.ts";
 import { joinAgain } from "./refusal-words.ts";
 

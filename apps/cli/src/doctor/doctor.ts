@@ -1,5 +1,6 @@
 import { hostname, userInfo } from "node:os";
-import { learntServers, type NodeAgentConfig } from "@ringrift/config";
+import type { NodeAgentConfig } from "@ringrift/config";
+import { learntServers } from "@ringrift/config/internal";
 import { type ClientTls, HttpClient, loadClientTls } from "@ringrift/http-client";
 import { parseServers, type ServerAddress } from "@ringrift/mesh";
 import { nodeToken } from "@ringrift/mesh/internal";

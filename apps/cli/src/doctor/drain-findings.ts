@@ -1,5 +1,6 @@
 // core: pure
-import { type SchedulerAccess, schedulerNames } from "@ringrift/protocol";
+import type { SchedulerAccess } from "@ringrift/protocol";
+import { schedulerNames } from "@ringrift/protocol/internal";
 import { type Finding, finding } from "./finding.ts";
 
 /** What a server says of the job schedulers on its host. */

@@ -1,9 +1,8 @@
 import { existsSync, mkdtempSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { NodeAgentConfig } from "@ringrift/config";
-import { checkCustomChecks } from "@ringrift/probes";
-import { errorText } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { checkCustomChecks } from "@ringrift/probes/internal";
+import { errorText, shellWord } from "@ringrift/protocol/internal";
 import { type Finding, failure, finding } from "./finding.ts";
 
 const check = "data directory";

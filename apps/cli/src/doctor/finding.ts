@@ -1,5 +1,7 @@
 // core: pure
-import { errorText, RingRiftError } from "@ringrift/protocol";
+
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 
 export type FindingState = "ok" | "warning" | "failed" | "unknown";
 

@@ -1,5 +1,6 @@
 import type { NodeAgentConfig } from "@ringrift/config";
-import { createProbes, gpuProcessRoot, runProbe } from "@ringrift/probes";
+import { createProbes, runProbe } from "@ringrift/probes";
+import { gpuProcessRoot } from "@ringrift/probes/internal";
 import type { CheckReport, ServerClock, SignalState } from "@ringrift/protocol";
 import { type Finding, type FindingState, finding } from "./finding.ts";
 import { gpuPollingFinding } from "./gpu-polling.ts";

@@ -1,5 +1,5 @@
 // core: pure
-import type { RefusalReason } from "@ringrift/mesh";
+import type { RefusalReason } from "@ringrift/mesh/internal";
 
 /** How a node gets a key. */
 export const joinAgain =

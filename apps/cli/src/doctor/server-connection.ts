@@ -1,12 +1,8 @@
 import { lookup } from "node:dns/promises";
 import { connect, isIP } from "node:net";
 import { connectionFault } from "@ringrift/http-client";
-import {
-  probeServer,
-  type ServerAddress,
-  type ServerProbeOptions,
-  type ServerProbeResult,
-} from "@ringrift/mesh";
+import type { ServerAddress } from "@ringrift/mesh";
+import { probeServer, type ServerProbeOptions, type ServerProbeResult } from "@ringrift/mesh/internal";
 import { type Finding, finding } from "./finding.ts";
 import { refusalWords } from "./refusal-words.ts";
 import type { ServerPages } from "./server-http.ts";

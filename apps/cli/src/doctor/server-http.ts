@@ -1,15 +1,15 @@
 import { type HttpClient, readBody } from "@ringrift/http-client";
-import type { RefusalReason, ServerAddress } from "@ringrift/mesh";
+import type { ServerAddress } from "@ringrift/mesh";
+import type { RefusalReason } from "@ringrift/mesh/internal";
 import { describeElection } from "@ringrift/presentation/internal";
+import type { CheckReport, SchedulerAccess, ServerClock } from "@ringrift/protocol";
 import {
-  type CheckReport,
   drainListSchema,
+  type ElectionStatus,
   leaderAnswerSchema,
   nodeDetailSchema,
-  type SchedulerAccess,
-  type ServerClock,
-} from "@ringrift/protocol";
-import { type ElectionStatus, readServerAddress } from "@ringrift/protocol/internal";
+  readServerAddress,
+} from "@ringrift/protocol/internal";
 
 /** Outlasts the server's own timeout, so that its error names the scheduler. */
 const schedulerTimeoutMs = 15_000;

@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import type { NodeAgentConfig } from "@ringrift/config";
 import { listProcesses, schedulersAmong } from "@ringrift/maintenance/internal";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { areJobsHidden } from "@ringrift/scheduler/internal/job-ends";
 import { type Finding, finding } from "./finding.ts";
 

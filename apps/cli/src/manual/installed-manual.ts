@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { createTextSearch, manualName } from "@ringrift/presentation/internal";
-import { nearestName, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { nearestName } from "@ringrift/protocol/internal";
 import { wrap } from "../screens/table.ts";
 import { anchorsOf, type Block, blocksOf, sectionOf } from "./markdown.ts";
 import { pageScreen } from "./page-screen.ts";

@@ -1,4 +1,5 @@
-import type { StatusDocument, StatusNode } from "@ringrift/protocol";
+import type { StatusDocument } from "@ringrift/protocol";
+import type { StatusNode } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { fault, node, statusOf } from "../status.test.kit.ts";
 import { checkCluster, checkNode, pluginJson, pluginLine, scanExitCode } from "./plugin-check.ts";

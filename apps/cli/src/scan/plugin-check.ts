@@ -1,16 +1,14 @@
 // core: pure
 
 import { briefAdvice, planAdvice, schedulingText, withoutRepeats } from "@ringrift/presentation/internal";
+import type { OpenFault, SignalState, StatusDocument } from "@ringrift/protocol";
 import {
+  type AdviceStep,
   isDrill,
   joinGpuFaults,
-  type OpenFault,
-  type SignalState,
-  type StatusDocument,
   type StatusNode,
   stateText,
-} from "@ringrift/protocol";
-import type { AdviceStep } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { clusterStateOf } from "../screens/cluster-state.ts";
 
 /** The answer of a monitoring plugin: one line with performance data, and an exit code. */

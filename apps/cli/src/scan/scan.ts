@@ -1,8 +1,8 @@
 import { hostname } from "node:os";
 import type { CliConfig } from "@ringrift/config";
 import { createCustomChecks, createProbes, createTextfiles, runProbe } from "@ringrift/probes";
-import { type Fault, faultSeverities } from "@ringrift/protocol";
-import { withOneAdvicePerGpu } from "@ringrift/protocol/internal";
+import type { Fault } from "@ringrift/protocol";
+import { faultSeverities, withOneAdvicePerGpu } from "@ringrift/protocol/internal";
 import type { Scan } from "../screens/scan-screen.ts";
 import { worstFirst } from "./checks.ts";
 import { factsOfChecks, readMachine } from "./machine-facts.ts";

@@ -1,5 +1,5 @@
-import { type AlertRow, durationText, toldText } from "@ringrift/protocol";
-import { isSharedFault, recurrenceText } from "@ringrift/protocol/internal";
+import type { AlertRow } from "@ringrift/protocol";
+import { durationText, isSharedFault, recurrenceText, toldText } from "@ringrift/protocol/internal";
 import { dateTime } from "./table.ts";
 
 /**

@@ -1,6 +1,13 @@
 import { membersOf } from "@ringrift/presentation/internal";
-import { type AlertList, type AlertRow, alertCountText, durationText, needsPerson } from "@ringrift/protocol";
-import { plainRecovery, shellWord } from "@ringrift/protocol/internal";
+import type { AlertRow } from "@ringrift/protocol";
+import {
+  type AlertList,
+  alertCountText,
+  durationText,
+  needsPerson,
+  plainRecovery,
+  shellWord,
+} from "@ringrift/protocol/internal";
 import { remarksOf } from "./alert-remarks.ts";
 import { namesText } from "./concern-text.ts";
 import { dateTime, glyphs, severityTones, table, tint } from "./table.ts";

@@ -1,5 +1,7 @@
 // core: pure
-import { type Cause, durationText, joinGpuFaults, type OpenFault, type StatusNode } from "@ringrift/protocol";
+
+import type { OpenFault } from "@ringrift/protocol";
+import { type Cause, durationText, joinGpuFaults, type StatusNode } from "@ringrift/protocol/internal";
 
 const mostJobs = 2;
 const mostNamed = 8;

@@ -1,7 +1,7 @@
 // core: pure
 
-import type { AlertMessage, AlertRow, ReceiverRow } from "@ringrift/protocol";
-import { isOwnerReceiver, shellWord } from "@ringrift/protocol/internal";
+import type { AlertRow, ReceiverRow } from "@ringrift/protocol";
+import { type AlertMessage, isOwnerReceiver, shellWord } from "@ringrift/protocol/internal";
 
 /**
  * What happened to the alert of a drill since it was looked at before, in sentences.

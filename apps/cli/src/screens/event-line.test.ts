@@ -1,5 +1,6 @@
 import { eventLabel } from "@ringrift/presentation/internal";
-import { type EventOccurrence, eventSchemas, toCloudEvent } from "@ringrift/protocol";
+import type { EventOccurrence } from "@ringrift/protocol";
+import { eventSchemas, toCloudEvent } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { eventLine } from "./event-line.ts";
 

@@ -1,4 +1,4 @@
-import type { FirstRun } from "@ringrift/protocol";
+import type { FirstRun } from "@ringrift/protocol/internal";
 import { expect, it, vi } from "vitest";
 import { statusOf } from "../status.test.kit.ts";
 import { statusScreen } from "./status-screen.ts";

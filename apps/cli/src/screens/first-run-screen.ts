@@ -1,4 +1,4 @@
-import type { FirstRun } from "@ringrift/protocol";
+import type { FirstRun } from "@ringrift/protocol/internal";
 import { stateWord, table, tint, wrap } from "./table.ts";
 
 /**

@@ -1,5 +1,5 @@
-import { type GpuStatus, type JobOwner, jobText, type StatusNode } from "@ringrift/protocol";
-import { gpuNumbers } from "@ringrift/protocol/internal";
+import type { GpuStatus, JobOwner } from "@ringrift/protocol";
+import { gpuNumbers, jobText, type StatusNode } from "@ringrift/protocol/internal";
 import { stateWord } from "./table.ts";
 
 const gibibyte = 1024 ** 3;

@@ -1,5 +1,5 @@
-import type { GpuList, GpuRow } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import type { GpuList } from "@ringrift/protocol";
+import { type GpuRow, shellWord } from "@ringrift/protocol/internal";
 import {
   gpuCells,
   gpuHeading,

@@ -1,4 +1,5 @@
-import type { JobDetail, JobRank, JobRow, PastJob } from "@ringrift/protocol";
+import type { JobDetail, JobRow, PastJob } from "@ringrift/protocol";
+import type { JobRank } from "@ringrift/protocol/internal";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { jobDetailScreen } from "./job-screen.ts";
 import { pastJobScreen, pastJobsScreen } from "./past-job-screen.ts";

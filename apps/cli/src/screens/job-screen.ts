@@ -1,17 +1,15 @@
+import type { JobDetail, JobOwner, JobRow } from "@ringrift/protocol";
 import {
   doingText,
   durationText,
   groupRanks,
   type JobAdvice,
-  type JobDetail,
-  type JobOwner,
-  type JobRow,
   jobState,
   jobText,
+  jobUser,
   type RankGroup,
   rankRow,
-} from "@ringrift/protocol";
-import { jobUser } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { jobNodesTable } from "./jobs-screen.ts";
 import { age, columnTable, glyphs, screenWidth, severityTones, signed, tint, wrap } from "./table.ts";
 

@@ -1,10 +1,5 @@
-import {
-  type JobList,
-  type JobNode,
-  type JobProgress,
-  type JobRow,
-  jobListSchemaName,
-} from "@ringrift/protocol";
+import type { JobList, JobProgress, JobRow } from "@ringrift/protocol";
+import { type JobNode, jobListSchemaName } from "@ringrift/protocol/internal";
 import { describe, expect, it, vi } from "vitest";
 import { jobScreen, jobsScreen } from "./jobs-screen.ts";
 

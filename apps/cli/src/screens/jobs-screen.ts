@@ -1,15 +1,14 @@
 import { partialExitText, restartText, slowdownText } from "@ringrift/presentation/internal";
+import type { JobList, JobRow } from "@ringrift/protocol";
 import {
   figureText,
   heldUpText,
-  type JobList,
   type JobNode,
-  type JobRow,
   jobFaultText,
   jobState,
   jobText,
-} from "@ringrift/protocol";
-import { jobUser } from "@ringrift/protocol/internal";
+  jobUser,
+} from "@ringrift/protocol/internal";
 import { age, columnTable, megabytes, signed, table } from "./table.ts";
 import { unknownNodesText } from "./unknown-nodes.ts";
 

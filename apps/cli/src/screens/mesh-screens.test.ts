@@ -1,9 +1,5 @@
-import {
-  leaderSchemaName,
-  memberListSchemaName,
-  type StatusMember,
-  type StatusMesh,
-} from "@ringrift/protocol";
+import type { StatusMember } from "@ringrift/protocol";
+import { leaderSchemaName, memberListSchemaName, type StatusMesh } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { leaderScreen, membersScreen } from "./mesh-screens.ts";
 

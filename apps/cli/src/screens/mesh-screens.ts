@@ -1,5 +1,10 @@
 import { describeElection } from "@ringrift/presentation/internal";
-import { durationText, type LeaderAnswer, type MemberList, type StatusMesh } from "@ringrift/protocol";
+import {
+  durationText,
+  type LeaderAnswer,
+  type MemberList,
+  type StatusMesh,
+} from "@ringrift/protocol/internal";
 import { leaderText } from "./election-text.ts";
 import { revokedLines } from "./revocation-screen.ts";
 import { age, stateWord, table, tint, wrap } from "./table.ts";

@@ -1,5 +1,5 @@
 // core: pure
-import { readSpan } from "@ringrift/protocol";
+import { readSpan } from "@ringrift/protocol/internal";
 
 /** Describes the input of {@link readMoment}, for messages. */
 export const momentText =

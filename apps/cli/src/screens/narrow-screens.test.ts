@@ -1,4 +1,5 @@
-import { type AlertRow, type GpuRow, toCloudEvent, unknownFacts } from "@ringrift/protocol";
+import type { AlertRow } from "@ringrift/protocol";
+import { type GpuRow, toCloudEvent, unknownFacts } from "@ringrift/protocol/internal";
 import { beforeEach, expect, it, vi } from "vitest";
 import { drainOf, fault, node } from "../status.test.kit.ts";
 import { alertsScreen } from "./alerts-screen.ts";

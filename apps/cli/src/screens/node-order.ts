@@ -1,7 +1,7 @@
 // core: pure
 
 import { byNodeSeverity } from "@ringrift/presentation/internal";
-import { isDrill, type StatusNode } from "@ringrift/protocol";
+import { isDrill, type StatusNode } from "@ringrift/protocol/internal";
 
 /** The same order as the dashboard's node table. */
 export function worstNodesFirst<Node extends StatusNode>(nodes: readonly Node[]): readonly Node[] {

@@ -1,10 +1,5 @@
-import {
-  type CheckReport,
-  type GpuStatus,
-  type NodeHealth,
-  type SignalState,
-  unknownFacts,
-} from "@ringrift/protocol";
+import type { CheckReport, GpuStatus, NodeHealth, SignalState } from "@ringrift/protocol";
+import { unknownFacts } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { drainOf, fault, node as listed } from "../status.test.kit.ts";
 import { nodeScreen as screenOf } from "./node-screen.ts";

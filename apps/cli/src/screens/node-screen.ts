@@ -7,18 +7,19 @@ import {
   unmonitoredSources,
   withoutRepeats,
 } from "@ringrift/presentation/internal";
+import type { Drain, NodeHealth, OpenFault } from "@ringrift/protocol";
 import {
-  type Drain,
+  type AdviceStep,
   durationText,
+  gpuNumbers,
   jobText,
+  jobUser,
   joinGpuFaults,
   type NodeDetail,
-  type NodeHealth,
-  type OpenFault,
   runText,
+  shellWord,
   shownFault,
-} from "@ringrift/protocol";
-import { type AdviceStep, gpuNumbers, jobUser, shellWord } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { worstFirst } from "../scan/checks.ts";
 import { adviceLines } from "./advice-lines.ts";
 import { faultTone } from "./fault-tone.ts";

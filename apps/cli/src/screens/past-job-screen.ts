@@ -1,6 +1,13 @@
 import { restartText } from "@ringrift/presentation/internal";
-import { durationText, figureText, jobText, type PastJob, type PastJobList } from "@ringrift/protocol";
-import { endedJobState, type JobDiagnosis, jobUser } from "@ringrift/protocol/internal";
+import type { PastJob, PastJobList } from "@ringrift/protocol";
+import {
+  durationText,
+  endedJobState,
+  figureText,
+  type JobDiagnosis,
+  jobText,
+  jobUser,
+} from "@ringrift/protocol/internal";
 import { adviceText, counted, nameText } from "./job-screen.ts";
 import { age, columnTable, dateTime, signed, wrap } from "./table.ts";
 

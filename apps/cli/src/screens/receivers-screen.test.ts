@@ -1,4 +1,5 @@
-import type { ReceiverList, ReceiverRow } from "@ringrift/protocol";
+import type { ReceiverRow } from "@ringrift/protocol";
+import type { ReceiverList } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { newReceiverText, receiversScreen, receiverTestText } from "./receivers-screen.ts";
 

@@ -1,5 +1,5 @@
-import { getsText, type ReceiverList, type ReceiverRow, type ReceiverTest } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import type { ReceiverRow, ReceiverTest } from "@ringrift/protocol";
+import { getsText, type ReceiverList, shellWord } from "@ringrift/protocol/internal";
 import { cleanText } from "./clean-text.ts";
 import { glyphs, type Tone, table, tint } from "./table.ts";
 

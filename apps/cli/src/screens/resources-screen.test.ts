@@ -1,4 +1,5 @@
-import type { ResourceGroup, ResourceList } from "@ringrift/protocol";
+import type { ResourceList } from "@ringrift/protocol";
+import type { ResourceGroup } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { resourcesScreen } from "./resources-screen.ts";
 

@@ -1,4 +1,5 @@
-import type { ResourceGroup, ResourceList, ResourceRemark } from "@ringrift/protocol";
+import type { ResourceList } from "@ringrift/protocol";
+import type { ResourceGroup, ResourceRemark } from "@ringrift/protocol/internal";
 import { mostShown } from "./row-filter.ts";
 import { type Column, columnTable, megabytes, tint, wrap } from "./table.ts";
 import { unknownNodesText } from "./unknown-nodes.ts";

@@ -1,4 +1,4 @@
-import type { RuleTest } from "@ringrift/protocol";
+import type { RuleTest } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { ruleTestScreen } from "./rule-test-screen.ts";
 

@@ -1,4 +1,4 @@
-import { durationText, type RuleTest } from "@ringrift/protocol";
+import { durationText, type RuleTest } from "@ringrift/protocol/internal";
 import { dateTime, table } from "./table.ts";
 
 const mostShown = 20;

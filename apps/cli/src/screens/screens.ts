@@ -1,14 +1,14 @@
 import { inventoryValues, schedulingText } from "@ringrift/presentation/internal";
+import type { NodeList, StatusRetirement } from "@ringrift/protocol";
 import {
   durationText,
+  inventoryAttributes,
   joinGpuFaults,
-  type NodeList,
+  pendingFaultText,
   type StatusDaemon,
   type StatusNode,
-  type StatusRetirement,
   worstFaultText,
-} from "@ringrift/protocol";
-import { inventoryAttributes, pendingFaultText } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { gpusText } from "./gpu-cells.ts";
 import { worstNodesFirst } from "./node-order.ts";
 import { age, columnTable, dateTime, megabytes, stateWord, table } from "./table.ts";

@@ -1,5 +1,4 @@
-import type { ServerRow, ServersAnswer, StateTone } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { type ServerRow, type ServersAnswer, type StateTone, shellWord } from "@ringrift/protocol/internal";
 import { problemText } from "./election-text.ts";
 import { signed, table, wrap } from "./table.ts";
 

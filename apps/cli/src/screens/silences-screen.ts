@@ -1,5 +1,11 @@
-import { durationText, type SilenceList, silenceText } from "@ringrift/protocol";
-import { isDrainSilence, isScheduled, shellWord } from "@ringrift/protocol/internal";
+import {
+  durationText,
+  isDrainSilence,
+  isScheduled,
+  type SilenceList,
+  shellWord,
+  silenceText,
+} from "@ringrift/protocol/internal";
 import { dateTime, table, tint } from "./table.ts";
 
 /** The screen of `ringrift silences`. */

@@ -1,5 +1,4 @@
-import { jobText } from "@ringrift/protocol";
-import type { JobStacks } from "@ringrift/protocol/internal";
+import { type JobStacks, jobText } from "@ringrift/protocol/internal";
 import { tint } from "./table.ts";
 
 type Group = JobStacks["groups"][number];

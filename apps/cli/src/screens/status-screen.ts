@@ -6,18 +6,16 @@ import {
   planAdvice,
   schedulingText,
 } from "@ringrift/presentation/internal";
+import type { AlertRow, OpenFault, Scheduler, StatusDocument } from "@ringrift/protocol";
 import {
-  type AlertRow,
+  type AdviceStep,
   type Cause,
   jobOfSubject,
   joinIncidents,
   listConcerns,
-  type OpenFault,
-  type Scheduler,
-  type StatusDocument,
   type StatusNode,
-} from "@ringrift/protocol";
-import { type AdviceStep, shellWord } from "@ringrift/protocol/internal";
+  shellWord,
+} from "@ringrift/protocol/internal";
 import { adviceLines } from "./advice-lines.ts";
 import { automationNotice, policyLines } from "./automation-screen.ts";
 import { clusterStateOf } from "./cluster-state.ts";

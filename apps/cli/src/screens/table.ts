@@ -1,5 +1,5 @@
 import { stripVTControlCharacters, styleText } from "node:util";
-import { durationText, type StateTone, signs, stateText, stateTone } from "@ringrift/protocol";
+import { durationText, type StateTone, signs, stateText, stateTone } from "@ringrift/protocol/internal";
 import stringWidth from "fast-string-width";
 
 export type Tone = "ok" | "warn" | "bad" | "dim";

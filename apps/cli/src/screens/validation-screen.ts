@@ -1,6 +1,10 @@
 import { bandwidthText, gpuSpeedText } from "@ringrift/presentation/internal";
-import { durationText } from "@ringrift/protocol";
-import { outcomeLabels, type ValidationOutcome, type ValidationResult } from "@ringrift/protocol/internal";
+import {
+  durationText,
+  outcomeLabels,
+  type ValidationOutcome,
+  type ValidationResult,
+} from "@ringrift/protocol/internal";
 import { columnTable, signed, table, wrap } from "./table.ts";
 
 export const outcomeTones = { passed: "ok", failed: "critical", could_not_test: "warning" } as const;

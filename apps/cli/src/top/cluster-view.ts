@@ -1,19 +1,18 @@
 // core: pure
 import type { ClusterState } from "@ringrift/presentation/internal";
+import type { GpuList, StatusDocument } from "@ringrift/protocol";
 import {
   type Cause,
   type Concern,
-  type GpuList,
   type GpuRow,
   isSameFault,
   jobText,
   joinGpuFaults,
   joinIncidents,
   listConcerns,
-  type StatusDocument,
   type StatusNode,
   worstFaultText,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { clusterStateOf } from "../screens/cluster-state.ts";
 import { isOfConcern } from "../screens/concern-text.ts";
 import { worstNodesFirst } from "../screens/node-order.ts";

@@ -1,4 +1,5 @@
-import type { GpuRow, StatusDocument } from "@ringrift/protocol";
+import type { StatusDocument } from "@ringrift/protocol";
+import type { GpuRow } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { fault, node, statusOf } from "../status.test.kit.ts";
 import { composeView } from "./cluster-view.ts";

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
-import { durationText } from "@ringrift/protocol";
+import { durationText } from "@ringrift/protocol/internal";
 import { cut, glyphs, tint, wrap } from "../screens/table.ts";
 import { nodeLines } from "./node-view.ts";
 import { nodesLines } from "./nodes-view.ts";

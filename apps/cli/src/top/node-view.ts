@@ -1,5 +1,5 @@
 import { briefSteps, planAdvice, schedulingText } from "@ringrift/presentation/internal";
-import { jobText, joinGpuFaults } from "@ringrift/protocol";
+import { jobText, joinGpuFaults } from "@ringrift/protocol/internal";
 import { gpuName, withStableIndices } from "../screens/gpu-cells.ts";
 import { faultsText } from "../screens/node-screen.ts";
 import { dateTime, stateWord, table, wrap } from "../screens/table.ts";

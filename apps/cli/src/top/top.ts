@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { exitCodes } from "@ringrift/program";
-import { errorText, type GpuList, gpuListSchema, RingRiftError } from "@ringrift/protocol";
+import { exitCodes } from "@ringrift/program/internal";
+import { type GpuList, RingRiftError } from "@ringrift/protocol";
+import { errorText, gpuListSchema } from "@ringrift/protocol/internal";
 import { type ClientOptions, getAnswer, getStatus } from "../ask/client.ts";
 import { firstAnswer } from "../ask/first-answer.ts";
 import { cleanText } from "../screens/clean-text.ts";

@@ -1,5 +1,6 @@
 import { HttpClient, readBody } from "@ringrift/http-client";
-import { type Fault, faultSchema } from "@ringrift/protocol";
+import type { Fault } from "@ringrift/protocol";
+import { faultSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { configFile } from "../ask/host-settings.ts";
 import type { CommandLine } from "../command-line.ts";

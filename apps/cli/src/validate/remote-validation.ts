@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { bandwidthText } from "@ringrift/presentation/internal";
-import { exitCodes } from "@ringrift/program";
+import { exitCodes } from "@ringrift/program/internal";
 import {
   outcomeLabels,
   problemText,

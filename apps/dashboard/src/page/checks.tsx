@@ -1,4 +1,4 @@
-import { type NamedCheck, stateTone } from "@ringrift/protocol";
+import { type NamedCheck, stateTone } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { Sign } from "./sign.tsx";
 

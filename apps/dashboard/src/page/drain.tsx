@@ -1,6 +1,6 @@
 import { schedulingText } from "@ringrift/presentation/internal";
-import type { Drain, LiveNeed } from "@ringrift/protocol";
-import { isManagedDrain } from "@ringrift/protocol/internal";
+import type { Drain } from "@ringrift/protocol";
+import { isManagedDrain, type LiveNeed } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { openActionDialog } from "./node-actions/action-dialog.tsx";
 import { actionVerbs, drainedOf } from "./node-actions/requests.ts";

@@ -1,5 +1,10 @@
-import { type EventOccurrence, type ListedEvent, occurrenceText, type StateTone } from "@ringrift/protocol";
-import { decodeResolution, type ValidationResult } from "@ringrift/protocol/internal";
+import type { EventOccurrence, ListedEvent } from "@ringrift/protocol";
+import {
+  decodeResolution,
+  occurrenceText,
+  type StateTone,
+  type ValidationResult,
+} from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "./address.ts";
 import { fleet } from "./live.ts";

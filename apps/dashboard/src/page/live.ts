@@ -1,5 +1,6 @@
 import { batch, computed, signal } from "@preact/signals";
-import type { LiveHome, LiveNode, LiveNodes, LiveSummary } from "@ringrift/protocol";
+import type { LiveHome, LiveSummary } from "@ringrift/protocol";
+import type { LiveNode, LiveNodes } from "@ringrift/protocol/internal";
 import { createParser } from "eventsource-parser";
 
 /** The server that this page is from; it alone is asked to change something. */

@@ -1,5 +1,5 @@
 import { type EventRow, membersOf } from "@ringrift/presentation/internal";
-import { type AlertList, naturalOrder } from "@ringrift/protocol";
+import { type AlertList, naturalOrder } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { nodeLink } from "./address.ts";

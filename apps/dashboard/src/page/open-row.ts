@@ -1,5 +1,5 @@
 import { computed, type ReadonlySignal, signal } from "@preact/signals";
-import type { LiveNeed } from "@ringrift/protocol";
+import type { LiveNeed } from "@ringrift/protocol/internal";
 import { summary } from "./live.ts";
 
 /** The row that shows the names of its nodes; one at a time. */

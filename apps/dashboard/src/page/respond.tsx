@@ -1,5 +1,4 @@
-import { maxSilencedLength } from "@ringrift/protocol";
-import { isSharedFault, memberKindOf } from "@ringrift/protocol/internal";
+import { isSharedFault, maxSilencedLength, memberKindOf } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { change } from "./ask.ts";

@@ -1,4 +1,4 @@
-import type { StateTone } from "@ringrift/protocol";
+import type { StateTone } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 
 /** Centre, dashes in hundredths of the circle, and where they begin in degrees. */

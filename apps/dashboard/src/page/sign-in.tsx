@@ -1,6 +1,5 @@
 import { signal } from "@preact/signals";
-import type { Session } from "@ringrift/protocol";
-import type { Role } from "@ringrift/protocol/internal";
+import type { Role, Session } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { close, Dialog, show } from "./dialog.tsx";

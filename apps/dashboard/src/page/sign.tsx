@@ -1,4 +1,4 @@
-import { type StateTone, signs, stateText, stateTone } from "@ringrift/protocol";
+import { type StateTone, signs, stateText, stateTone } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import type { Figure } from "./words.ts";
 

@@ -1,4 +1,5 @@
-import { durationText, type JobOwner, jobText } from "@ringrift/protocol";
+import type { JobOwner } from "@ringrift/protocol";
+import { durationText, jobText } from "@ringrift/protocol/internal";
 
 const plain = new Intl.NumberFormat("en");
 

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { rootCertificates } from "node:tls";
 import { type HealthServerConfig, loadConfig } from "@ringrift/config";
 import * as dashboard from "@ringrift/dashboard";
-import * as endpoints from "@ringrift/endpoints";
+import type { EndpointsApp } from "@ringrift/endpoints";
+import * as endpoints from "@ringrift/endpoints/internal";
 import {
   bearer,
   type Caller,
@@ -15,11 +16,16 @@ import {
   signIn,
   tlsSocket,
 } from "@ringrift/endpoints/test-kit";
-import { askToJoin, joinToken, loadKeyring, parseKeyring } from "@ringrift/mesh";
-import { nodeToken } from "@ringrift/mesh/internal";
-import { createClock, type Running } from "@ringrift/program";
-import { sessionSchema } from "@ringrift/protocol";
-import { auditListSchema, createdTokenSchema, tokenListSchema } from "@ringrift/protocol/internal";
+import { loadKeyring } from "@ringrift/mesh";
+import { askToJoin, joinToken, nodeToken, parseKeyring } from "@ringrift/mesh/internal";
+import type { Running } from "@ringrift/program";
+import { createClock } from "@ringrift/program/internal";
+import {
+  auditListSchema,
+  createdTokenSchema,
+  sessionSchema,
+  tokenListSchema,
+} from "@ringrift/protocol/internal";
 import { SchedulerConnection } from "@ringrift/scheduler/internal";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { startHealthServer } from "../health-server.ts";
@@ -37,7 +43,7 @@ type SecretFile = keyof typeof secrets;
 let config: HealthServerConfig;
 let server: Running;
 let tokensReload: Task;
-let app: endpoints.EndpointsApp;
+let app: EndpointsApp;
 /** The tests share one server, so each has its own name for tokens and nodes. */
 let name = "";
 let sequence = 0;

@@ -1,8 +1,8 @@
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { HealthServerConfig } from "@ringrift/config";
-import { addSignIn, type EndpointsApp } from "@ringrift/endpoints";
-import { type AccessPolicy, TokenFiles, type TrustedProxy } from "@ringrift/endpoints/internal";
+import type { EndpointsApp } from "@ringrift/endpoints";
+import { type AccessPolicy, addSignIn, TokenFiles, type TrustedProxy } from "@ringrift/endpoints/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { Overview } from "@ringrift/overview/internal";
 import { createStateFile, type ProgramContext, WatchedFiles } from "@ringrift/program";

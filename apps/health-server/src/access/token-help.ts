@@ -1,6 +1,5 @@
 // core: pure
-import type { NextStep } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { type NextStep, shellWord } from "@ringrift/protocol/internal";
 
 interface TokenFacts {
   /** Null if anonymous callers must not learn its name. */

@@ -5,8 +5,9 @@ import {
   type Proposal,
   proposalText,
   readDecisions,
-} from "@ringrift/orchestrator";
-import { type AlertRow, alertListSchema, RingRiftError, silenceListSchema } from "@ringrift/protocol";
+} from "@ringrift/orchestrator/internal";
+import { type AlertRow, RingRiftError } from "@ringrift/protocol";
+import { alertListSchema, silenceListSchema } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addAlertRoutes } from "./alert-routes.ts";

@@ -1,14 +1,8 @@
-import { type EndpointsApp, pastSeconds, routeAdder } from "@ringrift/endpoints";
-import { operatorName } from "@ringrift/endpoints/internal";
-import { operatorSchema, type Proposal, reasonSchema } from "@ringrift/orchestrator";
-import {
-  type Acknowledgement,
-  type AlertList,
-  type AlertRow,
-  alertListSchema,
-  alertListSchemaName,
-  RingRiftError,
-} from "@ringrift/protocol";
+import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import { operatorName, pastSeconds } from "@ringrift/endpoints/internal";
+import { operatorSchema, type Proposal, reasonSchema } from "@ringrift/orchestrator/internal";
+import { type Acknowledgement, type AlertRow, RingRiftError } from "@ringrift/protocol";
+import { type AlertList, alertListSchema, alertListSchemaName } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/proposals.ts";
 import { type AlertSelection, selectAlerts, selectedIds } from "./incident-members.ts";

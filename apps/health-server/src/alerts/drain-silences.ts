@@ -1,6 +1,6 @@
-import type { Proposal } from "@ringrift/orchestrator";
-import { type Silence, silencedNodes } from "@ringrift/protocol";
-import { isDrainSilence } from "@ringrift/protocol/internal";
+import type { Proposal } from "@ringrift/orchestrator/internal";
+import type { Silence } from "@ringrift/protocol";
+import { isDrainSilence, silencedNodes } from "@ringrift/protocol/internal";
 
 /** The proposals that remove nodes from the silences of their drains. A silence without nodes expires. */
 export function releaseProposals(

@@ -1,5 +1,6 @@
-import { alertRows, applyProposal, type Proposal, proposalText } from "@ringrift/orchestrator";
-import { type Alert, type AlertList, createFault, type FaultKind, RingRiftError } from "@ringrift/protocol";
+import { alertRows, applyProposal, type Proposal, proposalText } from "@ringrift/orchestrator/internal";
+import { type Alert, createFault, type FaultKind, RingRiftError } from "@ringrift/protocol";
+import type { AlertList } from "@ringrift/protocol/internal";
 import { beforeEach, describe, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addAlertRoutes } from "./alert-routes.ts";

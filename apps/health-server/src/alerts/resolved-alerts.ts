@@ -1,5 +1,5 @@
 import type { EventFilter, EventLog } from "@ringrift/history";
-import { pastAlerts } from "@ringrift/orchestrator";
+import { pastAlerts } from "@ringrift/orchestrator/internal";
 import type { AlertRow } from "@ringrift/protocol";
 
 const maxEvents = 10_000;

@@ -1,25 +1,22 @@
 import { randomBytes } from "node:crypto";
-import { type EndpointsApp, maxBodyBytes, routeAdder } from "@ringrift/endpoints";
-import { operatorName } from "@ringrift/endpoints/internal";
+import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import { maxBodyBytes, operatorName } from "@ringrift/endpoints/internal";
+import type { LabelledNode, OperatorDecisions } from "@ringrift/orchestrator";
 import {
-  type LabelledNode,
   labelsOf,
-  type OperatorDecisions,
   operatorSchema,
   reasonSchema,
   silenceMistake,
   silenceOf,
-} from "@ringrift/orchestrator";
+} from "@ringrift/orchestrator/internal";
+import { type AlertRow, RingRiftError, type Silence } from "@ringrift/protocol";
 import {
-  type AlertRow,
-  RingRiftError,
-  type Silence,
+  recordedSilenceText,
   type SilenceList,
   silencedNodes,
   silenceListSchema,
   silenceListSchemaName,
-} from "@ringrift/protocol";
-import { recordedSilenceText } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/proposals.ts";
 import { type AlertParts, alertsUnknownYet, refuseUnknownAlerts } from "./alert-routes.ts";

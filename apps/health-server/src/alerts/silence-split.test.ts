@@ -1,5 +1,4 @@
-import { maxSilencedLength } from "@ringrift/protocol";
-import { expandNodeList } from "@ringrift/protocol/internal";
+import { expandNodeList, maxSilencedLength } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { splitSilence } from "./silence-split.ts";
 

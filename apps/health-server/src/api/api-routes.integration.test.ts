@@ -2,15 +2,17 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadConfig } from "@ringrift/config";
-import * as endpoints from "@ringrift/endpoints";
-import { clusterSeries } from "@ringrift/history";
-import { createClock, type ProgramContext } from "@ringrift/program";
-import { eventSchemas } from "@ringrift/protocol";
+import type { EndpointsApp } from "@ringrift/endpoints";
+import * as endpoints from "@ringrift/endpoints/internal";
+import { clusterSeries } from "@ringrift/history/internal";
+import type { ProgramContext } from "@ringrift/program";
+import { createClock } from "@ringrift/program/internal";
+import { eventSchemas } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { startHealthServer } from "../health-server.ts";
 import type { ApiDocument, ApiOperation } from "./openapi-document.ts";
 
-const apps: endpoints.EndpointsApp[] = [];
+const apps: EndpointsApp[] = [];
 const dataDir = mkdtempSync(join(tmpdir(), "api-routes-"));
 let server: Awaited<ReturnType<typeof startHealthServer>>;
 beforeAll(async () => {

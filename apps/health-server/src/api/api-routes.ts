@@ -1,10 +1,5 @@
-import {
-  type AgentRouteParts,
-  addAgentRoutes,
-  describedRoutes,
-  type EndpointsApp,
-  routeAdder,
-} from "@ringrift/endpoints";
+import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import { type AgentRouteParts, addAgentRoutes, describedRoutes } from "@ringrift/endpoints/internal";
 import { Hono } from "hono";
 import { etag } from "hono/etag";
 import { composeDocument } from "./openapi.ts";

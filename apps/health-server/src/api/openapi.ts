@@ -1,5 +1,6 @@
 import { STATUS_CODES } from "node:http";
-import { type Answer, type DescribedRoute, problemSchema } from "@ringrift/endpoints";
+import type { Answer } from "@ringrift/endpoints";
+import { type DescribedRoute, problemSchema } from "@ringrift/endpoints/internal";
 import { z } from "zod";
 import type { ApiDocument, ApiOperation, ApiParameter, ApiResponse, JsonSchema } from "./openapi-document.ts";
 

@@ -2,8 +2,13 @@ import fs, { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeUnreadable } from "@ringrift/files/test-kit";
-import { decodeFrame, encodeFrame, maxFrameBytes } from "@ringrift/protocol";
-import type { AuditCategory, AuditRecord } from "@ringrift/protocol/internal";
+import {
+  type AuditCategory,
+  type AuditRecord,
+  decodeFrame,
+  encodeFrame,
+  maxFrameBytes,
+} from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { AuditLog } from "./audit-log.ts";
 

@@ -1,4 +1,5 @@
-import { type EndpointsApp, pastSeconds, routeAdder, wholeNumber } from "@ringrift/endpoints";
+import { type EndpointsApp, routeAdder, wholeNumber } from "@ringrift/endpoints";
+import { pastSeconds } from "@ringrift/endpoints/internal";
 import type { Mesh } from "@ringrift/mesh";
 import {
   type AuditCategory,

@@ -1,7 +1,8 @@
 import type { EndpointsApp } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
 import type { AlertMessages } from "@ringrift/notify";
-import { type AlertRules, FormerAlerts, type Proposal, tidyProposal } from "@ringrift/orchestrator";
+import type { AlertRules } from "@ringrift/orchestrator";
+import { FormerAlerts, type Proposal, tidyProposal } from "@ringrift/orchestrator/internal";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { addAlertRoutes } from "../alerts/alert-routes.ts";
 import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";

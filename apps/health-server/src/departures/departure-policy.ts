@@ -1,6 +1,6 @@
 // core: pure
-import { durationText, type LinkState, type NodeFacts, type OpenFault } from "@ringrift/protocol";
-import type { Departures } from "@ringrift/protocol/internal";
+import type { LinkState, NodeFacts, OpenFault } from "@ringrift/protocol";
+import { type Departures, durationText } from "@ringrift/protocol/internal";
 
 /** Restarting an agent must not resolve its alerts and then fire them again. */
 const restartGraceSeconds = 30;

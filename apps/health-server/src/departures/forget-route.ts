@@ -1,6 +1,6 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
-import { reasonSchema } from "@ringrift/orchestrator";
+import { reasonSchema } from "@ringrift/orchestrator/internal";
 import type { Overview } from "@ringrift/overview";
 import { type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import {

@@ -1,7 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import type { MeshEvent } from "@ringrift/mesh";
 import { createHost, member, start } from "@ringrift/overview/test-kit";
-import { createFault, noRecovery } from "@ringrift/protocol";
+import { createFault } from "@ringrift/protocol";
+import { noRecovery } from "@ringrift/protocol/internal";
 import { expect, it, vi } from "vitest";
 import { leadWith } from "../leader/leadership.test.kit.ts";
 import { createTestRunner } from "../tasks/task-runner.test.kit.ts";

@@ -1,9 +1,10 @@
 import type { MemberView, Mesh, MeshStatus } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
 import type { StateFile } from "@ringrift/program";
-import { errorText, RingRiftError, type Scheduler } from "@ringrift/protocol";
+import { RingRiftError, type Scheduler } from "@ringrift/protocol";
 import {
   type Departures,
+  errorText,
   holdsHiddenFaults,
   isRebooting,
   needsInspection,

@@ -1,6 +1,12 @@
 // core: pure
-import { type AlertRow, isDrill, type RecordedEvent } from "@ringrift/protocol";
-import type { FaultHistory, GpuHistory, InventoryGpu, PastFault } from "@ringrift/protocol/internal";
+import type { AlertRow, RecordedEvent } from "@ringrift/protocol";
+import {
+  type FaultHistory,
+  type GpuHistory,
+  type InventoryGpu,
+  isDrill,
+  type PastFault,
+} from "@ringrift/protocol/internal";
 import { GpuTimeline } from "./gpu-timeline.ts";
 
 const maxFaults = 100;

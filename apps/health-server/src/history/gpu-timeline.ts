@@ -1,6 +1,6 @@
 // core: pure
-import { type AlertRow, type RecordedEvent, readOccurrence } from "@ringrift/protocol";
-import type { GpuInventory, InventoryGpu } from "@ringrift/protocol/internal";
+import type { AlertRow, RecordedEvent } from "@ringrift/protocol";
+import { type GpuInventory, type InventoryGpu, readOccurrence } from "@ringrift/protocol/internal";
 
 /** An alert's start is rounded, and follows its kernel message. */
 const toleranceSeconds = 5;

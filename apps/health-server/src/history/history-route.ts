@@ -1,5 +1,7 @@
-import { type EndpointsApp, pastSeconds, QueryError, routeAdder } from "@ringrift/endpoints";
-import { clusterSeries, type LastHour, nodeSeries, type SqliteStore } from "@ringrift/history";
+import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import { pastSeconds, QueryError } from "@ringrift/endpoints/internal";
+import type { LastHour, SqliteStore } from "@ringrift/history";
+import { clusterSeries, nodeSeries } from "@ringrift/history/internal";
 import {
   gpuHourSchema,
   gpuHourSchemaName,
@@ -7,7 +9,7 @@ import {
   historySchemaName,
   nodeHourSchema,
   nodeHourSchemaName,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { droppedNote } from "../storage/budget-status.ts";
 import type { DiskBudget } from "../storage/disk-budget.ts";
 

@@ -1,6 +1,7 @@
 // core: pure
+
+import { isAvailable } from "@ringrift/cluster-monitor/internal";
 import type { HistoryMinute, LastHour } from "@ringrift/history";
-import { isAvailable } from "@ringrift/orchestrator";
 import type { LeaderView, NodeHealth } from "@ringrift/protocol";
 
 type RateOf = (name: "diskRate" | "networkRate") => number | null;

@@ -1,5 +1,5 @@
 import type { ClusterReader } from "@ringrift/overview/internal";
-import { readOccurrence } from "@ringrift/protocol";
+import { readOccurrence } from "@ringrift/protocol/internal";
 
 const maxQueriesPerRun = 50;
 

@@ -1,4 +1,5 @@
-import { loadConfig, thisMachine } from "@ringrift/config";
+import { loadConfig } from "@ringrift/config";
+import { thisMachine } from "@ringrift/config/internal";
 import { expect, it } from "vitest";
 import { hostSetup } from "./host-setup.ts";
 

@@ -1,8 +1,7 @@
 import { networkInterfaces } from "node:os";
 import type { HealthServerConfig } from "@ringrift/config";
 import type { OverviewOptions } from "@ringrift/overview";
-import { isLoopbackAddress } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { isLoopbackAddress, shellWord } from "@ringrift/protocol/internal";
 
 type HostSetup = ReturnType<NonNullable<OverviewOptions["ownHost"]>>;
 

@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readlinkSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Listening, listen } from "@ringrift/endpoints";
-import { askToJoin, joinToken, type MeshTls } from "@ringrift/mesh";
+import type { MeshTls } from "@ringrift/mesh";
+import { askToJoin, joinToken } from "@ringrift/mesh/internal";
 import type { StatusLink } from "@ringrift/protocol";
 import { afterAll, afterEach, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";

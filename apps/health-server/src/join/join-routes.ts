@@ -1,8 +1,10 @@
 import { open, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { type EndpointsApp, problem, routeAdder } from "@ringrift/endpoints";
-import { answerJoin, type Credentials, type MeshStatus } from "@ringrift/mesh";
+import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import { problem } from "@ringrift/endpoints/internal";
+import type { Credentials, MeshStatus } from "@ringrift/mesh";
+import { answerJoin } from "@ringrift/mesh/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import type { Context } from "hono";
 import { z } from "zod";

@@ -1,5 +1,6 @@
 import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
-import type { LinkState, NodeEndpoint } from "@ringrift/protocol";
+import type { LinkState } from "@ringrift/protocol";
+import type { NodeEndpoint } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { exportedReadings } from "./exported-readings.ts";
 

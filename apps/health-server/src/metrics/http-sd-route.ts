@@ -1,6 +1,7 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
-import { isLoopbackAddress, type NodeHealth, RingRiftError } from "@ringrift/protocol";
+import { type NodeHealth, RingRiftError } from "@ringrift/protocol";
+import { isLoopbackAddress } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { scrapeAddress } from "./scrape-address.ts";
 

@@ -1,5 +1,5 @@
-import { isLoopbackAddress, type NodeHealth } from "@ringrift/protocol";
-import { hostAndPort } from "@ringrift/protocol/internal";
+import type { NodeHealth } from "@ringrift/protocol";
+import { hostAndPort, isLoopbackAddress } from "@ringrift/protocol/internal";
 
 /**
  * The address at which Prometheus scrapes an agent directly; null if it cannot or should not.

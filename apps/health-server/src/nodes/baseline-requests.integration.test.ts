@@ -1,7 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import { type Listening, listen } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
-import { applyProposal, HealthCheckOrchestrator, openAccepts } from "@ringrift/orchestrator";
+import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
+import { applyProposal, openAccepts } from "@ringrift/orchestrator/internal";
 import { afterEach, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { leadWith } from "../leader/leadership.test.kit.ts";

@@ -2,9 +2,9 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
-import { proposalText } from "@ringrift/orchestrator";
+import { proposalText } from "@ringrift/orchestrator/internal";
 import type { Overview } from "@ringrift/overview";
-import { type AcceptAnswer, acceptAnswerSchema, acceptSchemaName } from "@ringrift/protocol";
+import { type AcceptAnswer, acceptAnswerSchema, acceptSchemaName } from "@ringrift/protocol/internal";
 import {
   assertAgent,
   decisionRefusals,

@@ -1,17 +1,16 @@
-import { type EndpointsApp, logLines, type Refusals, routeAdder } from "@ringrift/endpoints";
+import { type EndpointsApp, type Refusals, routeAdder } from "@ringrift/endpoints";
+import { logLines } from "@ringrift/endpoints/internal";
 import type { Mesh } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
+import { type AgentAnswer, type AgentQuestion, RingRiftError } from "@ringrift/protocol";
 import {
-  type AgentAnswer,
-  type AgentQuestion,
   daemonActs,
   daemonAnswerSchema,
   daemonLogsSchema,
   drillAnswerSchema,
   drillOrderSchema,
-  RingRiftError,
-} from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+  shellWord,
+} from "@ringrift/protocol/internal";
 import { assertAgent, nodeRefusals } from "../decisions/proposals.ts";
 
 export interface DaemonRouteParts {

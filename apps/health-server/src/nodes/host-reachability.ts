@@ -1,6 +1,7 @@
 import { createConnection } from "node:net";
 import type { MeshStatus } from "@ringrift/mesh";
-import { isLoopbackAddress, type NodeEndpoint, type NodeHealth } from "@ringrift/protocol";
+import type { NodeHealth } from "@ringrift/protocol";
+import { isLoopbackAddress, type NodeEndpoint } from "@ringrift/protocol/internal";
 
 /** Agents that fail together share a cause, so a sample is enough. */
 const maxProbedHosts = 50;

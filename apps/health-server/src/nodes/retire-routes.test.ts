@@ -1,6 +1,7 @@
 import { type Listening, listen } from "@ringrift/endpoints";
 import { type AgreedView, type Mesh, MeshError } from "@ringrift/mesh";
-import { applyProposal, HealthCheckOrchestrator, retiredNodes } from "@ringrift/orchestrator";
+import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
+import { applyProposal, retiredNodes } from "@ringrift/orchestrator/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addRetireRoutes } from "./retire-routes.ts";

@@ -1,7 +1,7 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import { reasonSchema } from "@ringrift/orchestrator";
+import { reasonSchema } from "@ringrift/orchestrator/internal";
 import type { Overview } from "@ringrift/overview";
-import { type RetirementAnswer, retirementAnswerSchema } from "@ringrift/protocol";
+import { type RetirementAnswer, retirementAnswerSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import {
   assertAgent,

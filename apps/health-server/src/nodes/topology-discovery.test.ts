@@ -1,7 +1,7 @@
-import { deflateView, inflateView } from "@ringrift/mesh";
+import { deflateView, inflateView } from "@ringrift/mesh/internal";
 import { member } from "@ringrift/overview/test-kit";
-import { type CheckReport, type LeaderView, nodeDetailSchema } from "@ringrift/protocol";
-import type { TopologyLabels } from "@ringrift/protocol/internal";
+import type { CheckReport, LeaderView } from "@ringrift/protocol";
+import { nodeDetailSchema, type TopologyLabels } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { ScriptedLeader } from "../../sim/scripted-leader.ts";
 

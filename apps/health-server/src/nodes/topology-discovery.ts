@@ -1,5 +1,6 @@
 import type { Overview } from "@ringrift/overview";
-import { errorText, type Scheduler, schedulerNames } from "@ringrift/protocol";
+import type { Scheduler } from "@ringrift/protocol";
+import { errorText, schedulerNames } from "@ringrift/protocol/internal";
 import type { SchedulerInventory, SchedulerReader } from "@ringrift/scheduler/internal";
 import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import type { Task } from "../tasks/task-runner.ts";

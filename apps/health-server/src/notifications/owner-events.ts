@@ -5,10 +5,12 @@ import type { RunningJob } from "@ringrift/jobs";
 import { crashLoopRestarts, runningJobPlan } from "@ringrift/jobs/internal";
 import type { OwnerFailure, OwnerProblem } from "@ringrift/notify/internal";
 import { planJobAdvice } from "@ringrift/presentation/internal";
-import { type JobAdvice, type JobOwner, jobText, type OpenFault, type PastJob } from "@ringrift/protocol";
+import type { JobOwner, OpenFault, PastJob } from "@ringrift/protocol";
 import {
   arrayIdOf,
   endedJobState,
+  type JobAdvice,
+  jobText,
   type OwnerEvent,
   ownerStep,
   type RequeueRecord,

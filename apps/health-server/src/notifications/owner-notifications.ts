@@ -7,8 +7,8 @@ import {
   stepOwners,
 } from "@ringrift/notify/internal";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
-import { alertDelaySeconds, type JobOwner, type OpenFault } from "@ringrift/protocol";
-import { jobUser, ownerProblemKinds } from "@ringrift/protocol/internal";
+import type { JobOwner, OpenFault } from "@ringrift/protocol";
+import { alertDelaySeconds, jobUser, ownerProblemKinds } from "@ringrift/protocol/internal";
 import { ownerFailure, ownerProblem, ownerRequeue, type Recipient } from "./owner-events.ts";
 
 /** An agent records an exit only after Slurm has ended the job, which can include an epilog. */

@@ -1,6 +1,7 @@
 import { AlertMessages, completeReceiver } from "@ringrift/notify";
-import { applyProposal, proposalText, receivers } from "@ringrift/orchestrator";
-import { type ReceiverList, RingRiftError } from "@ringrift/protocol";
+import { applyProposal, proposalText, receivers } from "@ringrift/orchestrator/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import type { ReceiverList } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addReceiverRoutes } from "./receiver-routes.ts";

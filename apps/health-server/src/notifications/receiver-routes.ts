@@ -1,17 +1,16 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import { type AlertMessages, completeReceiver, receiverForms } from "@ringrift/notify";
-import { targetTag } from "@ringrift/notify/internal";
-import { assertAddable } from "@ringrift/orchestrator";
+import { type AlertMessages, completeReceiver } from "@ringrift/notify";
+import { receiverForms, targetTag } from "@ringrift/notify/internal";
+import { assertAddable } from "@ringrift/orchestrator/internal";
+import { type ReceiverSettings, RingRiftError } from "@ringrift/protocol";
 import {
   type ReceiverList,
-  type ReceiverSettings,
-  RingRiftError,
   receiverKindsSchema,
   receiverListSchema,
   receiverListSchemaName,
   receiverSettingsSchema,
   receiverTestSchema,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { z } from "zod";
 import type { AlertParts } from "../alerts/alert-routes.ts";
 import { decisionRefusals, refusedOrUndecided } from "../decisions/proposals.ts";

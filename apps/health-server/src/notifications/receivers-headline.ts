@@ -1,6 +1,6 @@
 // core: pure
-import type { ReceiverList, ReceiverRow } from "@ringrift/protocol";
-import { isOwnerReceiver } from "@ringrift/protocol/internal";
+import type { ReceiverRow } from "@ringrift/protocol";
+import { isOwnerReceiver, type ReceiverList } from "@ringrift/protocol/internal";
 
 const and = new Intl.ListFormat("en-GB");
 

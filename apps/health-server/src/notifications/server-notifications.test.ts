@@ -1,4 +1,4 @@
-import { applyProposal } from "@ringrift/orchestrator";
+import { applyProposal } from "@ringrift/orchestrator/internal";
 import { member } from "@ringrift/overview/test-kit";
 import { createFault, type JobOwner, type NodeRun, type OpenFault } from "@ringrift/protocol";
 import type { JobOutcome } from "@ringrift/protocol/internal";

@@ -5,8 +5,8 @@ import { targetTag } from "@ringrift/notify/internal";
 import type { AlertRules } from "@ringrift/orchestrator";
 import { memoize, type NotificationSource, notifierFacts, type Overview } from "@ringrift/overview/internal";
 import type { Clock, StateFile } from "@ringrift/program";
-import { isLoopbackAddress, type OpenFault, type ReceiverSettings } from "@ringrift/protocol";
-import { isOwnerReceiver } from "@ringrift/protocol/internal";
+import type { OpenFault, ReceiverSettings } from "@ringrift/protocol";
+import { isLoopbackAddress, isOwnerReceiver } from "@ringrift/protocol/internal";
 import { OwnerNotifications, type OwnerParts } from "./owner-notifications.ts";
 
 type Source = OwnerParts["overview"] &

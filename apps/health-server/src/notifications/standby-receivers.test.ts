@@ -1,4 +1,5 @@
-import { createFault, receiverListSchema } from "@ringrift/protocol";
+import { createFault } from "@ringrift/protocol";
+import { receiverListSchema } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { interceptHttp } from "../../sim/index.ts";
 import { RecoveryServer } from "../recovery/server-recovery.test.kit.ts";

@@ -1,6 +1,7 @@
 import { type Listening, listen } from "@ringrift/endpoints";
 import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
-import { type Drain, type NodeHealth, noRecovery } from "@ringrift/protocol";
+import type { Drain, NodeHealth } from "@ringrift/protocol";
+import { noRecovery } from "@ringrift/protocol/internal";
 import type { WorkScheduler } from "@ringrift/recovery";
 import { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { afterEach, expect, it } from "vitest";

@@ -1,16 +1,14 @@
 import { type EndpointsApp, type Refusals, routeAdder } from "@ringrift/endpoints";
 import { operatorName } from "@ringrift/endpoints/internal";
-import { operatorSchema, reasonSchema } from "@ringrift/orchestrator";
+import { operatorSchema, reasonSchema } from "@ringrift/orchestrator/internal";
+import { type NodeHealth, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
 import {
   type DrainAnswer,
   drainAnswerSchema,
   drainAnswerSchemaName,
   drainListSchema,
   drainListSchemaName,
-  type NodeHealth,
-  RingRiftError,
-  type SchedulerAccess,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import type { NodeRef, SchedulerReader } from "@ringrift/scheduler/internal";
 import { z } from "zod";
 import { emptyBody, nodeRefusals } from "../decisions/proposals.ts";

@@ -1,5 +1,5 @@
-import { type DrainAnswer, RingRiftError, schedulerNames } from "@ringrift/protocol";
-import { problemText, shellWord } from "@ringrift/protocol/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { type DrainAnswer, problemText, schedulerNames, shellWord } from "@ringrift/protocol/internal";
 import { hasLastingDrain, isRebootPending, keepOwn } from "@ringrift/recovery/internal";
 import {
   type DrainOrder,

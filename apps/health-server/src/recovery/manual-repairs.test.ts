@@ -1,4 +1,4 @@
-import { applyProposal, proposalText } from "@ringrift/orchestrator";
+import { applyProposal, proposalText } from "@ringrift/orchestrator/internal";
 import { createFault } from "@ringrift/protocol";
 import type { Repair } from "@ringrift/protocol/internal";
 import { expect, it, vi } from "vitest";

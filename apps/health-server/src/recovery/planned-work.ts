@@ -1,7 +1,7 @@
-import { labelsOf, silenceOf } from "@ringrift/orchestrator";
+import { labelsOf, silenceOf } from "@ringrift/orchestrator/internal";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
-import { type DrainAnswer, RingRiftError, type Silence, silencedNodes } from "@ringrift/protocol";
-import { isDrainSilence } from "@ringrift/protocol/internal";
+import { RingRiftError, type Silence } from "@ringrift/protocol";
+import { type DrainAnswer, isDrainSilence, silencedNodes } from "@ringrift/protocol/internal";
 import type { RecoveryCluster } from "@ringrift/recovery";
 import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { releaseProposals } from "../alerts/drain-silences.ts";

@@ -1,4 +1,4 @@
-import { labelsOf, silenceOf } from "@ringrift/orchestrator";
+import { labelsOf, silenceOf } from "@ringrift/orchestrator/internal";
 import type { ClusterReader } from "@ringrift/overview/internal";
 
 /** Why a node's automatic reboot must wait: a silence covers the whole node, or the silences are unknown. */

@@ -1,5 +1,6 @@
 // core: pure
-import { type AlertRules, isAbout } from "@ringrift/orchestrator";
+import type { AlertRules } from "@ringrift/orchestrator";
+import { isAbout } from "@ringrift/orchestrator/internal";
 import { clip, type RecoveryPolicy } from "@ringrift/protocol/internal";
 
 type Node = Parameters<typeof isAbout>[1];

@@ -1,5 +1,5 @@
-import { type AlertRow, type Drain, noRecovery } from "@ringrift/protocol";
-import { SchedulerError, type SchedulerReading } from "@ringrift/protocol/internal";
+import type { AlertRow, Drain } from "@ringrift/protocol";
+import { noRecovery, SchedulerError, type SchedulerReading } from "@ringrift/protocol/internal";
 import type { SchedulerReader } from "@ringrift/scheduler/internal";
 import { expect, it } from "vitest";
 import type { LeaderTerm } from "../leader/leadership.ts";

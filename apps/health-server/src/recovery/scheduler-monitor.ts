@@ -1,6 +1,7 @@
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
-import { errorText, type Scheduler } from "@ringrift/protocol";
+import type { Scheduler } from "@ringrift/protocol";
 import {
+  errorText,
   isManagedDrain,
   isSchedulerFault,
   maxDrainedGpus,

@@ -1,4 +1,9 @@
-import { applyProposal, missingProposals, proposalText, readDecisions } from "@ringrift/orchestrator";
+import {
+  applyProposal,
+  missingProposals,
+  proposalText,
+  readDecisions,
+} from "@ringrift/orchestrator/internal";
 import { createFault } from "@ringrift/protocol";
 import { expect, it, vi } from "vitest";
 import { actionCount, RecoveryServer, repairUntil, serverWithFault } from "./server-recovery.test.kit.ts";

@@ -2,7 +2,8 @@ import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { operatorName } from "@ringrift/endpoints/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
-import { type AlertRules, operatorSchema, reasonSchema } from "@ringrift/orchestrator";
+import type { AlertRules } from "@ringrift/orchestrator";
+import { operatorSchema, reasonSchema } from "@ringrift/orchestrator/internal";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { shownRepairs } from "@ringrift/overview/internal";
 import {

@@ -1,5 +1,5 @@
 import type { MemberView } from "@ringrift/mesh";
-import { applyProposal } from "@ringrift/orchestrator";
+import { applyProposal } from "@ringrift/orchestrator/internal";
 import { member } from "@ringrift/overview/test-kit";
 import { RingRiftError } from "@ringrift/protocol";
 import type { ScheduledNode } from "@ringrift/recovery";

@@ -3,9 +3,9 @@ import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { AlertRules } from "@ringrift/orchestrator";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import type { ProgramContext } from "@ringrift/program";
-import { type Alert, errorText, type NodeHealth, RingRiftError } from "@ringrift/protocol";
-import type { MaintenanceAnswer, MaintenanceOrder } from "@ringrift/protocol/internal";
-import { LeaderRecovery, type RecoveryLimits, recoveryLimits, SchedulerError } from "@ringrift/recovery";
+import { type Alert, type NodeHealth, RingRiftError } from "@ringrift/protocol";
+import { errorText, type MaintenanceAnswer, type MaintenanceOrder } from "@ringrift/protocol/internal";
+import { LeaderRecovery, type RecoveryLimits, SchedulerError } from "@ringrift/recovery";
 import {
   type AutomationVerdict,
   LeaderRepairs,
@@ -14,6 +14,7 @@ import {
   type NodeAutomationFacts,
   nodeAutomation,
   ProblemPublisher,
+  recoveryLimits,
 } from "@ringrift/recovery/internal";
 import type { SchedulerConnection } from "@ringrift/scheduler/internal";
 import type { Leadership, LeaderTerm, LeaderWork } from "../leader/leadership.ts";

@@ -1,4 +1,5 @@
-import { createFault, noRecovery } from "@ringrift/protocol";
+import { createFault } from "@ringrift/protocol";
+import { noRecovery } from "@ringrift/protocol/internal";
 import { expect, it, vi } from "vitest";
 import { RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
 

@@ -2,8 +2,8 @@ import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { currentDecisions } from "@ringrift/job-tracker/internal";
 import type { RunningJob } from "@ringrift/jobs";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
-import { errorText } from "@ringrift/protocol";
 import {
+  errorText,
   type JobRequeueAnswer,
   jobRequeueAnswerSchema,
   type RequeueCoverage,

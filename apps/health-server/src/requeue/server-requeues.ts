@@ -2,10 +2,12 @@ import type { EndpointsApp } from "@ringrift/endpoints";
 import { hangEvents, isObservedHang, readHang } from "@ringrift/jobs/internal";
 import type { Overview } from "@ringrift/overview";
 import { isRequeued, restartOf } from "@ringrift/presentation/internal";
-import { type Alert, errorText, jobOfSubject } from "@ringrift/protocol";
+import type { Alert } from "@ringrift/protocol";
 import {
   type AuditRecord,
   defaultRestartLimit,
+  errorText,
+  jobOfSubject,
   type RequeuePolicy,
   SchedulerError,
   singleLine,

@@ -1,5 +1,6 @@
 // core: pure
-import { type ReadingCondition, spanOf } from "@ringrift/orchestrator";
+import type { ReadingCondition } from "@ringrift/orchestrator";
+import { spanOf } from "@ringrift/orchestrator/internal";
 
 /** For how many minutes of the time each value would have raised an alert, as a PromQL query. */
 export function prometheusQuery(

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { completeReceiver } from "@ringrift/notify";
-import { loadRulesFile } from "@ringrift/orchestrator";
+import { loadRulesFile } from "@ringrift/orchestrator/internal";
 import { Reloads } from "@ringrift/program/internal";
 import type { Fault } from "@ringrift/protocol";
 import { expect, it, onTestFinished } from "vitest";

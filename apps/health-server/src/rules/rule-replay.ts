@@ -1,22 +1,13 @@
 import type { EventLog, NodeSeriesName, SqliteStore } from "@ringrift/history";
+import type { AlertRule, EventCondition, LabelledNode, ReadingCondition } from "@ringrift/orchestrator";
+import { eventSpans, isAbout, replayAlerts, type Span } from "@ringrift/orchestrator/internal";
+import type { AlertRow, ListedEvent } from "@ringrift/protocol";
 import {
-  type AlertRule,
-  type EventCondition,
-  eventSpans,
-  isAbout,
-  type LabelledNode,
-  type ReadingCondition,
-  replayAlerts,
-  type Span,
-} from "@ringrift/orchestrator";
-import {
-  type AlertRow,
   alertDelaySeconds,
-  type ListedEvent,
   type RuleTest,
   type RuleTestNode,
   ruleTestSchemaName,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";
 import { prometheusQuery } from "./prometheus-query.ts";
 import { describeRule, type TestedRule } from "./tested-rule.ts";

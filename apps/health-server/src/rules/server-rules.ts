@@ -1,12 +1,7 @@
 import type { EventLog } from "@ringrift/history";
 import { completeReceiver } from "@ringrift/notify";
-import {
-  type AlertRules,
-  type HealthCheckOrchestrator,
-  loadRulesFile,
-  type NodeEvent,
-  noRules,
-} from "@ringrift/orchestrator";
+import type { AlertRules, HealthCheckOrchestrator, NodeEvent } from "@ringrift/orchestrator";
+import { loadRulesFile, noRules } from "@ringrift/orchestrator/internal";
 import type { Clock } from "@ringrift/program";
 import type { RecordedEvent } from "@ringrift/protocol";
 

@@ -1,6 +1,8 @@
 // core: pure
-import { type AlertRule, type AlertRules, conditionText, readCondition } from "@ringrift/orchestrator";
-import { faultCatalog, nearestName } from "@ringrift/protocol";
+import type { AlertRule, AlertRules } from "@ringrift/orchestrator";
+import { conditionText, readCondition } from "@ringrift/orchestrator/internal";
+import { faultCatalog } from "@ringrift/protocol";
+import { nearestName } from "@ringrift/protocol/internal";
 
 /** What somebody tests: a rule, or a kind of fault whose alerts the history has. */
 export type TestedRule = { readonly rule: AlertRule } | { readonly kind: string };

@@ -1,5 +1,6 @@
 // core: pure
-import { type FaultKind, faultCatalog, faultsByPart, type Runbook, runbookOf } from "@ringrift/protocol";
+import { type FaultKind, faultCatalog } from "@ringrift/protocol";
+import { faultsByPart, type Runbook, runbookOf } from "@ringrift/protocol/internal";
 import { escapeHtml, inline, type PlainPage } from "../api/plain-page.ts";
 
 /** Only valid names match, because the page repeats the name in its advice. */

@@ -1,6 +1,6 @@
 import { isIPv4 } from "node:net";
-import type { SelfFacts } from "@ringrift/mesh";
-import { isLoopbackAddress } from "@ringrift/protocol";
+import type { SelfFacts } from "@ringrift/mesh/internal";
+import { isLoopbackAddress } from "@ringrift/protocol/internal";
 
 export function isWildcard(host: string): boolean {
   return ["0.0.0.0", "::", "[::]"].includes(host);

@@ -1,6 +1,8 @@
 // core: pure
-import { credentialFaults, credentialsReport, type MeshStatus } from "@ringrift/mesh";
-import { NodeCondition } from "@ringrift/orchestrator";
+
+import type { MeshStatus } from "@ringrift/mesh";
+import { credentialFaults, credentialsReport } from "@ringrift/mesh/internal";
+import { NodeCondition } from "@ringrift/orchestrator/internal";
 import type { Clock } from "@ringrift/program";
 import {
   type CheckReport,

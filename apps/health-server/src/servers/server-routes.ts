@@ -1,6 +1,6 @@
 import { type EndpointsApp, type Refusals, routeAdder } from "@ringrift/endpoints";
 import type { Mesh, MeshStatus } from "@ringrift/mesh";
-import { type ServersAnswer, serversAnswerSchema, serversSchemaName } from "@ringrift/protocol";
+import { type ServersAnswer, serversAnswerSchema, serversSchemaName } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { emptyBody, refusedOrUndecided } from "../decisions/proposals.ts";
 

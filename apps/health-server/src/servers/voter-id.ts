@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { pathExists } from "@ringrift/files";
-import { findSelf, type SelfFacts, type ServerAddress } from "@ringrift/mesh";
-import { registeredAddress } from "@ringrift/mesh/internal";
+import type { ServerAddress } from "@ringrift/mesh";
+import { findSelf, registeredAddress, type SelfFacts } from "@ringrift/mesh/internal";
 
 export interface VoterIdentity {
   readonly self: string;

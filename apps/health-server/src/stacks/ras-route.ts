@@ -1,8 +1,8 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { describeRas, hasStartedTraining, isHung, isRasFailure, rasNodes } from "@ringrift/jobs/internal";
 import type { Overview } from "@ringrift/overview";
-import { errorText, RingRiftError } from "@ringrift/protocol";
-import { jobRasSchema } from "@ringrift/protocol/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText, jobRasSchema } from "@ringrift/protocol/internal";
 import type { StacksRouteParts } from "./stacks-route.ts";
 
 type Parts = StacksRouteParts & { readonly overview: Pick<Overview, "jobTracker"> };

@@ -2,8 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
-import { errorText, type JobOwner, RingRiftError } from "@ringrift/protocol";
-import { jobStacksSchema } from "@ringrift/protocol/internal";
+import { type JobOwner, RingRiftError } from "@ringrift/protocol";
+import { errorText, jobStacksSchema } from "@ringrift/protocol/internal";
 import { mergeStacks, type NodeResult } from "./merge-stacks.ts";
 
 export interface StacksRouteParts {

@@ -1,6 +1,6 @@
 // core: pure
 import type { MetricFamily } from "@ringrift/metrics";
-import { bytesText } from "@ringrift/orchestrator";
+import { bytesText } from "@ringrift/orchestrator/internal";
 import type { CheckReport } from "@ringrift/protocol";
 import type { Detail } from "./budget-plan.ts";
 import type { StoredBytes } from "./data-volume.ts";

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { SavedOverview } from "@ringrift/overview";
-import { createFault, type LeaderView, packedViewSchema } from "@ringrift/protocol";
-import { emptyPackedView } from "@ringrift/protocol/internal";
+import { createFault, type LeaderView } from "@ringrift/protocol";
+import { emptyPackedView, packedViewSchema } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { createClusterFile } from "./cluster-file.ts";
 

@@ -1,5 +1,6 @@
-import { deflateView, inflateView } from "@ringrift/mesh";
-import { overviewTimes, type SavedOverview, savedOverviewSchema } from "@ringrift/overview";
+import { deflateView, inflateView } from "@ringrift/mesh/internal";
+import type { SavedOverview } from "@ringrift/overview";
+import { overviewTimes, savedOverviewSchema } from "@ringrift/overview/internal";
 import { createStateFile, type StateFile } from "@ringrift/program";
 import type { Shape } from "@ringrift/protocol";
 import { z } from "zod";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Logger } from "@ringrift/program";
-import { errorText } from "@ringrift/protocol";
+import type { Logger } from "@ringrift/program/internal";
+import { errorText } from "@ringrift/protocol/internal";
 import { type BudgetStep, budgetOf, type DiskFacts, planBudget, roomOf } from "./budget-plan.ts";
 import { type BudgetStatus, budgetAdvice, details, withinRetention } from "./budget-status.ts";
 import type { ServerDisk } from "./server-storage.ts";

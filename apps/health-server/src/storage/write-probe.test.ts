@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { HistoryError, type HistoryErrorCode } from "@ringrift/history";
+import { HistoryError, type HistoryErrorCode } from "@ringrift/history/internal";
 import { expect, it } from "vitest";
 import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
 import { WriteProbe } from "./write-probe.ts";

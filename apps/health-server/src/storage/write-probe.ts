@@ -1,4 +1,4 @@
-import { HistoryError } from "@ringrift/history";
+import { HistoryError } from "@ringrift/history/internal";
 import type { TaskRunner } from "../tasks/task-runner.ts";
 import type { ServerDisk } from "./server-storage.ts";
 

@@ -1,4 +1,4 @@
-import { type Logger, RegularWork } from "@ringrift/program";
+import { type Logger, RegularWork } from "@ringrift/program/internal";
 
 /** The shortest interval. Other intervals should be multiples of it. */
 export const tickMs = 1000;

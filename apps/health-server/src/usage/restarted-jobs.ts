@@ -1,6 +1,6 @@
 import type { EventLog } from "@ringrift/history";
-import { type PastJob, readOccurrence } from "@ringrift/protocol";
-import { isSameTime } from "@ringrift/protocol/internal";
+import type { PastJob } from "@ringrift/protocol";
+import { isSameTime, readOccurrence } from "@ringrift/protocol/internal";
 
 /** A restart is recorded within this time of the attempt's end. */
 const marginSeconds = 3600;

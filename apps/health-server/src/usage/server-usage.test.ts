@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { HistoryError } from "@ringrift/history";
+import { HistoryError } from "@ringrift/history/internal";
 import { UsageStore } from "@ringrift/usage/internal";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { leadWith } from "../leader/leadership.test.kit.ts";

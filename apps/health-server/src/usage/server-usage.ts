@@ -1,12 +1,11 @@
 import type { HealthServerConfig } from "@ringrift/config";
 import type { EndpointsApp } from "@ringrift/endpoints";
-import { HistoryError } from "@ringrift/history";
+import { HistoryError } from "@ringrift/history/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import type { ProgramContext } from "@ringrift/program";
-import { errorText } from "@ringrift/protocol";
-import type { UsageNote } from "@ringrift/protocol/internal";
+import { errorText, type UsageNote } from "@ringrift/protocol/internal";
 import type { SchedulerConnection } from "@ringrift/scheduler/internal";
 import {
   BufferedBlocks,

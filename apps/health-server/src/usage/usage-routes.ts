@@ -1,5 +1,5 @@
-import { type EndpointsApp, pastSeconds, QueryError, routeAdder, wholeNumber } from "@ringrift/endpoints";
-import { ExportStreams, streamBody } from "@ringrift/endpoints/internal";
+import { type EndpointsApp, routeAdder, wholeNumber } from "@ringrift/endpoints";
+import { ExportStreams, pastSeconds, QueryError, streamBody } from "@ringrift/endpoints/internal";
 import {
   type JobArray,
   reliabilitySchema,

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { learntServers } from "@ringrift/config";
+import { learntServers } from "@ringrift/config/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import { baselineVersion, isBeforeBaseline } from "@ringrift/protocol/internal";
 import type { Changes } from "../host/changes.ts";

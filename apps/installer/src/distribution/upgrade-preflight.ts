@@ -1,4 +1,4 @@
-import { learntServers } from "@ringrift/config";
+import { learntServers } from "@ringrift/config/internal";
 import { connectionFault } from "@ringrift/http-client";
 import { RingRiftError } from "@ringrift/protocol";
 import { baselineVersion, isBeforeBaseline } from "@ringrift/protocol/internal";

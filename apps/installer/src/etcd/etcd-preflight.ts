@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { EtcdError, loadEtcdAccess } from "@ringrift/elector-etcd";
-import { checkEtcd } from "@ringrift/elector-etcd/internal";
+import { loadEtcdAccess } from "@ringrift/elector-etcd";
+import { checkEtcd, EtcdError } from "@ringrift/elector-etcd/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import { textOf } from "../host/changes.ts";
 import type { InstallPaths } from "../host/install-paths.ts";

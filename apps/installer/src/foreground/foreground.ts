@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
-import { exitCodes } from "@ringrift/program";
+import { exitCodes } from "@ringrift/program/internal";
 import type { InstallPaths } from "../host/install-paths.ts";
 import { configsOf } from "../plan/plan.ts";
 import type { ServiceConfig } from "../plan/service-config.ts";

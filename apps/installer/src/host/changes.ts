@@ -1,7 +1,8 @@
 import { lstatSync, mkdirSync, readdirSync, realpathSync, rmdirSync, statSync, unlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathExists, readIfExistsSync, replaceFileSync } from "@ringrift/files";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 
 /** Every change to the host goes through this class, so that a dry run prints the same steps as a real one. */
 export class Changes {

@@ -1,5 +1,6 @@
 import { type ConnectionFault, connectionFault } from "@ringrift/http-client";
-import { askToJoin, type Keyring } from "@ringrift/mesh";
+import type { Keyring } from "@ringrift/mesh";
+import { askToJoin } from "@ringrift/mesh/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import { readServerAddress } from "@ringrift/protocol/internal";
 import { z } from "zod";

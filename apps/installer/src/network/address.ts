@@ -1,5 +1,6 @@
 import { BlockList, isIP, isIPv6 } from "node:net";
-import { isLoopbackAddress, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { isLoopbackAddress } from "@ringrift/protocol/internal";
 
 export interface HostNetwork {
   /** All addresses of this host. */

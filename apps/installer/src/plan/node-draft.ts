@@ -1,5 +1,5 @@
-import { isLoopbackAddress, RingRiftError } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { isLoopbackAddress, shellWord } from "@ringrift/protocol/internal";
 import type { InstallPaths } from "../host/install-paths.ts";
 import { type JoinResponse, requestJoin, serverUrl } from "../join/join-request.ts";
 import { joinTarget } from "../secure/ca-pin.ts";

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { learntServersWriter } from "@ringrift/config";
+import { learntServersWriter } from "@ringrift/config/internal";
 import { makeUnreadable } from "@ringrift/files/test-kit";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { type InstallPaths, pathsIn } from "../host/install-paths.ts";

@@ -1,7 +1,9 @@
 import { join } from "node:path";
 import type { HealthServerConfig, NodeAgentConfig } from "@ringrift/config";
-import { loadCredentials, parseKeyring, verifyCredentials } from "@ringrift/mesh";
-import { isLoopbackAddress, RingRiftError } from "@ringrift/protocol";
+import { loadCredentials } from "@ringrift/mesh";
+import { parseKeyring, verifyCredentials } from "@ringrift/mesh/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { isLoopbackAddress } from "@ringrift/protocol/internal";
 import { type EtcdOptions, etcdDraft, rejectEtcdOnNode } from "../etcd/etcd-options.ts";
 import { fileExists, textOf } from "../host/changes.ts";
 import type { InstallPaths } from "../host/install-paths.ts";

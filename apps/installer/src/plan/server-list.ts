@@ -1,5 +1,6 @@
-import { learntServers } from "@ringrift/config";
-import { findSelf, parseServers, type SelfFacts } from "@ringrift/mesh";
+import { learntServers } from "@ringrift/config/internal";
+import { parseServers } from "@ringrift/mesh";
+import { findSelf, type SelfFacts } from "@ringrift/mesh/internal";
 import { readServerAddress } from "@ringrift/protocol/internal";
 import type { InstallPaths } from "../host/install-paths.ts";
 import { serverUrl } from "../join/join-request.ts";

@@ -5,9 +5,10 @@ import {
   loadConfig,
   type Machine,
   type NodeAgentConfig,
-  thisMachine,
 } from "@ringrift/config";
-import { findSelf, type Keyring, parseKeyring, parseServers } from "@ringrift/mesh";
+import { thisMachine } from "@ringrift/config/internal";
+import { type Keyring, parseServers } from "@ringrift/mesh";
+import { findSelf, parseKeyring } from "@ringrift/mesh/internal";
 import { textOf } from "../host/changes.ts";
 import type { InstallPaths } from "../host/install-paths.ts";
 import { serverUrl } from "../join/join-request.ts";

@@ -5,7 +5,7 @@ import { duplexPair } from "node:stream";
 import { connect, createSecureContext, TLSSocket } from "node:tls";
 import { connectionFault } from "@ringrift/http-client";
 import { issueServerCertificate } from "@ringrift/mesh/internal/certificates";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { tlsError } from "./options.ts";
 
 /** What a server proves its identity with, as PEM. */

@@ -1,4 +1,5 @@
-import { type HealthServerConfig, learntServers } from "@ringrift/config";
+import type { HealthServerConfig } from "@ringrift/config";
+import { learntServers } from "@ringrift/config/internal";
 import { type ConnectionFault, connectionFault } from "@ringrift/http-client";
 import { textOf } from "../host/changes.ts";
 import type { InstallPaths } from "../host/install-paths.ts";

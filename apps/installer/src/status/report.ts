@@ -1,5 +1,6 @@
 import { homedir } from "node:os";
-import { joinToken, loadKeyring } from "@ringrift/mesh";
+import { loadKeyring } from "@ringrift/mesh";
+import { joinToken } from "@ringrift/mesh/internal";
 import { shellWord } from "@ringrift/protocol/internal";
 import type { Changes } from "../host/changes.ts";
 import { type InstallPaths, systemPaths } from "../host/install-paths.ts";

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { learntServers, type NodeAgentConfig } from "@ringrift/config";
+import type { NodeAgentConfig } from "@ringrift/config";
+import { learntServers } from "@ringrift/config/internal";
 import { HttpClient, loadClientTls, readBody } from "@ringrift/http-client";
 import { registeredAddress } from "@ringrift/mesh/internal";
 import { RingRiftError } from "@ringrift/protocol";

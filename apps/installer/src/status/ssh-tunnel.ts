@@ -1,6 +1,5 @@
 import { hostname } from "node:os";
-import { isLoopbackAddress } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { isLoopbackAddress, shellWord } from "@ringrift/protocol/internal";
 
 /** Instructions for opening the dashboard through an SSH tunnel. Empty outside an SSH session. */
 export function sshTunnel(port: number | string, variables: NodeJS.ProcessEnv): string[] {

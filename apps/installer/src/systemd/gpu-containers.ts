@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 
 /** A container ID, or the parent cgroup of a runtime. The conmon processes of Podman and CRI-O run on the host. */
 const containerCgroup = /(?<!conmon)[-/:][0-9a-f]{64}\b|\/docker-[^/\n]+\.scope|\/lxc\.payload/;

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { learntServers } from "@ringrift/config";
+import { learntServers } from "@ringrift/config/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import { keepCommand, npmInstallDirs, removeOtherCopies } from "../distribution/installed-builds.ts";
 import type { Changes } from "../host/changes.ts";

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createSqliteStore, nodeSeries } from "@ringrift/history";
+import { createSqliteStore } from "@ringrift/history";
+import { nodeSeries } from "@ringrift/history/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { writeYesterday } from "./yesterday.ts";
 

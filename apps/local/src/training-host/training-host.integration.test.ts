@@ -1,7 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createProbes, createRunWatch, type ProbeOutcome, runProbe } from "@ringrift/probes";
+import { createProbes, type ProbeOutcome, runProbe } from "@ringrift/probes";
+import { createRunWatch } from "@ringrift/probes/internal";
 import type { GpuStatus } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type HostPlan, TrainingHost } from "./training-host.ts";

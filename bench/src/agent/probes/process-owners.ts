@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { createProcessOwners, type ProcessOwners } from "@ringrift/probes";
+import { createProcessOwners, type ProcessOwners } from "@ringrift/probes/internal";
 import type { JobOwner } from "@ringrift/protocol";
 
 /**

@@ -1,5 +1,6 @@
 // core: pure
-import type { AgreedCopy, AgreedStamp } from "@ringrift/protocol";
+import type { AgreedCopy } from "@ringrift/protocol";
+import type { AgreedStamp } from "@ringrift/protocol/internal";
 
 /** The copy of a voter that has no value yet. */
 export const noCopy: AgreedCopy = { term: 0, version: 0, value: "" };

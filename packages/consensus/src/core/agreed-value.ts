@@ -1,4 +1,5 @@
-import type { AgreedCopy, AgreedStamp } from "@ringrift/protocol";
+import type { AgreedCopy } from "@ringrift/protocol";
+import type { AgreedStamp } from "@ringrift/protocol/internal";
 import { compareStamps, noCopy } from "./agreed-copy.ts";
 import type { ElectionEffect, ElectionState } from "./election-state.ts";
 import { majority } from "./quorum.ts";

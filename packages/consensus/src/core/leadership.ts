@@ -1,4 +1,5 @@
-import type { AgreedStamp, ServerList } from "@ringrift/protocol";
+import type { ServerList } from "@ringrift/protocol";
+import type { AgreedStamp } from "@ringrift/protocol/internal";
 import { countHolder, persisted, replace, restore, valueFor } from "./agreed-value.ts";
 import type { ElectionEffect, ElectionState } from "./election-state.ts";
 import { countListHolder, type ListChange, mayFollow, restoreList, setList } from "./list-change.ts";

@@ -1,4 +1,5 @@
-import { type AgreedCopy, decodeFrame, encodeFrame, isRefused } from "@ringrift/protocol";
+import type { AgreedCopy } from "@ringrift/protocol";
+import { decodeFrame, encodeFrame, isRefused } from "@ringrift/protocol/internal";
 import { beforeEach, describe, expect, test } from "vitest";
 import { listOf, serversOf } from "../../sim/lists.ts";
 import { clock, give, receive, sent, startMs } from "../../test/lone-voter.ts";

@@ -1,4 +1,5 @@
-import type { LinkState, NodeRole, ObservationFrame } from "@ringrift/protocol";
+import type { LinkState, NodeRole } from "@ringrift/protocol";
+import type { ObservationFrame } from "@ringrift/protocol/internal";
 
 /** Orders the lives of one node: a restart has a newer `boot`, a refutation a higher `counter`. */
 export type Incarnation = ObservationFrame["incarnation"];

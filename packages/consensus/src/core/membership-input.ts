@@ -1,4 +1,5 @@
-import type { LinkState, NodeRole, ObservationFrame } from "@ringrift/protocol";
+import type { LinkState, NodeRole } from "@ringrift/protocol";
+import type { ObservationFrame } from "@ringrift/protocol/internal";
 import type { Incarnation, MemberReason } from "./member.ts";
 
 /** What one server reports to another about a member, with ages because clocks differ. */

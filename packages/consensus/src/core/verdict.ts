@@ -1,4 +1,5 @@
-import type { LinkState, VerdictMemberFrame } from "@ringrift/protocol";
+import type { LinkState } from "@ringrift/protocol";
+import type { VerdictMemberFrame } from "@ringrift/protocol/internal";
 import type { Epoch } from "./epoch.ts";
 import { admit, type Fence, firstFence } from "./fence.ts";
 import { createFlapping, damp, type Flapping } from "./flapping.ts";

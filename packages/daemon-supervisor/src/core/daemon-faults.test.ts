@@ -1,4 +1,5 @@
-import { type DaemonHealth, daemonStates } from "@ringrift/protocol";
+import type { DaemonHealth } from "@ringrift/protocol";
+import { daemonStates } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { readDefinitions } from "../definition/definition-reader.ts";
 import { daemonFaults } from "./daemon-faults.ts";

@@ -1,6 +1,6 @@
 // core: pure
-import { createFault, type DaemonHealth, type Fault, shortages } from "@ringrift/protocol";
-import { advise, shellWord } from "@ringrift/protocol/internal";
+import { createFault, type DaemonHealth, type Fault } from "@ringrift/protocol";
+import { advise, shellWord, shortages } from "@ringrift/protocol/internal";
 
 /**
  * What is wrong with the daemons now, for a manager's `daemons()`. A crash that is followed by a restart is no fault, and

@@ -1,5 +1,5 @@
 // How daemons hang together: who waits for whom, and who goes down with whom.
-import type { DaemonState } from "@ringrift/protocol";
+import type { DaemonState } from "@ringrift/protocol/internal";
 import type { DaemonDefinition, Dependency } from "../definition/definition.ts";
 import { type DependencyNode, startOrder } from "./dependency-graph.ts";
 

@@ -1,5 +1,5 @@
-import type { DaemonState } from "@ringrift/protocol";
 import { HealthThresholds } from "@ringrift/protocol";
+import type { DaemonState } from "@ringrift/protocol/internal";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { readDefinitions } from "../definition/definition-reader.ts";

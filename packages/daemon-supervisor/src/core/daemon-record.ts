@@ -1,15 +1,17 @@
 import {
-  type ActivityVerdict,
   type DaemonHealth,
-  type DaemonState,
   type HealthStatus,
   HealthThresholds,
+  type ThresholdValues,
+} from "@ringrift/protocol";
+import {
+  type ActivityVerdict,
+  type DaemonState,
   judgeActivity,
   type Shortage,
   SlidingWindow,
-  type ThresholdValues,
   worseStatus,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import type { DaemonDefinition } from "../definition/definition.ts";
 import type { DaemonMemory } from "./daemon-memory.ts";
 import { exitMeaning } from "./exit-rules.ts";

@@ -1,5 +1,5 @@
 // One run of a daemon, whatever it is made of: a child process, an adopted one, a service inside this process.
-import type { Shortage } from "@ringrift/protocol";
+import type { Shortage } from "@ringrift/protocol/internal";
 
 /** How a run ended by itself. `unknown`: it was not our child, so its exit code could not be read. */
 export type Exit =

@@ -1,5 +1,6 @@
 import { dirname } from "node:path";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { parseYaml, readYamlText, withSchemaTypes } from "@ringrift/protocol/internal/yaml";
 import type { DaemonDefinition, DefinitionProblem } from "./definition.ts";
 import { type DefinitionHost, thisHost } from "./definition-host.ts";

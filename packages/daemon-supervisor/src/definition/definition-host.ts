@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { resolve } from "node:path";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { findProgram } from "../process/account-launch.ts";
 import type { Account } from "./definition.ts";
 import { parseEnvFile } from "./env-file.ts";

@@ -1,6 +1,8 @@
 // core: pure
 // Mistakes that no single key shows: they are between keys, or between daemons.
-import { definedNames, RingRiftError } from "@ringrift/protocol";
+
+import { RingRiftError } from "@ringrift/protocol";
+import { definedNames } from "@ringrift/protocol/internal";
 import { DaemonPlan } from "../core/daemon-plan.ts";
 import { findCycles } from "../core/dependency-graph.ts";
 import { unreachableLimit } from "../core/restart-policy.ts";

@@ -1,4 +1,4 @@
-import { definedNames } from "@ringrift/protocol";
+import { definedNames } from "@ringrift/protocol/internal";
 import type { z } from "zod";
 import { defaultRestartLimits } from "../core/restart-policy.ts";
 import type { InProcessService } from "../runner/in-process-service.ts";

@@ -1,7 +1,7 @@
 // core: pure
 // What is wrong with one key, in words for who wrote the file. Values of variables may be secret: of a text nothing is repeated
 // but where only few words are accepted.
-import { nearestName } from "@ringrift/protocol";
+import { nearestName } from "@ringrift/protocol/internal";
 import type { z } from "zod";
 
 /** Where zod's own words remain, they begin so. */

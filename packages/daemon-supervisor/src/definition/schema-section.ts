@@ -1,4 +1,4 @@
-import { nearestName } from "@ringrift/protocol";
+import { nearestName } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 /** An object of known keys. The error of an unknown key names the nearest one. */

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { Duplex } from "node:stream";
 import { fileURLToPath } from "node:url";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { within } from "../deadline.ts";
 import { markerVariable } from "../process/process-table.ts";
 import { type LogOrder, type LogTask, type LogUpdate, MessageReader } from "./writer/messages.ts";

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { isPresent } from "@ringrift/files/internal";
-import { errorText, shortageOf, shortages } from "@ringrift/protocol";
+import { errorText, shortageOf, shortages } from "@ringrift/protocol/internal";
 import type { StartFailure } from "../core/run.ts";
 
 /** What the error of a start means. */

@@ -1,4 +1,5 @@
-import { checkEventData, type EventOccurrence, errorText } from "@ringrift/protocol";
+import type { EventOccurrence } from "@ringrift/protocol";
+import { checkEventData, errorText } from "@ringrift/protocol/internal";
 import type { DaemonManagerOptions, LogLevel } from "../manager-options.ts";
 import type { DaemonEventName } from "./runner-host.ts";
 

@@ -1,4 +1,4 @@
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { Cron } from "croner";
 
 export interface JobSchedule {

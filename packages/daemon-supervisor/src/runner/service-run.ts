@@ -1,4 +1,4 @@
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { Remains, Run, RunListener } from "../core/run.ts";
 import { within } from "../deadline.ts";
 import type { InProcessService } from "./in-process-service.ts";

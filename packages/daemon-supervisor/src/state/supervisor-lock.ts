@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { closeSync, ftruncateSync, openSync, readFileSync, writeSync } from "node:fs";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 
 /**
  * Takes the lock of a state directory for as long as this process runs. The kernel lets it go with its last holder, so a

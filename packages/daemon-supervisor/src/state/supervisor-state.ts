@@ -1,7 +1,8 @@
 import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { type LoadResult, loadFileSync, replaceFile, retryLoad } from "@ringrift/files";
-import { errorText, type Shape } from "@ringrift/protocol";
+import type { Shape } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { daemonMemorySchema } from "../core/daemon-memory.ts";
 import { within } from "../deadline.ts";

@@ -1,6 +1,6 @@
 // core: pure
-import { durationText } from "@ringrift/protocol";
 import {
+  durationText,
   hangText,
   type JobDiagnosis,
   type JobHang,

@@ -1,4 +1,4 @@
-import { generationAtLeast } from "@ringrift/mesh";
+import { generationAtLeast } from "@ringrift/mesh/internal";
 import { takeAgreed, wantsValue } from "./etcd-agreed.ts";
 import {
   type EtcdCall,

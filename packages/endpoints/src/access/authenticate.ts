@@ -1,7 +1,6 @@
 import { timingSafeEqual } from "node:crypto";
 import { TLSSocket } from "node:tls";
-import { isLoopbackAddress } from "@ringrift/protocol";
-import type { Actor } from "@ringrift/protocol/internal";
+import { type Actor, isLoopbackAddress } from "@ringrift/protocol/internal";
 import { parse as parseCookies } from "hono/utils/cookie";
 import { callingUser } from "../calling-user.ts";
 import type { RequestSource } from "../endpoints-app.ts";

@@ -1,4 +1,4 @@
-import { type NextStep, type Session, sessionSchema } from "@ringrift/protocol";
+import { type NextStep, type Session, sessionSchema } from "@ringrift/protocol/internal";
 import type { HonoRequest } from "hono";
 import { deleteCookie, setCookie } from "hono/cookie";
 import type { CookieOptions } from "hono/utils/cookie";
@@ -12,7 +12,7 @@ import { crossOrigin, invalidToken, missingProxyUser } from "./denials.ts";
 import { type AccessPolicy, policies, singleTokenPolicy } from "./policy.ts";
 import { createSession, sessionCookie, sessionSeconds } from "./session.ts";
 
-export const signInBody = z.strictObject({ token: z.string().min(1).max(10_000) }).meta({ id: "SignIn" });
+const signInBody = z.strictObject({ token: z.string().min(1).max(10_000) }).meta({ id: "SignIn" });
 
 const shortHelp: NextStep = {
   title: "Sign in with the API token",

@@ -1,4 +1,9 @@
-import { type DrillAnswer, type DrillOrder, drillAnswerSchema, drillOrderSchema } from "@ringrift/protocol";
+import {
+  type DrillAnswer,
+  type DrillOrder,
+  drillAnswerSchema,
+  drillOrderSchema,
+} from "@ringrift/protocol/internal";
 import type { EndpointsApp } from "../endpoints-app.ts";
 import { routeAdder } from "../route.ts";
 import { addDaemonRoutes, type DaemonRouteParts } from "./daemon-routes.ts";

@@ -1,5 +1,5 @@
 import type { DaemonManager } from "@ringrift/daemon-supervisor";
-import { type DaemonLogLine, type DaemonLogsAnswer, maxAnswerBytes } from "@ringrift/protocol";
+import { type DaemonLogLine, type DaemonLogsAnswer, maxAnswerBytes } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { answerQuestion } from "./daemon-answers.ts";
 

@@ -1,7 +1,6 @@
 import type { DaemonManager } from "@ringrift/daemon-supervisor";
+import type { AgentAnswer, AgentQuestion } from "@ringrift/protocol";
 import {
-  type AgentAnswer,
-  type AgentQuestion,
   type DaemonAct,
   type DaemonAnswer,
   type DaemonLogLine,
@@ -9,7 +8,7 @@ import {
   daemonLogsSchemaName,
   daemonSchemaName,
   maxAnswerBytes,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 
 /**
  * Answers what an operator asks of this agent's daemons through a server.

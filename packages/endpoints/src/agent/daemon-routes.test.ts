@@ -1,4 +1,5 @@
-import { createDaemonManager, type DaemonManager, parseDaemonsFile } from "@ringrift/daemon-supervisor";
+import { createDaemonManager, type DaemonManager } from "@ringrift/daemon-supervisor";
+import { parseDaemonsFile } from "@ringrift/daemon-supervisor/internal";
 import { HealthCheckResult } from "@ringrift/protocol";
 import { afterEach, expect, it, vi } from "vitest";
 import { createEndpoints } from "../endpoints.ts";

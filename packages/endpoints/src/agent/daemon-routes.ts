@@ -5,7 +5,7 @@ import {
   daemonAnswerSchema,
   daemonLogsSchema,
   logLineCount,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import type { EndpointsApp } from "../endpoints-app.ts";
 import { wholeNumber } from "../parameters.ts";
 import { routeAdder } from "../route.ts";

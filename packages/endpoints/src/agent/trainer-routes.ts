@@ -1,6 +1,7 @@
 import { placeIn, readReportText, type TrainerReport, trainerReportSchema } from "@ringrift/jobs/internal";
 import type { Stages } from "@ringrift/pipeline";
-import { type JobOwner, RingRiftError, stageRecordedSchema } from "@ringrift/protocol";
+import { type JobOwner, RingRiftError } from "@ringrift/protocol";
+import { stageRecordedSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { isFromHere } from "../access/authenticate.ts";
 import { callers, hasRole } from "../access/authorize.ts";

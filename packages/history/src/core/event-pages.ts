@@ -1,5 +1,6 @@
 // core: pure
-import { type HistoryMessage, type KnownStart, maxSentEvents, type RecordedEvent } from "@ringrift/protocol";
+import type { HistoryMessage, KnownStart, RecordedEvent } from "@ringrift/protocol";
+import { maxSentEvents } from "@ringrift/protocol/internal";
 
 export type Have = Extract<HistoryMessage, { type: "have" }>;
 export type EventPage = Extract<HistoryMessage, { type: "events" }>;

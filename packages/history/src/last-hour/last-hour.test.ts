@@ -1,4 +1,5 @@
-import type { CheckReport, GpuStatus, NodeReport, Reading, SomeFacts } from "@ringrift/protocol";
+import type { CheckReport, GpuStatus, NodeReport, Reading } from "@ringrift/protocol";
+import type { SomeFacts } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { LastHour } from "./last-hour.ts";
 

@@ -1,5 +1,5 @@
-import { type KnownStart, maxKnownStarts } from "@ringrift/protocol";
-import type { HistoryState, StoredStart } from "@ringrift/protocol/internal";
+import type { KnownStart } from "@ringrift/protocol";
+import { type HistoryState, maxKnownStarts, type StoredStart } from "@ringrift/protocol/internal";
 import type { EventLog } from "../event-log.ts";
 import type { EventFetcher } from "./event-fetcher.ts";
 import type { PeerRequests, PeerResponse } from "./peer-requests.ts";

@@ -2,7 +2,8 @@ import { copyFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { type HistoryMessage, historyMessageSchema, type ListedEvent } from "@ringrift/protocol";
+import type { HistoryMessage, ListedEvent } from "@ringrift/protocol";
+import { historyMessageSchema } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { EventExchange } from "../event-exchange.ts";
 import { EventLog } from "../event-log.ts";

@@ -1,6 +1,6 @@
 // core: pure
-import { type KnownStart, maxKnownStarts } from "@ringrift/protocol";
-import type { HistoryState, StoredStart } from "@ringrift/protocol/internal";
+import type { KnownStart } from "@ringrift/protocol";
+import { type HistoryState, maxKnownStarts, type StoredStart } from "@ringrift/protocol/internal";
 import { rowsOf } from "../store/event-table.ts";
 import type { SqlColumns, SqlStep } from "../store/sqlite-worker.ts";
 

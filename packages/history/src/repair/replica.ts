@@ -1,5 +1,5 @@
-import { errorText, type KnownStart, type ListedEvent, maxSentEvents } from "@ringrift/protocol";
-import type { HistoryState } from "@ringrift/protocol/internal";
+import type { KnownStart, ListedEvent } from "@ringrift/protocol";
+import { errorText, type HistoryState, maxSentEvents } from "@ringrift/protocol/internal";
 import { eventsIn, ofStartStep } from "../store/event-table.ts";
 import { HistoryError } from "../store/history-error.ts";
 import type { HistoryFile } from "../store/history-file.ts";

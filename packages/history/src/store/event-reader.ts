@@ -1,4 +1,5 @@
-import { errorText, type KnownStart, type ListedEvent } from "@ringrift/protocol";
+import type { KnownStart, ListedEvent } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { EventQuery, StoredBefore } from "../event-store.ts";
 import {
   edgeStep,

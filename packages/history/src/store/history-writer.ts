@@ -1,4 +1,5 @@
-import { errorText, type KnownStart, type ListedEvent } from "@ringrift/protocol";
+import type { KnownStart, ListedEvent } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { appendSteps, eventsPerOrder } from "./event-table.ts";
 import { growthSteps, layoutIn, layoutStep } from "./growth.ts";
 import { HistoryError } from "./history-error.ts";

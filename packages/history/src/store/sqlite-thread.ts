@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { Worker } from "node:worker_threads";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { SqlAnswer, SqlColumns, SqlFailure, SqlOrder } from "./sqlite-worker.ts";
 
 /** A thread that works on one SQLite file. */

@@ -1,5 +1,5 @@
 // core: pure
-import { type JobOwner, type JobRow, jobState } from "@ringrift/protocol";
+import type { JobOwner, JobRow } from "@ringrift/protocol";
 import {
   type ArrayOutcome,
   arrayIdOf,
@@ -7,6 +7,7 @@ import {
   endedJobState,
   type JobArray,
   type JobStateName,
+  jobState,
 } from "@ringrift/protocol/internal";
 import type { StoredJob } from "./job-records.ts";
 

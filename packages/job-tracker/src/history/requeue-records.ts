@@ -1,6 +1,5 @@
 import type { EventLog } from "@ringrift/history";
-import { readOccurrence } from "@ringrift/protocol";
-import type { RequeueRecord } from "@ringrift/protocol/internal";
+import { type RequeueRecord, readOccurrence } from "@ringrift/protocol/internal";
 
 /** As long as the job history. */
 const retentionSeconds = 30 * 86_400;

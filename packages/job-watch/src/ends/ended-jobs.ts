@@ -1,6 +1,7 @@
 // core: pure
 import { decidingFault, diagnoseJob, isFresh } from "@ringrift/diagnosis/internal";
-import { type EndedJob, maxEndedJobs } from "@ringrift/protocol";
+import type { EndedJob } from "@ringrift/protocol";
+import { maxEndedJobs } from "@ringrift/protocol/internal";
 import type { Outcome } from "./job-outcome.ts";
 
 const keptSeconds = 86_400;

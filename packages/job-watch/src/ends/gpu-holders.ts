@@ -1,7 +1,7 @@
 // core: pure
 import { isOccupied, withReportedRule } from "@ringrift/diagnosis/internal";
-import { type GpuStatus, type JobProcess, jobText, type NodeJob } from "@ringrift/protocol";
-import { jobUser, type LogFinding } from "@ringrift/protocol/internal";
+import type { GpuStatus, NodeJob } from "@ringrift/protocol";
+import { type JobProcess, jobText, jobUser, type LogFinding } from "@ringrift/protocol/internal";
 import { isSameRun, type KnownRank } from "../ranks/known-rank.ts";
 
 type Rank = Pick<KnownRank, "pid" | "rank" | "world" | "owner" | "gpus" | "processAt">;

@@ -7,8 +7,8 @@ import {
   kernelDelaySeconds,
 } from "@ringrift/diagnosis/internal";
 import type { OomKill } from "@ringrift/probe-kit/internal";
-import { byUrgency, type CheckReport, type GpuError, type OpenFault } from "@ringrift/protocol";
-import { type LinkedFault, maxLinkedFaults } from "@ringrift/protocol/internal";
+import type { CheckReport, GpuError, OpenFault } from "@ringrift/protocol";
+import { byUrgency, type LinkedFault, maxLinkedFaults } from "@ringrift/protocol/internal";
 import { ownerOfCgroup } from "../owners/cgroup-owner.ts";
 import type { KnownRank } from "../ranks/known-rank.ts";
 

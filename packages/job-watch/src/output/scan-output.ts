@@ -1,8 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { createLogScanner, type ScannedFinding } from "@ringrift/diagnosis";
 import { suspectNumbers, withReportedRule } from "@ringrift/diagnosis/internal";
-import { endOrder } from "@ringrift/protocol";
-import { type LogFinding, logFindingSchema } from "@ringrift/protocol/internal";
+import { endOrder, type LogFinding, logFindingSchema } from "@ringrift/protocol/internal";
 import type { KnownRank } from "../ranks/known-rank.ts";
 import { hasOwnError } from "../ranks/run-end.ts";
 

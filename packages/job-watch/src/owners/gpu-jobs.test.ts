@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { GpuProcessList } from "@ringrift/probe-kit";
-import { maxListedProcesses, type NodeJob, nodeJobSchema } from "@ringrift/protocol";
+import type { NodeJob } from "@ringrift/protocol";
+import { maxListedProcesses, nodeJobSchema } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { createGpuJobs } from "./gpu-jobs.ts";
 

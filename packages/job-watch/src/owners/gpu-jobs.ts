@@ -1,6 +1,6 @@
 import type { GpuJobs } from "@ringrift/probe-kit";
 import { hostTrees, withoutTestProcesses } from "@ringrift/probe-kit/internal";
-import { maxListedProcesses } from "@ringrift/protocol";
+import { maxListedProcesses } from "@ringrift/protocol/internal";
 import { type KnownProcess, listGpuProcesses, withOwners } from "./gpu-process-list.ts";
 import { groupByOwner } from "./group-by-owner.ts";
 import { createProcessOwners, type ProcessOwnersOptions, readRecord } from "./process-owners.ts";

@@ -1,5 +1,6 @@
 // core: pure
-import type { JobOwner, JobProcess, NodeJob } from "@ringrift/protocol";
+import type { JobOwner, NodeJob } from "@ringrift/protocol";
+import type { JobProcess } from "@ringrift/protocol/internal";
 
 /** A process on a GPU with its owner. */
 export interface OwnedGpuProcess extends JobProcess {

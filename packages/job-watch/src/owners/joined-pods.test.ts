@@ -1,4 +1,4 @@
-import { jobText } from "@ringrift/protocol";
+import { jobText } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { joinPods } from "./joined-pods.ts";
 import type { OwnedProcess } from "./process-owner.ts";

@@ -1,5 +1,7 @@
 // core: pure
-import { maxRanksPerRun, maxRunsPerNode, type NodeRun } from "@ringrift/protocol";
+
+import type { NodeRun } from "@ringrift/protocol";
+import { maxRanksPerRun, maxRunsPerNode } from "@ringrift/protocol/internal";
 import { isSameRun, type KnownRank } from "./known-rank.ts";
 import { keepEndedSeconds, toNodeRuns } from "./next-ranks.ts";
 import { requeueOf } from "./run-requeue.ts";

@@ -1,4 +1,4 @@
-import { rememberedRankSchema } from "@ringrift/protocol";
+import { rememberedRankSchema } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { type KnownRank, recalledRank, rememberedRank, seenRank, toNodeRank } from "./known-rank.ts";
 import { now, readingOf } from "./rank.test.kit.ts";

@@ -1,7 +1,7 @@
 // core: pure
 
-import { maxRanksPerRun, maxRunsPerNode, type NodeRun } from "@ringrift/protocol";
-import { fairShare } from "@ringrift/protocol/internal";
+import type { NodeRun } from "@ringrift/protocol";
+import { fairShare, maxRanksPerRun, maxRunsPerNode } from "@ringrift/protocol/internal";
 import type { GpuSample } from "./gpu-load.ts";
 import {
   endedRank,

@@ -1,5 +1,5 @@
 // core: pure
-import { type RankProgress, type RankStops, type RankWork, rankPatience } from "@ringrift/protocol";
+import { type RankProgress, type RankStops, type RankWork, rankPatience } from "@ringrift/protocol/internal";
 
 /** The longest stops of a rank, and the one that it may be in. */
 export interface SeenStops {

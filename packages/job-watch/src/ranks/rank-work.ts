@@ -1,5 +1,5 @@
 // core: pure
-import type { RankWork } from "@ringrift/protocol";
+import type { RankWork } from "@ringrift/protocol/internal";
 import type { gpuDoing } from "./gpu-load.ts";
 
 /** What some processes have used. */

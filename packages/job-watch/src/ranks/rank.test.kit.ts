@@ -1,4 +1,5 @@
-import type { JobOwner, RankProgress } from "@ringrift/protocol";
+import type { JobOwner } from "@ringrift/protocol";
+import type { RankProgress } from "@ringrift/protocol/internal";
 import type { RankReading } from "./known-rank.ts";
 import type { RankStatus } from "./status-file.ts";
 

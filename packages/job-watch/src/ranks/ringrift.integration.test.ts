@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { RankProgress } from "@ringrift/protocol";
+import type { RankProgress } from "@ringrift/protocol/internal";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { parseStatusFile, type RankStatus } from "./status-file.ts";
 

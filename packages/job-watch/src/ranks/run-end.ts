@@ -1,6 +1,6 @@
 // core: pure
-import { type EventDataByName, endOrder } from "@ringrift/protocol";
-import type { SchedulerEnd } from "@ringrift/protocol/internal";
+import type { EventDataByName } from "@ringrift/protocol";
+import { endOrder, type SchedulerEnd } from "@ringrift/protocol/internal";
 import type { KnownRank } from "./known-rank.ts";
 import { ownerOf } from "./next-ranks.ts";
 import { isHelper } from "./rank-helper.ts";

@@ -1,5 +1,5 @@
-import { createFault, eventSchemas } from "@ringrift/protocol";
-import type { LogFinding } from "@ringrift/protocol/internal";
+import { createFault } from "@ringrift/protocol";
+import { eventSchemas, type LogFinding } from "@ringrift/protocol/internal";
 import type { JobEnd, UnknownEnd } from "@ringrift/scheduler/internal/job-ends";
 import { expect, it } from "vitest";
 import { endedRank, type KnownRank, seenRank } from "./known-rank.ts";

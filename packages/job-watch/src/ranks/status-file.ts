@@ -1,6 +1,11 @@
 // core: pure
-import type { Loss, RankPhase, RankProgress } from "@ringrift/protocol";
-import { maskJobError, plainText } from "@ringrift/protocol/internal";
+import {
+  type Loss,
+  maskJobError,
+  plainText,
+  type RankPhase,
+  type RankProgress,
+} from "@ringrift/protocol/internal";
 
 /** Bytes of a file that `ringrift.py` keeps. Newer versions may make it longer. */
 export const statusFileBytes = 512;

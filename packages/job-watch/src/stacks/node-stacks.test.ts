@@ -1,4 +1,4 @@
-import { maxAnswerBytes } from "@ringrift/protocol";
+import { maxAnswerBytes } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { composeNodeStacks, type ProcessDump } from "./node-stacks.ts";
 

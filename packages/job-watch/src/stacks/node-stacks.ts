@@ -1,6 +1,6 @@
 // core: pure
-import { maxAnswerBytes } from "@ringrift/protocol";
 import {
+  maxAnswerBytes,
   type NodeStacks,
   nodeStacksSchemaName,
   type StackFrame,

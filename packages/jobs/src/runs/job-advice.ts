@@ -1,9 +1,10 @@
 // core: pure
 
 import { type Audience, planJobAdvice } from "@ringrift/presentation/internal";
-import type { JobAdvice, JobOwner } from "@ringrift/protocol";
+import type { JobOwner } from "@ringrift/protocol";
 import {
   checkpointBeforeInvalidLoss,
+  type JobAdvice,
   operatorStep,
   ownerStep,
   resumeAfterInvalidLoss,

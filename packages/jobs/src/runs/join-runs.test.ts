@@ -1,4 +1,5 @@
-import type { NodeRank, NodeRun, RankProgress } from "@ringrift/protocol";
+import type { NodeRank, NodeRun } from "@ringrift/protocol";
+import type { RankProgress } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { joinRuns } from "./join-runs.ts";
 

@@ -1,7 +1,7 @@
 // core: pure
 
-import { maxRanksPerRun, maxRunsPerNode, type NodeRank, type NodeRun } from "@ringrift/protocol";
-import { fairShare } from "@ringrift/protocol/internal";
+import type { NodeRank, NodeRun } from "@ringrift/protocol";
+import { fairShare, maxRanksPerRun, maxRunsPerNode } from "@ringrift/protocol/internal";
 import { jobKey } from "../job-key.ts";
 
 /**

@@ -1,5 +1,6 @@
 // core: pure
-import { type NodeRank, type RankProgress, type RankStops, rankPatience } from "@ringrift/protocol";
+import type { NodeRank } from "@ringrift/protocol";
+import { type RankProgress, type RankStops, rankPatience } from "@ringrift/protocol/internal";
 import {
   isJob,
   isLost,

@@ -1,7 +1,7 @@
 // core: pure
 
-import type { JobKind, NodeRank, NodeRun, RankPhase } from "@ringrift/protocol";
-import type { LogProgress } from "@ringrift/protocol/internal";
+import type { JobKind, NodeRank, NodeRun } from "@ringrift/protocol";
+import type { LogProgress, RankPhase } from "@ringrift/protocol/internal";
 
 /** The first steps compile and fill caches. */
 export const stepsToStart = 3;

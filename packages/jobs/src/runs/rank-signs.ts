@@ -1,5 +1,5 @@
 // core: pure
-import { endOrder, type RankPhase } from "@ringrift/protocol";
+import { endOrder, type RankPhase } from "@ringrift/protocol/internal";
 import { oddStackText } from "./compare-stacks.ts";
 import { isGpuBusy, isLost, type PlacedRank, phaseOf, stepsToStart, stillSince } from "./placed-rank.ts";
 import { batchGap, isInCollective } from "./waiting-ranks.ts";

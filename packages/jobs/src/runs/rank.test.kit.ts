@@ -1,5 +1,4 @@
-import type { RankProgress } from "@ringrift/protocol";
-import type { LogProgress } from "@ringrift/protocol/internal";
+import type { LogProgress, RankProgress } from "@ringrift/protocol/internal";
 import type { JobRun, PlacedRank } from "./placed-rank.ts";
 
 export const now = 1_800_000_000;

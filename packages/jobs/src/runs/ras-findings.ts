@@ -1,6 +1,5 @@
 // core: pure
-import { heldUpText } from "@ringrift/protocol";
-import type { RasFinding } from "@ringrift/protocol/internal";
+import { heldUpText, type RasFinding } from "@ringrift/protocol/internal";
 import { heldBy, type StandingOut } from "./held-up-by.ts";
 import { type JobRun, type PlacedRas, stepsToStart } from "./placed-rank.ts";
 

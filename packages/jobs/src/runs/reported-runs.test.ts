@@ -1,4 +1,5 @@
-import { type JobOwner, maxRanksPerRun, maxRunsPerNode, nodeReportSchema } from "@ringrift/protocol";
+import type { JobOwner } from "@ringrift/protocol";
+import { maxRanksPerRun, maxRunsPerNode, nodeReportSchema } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { joinRuns } from "./join-runs.ts";
 import { ReportedRuns } from "./reported-runs.ts";

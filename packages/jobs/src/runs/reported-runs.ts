@@ -1,16 +1,14 @@
 // core: pure
 
+import type { JobOwner, NodeRank, NodeRun } from "@ringrift/protocol";
 import {
-  type JobOwner,
+  fairShare,
   maxRanksPerRun,
   maxRunsPerNode,
-  type NodeRank,
-  type NodeRun,
   type RankPhase,
   type RankProgress,
   rankPhases,
-} from "@ringrift/protocol";
-import { fairShare } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { jobKey } from "../job-key.ts";
 import { lossIn, placeIn, type TrainerReport } from "../trainer-report.ts";
 import { firstMark, nextMark, type StepMark } from "./step-mark.ts";

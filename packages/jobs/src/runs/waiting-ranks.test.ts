@@ -1,4 +1,4 @@
-import type { RankPhase } from "@ringrift/protocol";
+import type { RankPhase } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { whoStandsOut } from "./held-up-by.ts";
 import { now, rankAt, stillFor } from "./rank.test.kit.ts";

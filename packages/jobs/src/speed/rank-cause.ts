@@ -1,6 +1,5 @@
 // core: pure
-import { heldUpText } from "@ringrift/protocol";
-import type { SlowdownCause } from "@ringrift/protocol/internal";
+import { heldUpText, type SlowdownCause } from "@ringrift/protocol/internal";
 import type { PlacedRank } from "../runs/placed-rank.ts";
 import { median, type Signal } from "./speed-windows.ts";
 

@@ -1,6 +1,6 @@
 // core: pure
-import type { JobAdvice, JobProgress } from "@ringrift/protocol";
-import { operatorStep, ownerStep, shellWord } from "@ringrift/protocol/internal";
+import type { JobProgress } from "@ringrift/protocol";
+import { type JobAdvice, operatorStep, ownerStep, shellWord } from "@ringrift/protocol/internal";
 
 export function slowAdvice({ speed }: JobProgress): readonly JobAdvice[] {
   if (!speed?.cause) return [];

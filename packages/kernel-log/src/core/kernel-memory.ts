@@ -1,5 +1,6 @@
 import { fileSystemStates } from "@ringrift/probe-kit/internal";
-import { gpuErrorSchema, type Shape } from "@ringrift/protocol";
+import type { Shape } from "@ringrift/protocol";
+import { gpuErrorSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 const text = z.string().max(2000);

@@ -1,7 +1,7 @@
 import { expectTypedRemedy } from "@ringrift/probe-kit/test-kit";
 import { createGpuRoster } from "@ringrift/probes-gpu/internal";
-import { asksForDrain, type Fault } from "@ringrift/protocol";
-import { advise } from "@ringrift/protocol/internal";
+import type { Fault } from "@ringrift/protocol";
+import { advise, asksForDrain } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { gpuFault } from "./gpu-fault.ts";
 import { hostFault } from "./host-fault.ts";

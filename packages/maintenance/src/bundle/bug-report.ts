@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { createGunzip, gzipSync } from "node:zlib";
 import { isPresent } from "@ringrift/files/internal";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { Collector } from "./collector.ts";
 import { runCommand, toolCommand } from "./host-tool.ts";
 import { type Collected, completeLines } from "./manifest.ts";

@@ -1,4 +1,4 @@
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { BundleEntry, Collected } from "./manifest.ts";
 
 export interface Collector {

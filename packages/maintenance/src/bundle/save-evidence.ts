@@ -1,7 +1,8 @@
 import { closeSync, constants, fstatSync, mkdirSync, openSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { syncDirectorySync } from "@ringrift/files";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { writeArchive } from "./archive-file.ts";
 import type { BundleOptions } from "./bundle-options.ts";
 import { bundleName, createBundle } from "./create-bundle.ts";

@@ -3,17 +3,15 @@
 import { bandwidthText } from "@ringrift/presentation/internal";
 import { partsMemorySchema } from "@ringrift/probe-kit/internal";
 import { parseSmi, type SmiReport } from "@ringrift/probes-gpu/internal";
+import type { EventOccurrence } from "@ringrift/protocol";
 import {
-  type EventOccurrence,
   eventListSchema,
   eventTitle,
   listedEventSchema,
-  occurrenceText,
-  readOccurrence,
-} from "@ringrift/protocol";
-import {
   maintenanceSchema,
+  occurrenceText,
   outcomeLabels,
+  readOccurrence,
   singleLine,
   type Validation,
   validationText,

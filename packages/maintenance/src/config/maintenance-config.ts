@@ -8,7 +8,8 @@ import {
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { followLinks } from "@ringrift/probe-kit/internal";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { isYamlMapping, parseYaml, readYamlText, withSchemaTypes } from "@ringrift/protocol/internal/yaml";
 import { type MaintenanceConfig, maintenanceConfigSchema } from "./config-schema.ts";
 import type { MaintenanceOptions } from "./maintenance-options.ts";

@@ -1,6 +1,5 @@
 import { join } from "node:path";
-import { errorText, slurmPath } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { errorText, shellWord, slurmPath } from "@ringrift/protocol/internal";
 import { type LocalNode, readLocalNode } from "@ringrift/scheduler/internal/local-node";
 import type { MaintenanceOptions } from "../config/maintenance-options.ts";
 import { enterHost, needsChroot, systemPath } from "./host-command.ts";

@@ -8,7 +8,8 @@ import {
   hostTrees,
   validationClaimants,
 } from "@ringrift/probe-kit/internal";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 
 /** @returns a check for whether any process is validating this host. On an idle host it costs one system call. */
 export function createValidationCheck({ hostRoot }: { readonly hostRoot: string }): () => boolean {

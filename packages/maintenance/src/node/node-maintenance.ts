@@ -1,9 +1,10 @@
-import { RingRiftError, schedulerNames } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
 import {
   clip,
   type MaintenanceAnswer,
   type MaintenanceOrder,
   problemText,
+  schedulerNames,
   type ValidationRequest,
   validationLimits,
 } from "@ringrift/protocol/internal";

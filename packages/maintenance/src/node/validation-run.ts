@@ -1,11 +1,12 @@
 import { once } from "node:events";
-import { errorText, RingRiftError } from "@ringrift/protocol";
-import type {
-  FabricStep,
-  MaintenanceOrder,
-  PeerBandwidth,
-  Validation,
-  ValidationResult,
+import { RingRiftError } from "@ringrift/protocol";
+import {
+  errorText,
+  type FabricStep,
+  type MaintenanceOrder,
+  type PeerBandwidth,
+  type Validation,
+  type ValidationResult,
 } from "@ringrift/protocol/internal";
 import type { FabricLink } from "../host-actions.ts";
 import { comparedResult, untestedResult, withClusterFaults } from "./final-result.ts";

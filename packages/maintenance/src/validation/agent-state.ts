@@ -1,8 +1,10 @@
 import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createHostParts, type HostParts, partsMemorySchema } from "@ringrift/probes";
-import { type Fault, faultSchema } from "@ringrift/protocol";
+import { createHostParts, type HostParts } from "@ringrift/probes";
+import { partsMemorySchema } from "@ringrift/probes/internal";
+import type { Fault } from "@ringrift/protocol";
+import { faultSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { readDataFile } from "../bundle/host-files.ts";
 import type { MaintenanceOptions } from "../config/maintenance-options.ts";

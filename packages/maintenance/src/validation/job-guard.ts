@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isTestProcess, processEntry } from "@ringrift/probe-kit/internal";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { withDeadline } from "../host/deadline.ts";
 import { type InspectedHost, readGpuHolders } from "../host/gpu-holders.ts";
 import { patientSurveyMs, type SurveyGpus } from "../host/gpu-survey.ts";

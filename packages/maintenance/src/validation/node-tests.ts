@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { byteText, hostTrees, isDcgmRunner, type ProcessEntry } from "@ringrift/probe-kit/internal";
-import { durationText, errorText, type Fault } from "@ringrift/protocol";
-import { isNvlinkXid } from "@ringrift/protocol/internal";
+import type { Fault } from "@ringrift/protocol";
+import { durationText, errorText, isNvlinkXid } from "@ringrift/protocol/internal";
 import type { DcgmConfig, MaintenanceConfig, NcclConfig, SiteTestConfig } from "../config/config-schema.ts";
 import { hostCommand, needsChroot } from "../host/host-command.ts";
 import { judgeDcgm } from "./core/dcgm-verdict.ts";

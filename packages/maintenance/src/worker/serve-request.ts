@@ -1,7 +1,7 @@
 import type { Readable, Writable } from "node:stream";
 import { clip } from "@ringrift/probe-kit/internal";
-import { errorText, RingRiftError } from "@ringrift/protocol";
-import type { FabricStep } from "@ringrift/protocol/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText, type FabricStep } from "@ringrift/protocol/internal";
 import type { FabricLink, HostActions } from "../host-actions.ts";
 import { invalidMessage, receive, send } from "./json-lines.ts";
 import { maxText, type Request, type Response, requestSchema } from "./messages.ts";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { lstatSync, rmSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
 import { finished } from "node:stream";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { WorkerConnection } from "./worker-connection.ts";
 
 const maxConnections = 8;

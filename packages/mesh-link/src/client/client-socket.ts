@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { isLoopbackAddress } from "@ringrift/protocol";
+import { isLoopbackAddress } from "@ringrift/protocol/internal";
 import { type ClientOptions, WebSocket } from "ws";
 import { readRetryAfterMs } from "../acceptor.ts";
 import { type Credentials, isOpenToOthers } from "../credentials/credentials.ts";

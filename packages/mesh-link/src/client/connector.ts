@@ -1,4 +1,4 @@
-import type { PeerIdentity } from "@ringrift/protocol";
+import type { PeerIdentity } from "@ringrift/protocol/internal";
 import type { WebSocket } from "ws";
 import type { LocalPeer, RefusalReason } from "../handshake/auth.ts";
 import { connectHandshake, type HandshakeClock } from "../handshake/handshake.ts";

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { StartNumber } from "@ringrift/consensus/internal";
-import { frameVersion, oldestFrameVersion, type PeerIdentity } from "@ringrift/protocol";
+import { frameVersion, oldestFrameVersion, type PeerIdentity } from "@ringrift/protocol/internal";
 import type { Credentials } from "../credentials/credentials.ts";
 import { type LocalPeer, type RefusalReason, takeCredentials } from "../handshake/auth.ts";
 import { connectHandshake } from "../handshake/handshake.ts";

@@ -1,7 +1,6 @@
 import { isIP } from "node:net";
 import { maxServers } from "@ringrift/consensus/internal";
-import { isLoopbackAddress } from "@ringrift/protocol";
-import { hostAndPort } from "@ringrift/protocol/internal";
+import { hostAndPort, isLoopbackAddress } from "@ringrift/protocol/internal";
 import { MeshError } from "../mesh-error.ts";
 
 /** One server: its name in votes and its address. */

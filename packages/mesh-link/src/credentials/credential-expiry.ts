@@ -5,9 +5,9 @@ import {
   type Fault,
   HealthCheckResult,
   type StatusProof,
-  statusOfFaults,
   type ThresholdValues,
 } from "@ringrift/protocol";
+import { statusOfFaults } from "@ringrift/protocol/internal";
 
 const daySeconds = 86_400;
 

@@ -1,7 +1,7 @@
 import { createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { errorText, type NodeRole } from "@ringrift/protocol";
-import type { Revocations } from "@ringrift/protocol/internal";
+import type { NodeRole } from "@ringrift/protocol";
+import { errorText, type Revocations } from "@ringrift/protocol/internal";
 import { MeshError } from "../mesh-error.ts";
 import { fingerprint } from "./fingerprints.ts";
 

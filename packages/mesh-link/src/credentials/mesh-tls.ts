@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { createSecureContext, TLSSocket } from "node:tls";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { MeshError } from "../mesh-error.ts";
 import { type CertifiedName, certifiedName, hostOfVoter } from "./certificate.ts";
 

@@ -1,4 +1,4 @@
-import type { PeerIdentity } from "@ringrift/protocol";
+import type { PeerIdentity } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { prove } from "../handshake/auth.ts";
 import { joinToken } from "../joining/join-token.ts";

@@ -1,7 +1,7 @@
 import { createHash, createHmac, randomBytes, timingSafeEqual } from "node:crypto";
 import type { StartNumber } from "@ringrift/consensus/internal";
-import type { NodeRole, PeerIdentity, PeerTiming } from "@ringrift/protocol";
-import type { Revocations } from "@ringrift/protocol/internal";
+import type { NodeRole, PeerTiming } from "@ringrift/protocol";
+import type { PeerIdentity, Revocations } from "@ringrift/protocol/internal";
 import type { Credentials } from "../credentials/credentials.ts";
 import {
   acceptedKey,

@@ -5,7 +5,7 @@ import {
   type FrameType,
   isRefused,
   type PeerIdentity,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import type { RawData, WebSocket } from "ws";
 import type { CertifiedPeer } from "../credentials/mesh-tls.ts";
 import { limits } from "../limits.ts";

@@ -1,4 +1,4 @@
-import type { PeerIdentity } from "@ringrift/protocol";
+import type { PeerIdentity } from "@ringrift/protocol/internal";
 import { acceptedKey, type MeshKey, type ServerKeyring } from "../credentials/keyring.ts";
 import type { LocalPeer } from "./auth.ts";
 

@@ -1,5 +1,5 @@
 // core: pure
-import { oldestFrameVersion, type PeerIdentity } from "@ringrift/protocol";
+import { oldestFrameVersion, type PeerIdentity } from "@ringrift/protocol/internal";
 
 /** The first release that speaks `oldestFrameVersion`. */
 export const oldestRelease = "0.4.0";

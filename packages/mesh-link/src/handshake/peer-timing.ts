@@ -1,7 +1,8 @@
 // core: pure
 
 import { ElectionTimingError, validateTiming } from "@ringrift/consensus/internal";
-import type { PeerIdentity, PeerTiming } from "@ringrift/protocol";
+import type { PeerTiming } from "@ringrift/protocol";
+import type { PeerIdentity } from "@ringrift/protocol/internal";
 
 type Election = NonNullable<PeerTiming["election"]>;
 

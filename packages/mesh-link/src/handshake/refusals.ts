@@ -1,4 +1,4 @@
-import type { PeerIdentity } from "@ringrift/protocol";
+import type { PeerIdentity } from "@ringrift/protocol/internal";
 import { Counts } from "../counts.ts";
 import { BoundedLog } from "../limits/bounded-log.ts";
 import { limits } from "../limits.ts";

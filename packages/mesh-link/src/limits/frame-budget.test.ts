@@ -1,4 +1,4 @@
-import type { Frame } from "@ringrift/protocol";
+import type { Frame } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { limits } from "../limits.ts";
 import { type Admission, FrameBudget } from "./frame-budget.ts";

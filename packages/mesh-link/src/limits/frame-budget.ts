@@ -1,5 +1,7 @@
 // core: pure
-import type { Frame, NodeRole } from "@ringrift/protocol";
+
+import type { NodeRole } from "@ringrift/protocol";
+import type { Frame } from "@ringrift/protocol/internal";
 import { limits, type Rate } from "../limits.ts";
 import { TokenBucket } from "./token-bucket.ts";
 

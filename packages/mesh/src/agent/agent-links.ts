@@ -13,7 +13,7 @@ import {
   rankServers,
   serversToConnect,
 } from "@ringrift/mesh-link/internal";
-import type { Frame } from "@ringrift/protocol";
+import type { Frame } from "@ringrift/protocol/internal";
 import type { MeshOptions } from "../mesh.ts";
 import type { KnownServers } from "./known-servers.ts";
 

@@ -25,15 +25,13 @@ import {
   warningsOf,
 } from "@ringrift/mesh-link/internal";
 import {
-  type Frame,
   HealthCheckBase,
   type HistoryMessage,
   type NodeReport,
   type ServerClock,
   type ServerList,
-  type StatusFrame,
 } from "@ringrift/protocol";
-import type { AuditMessage, JobQuery, JobReply } from "@ringrift/protocol/internal";
+import type { AuditMessage, Frame, JobQuery, JobReply, StatusFrame } from "@ringrift/protocol/internal";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
 import { EventHub } from "../event-hub.ts";
 import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshQuorum, MeshStatus } from "../mesh.ts";

@@ -1,14 +1,7 @@
 import { MeshError } from "@ringrift/mesh-link";
 import { agentTooOld, type Link, limits, TokenBucket, toSentError } from "@ringrift/mesh-link/internal";
-import {
-  type AgentAnswer,
-  type AgentQuestion,
-  encodeFrame,
-  errorText,
-  type Frame,
-  RingRiftError,
-  type UnknownQuestion,
-} from "@ringrift/protocol";
+import { type AgentAnswer, type AgentQuestion, RingRiftError } from "@ringrift/protocol";
+import { encodeFrame, errorText, type Frame, type UnknownQuestion } from "@ringrift/protocol/internal";
 import type { MeshOptions } from "../mesh.ts";
 
 export interface AnswersOptions {

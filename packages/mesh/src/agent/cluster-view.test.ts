@@ -1,4 +1,4 @@
-import type { MemberFrame, StatusFrame } from "@ringrift/protocol";
+import type { MemberFrame, StatusFrame } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { ClusterView } from "./cluster-view.ts";
 

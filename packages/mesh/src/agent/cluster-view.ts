@@ -1,7 +1,8 @@
 // core: pure
 
 import { compareEpochs, type Epoch, parseEpoch } from "@ringrift/consensus/internal";
-import type { GateFrame, MemberFrame, StatusFrame } from "@ringrift/protocol";
+import type { GateFrame } from "@ringrift/protocol";
+import type { MemberFrame, StatusFrame } from "@ringrift/protocol/internal";
 
 /** An older status is no longer used, milliseconds. */
 const staleMs = 5_000;

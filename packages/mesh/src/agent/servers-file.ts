@@ -1,7 +1,7 @@
 import { mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { readIfExistsSync, replaceFile, retryLoad } from "@ringrift/files";
-import { errorText, serverListSchema } from "@ringrift/protocol";
+import { errorText, serverListSchema } from "@ringrift/protocol/internal";
 import type { MeshOptions } from "../mesh.ts";
 import type { Remembered } from "./known-servers.ts";
 

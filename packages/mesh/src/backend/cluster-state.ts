@@ -1,6 +1,7 @@
 // core: pure
 import { compareStamps, firstOrigin, isLed, isNewer, isOneCluster } from "@ringrift/consensus/internal";
-import type { Frame, ServerList } from "@ringrift/protocol";
+import type { ServerList } from "@ringrift/protocol";
+import type { Frame } from "@ringrift/protocol/internal";
 
 // Each migration or restore starts a new era. See docs/internals/decisions/0031-backend-migration.md.
 

@@ -1,6 +1,6 @@
 import { names, votersOf } from "@ringrift/consensus/internal";
 import type { ServerAddress } from "@ringrift/mesh-link";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { AgreedView } from "../agreed.ts";
 import { leaderCannotStore } from "../elector/disk-errors.ts";
 import type { Elector } from "../elector.ts";

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { maxServers } from "@ringrift/consensus/internal";
 import type { MeshError, ServerAddress } from "@ringrift/mesh-link";
 import { isLoopbackUrl, limits, peerKey } from "@ringrift/mesh-link/internal";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { ServersChange } from "../mesh.ts";
 import { refusal, unconfirmed } from "../server/list-changes.ts";
 import { urlOf, voterCalled } from "../server/list-orders.ts";

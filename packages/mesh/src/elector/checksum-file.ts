@@ -3,7 +3,7 @@ import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { loadFileSync, readIfExistsSync, replaceFileSync } from "@ringrift/files";
 import { type Reserve, replaceWithReserveSync } from "@ringrift/files/internal";
-import { errorText, maxAgreedLength } from "@ringrift/protocol";
+import { errorText, maxAgreedLength } from "@ringrift/protocol/internal";
 
 /** Called with a sentence for people about a damaged file, which is used no more. */
 export type OnDamage = (problem: string) => void;

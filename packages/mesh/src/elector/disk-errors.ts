@@ -1,5 +1,5 @@
 import { MeshError } from "@ringrift/mesh-link";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 
 export const diskAdvice = "Free up disk space for the data directory, or make it writable.";
 

@@ -27,7 +27,8 @@ import {
 } from "@ringrift/consensus/internal";
 import { MeshError } from "@ringrift/mesh-link";
 import { type MeshLog, refusalLastsMs } from "@ringrift/mesh-link/internal";
-import { type AgreedCopy, type ElectionMessage, errorText, type ServerList } from "@ringrift/protocol";
+import type { AgreedCopy, ElectionMessage, ServerList } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { diskAdvice, diskText } from "./disk-errors.ts";
 import { keptEpoch } from "./generation.ts";
 import { openVoteFile } from "./vote-file.ts";

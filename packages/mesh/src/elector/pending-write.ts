@@ -1,7 +1,8 @@
 import type { ElectionState } from "@ringrift/consensus";
 import { compareStamps, contactAt, noCopy } from "@ringrift/consensus/internal";
 import { MeshError } from "@ringrift/mesh-link";
-import type { AgreedStamp, ElectionMessage } from "@ringrift/protocol";
+import type { ElectionMessage } from "@ringrift/protocol";
+import type { AgreedStamp } from "@ringrift/protocol/internal";
 import type { AgreedView } from "../agreed.ts";
 import { followersCannotStore } from "./disk-errors.ts";
 

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { PersistedVote } from "@ringrift/consensus";
-import { type AgreedCopy, maxAgreedLength, serverListSchema } from "@ringrift/protocol";
+import type { AgreedCopy } from "@ringrift/protocol";
+import { maxAgreedLength, serverListSchema } from "@ringrift/protocol/internal";
 import { type OnDamage, openChecksumFile } from "./checksum-file.ts";
 
 /** The file with one voter's term, vote, list of servers and copy of the agreed value. One file, so that none is older than the others. */

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ElectorKind, Epoch } from "@ringrift/consensus/internal";
 import { MeshError } from "@ringrift/mesh-link";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { type AgreedView, noAgreedValue } from "../agreed.ts";
 import type { Elector, ElectorView } from "../elector.ts";
 import type { MeshOptions } from "../mesh.ts";

@@ -1,4 +1,5 @@
-import { decodeFrame, type Frame, type NodeReport, packReport, unpackReport } from "@ringrift/protocol";
+import type { NodeReport } from "@ringrift/protocol";
+import { decodeFrame, type Frame, packReport, unpackReport } from "@ringrift/protocol/internal";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { ReceivedSeries } from "./received-series.ts";

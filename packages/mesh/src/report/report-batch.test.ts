@@ -1,4 +1,5 @@
-import { type NodeReport, unknownFacts } from "@ringrift/protocol";
+import type { NodeReport } from "@ringrift/protocol";
+import { unknownFacts } from "@ringrift/protocol/internal";
 import { expect, it, vi } from "vitest";
 import { emptyReport } from "../../test/local-cluster.ts";
 import { maxBatchSize, ReportBatch } from "./report-batch.ts";

@@ -1,6 +1,7 @@
 // core: pure
 import type { Link } from "@ringrift/mesh-link/internal";
-import { type NodeReport, unknownFacts } from "@ringrift/protocol";
+import type { NodeReport } from "@ringrift/protocol";
+import { unknownFacts } from "@ringrift/protocol/internal";
 
 /** A partial report with only these fields has measurements, which the next run of each check replaces. */
 export const routineFields: ReadonlySet<string> = new Set<keyof NodeReport>([

@@ -1,4 +1,5 @@
-import { type CheckReport, type NodeReport, nodeReportSchema } from "@ringrift/protocol";
+import type { CheckReport, NodeReport } from "@ringrift/protocol";
+import { nodeReportSchema } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { reportParts } from "./report-parts.ts";
 

@@ -1,6 +1,7 @@
 import { maxInflatedBytes } from "@ringrift/mesh-link/internal";
 import { inflateFrame } from "@ringrift/mesh-link/test-kit";
-import { type CheckReport, decodeFrame, isRefused, type NodeReport, unpackReport } from "@ringrift/protocol";
+import type { CheckReport, NodeReport } from "@ringrift/protocol";
+import { decodeFrame, isRefused, unpackReport } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { type ReportPeer, sendReport } from "./send-report.ts";
 

@@ -1,12 +1,7 @@
 import { deflateRawSync } from "node:zlib";
 import { type Link, maxInflatedBytes } from "@ringrift/mesh-link/internal";
-import {
-  encodeFrame,
-  maxFrameBytes,
-  maxReadingsPerCheck,
-  type NodeReport,
-  packReport,
-} from "@ringrift/protocol";
+import type { NodeReport } from "@ringrift/protocol";
+import { encodeFrame, maxFrameBytes, maxReadingsPerCheck, packReport } from "@ringrift/protocol/internal";
 import { type FrameRoom, reportParts } from "./report-parts.ts";
 
 /** Room for what each frame says besides: the node, its program and the time. */

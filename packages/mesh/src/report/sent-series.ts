@@ -1,6 +1,12 @@
 // core: pure
-import { type CheckReport, encodeFrame, maxFrameBytes, type NodeReport } from "@ringrift/protocol";
-import { maxChecksPerReport, nextReportChain, toReportUpdate } from "@ringrift/protocol/internal";
+import type { CheckReport, NodeReport } from "@ringrift/protocol";
+import {
+  encodeFrame,
+  maxChecksPerReport,
+  maxFrameBytes,
+  nextReportChain,
+  toReportUpdate,
+} from "@ringrift/protocol/internal";
 
 /** What an agent has sent on one connection, so that later reports can omit it. */
 export class SentSeries {

@@ -1,4 +1,5 @@
-import { errorText, RingRiftError, type ServerList } from "@ringrift/protocol";
+import { RingRiftError, type ServerList } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { AgreedView } from "../agreed.ts";
 import { type Brought, type BroughtValue, openBroughtValue } from "../elector/brought-value.ts";
 import type { MeshOptions } from "../mesh.ts";

@@ -8,7 +8,7 @@ import {
   type ObservationFrame,
   type StatusFrame,
   type VerdictMemberFrame,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import type { MemberView } from "../mesh.ts";
 
 /** A status without its members. */

@@ -2,8 +2,8 @@
 
 import { isLed, votersOf } from "@ringrift/consensus/internal";
 import { hostOfVoter, isOutdated, oldestRelease, type RefusalReason } from "@ringrift/mesh-link/internal";
-import type { PeerIdentity, ServerList } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import type { ServerList } from "@ringrift/protocol";
+import { type PeerIdentity, shellWord } from "@ringrift/protocol/internal";
 
 /** One server's part of a difference. */
 interface Side {

@@ -10,7 +10,7 @@ import {
   signingKey,
   trustedCa,
 } from "@ringrift/mesh-link/internal";
-import type { PeerIdentity } from "@ringrift/protocol";
+import type { PeerIdentity } from "@ringrift/protocol/internal";
 import type { ServerLinks } from "./server-links.ts";
 
 /** An agent that already has new credentials reconnects within this time. */

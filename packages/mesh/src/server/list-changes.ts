@@ -10,8 +10,7 @@ import {
 } from "@ringrift/consensus/internal";
 import { MeshError, type ServerAddress } from "@ringrift/mesh-link";
 import { isLoopbackUrl, isOutdated, limits, oldestRelease, peerKey } from "@ringrift/mesh-link/internal";
-import type { PeerIdentity } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { type PeerIdentity, shellWord } from "@ringrift/protocol/internal";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import { problemOfOther } from "./differences.ts";
 import { successors } from "./misplaced.ts";

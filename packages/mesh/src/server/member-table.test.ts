@@ -1,4 +1,4 @@
-import type { VerdictMemberFrame } from "@ringrift/protocol";
+import type { VerdictMemberFrame } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { MemberTable } from "./member-table.ts";
 

@@ -22,7 +22,8 @@ import {
   type Verdict,
 } from "@ringrift/consensus/internal";
 import { peerKey, wantedLinks } from "@ringrift/mesh-link/internal";
-import type { NodeRole, ObservationFrame, PeerIdentity, VerdictMemberFrame } from "@ringrift/protocol";
+import type { NodeRole } from "@ringrift/protocol";
+import type { ObservationFrame, PeerIdentity, VerdictMemberFrame } from "@ringrift/protocol/internal";
 import type { MassFailureView, MemberView } from "../mesh.ts";
 
 /** So many names of former members are kept before they are dropped. */

@@ -1,7 +1,6 @@
 import { isLed, names } from "@ringrift/consensus/internal";
 import { peerKey } from "@ringrift/mesh-link/internal";
-import type { PeerIdentity } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { type PeerIdentity, shellWord } from "@ringrift/protocol/internal";
 import type { Problem } from "./differences.ts";
 import type { Roster } from "./roster.ts";
 import type { ServerLinks } from "./server-links.ts";

@@ -1,6 +1,5 @@
 import type { Link } from "@ringrift/mesh-link/internal";
-import { decodeFrame } from "@ringrift/protocol";
-import type { NodeListRevision } from "@ringrift/protocol/internal";
+import { decodeFrame, type NodeListRevision } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import type { ElectorView } from "../elector.ts";
 import { NodeListSync } from "./node-list-sync.ts";

@@ -1,8 +1,14 @@
 import { majority } from "@ringrift/consensus/internal";
 import { MeshError } from "@ringrift/mesh-link";
 import { type Link, peerKey } from "@ringrift/mesh-link/internal";
-import { type Frame, maxMembersPerFrame } from "@ringrift/protocol";
-import type { Departures, NodeListRevision, NodeTable, Revocations } from "@ringrift/protocol/internal";
+import {
+  type Departures,
+  type Frame,
+  maxMembersPerFrame,
+  type NodeListRevision,
+  type NodeTable,
+  type Revocations,
+} from "@ringrift/protocol/internal";
 import type { Elector } from "../elector.ts";
 import { sendAll, sendParts } from "./broadcast.ts";
 import type { MemberTable } from "./member-table.ts";

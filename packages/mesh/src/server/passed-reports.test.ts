@@ -1,5 +1,6 @@
 import type { Link } from "@ringrift/mesh-link/internal";
-import type { Frame, NodeReport, PeerIdentity } from "@ringrift/protocol";
+import type { NodeReport } from "@ringrift/protocol";
+import type { Frame, PeerIdentity } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { PassedReports } from "./passed-reports.ts";
 

@@ -1,5 +1,6 @@
 import { type Link, limits, peerKey, TokenBucket } from "@ringrift/mesh-link/internal";
-import type { NodeReport, ObservationFrame } from "@ringrift/protocol";
+import type { NodeReport } from "@ringrift/protocol";
+import type { ObservationFrame } from "@ringrift/protocol/internal";
 import { routineFields } from "../report/report-batch.ts";
 import { sendReport } from "../report/send-report.ts";
 import type { ServerLinks } from "./server-links.ts";

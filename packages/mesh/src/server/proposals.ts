@@ -9,7 +9,8 @@ import {
   tickMs,
   toSentError,
 } from "@ringrift/mesh-link/internal";
-import { errorText, type ProposedFrame, type ProposeFrame, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { errorText, type ProposedFrame, type ProposeFrame } from "@ringrift/protocol/internal";
 import { type AgreedView, checkAgreed, checkProposal } from "../agreed.ts";
 import type { Elector } from "../elector.ts";
 import type { MeshOptions } from "../mesh.ts";

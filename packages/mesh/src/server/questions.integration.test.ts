@@ -1,11 +1,6 @@
 import { Counts, type Link, limits } from "@ringrift/mesh-link/internal";
-import {
-  type AgentAnswer,
-  type AgentQuestion,
-  type DaemonLogsAnswer,
-  maxAnswerBytes,
-  RingRiftError,
-} from "@ringrift/protocol";
+import { type AgentAnswer, type AgentQuestion, RingRiftError } from "@ringrift/protocol";
+import { type DaemonLogsAnswer, maxAnswerBytes } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { eventually, LocalCluster, type LocalNode } from "../../test/local-cluster.ts";
 import type { MeshOptions } from "../mesh.ts";

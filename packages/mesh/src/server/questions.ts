@@ -1,6 +1,7 @@
 import { MeshError } from "@ringrift/mesh-link";
 import { type Counts, type Link, limits, readSentError, TokenBucket } from "@ringrift/mesh-link/internal";
-import type { AgentAnswer, AgentQuestion, AnswerFrame, RingRiftError } from "@ringrift/protocol";
+import type { AgentAnswer, AgentQuestion, RingRiftError } from "@ringrift/protocol";
+import type { AnswerFrame } from "@ringrift/protocol/internal";
 import type { ServerLinks } from "./server-links.ts";
 
 export interface QuestionsOptions {

@@ -1,5 +1,5 @@
 import type { RefusalReason } from "@ringrift/mesh-link/internal";
-import type { PeerIdentity } from "@ringrift/protocol";
+import type { PeerIdentity } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { refusalFault } from "./refusal-fault.ts";
 

@@ -1,8 +1,8 @@
 // core: pure
 
 import { isOutdated, oldestRelease, type RefusalReason } from "@ringrift/mesh-link/internal";
-import { createFault, type Fault, type PeerIdentity } from "@ringrift/protocol";
-import { advise } from "@ringrift/protocol/internal";
+import { createFault, type Fault } from "@ringrift/protocol";
+import { advise, type PeerIdentity } from "@ringrift/protocol/internal";
 import { plain } from "./differences.ts";
 
 /** What the refusing server has. */

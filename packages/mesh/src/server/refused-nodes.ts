@@ -5,7 +5,8 @@ import {
   refusalLastsMs,
   votersDigest,
 } from "@ringrift/mesh-link/internal";
-import type { Fault, PeerIdentity } from "@ringrift/protocol";
+import type { Fault } from "@ringrift/protocol";
+import type { PeerIdentity } from "@ringrift/protocol/internal";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { EventHub } from "../event-hub.ts";
 import type { MeshStatus } from "../mesh.ts";

@@ -1,7 +1,8 @@
 import { isLed, isOneCluster, names, startList, votersOf } from "@ringrift/consensus/internal";
 import type { ServerAddress } from "@ringrift/mesh-link";
 import { peerKey, votersDigest, withOwnAddresses } from "@ringrift/mesh-link/internal";
-import type { Frame, PeerIdentity, ServerList } from "@ringrift/protocol";
+import type { ServerList } from "@ringrift/protocol";
+import type { Frame, PeerIdentity } from "@ringrift/protocol/internal";
 import type { DialTarget } from "./server-dialer.ts";
 
 export type ServersFrame = Extract<Frame, { type: "servers" }>;

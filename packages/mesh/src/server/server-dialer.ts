@@ -10,7 +10,7 @@ import {
   type RefusalReason,
   serverBackOff,
 } from "@ringrift/mesh-link/internal";
-import type { PeerIdentity } from "@ringrift/protocol";
+import type { PeerIdentity } from "@ringrift/protocol/internal";
 
 /** An address to connect to. */
 export interface DialTarget extends ServerAddress {

@@ -1,12 +1,12 @@
 import { parseEpoch, type Refusal, type StartNumber } from "@ringrift/consensus/internal";
 import { type Counts, type Link, type LinkEnd, peerKey, type Refusals } from "@ringrift/mesh-link/internal";
+import type { NodeReport } from "@ringrift/protocol";
 import {
   type Frame,
   type FrameType,
-  type NodeReport,
   unpackReport,
   type VerdictMemberFrame,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import type { GatedElector } from "../backend/gated-elector.ts";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { Elector } from "../elector.ts";

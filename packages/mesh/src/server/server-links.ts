@@ -20,7 +20,7 @@ import {
   tickMs,
   timingWarning,
 } from "@ringrift/mesh-link/internal";
-import type { Frame, PeerIdentity } from "@ringrift/protocol";
+import type { Frame, PeerIdentity } from "@ringrift/protocol/internal";
 import type { MeshOptions } from "../mesh.ts";
 import { batchMs, minBatchPeers, ReportBatch } from "../report/report-batch.ts";
 import { type DialOutcome, type DialTarget, ServerDialer } from "./server-dialer.ts";

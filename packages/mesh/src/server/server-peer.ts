@@ -25,7 +25,6 @@ import {
 import {
   type AgentAnswer,
   type AgentQuestion,
-  type Frame,
   HealthCheckBase,
   type HistoryMessage,
   type LeaderView,
@@ -35,6 +34,7 @@ import {
 import type {
   AuditMessage,
   Departures,
+  Frame,
   NodeTable,
   Revocations,
   UsageMessage,

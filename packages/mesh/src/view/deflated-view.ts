@@ -1,5 +1,6 @@
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-import { type LeaderView, leaderViewSchema } from "@ringrift/protocol";
+import type { LeaderView } from "@ringrift/protocol";
+import { leaderViewSchema } from "@ringrift/protocol/internal";
 import { atOnce, inSlices, type Work } from "./slices.ts";
 
 // A deflated view is a row of pieces. Each has the number of its list (1 byte), its length

@@ -1,7 +1,8 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { Counts } from "@ringrift/mesh-link/internal";
 import { inflateFrame } from "@ringrift/mesh-link/test-kit";
-import { decodeFrame, encodeFrame, type LeaderView, type PeerIdentity } from "@ringrift/protocol";
+import type { LeaderView } from "@ringrift/protocol";
+import { decodeFrame, encodeFrame, type PeerIdentity } from "@ringrift/protocol/internal";
 import { beforeEach, describe, expect, it } from "vitest";
 import { badView } from "../../test/bad-view.ts";
 import { eventually, LocalCluster } from "../../test/local-cluster.ts";

@@ -1,5 +1,6 @@
 import { attachmentMark, type Counts, type Link, peerKey } from "@ringrift/mesh-link/internal";
-import { encodeFrame, type Frame, type LeaderView } from "@ringrift/protocol";
+import type { LeaderView } from "@ringrift/protocol";
+import { encodeFrame, type Frame } from "@ringrift/protocol/internal";
 import type { Elector } from "../elector.ts";
 import { deflateView, inflating, maxViewBytes } from "./deflated-view.ts";
 import { inSlices, newestOnly } from "./slices.ts";

@@ -9,7 +9,7 @@ import {
   refuseUpgrade,
   serverBackOff,
 } from "@ringrift/mesh-link/internal";
-import { frameVersion, oldestFrameVersion } from "@ringrift/protocol";
+import { frameVersion, oldestFrameVersion } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { eventually, LocalCluster } from "../local-cluster.ts";
 

@@ -1,6 +1,12 @@
 // core: pure
-import { jobOfSubject, jobText } from "@ringrift/protocol";
-import type { OwnerEvent, OwnerQueue, OwnerState, Resolution } from "@ringrift/protocol/internal";
+import {
+  jobOfSubject,
+  jobText,
+  type OwnerEvent,
+  type OwnerQueue,
+  type OwnerState,
+  type Resolution,
+} from "@ringrift/protocol/internal";
 import { checksum } from "../message.ts";
 import { isDue, withEvent, withOutgoing, withoutExpiredLimits } from "./batching.ts";
 

@@ -1,5 +1,5 @@
-import type { Alert, Delivery, Notification } from "@ringrift/protocol";
-import type { GroupMember } from "@ringrift/protocol/internal";
+import type { Alert, Notification } from "@ringrift/protocol";
+import type { Delivery, GroupMember } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { alert, notification, slackRules } from "../notification.test.kit.ts";
 import { dueMessage, isSameMessage, type MessageReason, type ReceiverRules } from "./due-message.ts";

@@ -1,8 +1,12 @@
 // core: pure
 
-import type { Delivery, DeliveryState, Notification } from "@ringrift/protocol";
-import type { GroupMember } from "@ringrift/protocol/internal";
-import { isShareable } from "@ringrift/protocol/internal";
+import type { Notification } from "@ringrift/protocol";
+import {
+  type Delivery,
+  type DeliveryState,
+  type GroupMember,
+  isShareable,
+} from "@ringrift/protocol/internal";
 import { isHang } from "./hang-groups.ts";
 import {
   isActive,

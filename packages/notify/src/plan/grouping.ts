@@ -1,7 +1,7 @@
 // core: pure
 
-import { type Alert, causeOf, type Fault, isDrill, type Notification } from "@ringrift/protocol";
-import { isSharedFault } from "@ringrift/protocol/internal";
+import type { Alert, Fault, Notification } from "@ringrift/protocol";
+import { causeOf, isDrill, isSharedFault } from "@ringrift/protocol/internal";
 import { adviceFields } from "./advice-fields.ts";
 import { isHang } from "./hang-groups.ts";
 import { rankOf } from "./notification-log.ts";

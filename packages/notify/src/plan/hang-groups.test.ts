@@ -1,5 +1,5 @@
-import { type Alert, createFault, type Notification, notificationSchema } from "@ringrift/protocol";
-import { advise } from "@ringrift/protocol/internal";
+import { type Alert, createFault, type Notification } from "@ringrift/protocol";
+import { advise, notificationSchema } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { dueMessage } from "./due-message.ts";
 import { stepNotifications } from "./step-notifications.ts";

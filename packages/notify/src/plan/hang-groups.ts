@@ -1,15 +1,16 @@
 // core: pure
 
+import type { Alert, Fault, Notification } from "@ringrift/protocol";
 import {
-  type Alert,
+  advise,
   byUrgency,
-  type Fault,
   isDrill,
+  isSharedFault,
   jobOfSubject,
   jobText,
-  type Notification,
-} from "@ringrift/protocol";
-import { advise, isSharedFault, maxTextLength, remedyText } from "@ringrift/protocol/internal";
+  maxTextLength,
+  remedyText,
+} from "@ringrift/protocol/internal";
 import { adviceFields } from "./advice-fields.ts";
 
 /** Whether the hang of a job has the same cause as another hang or a node's alert. */

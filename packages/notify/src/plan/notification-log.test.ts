@@ -1,4 +1,5 @@
-import { type Alert, notificationSchema } from "@ringrift/protocol";
+import type { Alert } from "@ringrift/protocol";
+import { notificationSchema } from "@ringrift/protocol/internal";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { composeMessage } from "../message.ts";

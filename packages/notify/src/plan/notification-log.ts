@@ -2,14 +2,15 @@
 // The notification log records which receivers got each alert of a group. Only `withSent` adds to it,
 // after a receiver has accepted a message, so no grouping decision can lose an alert.
 
+import type { Alert, Fault, Notification } from "@ringrift/protocol";
 import {
-  type Alert,
   type Delivery,
-  type Fault,
   faultSeverities,
-  type Notification,
-} from "@ringrift/protocol";
-import { type GroupMember, isJobEnd, isSharedFault, maxMemberTextLength } from "@ringrift/protocol/internal";
+  type GroupMember,
+  isJobEnd,
+  isSharedFault,
+  maxMemberTextLength,
+} from "@ringrift/protocol/internal";
 import { isHang } from "./hang-groups.ts";
 
 /** The schema's limit. Only removed receivers can exceed it. */

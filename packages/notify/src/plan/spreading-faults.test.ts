@@ -1,5 +1,5 @@
-import { type Alert, alertDelaySeconds, faultCatalog } from "@ringrift/protocol";
-import { isShareable } from "@ringrift/protocol/internal";
+import { type Alert, faultCatalog } from "@ringrift/protocol";
+import { alertDelaySeconds, isShareable } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { alert } from "../notification.test.kit.ts";
 import { Leader } from "./leader.test.kit.ts";

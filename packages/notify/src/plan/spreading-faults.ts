@@ -1,6 +1,11 @@
 // core: pure
-import { type Alert, alertDelaySeconds, type NodeHealth } from "@ringrift/protocol";
-import { domainLabels, isShareable, sharedWindowSeconds } from "@ringrift/protocol/internal";
+import type { Alert, NodeHealth } from "@ringrift/protocol";
+import {
+  alertDelaySeconds,
+  domainLabels,
+  isShareable,
+  sharedWindowSeconds,
+} from "@ringrift/protocol/internal";
 
 export type PeerNode = Pick<NodeHealth, "id" | "labels" | "faults">;
 

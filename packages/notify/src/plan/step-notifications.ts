@@ -21,7 +21,7 @@ import { updateGroup } from "./update-group.ts";
 import { type AutomationFacts, type Deadlines, isSameIncident } from "./withholding.ts";
 
 /** The resolved notification waits this long, because the fault may return. */
-export const settleSeconds = 120;
+const settleSeconds = 120;
 
 export interface NotificationFacts {
   readonly alerts: readonly Alert[];

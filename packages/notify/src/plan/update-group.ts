@@ -1,8 +1,7 @@
 // core: pure
 
-import { type Alert, byUrgency, type Notification } from "@ringrift/protocol";
-import type { GroupMember } from "@ringrift/protocol/internal";
-import { isSharedFault } from "@ringrift/protocol/internal";
+import type { Alert, Notification } from "@ringrift/protocol";
+import { byUrgency, type GroupMember, isSharedFault } from "@ringrift/protocol/internal";
 import { type Group, textOf } from "./grouping.ts";
 import { isHang } from "./hang-groups.ts";
 import { incidentName } from "./incident-names.ts";

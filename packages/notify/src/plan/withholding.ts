@@ -1,6 +1,7 @@
 // core: pure
-import { type Alert, durationText, type Notification } from "@ringrift/protocol";
+import type { Alert, Notification } from "@ringrift/protocol";
 import {
+  durationText,
   firingSeconds,
   type GroupMember,
   isShareable,

@@ -1,5 +1,6 @@
 // core: pure
-import { type Alert, type EventOccurrence, faultSeverities } from "@ringrift/protocol";
+import type { Alert, EventOccurrence } from "@ringrift/protocol";
+import { faultSeverities } from "@ringrift/protocol/internal";
 import { alertEvent } from "./alert-events.ts";
 import { removed } from "./resolution.ts";
 

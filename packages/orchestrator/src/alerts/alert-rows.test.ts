@@ -1,4 +1,5 @@
-import { alertRowSchema, notificationSchema, type Silence } from "@ringrift/protocol";
+import type { Silence } from "@ringrift/protocol";
+import { alertRowSchema, notificationSchema } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { applyProposal, type Proposal, proposalText } from "../decisions/proposal.ts";
 import { readDecisions } from "../decisions/value.ts";

@@ -1,7 +1,7 @@
 // core: pure
 
-import type { Alert, AlertMessage, AlertRow, Notification, Silence } from "@ringrift/protocol";
-import { isGroupAlert } from "@ringrift/protocol/internal";
+import type { Alert, AlertRow, Notification, Silence } from "@ringrift/protocol";
+import { type AlertMessage, isGroupAlert } from "@ringrift/protocol/internal";
 import { acknowledgementOf } from "../decisions/acknowledgements.ts";
 import { type OperatorDecisions, readDecisions } from "../decisions/value.ts";
 import { compareAlerts } from "./alert-limit.ts";

@@ -1,4 +1,5 @@
-import { type Alert, alertDelaySeconds, type EventOccurrence, type OpenFault } from "@ringrift/protocol";
+import type { Alert, EventOccurrence, OpenFault } from "@ringrift/protocol";
+import { alertDelaySeconds } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { heard } from "./alerts.test.kit.ts";
 import { type Host, RandomHosts, type Trouble } from "./random-hosts.test.kit.ts";

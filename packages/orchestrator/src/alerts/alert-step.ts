@@ -1,12 +1,6 @@
 // core: pure
-import {
-  type Alert,
-  alertAfterSeconds,
-  alertDelaySeconds,
-  type Fault,
-  type OpenFault,
-} from "@ringrift/protocol";
-import { xidOf } from "@ringrift/protocol/internal";
+import type { Alert, Fault, OpenFault } from "@ringrift/protocol";
+import { alertAfterSeconds, alertDelaySeconds, xidOf } from "@ringrift/protocol/internal";
 import { isOfWholeNode, type Visibility } from "./visibility.ts";
 
 /** A fault that returns after this time is another fault, not one that comes and goes. */

@@ -5,8 +5,8 @@ import {
   type FaultKind,
   type NodeHealth,
   type OpenFault,
-  unknownFacts,
 } from "@ringrift/protocol";
+import { unknownFacts } from "@ringrift/protocol/internal";
 import type { AlertFacts } from "./alert-facts.ts";
 import { stepAlerts } from "./step-alerts.ts";
 

@@ -1,5 +1,6 @@
 // core: pure
-import { type Alert, isDrill, jobOfSubject } from "@ringrift/protocol";
+import type { Alert } from "@ringrift/protocol";
+import { isDrill, jobOfSubject } from "@ringrift/protocol/internal";
 
 /** What became critical in the last minutes. */
 export interface NewAlerts {

@@ -1,10 +1,5 @@
-import {
-  type Alert,
-  type EventOccurrence,
-  type NodeReport,
-  type OpenFault,
-  stopsWork,
-} from "@ringrift/protocol";
+import type { Alert, EventOccurrence, NodeReport, OpenFault } from "@ringrift/protocol";
+import { stopsWork } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { member, start } from "../orchestrator.test.kit.ts";
 import { HealthCheckOrchestrator } from "../orchestrator.ts";

@@ -1,6 +1,6 @@
 // core: pure
-import { type AlertRow, type RecordedEvent, readOccurrence } from "@ringrift/protocol";
-import { decodeResolution, isJobEnd } from "@ringrift/protocol/internal";
+import type { AlertRow, RecordedEvent } from "@ringrift/protocol";
+import { decodeResolution, isJobEnd, readOccurrence } from "@ringrift/protocol/internal";
 import { reopenSeconds } from "./alert-step.ts";
 
 /**

@@ -1,6 +1,12 @@
 // core: pure
-import { type Alert, isSameFault, type OpenFault } from "@ringrift/protocol";
-import { blocksUndrain, bootTag, needsInspection, type RebootCause } from "@ringrift/protocol/internal";
+import type { Alert, OpenFault } from "@ringrift/protocol";
+import {
+  blocksUndrain,
+  bootTag,
+  isSameFault,
+  needsInspection,
+  type RebootCause,
+} from "@ringrift/protocol/internal";
 import { type EarlierFault, isUncleanAbsence } from "../node-boots.ts";
 import type { AlertNode } from "./visibility.ts";
 

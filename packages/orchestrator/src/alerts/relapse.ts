@@ -1,6 +1,6 @@
 // core: pure
-import { type Alert, durationText, type OpenFault } from "@ringrift/protocol";
-import { isGroupAlert, type Resolution } from "@ringrift/protocol/internal";
+import type { Alert, OpenFault } from "@ringrift/protocol";
+import { durationText, isGroupAlert, type Resolution } from "@ringrift/protocol/internal";
 import type { AlertFacts } from "./alert-facts.ts";
 import { removed } from "./resolution.ts";
 

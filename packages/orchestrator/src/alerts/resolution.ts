@@ -1,7 +1,8 @@
 // core: pure
-import { type Alert, type FaultKind, faultCatalog, isSameFault, type OpenFault } from "@ringrift/protocol";
+import { type Alert, type FaultKind, faultCatalog, type OpenFault } from "@ringrift/protocol";
 import {
   isJobEnd,
+  isSameFault,
   needsInspection,
   plainRecovery,
   type Resolution,

@@ -1,11 +1,13 @@
 // core: pure
-import { isAvailable } from "@ringrift/cluster-monitor";
-import { type Alert, isDrill, type OpenFault, type Scheduler, schedulerNames } from "@ringrift/protocol";
+import { isAvailable } from "@ringrift/cluster-monitor/internal";
+import type { Alert, OpenFault, Scheduler } from "@ringrift/protocol";
 import {
   blocksUndrain,
+  isDrill,
   isSchedulerFault,
   plainRecovery,
   type Resolution,
+  schedulerNames,
   schedulers,
   type UnavailableNodes,
 } from "@ringrift/protocol/internal";

@@ -1,6 +1,6 @@
 // core: pure
-import { createFault, type OpenFault, type Scheduler, schedulerNames } from "@ringrift/protocol";
-import { advise, type Remedy, withNodeName } from "@ringrift/protocol/internal";
+import { createFault, type OpenFault, type Scheduler } from "@ringrift/protocol";
+import { advise, type Remedy, schedulerNames, withNodeName } from "@ringrift/protocol/internal";
 import { shortNodeList } from "./outage-text.ts";
 
 export interface Removal {

@@ -1,6 +1,6 @@
 // core: pure
-import { type Fault, naturalOrder } from "@ringrift/protocol";
-import { catalogEntry, clip, maxTextLength, remedyText } from "@ringrift/protocol/internal";
+import type { Fault } from "@ringrift/protocol";
+import { catalogEntry, clip, maxTextLength, naturalOrder, remedyText } from "@ringrift/protocol/internal";
 import { labelOfDomain, wholeCluster } from "./failure-domains.ts";
 import { shortNodeList } from "./outage-text.ts";
 

@@ -1,13 +1,6 @@
 // core: pure
-import {
-  type Alert,
-  type FaultKind,
-  faultCatalog,
-  nearestName,
-  type Silence,
-  silencedNodes,
-} from "@ringrift/protocol";
-import { matchesGlob } from "@ringrift/protocol/internal";
+import { type Alert, type FaultKind, faultCatalog, type Silence } from "@ringrift/protocol";
+import { matchesGlob, nearestName, silencedNodes } from "@ringrift/protocol/internal";
 import { fitsConvertedLabel, fitsLabel } from "../pattern.ts";
 import { type LabelledNode, labelsOf } from "./node-labels.ts";
 

@@ -1,4 +1,5 @@
-import { alertSchema, checkEventData, joinGpuFaults, type OpenFault } from "@ringrift/protocol";
+import type { OpenFault } from "@ringrift/protocol";
+import { alertSchema, checkEventData, joinGpuFaults } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { maxAlerts } from "./alert-limit.ts";
 import { down, fault, heard, timeline, unheard } from "./alerts.test.kit.ts";

@@ -1,13 +1,14 @@
 // core: pure
 
+import type { Alert, EventOccurrence, OpenFault } from "@ringrift/protocol";
 import {
-  type Alert,
-  type EventOccurrence,
+  isJobEnd,
   isSameFault,
+  isShareable,
+  isSharedFault,
   joinGpuFaults,
-  type OpenFault,
-} from "@ringrift/protocol";
-import { isJobEnd, isShareable, isSharedFault, type Resolution } from "@ringrift/protocol/internal";
+  type Resolution,
+} from "@ringrift/protocol/internal";
 import { isUncleanAbsence } from "../node-boots.ts";
 import { gpusOf, notBackFault } from "../node-health.ts";
 import { alertEvent } from "./alert-events.ts";

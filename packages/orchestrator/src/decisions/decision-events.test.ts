@@ -1,4 +1,4 @@
-import { checkEventData } from "@ringrift/protocol";
+import { checkEventData } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { decisionEvents } from "./decision-events.ts";
 import { applyProposal, type Proposal, proposalText } from "./proposal.ts";

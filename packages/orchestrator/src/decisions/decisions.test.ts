@@ -1,4 +1,5 @@
-import { maxAgreedLength, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { maxAgreedLength } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { createAlertId } from "../alerts/alert-id.ts";
 import { maxAcknowledged } from "./acknowledgements.ts";

@@ -1,5 +1,6 @@
 // core: pure
-import { type Acknowledgement, type Alert, isSameFault } from "@ringrift/protocol";
+import type { Acknowledgement, Alert } from "@ringrift/protocol";
+import { isSameFault } from "@ringrift/protocol/internal";
 import type { AcknowledgeProposal } from "./acknowledgements.ts";
 import type { OperatorDecisions } from "./value.ts";
 

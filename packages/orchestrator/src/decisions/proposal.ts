@@ -1,7 +1,12 @@
 // core: pure
 
-import { maxSilencedLength, RingRiftError, receiverSettingsSchema } from "@ringrift/protocol";
-import { manualRepairSchema, requeueIntentSchema } from "@ringrift/protocol/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import {
+  manualRepairSchema,
+  maxSilencedLength,
+  receiverSettingsSchema,
+  requeueIntentSchema,
+} from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { type AcceptProposal, applyAccept } from "./accept-orders.ts";
 import { type AcknowledgeProposal, applyAcknowledgement, maxAcknowledged } from "./acknowledgements.ts";

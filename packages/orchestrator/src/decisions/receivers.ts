@@ -1,10 +1,10 @@
 // core: pure
-import { type ReceiverSettings, RingRiftError, receiverSettingsSchema } from "@ringrift/protocol";
-import { isOwnerReceiver } from "@ringrift/protocol/internal";
+import { type ReceiverSettings, RingRiftError } from "@ringrift/protocol";
+import { isOwnerReceiver, receiverSettingsSchema } from "@ringrift/protocol/internal";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
 /** Most receivers of messages; each takes up to 600 characters of what the servers agree on. */
-export const maxReceivers = 20;
+const maxReceivers = 20;
 
 export type ReceiverProposal =
   | { readonly type: "add_receiver" | "set_receiver"; readonly receiver: ReceiverSettings }

@@ -1,4 +1,4 @@
-import { maxAgreedLength } from "@ringrift/protocol";
+import { maxAgreedLength } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { missingProposals } from "./missing-proposals.ts";
 import { applyProposal, type Proposal, proposalText } from "./proposal.ts";

@@ -1,12 +1,12 @@
 // core: pure
-import { RingRiftError, type Silence, silencedNodes } from "@ringrift/protocol";
+import { RingRiftError, type Silence } from "@ringrift/protocol";
+import { silencedNodes } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { createAlertId } from "../alerts/alert-id.ts";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
 /** Most silences at once, and the longest time of one. */
 export const maxSilences = 100;
-export const maxSilenceSeconds: number = 30 * 86_400;
+const maxSilenceSeconds: number = 30 * 86_400;
 
 export type SilenceProposal =
   ({ readonly type: "silence" } & Silence) | { readonly type: "end_silence"; readonly id: string };
@@ -29,20 +29,12 @@ export function readSilences({ silences = [] }: StoredDecisions): readonly Silen
   return silences.flatMap((item) => readRecord(item) ?? []);
 }
 
-/** An id for a new silence that none of these has. */
-export function createSilenceId(known: readonly Silence[], seed: number): string {
-  for (let attempt = 0; ; attempt += 1) {
-    const id = createAlertId(`silence ${attempt}`, seed).slice(0, 4);
-    if (!known.some((silence) => silence.id === id)) return id;
-  }
-}
-
 /**
  * Refuses a silence that hides everything, or that lasts too long.
  *
  * @throws RingRiftError `SILENCE_FITS_ALL`, `SILENCE_TOO_LONG`
  */
-export function checkSilence({ node = "", kind = "", label = "", at, until }: Omit<Silence, "id">): void {
+function checkSilence({ node = "", kind = "", label = "", at, until }: Omit<Silence, "id">): void {
   const fitsAll = (part: string): boolean => /^\**$/.test(part);
   const fitsAllNodes = node === "" || silencedNodes(node).some(fitsAll);
   if (fitsAllNodes && fitsAll(kind) && fitsAll(label.slice(label.indexOf("=") + 1)))

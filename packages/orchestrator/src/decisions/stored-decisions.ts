@@ -1,7 +1,12 @@
 // core: pure
 
-import { maxAgreedLength, RingRiftError, type Shape } from "@ringrift/protocol";
-import { automationPauseSchema, manualRepairSchema, requeueIntentSchema } from "@ringrift/protocol/internal";
+import { RingRiftError, type Shape } from "@ringrift/protocol";
+import {
+  automationPauseSchema,
+  manualRepairSchema,
+  maxAgreedLength,
+  requeueIntentSchema,
+} from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 // Reads more than it writes: a newer server may store further fields. Unknown fields stay.

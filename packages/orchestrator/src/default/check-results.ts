@@ -1,15 +1,13 @@
 // core: pure
 import {
   type CheckReport,
-  createCustomFault,
   type HealthCheckResultData,
-  healthCheckResultSchema,
   type NodeReport,
   type NodeState,
   type OpenFault,
   RingRiftError,
 } from "@ringrift/protocol";
-import { maxChecksPerReport } from "@ringrift/protocol/internal";
+import { createCustomFault, healthCheckResultSchema, maxChecksPerReport } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { eventReason } from "../reason.ts";
 

@@ -1,4 +1,5 @@
-import { checkEventData, type EventOccurrence, HealthCheckResult } from "@ringrift/protocol";
+import { type EventOccurrence, HealthCheckResult } from "@ringrift/protocol";
+import { checkEventData } from "@ringrift/protocol/internal";
 import { getSystemHealthScore } from "@ringrift/scorer";
 import { beforeEach, expect, it, vi } from "vitest";
 import type { CheckResults } from "./check-results.ts";

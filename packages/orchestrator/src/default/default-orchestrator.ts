@@ -1,4 +1,4 @@
-import { countedAgents, isAvailable } from "@ringrift/cluster-monitor";
+import { countedAgents, isAvailable } from "@ringrift/cluster-monitor/internal";
 import {
   type ClusterHealthSummary,
   type EventOccurrence,

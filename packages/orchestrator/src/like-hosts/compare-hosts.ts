@@ -1,5 +1,5 @@
 // core: pure
-import { byVersion, type HostProfile } from "@ringrift/protocol";
+import { byVersion, type HostProfile } from "@ringrift/protocol/internal";
 
 export interface Difference {
   /** The component or software that differs, and the host's value for it. */

@@ -1,4 +1,5 @@
-import type { HostProfile, OpenFault } from "@ringrift/protocol";
+import type { OpenFault } from "@ringrift/protocol";
+import type { HostProfile } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { member, setUp, start } from "../orchestrator.test.kit.ts";
 

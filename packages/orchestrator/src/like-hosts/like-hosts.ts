@@ -3,13 +3,11 @@
 import {
   createFault,
   type FaultKind,
-  type HostProfile,
-  hostProfileSchema,
   type NodeReport,
   type OpenFault,
   type ViewNode,
 } from "@ringrift/protocol";
-import { withNodeName } from "@ringrift/protocol/internal";
+import { type HostProfile, hostProfileSchema, withNodeName } from "@ringrift/protocol/internal";
 import { compareHosts, type Difference } from "./compare-hosts.ts";
 
 /** How long a difference lasts before it is a warning: an upgrade of all hosts takes its time. */

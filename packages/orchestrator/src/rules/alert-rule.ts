@@ -1,11 +1,7 @@
 // core: pure
 
-import {
-  alertAfterSeconds,
-  type FaultSeverity,
-  type OpenFault,
-  type ReceiverSettings,
-} from "@ringrift/protocol";
+import type { FaultSeverity, OpenFault, ReceiverSettings } from "@ringrift/protocol";
+import { alertAfterSeconds } from "@ringrift/protocol/internal";
 import { type LabelledNode, labelsOf } from "../alerts/node-labels.ts";
 import { fitsConvertedLabel, fitsLabel } from "../pattern.ts";
 import { selectsNode } from "./node-selector.ts";

@@ -1,5 +1,6 @@
 // core: pure
-import { type EventName, nearestName, readingCatalog, readSpan, spanText } from "@ringrift/protocol";
+import type { EventName } from "@ringrift/protocol";
+import { nearestName, readingCatalog, readSpan, spanText } from "@ringrift/protocol/internal";
 import type { Comparison, RuleCondition } from "./alert-rule.ts";
 import { inReadingUnit, unitIn, unitNames } from "./reading-unit.ts";
 

@@ -1,6 +1,5 @@
 // core: pure
-import { durationText } from "@ringrift/protocol";
-import { readChoice } from "@ringrift/protocol/internal";
+import { durationText, readChoice } from "@ringrift/protocol/internal";
 
 /** How people write the values of readings with one unit. */
 interface ReadingUnit {

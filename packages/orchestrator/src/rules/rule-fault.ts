@@ -1,5 +1,7 @@
 // core: pure
-import { createCustomFault, type Fault, type Reading } from "@ringrift/protocol";
+
+import type { Fault, Reading } from "@ringrift/protocol";
+import { createCustomFault } from "@ringrift/protocol/internal";
 import type { AlertRule, EventCondition, ReadingCondition } from "./alert-rule.ts";
 import { conditionText, spanOf } from "./read-condition.ts";
 import { valueText } from "./reading-unit.ts";

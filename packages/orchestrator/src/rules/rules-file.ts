@@ -1,14 +1,14 @@
+import { type FaultSeverity, faultCatalog } from "@ringrift/protocol";
 import {
   errorText,
-  type FaultSeverity,
-  faultCatalog,
+  expandNodeList,
   faultSeverities,
   faultsByPart,
   nearestName,
+  readSeconds,
   readSpan,
   spanText,
-} from "@ringrift/protocol";
-import { expandNodeList, readSeconds } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { readYamlText } from "@ringrift/protocol/internal/yaml";
 import {
   type AlertRule,

@@ -1,4 +1,4 @@
-import { nearestName } from "@ringrift/protocol";
+import { nearestName } from "@ringrift/protocol/internal";
 import { isYamlMapping, parseYaml, type YamlDocument } from "@ringrift/protocol/internal/yaml";
 
 /** One `key: value` of a YAML file. */

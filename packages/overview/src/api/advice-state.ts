@@ -1,5 +1,5 @@
 // core: pure
-import { schedulerOf } from "@ringrift/cluster-monitor";
+import { schedulerOf } from "@ringrift/cluster-monitor/internal";
 import type { ClusterState } from "@ringrift/presentation/internal";
 import type { ClusterStore } from "../state/cluster-store.ts";
 import { shownRepairs } from "./shown-repairs.ts";

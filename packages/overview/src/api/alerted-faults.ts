@@ -1,16 +1,14 @@
 // core: pure
 
+import type { AlertRow, LeaderView, OpenFault, ViewNode } from "@ringrift/protocol";
 import {
-  type AlertRow,
+  adviceOf,
   byUrgency,
   isDrill,
+  isGroupAlert,
   isSameFault,
-  type LeaderView,
   needsPerson,
-  type OpenFault,
-  type ViewNode,
-} from "@ringrift/protocol";
-import { adviceOf, isGroupAlert } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 
 /** No verdict may be OK while this is true of an alert. */
 export function isUnhandledCritical(alert: AlertRow): boolean {

@@ -1,20 +1,13 @@
-import {
-  type EndpointsApp,
-  QueryError,
-  routeAdder,
-  StreamReaders,
-  seconds,
-  type Waker,
-  wholeNumber,
-} from "@ringrift/endpoints";
+import { type EndpointsApp, routeAdder, wholeNumber } from "@ringrift/endpoints";
+import { QueryError, StreamReaders, seconds, type Waker } from "@ringrift/endpoints/internal";
 import type { EventLog, EventQuery } from "@ringrift/history";
+import type { EventName } from "@ringrift/protocol";
 import {
   type EventList,
-  type EventName,
   eventListSchema,
   eventListSchemaName,
   toCloudEvent,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import type { SSEStreamingApi } from "hono/streaming";
 import { z } from "zod";
 import type { Overview } from "../overview.ts";

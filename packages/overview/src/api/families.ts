@@ -5,17 +5,15 @@ import { isUnallocated } from "@ringrift/jobs/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { type MetricFamily, type MetricSample, stateSet } from "@ringrift/metrics";
 import { inventoryValues } from "@ringrift/presentation/internal";
+import type { HealthCheckResult, NodeHealth, StatusDocument } from "@ringrift/protocol";
 import {
   daemonStates,
-  type HealthCheckResult,
   healthLevels,
   linkStates,
-  type NodeHealth,
+  type NodeInventory,
   nodeStates,
   type StatusDaemon,
-  type StatusDocument,
-} from "@ringrift/protocol";
-import type { NodeInventory } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { meshFamilies } from "./mesh-view.ts";
 import { counter, gauge, one } from "./samples.ts";
 

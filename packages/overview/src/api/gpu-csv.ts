@@ -1,8 +1,8 @@
 // core: pure
 import type { HealthCheckOrchestrator } from "@ringrift/orchestrator";
 import { csvLine, inventoryValues } from "@ringrift/presentation/internal";
-import { type NodeHealth, naturalOrder } from "@ringrift/protocol";
-import { gpuIdentities } from "@ringrift/protocol/internal";
+import type { NodeHealth } from "@ringrift/protocol";
+import { gpuIdentities, naturalOrder } from "@ringrift/protocol/internal";
 
 const heading =
   "node,rack,node_state,gpu,bus_id,gpu_state,serial,uuid,model,vbios,driver,kernel,firmware,agent\r\n";

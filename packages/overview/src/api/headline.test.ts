@@ -4,11 +4,10 @@ import {
   type Drain,
   type Fault,
   type LeaderView,
-  noRecovery,
   type OpenFault,
-  type StatusHeadline,
   type ViewNode,
 } from "@ringrift/protocol";
+import { noRecovery, type StatusHeadline } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { composeHeadline } from "./headline.ts";
 

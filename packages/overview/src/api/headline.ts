@@ -1,21 +1,16 @@
 // core: pure
 import { briefAdvice, type ClusterState, planAdvice } from "@ringrift/presentation/internal";
+import type { AlertRow, Fault, JobOwner, LeaderView, OpenFault, ViewNode } from "@ringrift/protocol";
 import {
-  type AlertRow,
   type Cause,
   type Concern,
   durationText,
-  type Fault,
-  type JobOwner,
   jobOfSubject,
   jobText,
   joinIncidents,
-  type LeaderView,
   listConcerns,
-  type OpenFault,
   type StatusHeadline,
-  type ViewNode,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { blocksTraining } from "../state/gate-queries.ts";
 import { isUnhandledCritical } from "./alerted-faults.ts";
 import { lostCapacity } from "./lost-capacity.ts";

@@ -1,7 +1,7 @@
 import { createEndpoints, createLoopWatchdog } from "@ringrift/endpoints";
 import { inventoryFlag, inventoryGroupText, inventoryNodesText } from "@ringrift/presentation/internal";
-import { type CheckReport, type GpuStatus, HealthCheckResult, nodeListSchema } from "@ringrift/protocol";
-import { searchResultsSchema } from "@ringrift/protocol/internal";
+import { type CheckReport, type GpuStatus, HealthCheckResult } from "@ringrift/protocol";
+import { nodeListSchema, searchResultsSchema } from "@ringrift/protocol/internal";
 import { jobOutcome } from "@ringrift/protocol/test-kit";
 import { describe, expect, it, vi } from "vitest";
 import { member } from "../mesh-status.test.kit.ts";

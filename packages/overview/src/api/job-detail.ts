@@ -3,18 +3,15 @@
 import type { PlacedRank, RunningJob } from "@ringrift/jobs";
 import { concernsJob, isListed, runningJobPlan, waitingBetweenBatches } from "@ringrift/jobs/internal";
 import { partialExitText, restartText } from "@ringrift/presentation/internal";
+import type { AlertRow, GpuStatus, JobDetail, JobProgress } from "@ringrift/protocol";
 import {
-  type AlertRow,
-  type GpuStatus,
-  type JobDetail,
-  type JobProgress,
   type JobRank,
   jobDetailSchemaName,
   motionTones,
   type RankPhase,
   type RankWork,
   type StateTone,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { type HeadlineFacts, jobHeadline } from "./job-headline.ts";
 
 const shownSeconds = 1800;

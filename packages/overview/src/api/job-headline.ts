@@ -1,16 +1,15 @@
 // core: pure
 import type { RunningJob } from "@ringrift/jobs";
 import { logSourceText, slowdownText } from "@ringrift/presentation/internal";
+import type { JobDetail, JobProgress, JobRow, NodeHealth } from "@ringrift/protocol";
 import {
   durationText,
-  type JobDetail,
-  type JobProgress,
-  type JobRow,
+  endedJobState,
   motionText,
   motionTones,
-  type NodeHealth,
-} from "@ringrift/protocol";
-import { endedJobState, stepText, trainingTone } from "@ringrift/protocol/internal";
+  stepText,
+  trainingTone,
+} from "@ringrift/protocol/internal";
 import { jobParts } from "./without-steps/job-parts.ts";
 import { lossHeadline, utilizationHeadline } from "./without-steps/known-headline.ts";
 import { composeWithoutSteps } from "./without-steps/without-steps.ts";

@@ -1,13 +1,8 @@
 // core: pure
 import type { MemberView, MeshStatus } from "@ringrift/mesh";
 import { type MetricFamily, type MetricSample, singleValue, stateSet } from "@ringrift/metrics";
-import {
-  type HealthCheckResult,
-  healthStatuses,
-  maxMeshEntries,
-  type StatusMember,
-  type StatusMesh,
-} from "@ringrift/protocol";
+import type { HealthCheckResult, StatusMember } from "@ringrift/protocol";
+import { healthStatuses, maxMeshEntries, type StatusMesh } from "@ringrift/protocol/internal";
 import { counter, gauge, one, perLabelValue } from "./samples.ts";
 
 /** The mesh section of the status document. */

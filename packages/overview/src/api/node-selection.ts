@@ -1,5 +1,5 @@
 // core: pure
-import { labelsOf, silenceMistake } from "@ringrift/orchestrator";
+import { labelsOf, silenceMistake } from "@ringrift/orchestrator/internal";
 import { type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import { selectNodes } from "@ringrift/protocol/internal";
 

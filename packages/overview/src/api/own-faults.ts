@@ -6,12 +6,11 @@ import {
   type Fault,
   type FaultKind,
   faultCatalog,
-  isSameFault,
   type LeaderView,
   type NodeHealth,
   type OpenFault,
 } from "@ringrift/protocol";
-import { advise, blocksVoting } from "@ringrift/protocol/internal";
+import { advise, blocksVoting, isSameFault } from "@ringrift/protocol/internal";
 import type { Identity } from "../options.ts";
 import { electionOf, etcdFault, leaderlessTexts } from "../state/election.ts";
 import { leaderStaleSeconds } from "../state/latest-view.ts";

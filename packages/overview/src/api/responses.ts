@@ -1,4 +1,5 @@
-import { byRoleAndId, composeGpus, composeResources, summarize } from "@ringrift/cluster-monitor";
+import { composeGpus, composeResources, summarize } from "@ringrift/cluster-monitor";
+import { byRoleAndId } from "@ringrift/cluster-monitor/internal";
 import {
   findJobArray,
   findPastJobs,
@@ -8,7 +9,8 @@ import {
 } from "@ringrift/job-tracker/internal";
 import { jobKey } from "@ringrift/jobs";
 import { findJob } from "@ringrift/jobs/internal";
-import { judgeCredentials, type MeshStatus } from "@ringrift/mesh";
+import type { MeshStatus } from "@ringrift/mesh";
+import { judgeCredentials } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
 import { planAdvice } from "@ringrift/presentation/internal";
 import {
@@ -22,24 +24,26 @@ import {
   type JobList,
   type JobOwner,
   type JobRow,
-  jobText,
-  joinGpuFaults,
   type ListedEvent,
   type LiveSummary,
-  type NodeDetail,
   type NodeHealth,
   type NodeList,
   type PastJobList,
-  pastJobListSchemaName,
   type ResourceList,
   type Scheduler,
-  type ScoreComponent,
   type StatusCluster,
   type StatusDocument,
   type StatusMember,
 } from "@ringrift/protocol";
-import type { RevokedNode } from "@ringrift/protocol/internal";
-import { arrayIdOf } from "@ringrift/protocol/internal";
+import {
+  arrayIdOf,
+  jobText,
+  joinGpuFaults,
+  type NodeDetail,
+  pastJobListSchemaName,
+  type RevokedNode,
+  type ScoreComponent,
+} from "@ringrift/protocol/internal";
 import { evaluateCluster } from "../leader/compose-view.ts";
 import type { OverviewOptions } from "../options.ts";
 import type { ClusterStore } from "../state/cluster-store.ts";

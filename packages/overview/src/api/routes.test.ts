@@ -1,19 +1,19 @@
 import { createEndpoints, createLoopWatchdog, type EndpointsApp } from "@ringrift/endpoints";
 import { expectRouteRoles } from "@ringrift/endpoints/test-kit";
 import { EventLog, MemoryStore, type StoredBefore } from "@ringrift/history";
+import { HealthCheckResult } from "@ringrift/protocol";
 import {
   daemonListSchema,
   eventListSchema,
   gateAnswerSchema,
   gpuListSchema,
-  HealthCheckResult,
   jobListSchema,
   leaderAnswerSchema,
   memberListSchema,
   nodeDetailSchema,
   nodeListSchema,
   pipelineAnswerSchema,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { member } from "../mesh-status.test.kit.ts";
 import { createHost, type Host, type HostPlan } from "../overview.test.kit.ts";

@@ -1,13 +1,18 @@
-import { type EndpointsApp, QueryError, routeAdder, wholeNumber } from "@ringrift/endpoints";
+import { type EndpointsApp, routeAdder, wholeNumber } from "@ringrift/endpoints";
+import { QueryError } from "@ringrift/endpoints/internal";
 import { maxPastJobs } from "@ringrift/job-tracker/internal";
 import { groupInventory, parseInventoryFilter } from "@ringrift/presentation/internal";
+import { RingRiftError } from "@ringrift/protocol";
 import {
   daemonListSchema,
   daemonListSchemaName,
+  expandNodeList,
   gateAnswerSchema,
   gpuListSchema,
+  inventoryAttributes,
   jobDetailSchema,
   jobListSchema,
+  jobUser,
   leaderAnswerSchema,
   leaderSchemaName,
   memberListSchema,
@@ -19,13 +24,7 @@ import {
   pastJobListSchema,
   pipelineAnswerSchema,
   pipelineSchemaName,
-  RingRiftError,
   resourceListSchema,
-} from "@ringrift/protocol";
-import {
-  expandNodeList,
-  inventoryAttributes,
-  jobUser,
   searchResultsSchema,
 } from "@ringrift/protocol/internal";
 import { z } from "zod";

@@ -1,13 +1,16 @@
 import { findPastJobs } from "@ringrift/job-tracker/internal";
 import { groupInventory, hasValue } from "@ringrift/presentation/internal";
-import { type JobOwner, jobState, jobText } from "@ringrift/protocol";
-import type { SearchHit, SearchResults } from "@ringrift/protocol/internal";
+import type { JobOwner } from "@ringrift/protocol";
 import {
   arrayIdOf,
   endedJobState,
   gpuIdentities,
   jobAliases,
+  jobState,
+  jobText,
   jobUser,
+  type SearchHit,
+  type SearchResults,
   singleJobId,
 } from "@ringrift/protocol/internal";
 import type { Overview } from "../overview.ts";

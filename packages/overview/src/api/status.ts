@@ -1,27 +1,29 @@
 // core: pure
 
-import { gpuCounts, schedulerOf } from "@ringrift/cluster-monitor";
+import { gpuCounts, schedulerOf } from "@ringrift/cluster-monitor/internal";
 import { hitJobs } from "@ringrift/jobs/internal";
 import type { MeshStatus } from "@ringrift/mesh";
-import { gateText } from "@ringrift/pipeline";
+import { gateText } from "@ringrift/pipeline/internal";
 import { describeElection, unmonitoredSources } from "@ringrift/presentation/internal";
+import type {
+  AlertRow,
+  HealthCheckResult,
+  LeaderView,
+  NodeHealth,
+  OpenFault,
+  StageReport,
+  StatusCluster,
+  StatusDocument,
+  ThresholdValues,
+} from "@ringrift/protocol";
 import {
-  type AlertRow,
   type FirstRun,
-  type HealthCheckResult,
-  type LeaderView,
-  type NodeHealth,
-  type OpenFault,
-  type StageReport,
-  type StatusCluster,
-  type StatusDocument,
   type StatusHeadline,
   type StatusNode,
   type StatusPipeline,
   type StatusStage,
   statusSchemaName,
-  type ThresholdValues,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import type { Identity } from "../options.ts";
 import { electionOf } from "../state/election.ts";
 import type { CurrentGate } from "../state/latest-view.ts";

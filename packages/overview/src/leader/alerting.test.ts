@@ -1,6 +1,6 @@
-import { applyProposal, noRules, proposalText, readCondition } from "@ringrift/orchestrator";
+import { applyProposal, noRules, proposalText, readCondition } from "@ringrift/orchestrator/internal";
 import type { Notification } from "@ringrift/protocol";
-import { noRecovery } from "@ringrift/protocol";
+import { noRecovery } from "@ringrift/protocol/internal";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { member } from "../mesh-status.test.kit.ts";
 import { createHost, type Host, lostGpu, start } from "../overview.test.kit.ts";

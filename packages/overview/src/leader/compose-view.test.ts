@@ -1,10 +1,5 @@
-import {
-  type Alert,
-  HealthThresholds,
-  type LeaderView,
-  type NodeHealth,
-  noRecovery,
-} from "@ringrift/protocol";
+import { type Alert, HealthThresholds, type LeaderView, type NodeHealth } from "@ringrift/protocol";
+import { noRecovery } from "@ringrift/protocol/internal";
 import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { meshStatus } from "../mesh-status.test.kit.ts";

@@ -1,9 +1,9 @@
 // core: pure
 
-import { countedAgents, gpuCounts, isAvailable, takesWork } from "@ringrift/cluster-monitor";
-import { countNewAlerts, type StoppedNodes } from "@ringrift/orchestrator";
+import { countedAgents, gpuCounts, isAvailable, takesWork } from "@ringrift/cluster-monitor/internal";
+import type { StoppedNodes } from "@ringrift/orchestrator";
+import { countNewAlerts } from "@ringrift/orchestrator/internal";
 import {
-  byUrgency,
   type ClusterScore,
   createFault,
   type GateDecision,
@@ -13,6 +13,7 @@ import {
   type OpenFault,
   type ViewNode,
 } from "@ringrift/protocol";
+import { byUrgency } from "@ringrift/protocol/internal";
 import { type SystemHealth, type SystemInputs, UnifiedHealthManager } from "@ringrift/scorer";
 import type { ClusterFacts } from "../state/cluster-store.ts";
 import { electionOf, etcdFaults } from "../state/election.ts";

@@ -1,6 +1,6 @@
 // core: pure
 
-import { byRoleAndId, isAvailable, schedulerOf } from "@ringrift/cluster-monitor";
+import { byRoleAndId, isAvailable, schedulerOf } from "@ringrift/cluster-monitor/internal";
 import { hitJobs, mostHitJobs } from "@ringrift/jobs/internal";
 import { inertText } from "@ringrift/notify/internal";
 import {
@@ -11,17 +11,14 @@ import {
   schedulingText,
   textBesideCommand,
 } from "@ringrift/presentation/internal";
+import type { Alert, GateDecision, NodeHealth, Notification, RecoveryMemory } from "@ringrift/protocol";
 import {
-  type Alert,
-  type GateDecision,
-  type NodeHealth,
-  type Notification,
+  type GroupMember,
+  isSharedFault,
   noRecovery,
   pauseReasonText,
-  type RecoveryMemory,
   stateText,
-} from "@ringrift/protocol";
-import { type GroupMember, isSharedFault } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { blocksTraining } from "../state/gate-queries.ts";
 import { automationLines, historyLines, timeText } from "./notification-context.ts";
 

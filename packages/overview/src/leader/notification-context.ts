@@ -1,20 +1,15 @@
 // core: pure
+import type { Alert, Notification, RecoveryMemory, Scheduler } from "@ringrift/protocol";
 import {
-  type Alert,
   asksForDrain,
+  catalogEntry,
   drainsText,
   isDrill,
-  isSameFault,
-  type Notification,
-  type RecoveryMemory,
-  type Scheduler,
-  schedulerNames,
-} from "@ringrift/protocol";
-import {
-  catalogEntry,
   isGroupAlert,
+  isSameFault,
   recurrenceText,
   type SchedulerReading,
+  schedulerNames,
 } from "@ringrift/protocol/internal";
 
 type ByNode = ReadonlyMap<string | null, readonly Alert[]>;

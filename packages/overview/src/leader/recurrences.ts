@@ -1,6 +1,6 @@
 import type { EventLog } from "@ringrift/history";
-import { type Alert, isDrill } from "@ringrift/protocol";
-import { recurrenceDays } from "@ringrift/protocol/internal";
+import type { Alert } from "@ringrift/protocol";
+import { isDrill, recurrenceDays } from "@ringrift/protocol/internal";
 
 /** A mass failure must not occupy the history database. */
 const maxQueries = 4;

@@ -1,6 +1,7 @@
 import { JobTracker, jobProjection } from "@ringrift/job-tracker/internal";
 import type { MeshStatus } from "@ringrift/mesh";
-import { alertRows, HealthCheckOrchestrator, type StoppedNodes } from "@ringrift/orchestrator";
+import { HealthCheckOrchestrator, type StoppedNodes } from "@ringrift/orchestrator";
+import { alertRows } from "@ringrift/orchestrator/internal";
 import type {
   Alert,
   AlertRow,

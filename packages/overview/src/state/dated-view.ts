@@ -1,6 +1,8 @@
 // core: pure
-import { briefStaySeconds, type KnownNode } from "@ringrift/cluster-monitor";
-import { statusOfState } from "@ringrift/orchestrator";
+
+import type { KnownNode } from "@ringrift/cluster-monitor";
+import { briefStaySeconds } from "@ringrift/cluster-monitor/internal";
+import { statusOfState } from "@ringrift/orchestrator/internal";
 import type { LeaderView, NodeHealth, NodeState, OpenFault } from "@ringrift/protocol";
 
 /** A leader's view and the Unix timestamp at which it was received. */

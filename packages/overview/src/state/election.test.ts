@@ -1,5 +1,5 @@
 import type { MeshStatus } from "@ringrift/mesh";
-import { faultSchema } from "@ringrift/protocol";
+import { faultSchema } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { ownFaults } from "../api/own-faults.ts";
 import { notifierFacts } from "../leader/notifier-facts.ts";

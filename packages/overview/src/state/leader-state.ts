@@ -1,22 +1,16 @@
 // core: pure
 
 import { type NotificationFacts, stepNotifications } from "@ringrift/notify";
-import {
-  type AlertFacts,
-  type StoppedNodes,
-  stepAlerts,
-  stepReturnedNodes,
-  stepStoppedNodes,
-} from "@ringrift/orchestrator";
-import {
-  type Alert,
-  type Drain,
-  type EventOccurrence,
-  type LeaderView,
-  type NodeHealth,
-  type Notification,
-  noRecovery,
-  type RecoveryMemory,
+import { type AlertFacts, type StoppedNodes, stepAlerts } from "@ringrift/orchestrator";
+import { stepReturnedNodes, stepStoppedNodes } from "@ringrift/orchestrator/internal";
+import type {
+  Alert,
+  Drain,
+  EventOccurrence,
+  LeaderView,
+  NodeHealth,
+  Notification,
+  RecoveryMemory,
 } from "@ringrift/protocol";
 import {
   asRepairDrain,
@@ -24,6 +18,7 @@ import {
   type DrainedGpu,
   holdsHiddenFaults,
   needsInspection,
+  noRecovery,
   type OwnerState,
   type Repair,
 } from "@ringrift/protocol/internal";

@@ -1,5 +1,5 @@
 import type { AgreedView } from "@ringrift/mesh";
-import { applyProposal, proposalText } from "@ringrift/orchestrator";
+import { applyProposal, proposalText } from "@ringrift/orchestrator/internal";
 import { expect, it } from "vitest";
 import { ReplicatedDecisions } from "./replicated-decisions.ts";
 

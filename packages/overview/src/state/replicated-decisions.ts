@@ -1,6 +1,7 @@
 // core: pure
 import type { AgreedView } from "@ringrift/mesh";
-import { type OperatorDecisions, readDecisions } from "@ringrift/orchestrator";
+import type { OperatorDecisions } from "@ringrift/orchestrator";
+import { readDecisions } from "@ringrift/orchestrator/internal";
 import { RingRiftError } from "@ringrift/protocol";
 
 /**

@@ -1,11 +1,11 @@
+import type { Shape } from "@ringrift/protocol";
 import {
   faultSchema,
   labelsSchema,
   leaderViewSchema,
+  nodeListRevisionSchema,
   packedViewSchema,
-  type Shape,
-} from "@ringrift/protocol";
-import { nodeListRevisionSchema } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 /** The timestamp fields of a saved overview. */

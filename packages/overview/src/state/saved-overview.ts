@@ -1,6 +1,6 @@
 import type { KnownNode } from "@ringrift/cluster-monitor";
-import { type LeaderView, unpackView } from "@ringrift/protocol";
-import { emptyPackedView } from "@ringrift/protocol/internal";
+import type { LeaderView } from "@ringrift/protocol";
+import { emptyPackedView, unpackView } from "@ringrift/protocol/internal";
 import type { DatedView } from "./dated-view.ts";
 import type { SavedOverview } from "./saved-overview-schema.ts";
 

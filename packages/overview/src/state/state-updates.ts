@@ -1,5 +1,5 @@
 import type { AgreedView, MeshEvent, MeshStatus } from "@ringrift/mesh";
-import { decisionEvents } from "@ringrift/orchestrator";
+import { decisionEvents } from "@ringrift/orchestrator/internal";
 import type { NodeReport } from "@ringrift/protocol";
 import { maskReport, maskView } from "@ringrift/protocol/internal";
 import type { OverviewOptions } from "../options.ts";

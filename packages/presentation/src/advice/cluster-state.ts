@@ -1,14 +1,12 @@
 // core: pure
+import type { AlertRow, Drain, Fault, JobOwner, RecoveryMemory, Scheduler } from "@ringrift/protocol";
 import {
-  type AlertRow,
-  type Drain,
-  type Fault,
+  asRepairDrain,
+  isGroupAlert,
   isSameFault,
-  type JobOwner,
-  type RecoveryMemory,
-  type Scheduler,
-} from "@ringrift/protocol";
-import { asRepairDrain, isGroupAlert, type Repair, type SchedulableNode } from "@ringrift/protocol/internal";
+  type Repair,
+  type SchedulableNode,
+} from "@ringrift/protocol/internal";
 
 type KnownAlert = Fault &
   Pick<AlertRow, "id" | "node" | "state" | "explainedBy" | "automation" | "recurrence">;

@@ -1,9 +1,11 @@
 // core: pure
-import { type Alert, type Fault, jobOfSubject, jobText, type Scheduler } from "@ringrift/protocol";
+import type { Alert, Fault, Scheduler } from "@ringrift/protocol";
 import {
   type AdviceStep,
   drainCommand,
   isSharedFault,
+  jobOfSubject,
+  jobText,
   type RemedyStep,
   repairStepLabels,
   shellWord,

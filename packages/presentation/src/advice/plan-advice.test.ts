@@ -1,5 +1,5 @@
-import { createCustomFault, createFault, type Drain, type Fault, faultCatalog } from "@ringrift/protocol";
-import { advise, type Repair } from "@ringrift/protocol/internal";
+import { createFault, type Drain, type Fault, faultCatalog } from "@ringrift/protocol";
+import { advise, createCustomFault, type Repair } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { briefAdvice, withoutRepeats } from "./advice-text.ts";
 import type { ClusterState } from "./cluster-state.ts";

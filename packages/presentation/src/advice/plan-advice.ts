@@ -1,20 +1,15 @@
 // core: pure
-import {
-  type Alert,
-  type Fault,
-  type FaultKind,
-  isDrill,
-  isSameFault,
-  type OpenFault,
-} from "@ringrift/protocol";
+import type { Alert, Fault, FaultKind, OpenFault } from "@ringrift/protocol";
 import {
   type AdviceStep,
   advise,
   asRecurred,
   catalogEntry,
+  isDrill,
   isManagedDrain,
   isRepairable,
   isRestart,
+  isSameFault,
   isSharedFault,
   needsInspection,
   type Remedy,

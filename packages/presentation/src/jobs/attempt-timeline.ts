@@ -1,7 +1,12 @@
 // core: pure
-import type { JobRow, PastJob, StateTone } from "@ringrift/protocol";
-import { heldUpText, jobState } from "@ringrift/protocol";
-import { endedJobState, type RequeueRecord } from "@ringrift/protocol/internal";
+import type { JobRow, PastJob } from "@ringrift/protocol";
+import {
+  endedJobState,
+  heldUpText,
+  jobState,
+  type RequeueRecord,
+  type StateTone,
+} from "@ringrift/protocol/internal";
 import { type LostTime, lostByEnded, lostByRunning, unknownLoss } from "./lost-time.ts";
 import { isRequeued } from "./requeue-status.ts";
 

@@ -1,7 +1,6 @@
 // core: pure
 
-import type { StateTone } from "@ringrift/protocol";
-import type { ArrayOutcome, JobArray, JobStateName } from "@ringrift/protocol/internal";
+import type { ArrayOutcome, JobArray, JobStateName, StateTone } from "@ringrift/protocol/internal";
 import { amountText } from "../usage-report.ts";
 
 const arrayOutcomeTones: Readonly<Record<ArrayOutcome, StateTone>> = {

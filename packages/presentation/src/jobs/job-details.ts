@@ -1,6 +1,6 @@
 // core: pure
 import type { JobProgress, JobRow } from "@ringrift/protocol";
-import { durationText } from "@ringrift/protocol";
+import { durationText } from "@ringrift/protocol/internal";
 
 /** "2 restarts", or "crash loop, 5 restarts". Empty for a first attempt. */
 export function restartText({

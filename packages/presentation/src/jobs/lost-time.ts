@@ -1,6 +1,6 @@
 // core: pure
 import type { JobProgress, PastJob } from "@ringrift/protocol";
-import { durationText, figureText } from "@ringrift/protocol";
+import { durationText, figureText } from "@ringrift/protocol/internal";
 
 /** What an interruption cost. A part is null if it is unknown, and absent if it does not apply. */
 export interface LostTime {

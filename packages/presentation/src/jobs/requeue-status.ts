@@ -1,7 +1,7 @@
 // core: pure
 
-import type { Alert, JobOwner, StateTone } from "@ringrift/protocol";
-import type { RequeueCoverage, RequeueIntent, RequeueRecord } from "@ringrift/protocol/internal";
+import type { Alert, JobOwner } from "@ringrift/protocol";
+import type { RequeueCoverage, RequeueIntent, RequeueRecord, StateTone } from "@ringrift/protocol/internal";
 
 /** Without the leading slash. Null for a job that is never restarted automatically. */
 export function requeuePath({ kind, id }: JobOwner): string | null {

@@ -1,9 +1,13 @@
 // core: pure
 
-import type { JobAdvice, StateTone } from "@ringrift/protocol";
-import { durationText, naturalOrder } from "@ringrift/protocol";
-import type { RequeueRecord } from "@ringrift/protocol/internal";
-import { shellWord } from "@ringrift/protocol/internal";
+import {
+  durationText,
+  type JobAdvice,
+  naturalOrder,
+  type RequeueRecord,
+  type StateTone,
+  shellWord,
+} from "@ringrift/protocol/internal";
 import type { TimelineAttempt } from "./attempt-timeline.ts";
 import { lostTimeText } from "./lost-time.ts";
 

@@ -1,8 +1,9 @@
 // core: pure
-import { naturalOrder, signs } from "@ringrift/protocol";
 import {
+  naturalOrder,
   outcomeLabels,
   type PortResult,
+  signs,
   type Validation,
   type ValidationOutcome,
   validationText,

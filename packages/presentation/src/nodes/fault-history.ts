@@ -1,7 +1,11 @@
 // core: pure
 
-import { durationText } from "@ringrift/protocol";
-import type { FaultHistory, GpuHistory, PastFault } from "@ringrift/protocol/internal";
+import {
+  durationText,
+  type FaultHistory,
+  type GpuHistory,
+  type PastFault,
+} from "@ringrift/protocol/internal";
 
 export interface FaultSection extends Pick<GpuHistory, "faults" | "faultCount"> {
   readonly title: string;

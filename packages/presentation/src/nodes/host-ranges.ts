@@ -1,5 +1,5 @@
 // core: pure
-import { naturalOrder } from "@ringrift/protocol";
+import { naturalOrder } from "@ringrift/protocol/internal";
 
 /** A Slurm-style host list, such as `gpu-[01-04,07]`. Past `maxRanges`, the remaining nodes are counted. */
 export function hostRanges(ids: readonly string[], maxRanges: number = Number.POSITIVE_INFINITY): string {

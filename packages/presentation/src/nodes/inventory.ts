@@ -1,7 +1,13 @@
 // core: pure
-import { naturalOrder, RingRiftError } from "@ringrift/protocol";
-import type { InventoryEntry, InventoryGroup, NodeInventory } from "@ringrift/protocol/internal";
-import { inventoryAttributes, matchesGlob } from "@ringrift/protocol/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import {
+  type InventoryEntry,
+  type InventoryGroup,
+  inventoryAttributes,
+  matchesGlob,
+  type NodeInventory,
+  naturalOrder,
+} from "@ringrift/protocol/internal";
 import { hostRanges } from "./host-ranges.ts";
 
 /** Servers and retired nodes have no inventory. */

@@ -1,4 +1,4 @@
-import type { AlertList } from "@ringrift/protocol";
+import type { AlertList } from "@ringrift/protocol/internal";
 import { hiddenFaultsSince, type UndrainFacts, undrainWarnings } from "./undrain-warnings.ts";
 
 type Alerts = Pick<UndrainFacts, "alerts"> & Pick<AlertList, "truncated">;

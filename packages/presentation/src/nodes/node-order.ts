@@ -1,6 +1,6 @@
 // core: pure
 import type { FaultSeverity, NodeRole, NodeState } from "@ringrift/protocol";
-import { naturalOrder } from "@ringrift/protocol";
+import { naturalOrder } from "@ringrift/protocol/internal";
 
 interface RankedNode {
   readonly id: string;

@@ -1,8 +1,11 @@
 // core: pure
 
-import type { StateTone } from "@ringrift/protocol";
-import type { Repair, RepairStepName } from "@ringrift/protocol/internal";
-import { repairStepLabels } from "@ringrift/protocol/internal";
+import {
+  type Repair,
+  type RepairStepName,
+  repairStepLabels,
+  type StateTone,
+} from "@ringrift/protocol/internal";
 
 export interface TimelineRow {
   readonly label: string;

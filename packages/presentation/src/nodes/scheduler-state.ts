@@ -1,7 +1,6 @@
 // core: pure
 import type { RecoveryMemory } from "@ringrift/protocol";
-import { drainsText, schedulerNames } from "@ringrift/protocol";
-import type { SchedulableNode } from "@ringrift/protocol/internal";
+import { drainsText, type SchedulableNode, schedulerNames } from "@ringrift/protocol/internal";
 
 /**
  * The scheduler state of the nodes of one fault: which are drained, and which can still get jobs. It is empty if no

@@ -1,6 +1,11 @@
 // core: pure
-import { type AlertRow, type Drain, durationText, type StatusNode } from "@ringrift/protocol";
-import { isSchedulerFault, needsInspection } from "@ringrift/protocol/internal";
+import type { AlertRow, Drain } from "@ringrift/protocol";
+import {
+  durationText,
+  isSchedulerFault,
+  needsInspection,
+  type StatusNode,
+} from "@ringrift/protocol/internal";
 
 type NodeAlert = Pick<AlertRow, "node" | "kind" | "subject" | "severity" | "summary" | "state"> &
   Partial<Pick<AlertRow, "resolvedAt" | "resolution" | "needsInspection">>;

@@ -10,7 +10,7 @@ import {
   type Started,
   validationClaimants,
 } from "@ringrift/probe-kit/internal";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { withoutUnusedFabric } from "./fabric-mode.ts";
 import { awaitsFabric, type FabricWaits, nextFabricWaits } from "./fabric-wait.ts";
 import { explainGpus } from "./gpu-explanations.ts";

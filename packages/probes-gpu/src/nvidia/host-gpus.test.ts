@@ -1,7 +1,6 @@
 import type { ProgramRun } from "@ringrift/probe-kit/internal";
 import { bySource, conclusionOf, readCapture, toFinding } from "@ringrift/probe-kit/test-kit";
-import { checkReportSchema } from "@ringrift/protocol";
-import { remedyOf } from "@ringrift/protocol/internal";
+import { checkReportSchema, remedyOf } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { busKey } from "./bus-id.ts";
 import { type GpuObservation, judgeHostGpus } from "./host-gpus.ts";

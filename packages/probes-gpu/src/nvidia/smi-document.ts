@@ -1,5 +1,5 @@
 import { ProbeError } from "@ringrift/probe-kit";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { readElements, type SmiElement } from "./smi-elements.ts";
 
 export interface SmiXml {

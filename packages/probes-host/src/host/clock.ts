@@ -1,8 +1,8 @@
 // core: pure
 
 import type { Judgement, Measure } from "@ringrift/probe-kit/internal";
-import { createFault, durationText, type Fault, type ServerClock } from "@ringrift/protocol";
-import { advise } from "@ringrift/protocol/internal";
+import { createFault, type Fault, type ServerClock } from "@ringrift/protocol";
+import { advise, durationText } from "@ringrift/protocol/internal";
 
 export type TimeService = "chronyd" | "ntpd" | "systemd-timesyncd";
 

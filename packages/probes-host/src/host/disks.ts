@@ -15,7 +15,7 @@ import {
   type SharedStorage,
   type Started,
 } from "@ringrift/probe-kit/internal";
-import { type CatalogedReading, errorText } from "@ringrift/protocol";
+import { type CatalogedReading, errorText } from "@ringrift/protocol/internal";
 import { createErrorReader } from "../storage/error-reader.ts";
 import { withoutNetworkFolders } from "../storage/network-file-systems.ts";
 import type { CheckedMount, MountAnswer, Space } from "./checked-mount.ts";

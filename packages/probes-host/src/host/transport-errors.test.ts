@@ -1,6 +1,7 @@
 import { createHostParts, watchedProbe } from "@ringrift/probe-kit";
 import { startCheck } from "@ringrift/probe-kit/test-kit";
-import { asksForDrain, checkReportSchema, type Fault } from "@ringrift/protocol";
+import type { Fault } from "@ringrift/protocol";
+import { asksForDrain, checkReportSchema } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { told, watchedHost } from "./host-files.test.kit.ts";
 import { infinibandCheck } from "./infiniband-probe.ts";

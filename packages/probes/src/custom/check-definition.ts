@@ -1,5 +1,6 @@
 import { ProbeError } from "@ringrift/probe-kit";
-import { errorText, type Shape } from "@ringrift/protocol";
+import type { Shape } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { parseYaml, readYamlText, withSchemaTypes } from "@ringrift/protocol/internal/yaml";
 import { z } from "zod";
 import { checkSeverities } from "./plugin-output.ts";

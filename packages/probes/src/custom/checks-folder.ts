@@ -1,8 +1,7 @@
 import { readdirSync, type Stats, statSync } from "node:fs";
 import { join } from "node:path";
 import { assertAccess } from "@ringrift/files/internal";
-import { errorText } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { errorText, shellWord } from "@ringrift/protocol/internal";
 import { type CheckDefinition, checkName, maxChecks, standardCheck } from "./check-definition.ts";
 import { isLeftoverFile } from "./leftover-file.ts";
 

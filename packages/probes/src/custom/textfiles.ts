@@ -2,8 +2,8 @@ import { readdirSync, readFileSync, type Stats, statSync } from "node:fs";
 import { join } from "node:path";
 import { hostProbe, type Probe } from "@ringrift/probe-kit";
 import { type Judgement, reading, withWholeText } from "@ringrift/probe-kit/internal";
-import { type CatalogedReading, createFault, errorText } from "@ringrift/protocol";
-import { advise } from "@ringrift/protocol/internal";
+import { createFault } from "@ringrift/protocol";
+import { advise, type CatalogedReading, errorText } from "@ringrift/protocol/internal";
 import { isLeftoverFile } from "./leftover-file.ts";
 import { joinFamilies, parseTextfile, type TextFamily } from "./textfile-parse.ts";
 

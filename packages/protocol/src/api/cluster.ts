@@ -58,7 +58,7 @@ export const acceptAnswerSchema = answer("AcceptAnswer", acceptSchemaName, {
 /** Whether an agent took the parts that it sees as right. */
 export interface AcceptAnswer extends Shape<typeof acceptAnswerSchema> {}
 
-export const retirementSchemaName = "ringrift.retirement/1";
+const retirementSchemaName = "ringrift.retirement/1";
 export const retirementAnswerSchema = answer("RetirementAnswer", retirementSchemaName, {
   node: z.string(),
   retired: statusRetirementSchema.nullable().describe("Null if the node is not retired."),

@@ -8,8 +8,6 @@ const series = z.object({
   unit: z.string(),
   values: z.array(z.number().nullable()).describe("One average per step, starting at `from`."),
 });
-/** One curve; `null` where nothing is known. */
-export interface HistorySeries extends Shape<typeof series> {}
 
 export const historySchemaName = "ringrift.history/1";
 export const historyAnswerSchema = answer("HistoryAnswer", historySchemaName, {

@@ -60,8 +60,6 @@ export const gateAnswerSchema = z
     ageSeconds,
   })
   .meta({ id: "GateAnswer" });
-/** The answer of `GET /v1/pipeline/gate`. Its status is 409 where the pipeline may not run. */
-export interface GateAnswer extends Shape<typeof gateAnswerSchema> {}
 
 export const stageRecordedSchema = z
   .object({
@@ -75,5 +73,3 @@ export const stageRecordedSchema = z
       .describe("`job` if the caller can update only its own job's progress."),
   })
   .meta({ id: "StageRecorded" });
-/** The answer of an agent to `POST /v1/pipeline/{stage}`. */
-export interface StageRecorded extends Shape<typeof stageRecordedSchema> {}

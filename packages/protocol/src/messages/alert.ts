@@ -3,9 +3,8 @@ import { faultSchema } from "../faults/fault.ts";
 import type { Shape } from "../shape.ts";
 import { alertResolutions } from "./resolution.ts";
 
-export const alertStates = ["pending", "firing", "resolved"] as const;
 /** `pending`: the fault has not lasted long enough yet. `resolved`: it is gone. */
-export type AlertState = (typeof alertStates)[number];
+export const alertStates = ["pending", "firing", "resolved"] as const;
 
 export const resolutionFields = {
   resolution: z

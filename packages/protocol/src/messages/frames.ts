@@ -388,14 +388,9 @@ export type FrameType = keyof typeof frameSchemas;
 type FrameOf<Type extends FrameType> = Shape<(typeof frameSchemas)[Type]>;
 export type Frame = { [Type in FrameType]: FrameOf<Type> }[FrameType];
 
-export interface HelloFrame extends FrameOf<"hello"> {}
-export interface ChallengeFrame extends FrameOf<"challenge"> {}
-export interface ProofFrame extends FrameOf<"proof"> {}
 export interface HeartbeatFrame extends FrameOf<"heartbeat"> {}
 export interface StatusFrame extends FrameOf<"status"> {}
-export interface ReportFrame extends FrameOf<"report"> {}
 export interface PackedReportFrame extends FrameOf<"packed_report"> {}
-export interface VerdictFrame extends FrameOf<"verdict"> {}
 export interface ProposeFrame extends FrameOf<"propose"> {}
 export type ProposedFrame = FrameOf<"proposed">;
 export type AnswerFrame = FrameOf<"answer">;

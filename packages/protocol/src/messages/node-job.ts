@@ -55,14 +55,13 @@ export const nodeJobSchema = jobOwnerSchema.extend({
 /** One owner's work on the GPUs of one node. */
 export interface NodeJob extends Shape<typeof nodeJobSchema> {}
 
+/** What an agent stores about a job across restarts. */
 export const rememberedJobSchema = jobOwnerSchema.extend({
   /** Seconds since 1970. */
   startedAt: maybeNumber,
   /** How many GPUs of the node it uses. */
   gpus: z.int().min(0),
 });
-/** What a node remembers of a job over a restart of its agent. */
-export interface RememberedJob extends Shape<typeof rememberedJobSchema> {}
 
 export const endedJobSchema = rememberedJobSchema.extend({
   endedAt: z.number(),

@@ -8,7 +8,7 @@ import { resolutionFields } from "./alert.ts";
  * `told`: the message has arrived. `ended`: so has the one that it is over. Otherwise a message is
  * on its way.
  */
-export const deliveryStates = ["sending", "told", "updating", "ending", "ended"] as const;
+const deliveryStates = ["sending", "told", "updating", "ending", "ended"] as const;
 export type DeliveryState = (typeof deliveryStates)[number];
 
 const count = z.int().min(0);

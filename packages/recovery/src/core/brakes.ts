@@ -1,6 +1,6 @@
 // core: pure
-import { type Drain, durationText, type OpenFault, type PastRecovery } from "@ringrift/protocol";
-import type { Repair } from "@ringrift/protocol/internal";
+import type { Drain, OpenFault } from "@ringrift/protocol";
+import { durationText, type PastRecovery, type Repair } from "@ringrift/protocol/internal";
 import { isIll, type RecoveryNode } from "./node-signs.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 

@@ -1,7 +1,7 @@
 // core: pure
-import { isAvailable } from "@ringrift/cluster-monitor";
-import { asksForDrain, isDrill, type NodeHealth, type OpenFault } from "@ringrift/protocol";
-import { blocksUndrain } from "@ringrift/protocol/internal";
+import { isAvailable } from "@ringrift/cluster-monitor/internal";
+import type { NodeHealth, OpenFault } from "@ringrift/protocol";
+import { asksForDrain, blocksUndrain, isDrill } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 
 /** What the decisions need to know of a node. */

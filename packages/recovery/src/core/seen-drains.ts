@@ -1,14 +1,8 @@
 // core: pure
 
 import { briefAdvice, planAdvice } from "@ringrift/presentation/internal";
-import {
-  asksForDrain,
-  type Drain,
-  type EventOccurrence,
-  type PastRecovery,
-  type RecoveryMemory,
-} from "@ringrift/protocol";
-import { clip, maxTextLength } from "@ringrift/protocol/internal";
+import type { Drain, EventOccurrence, RecoveryMemory } from "@ringrift/protocol";
+import { asksForDrain, clip, maxTextLength, type PastRecovery } from "@ringrift/protocol/internal";
 import { isInspectionHold, isWell, type RecoveryNode } from "./node-signs.ts";
 import { keepOwn } from "./own-drain.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";

@@ -1,5 +1,6 @@
 // core: pure
-import type { Drain, OpenFault, PastRecovery, RecoveryMemory } from "@ringrift/protocol";
+import type { Drain, OpenFault, RecoveryMemory } from "@ringrift/protocol";
+import type { PastRecovery } from "@ringrift/protocol/internal";
 import { isProven, mayHaveCleared, type RecoveryNode } from "./node-signs.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 import type { SharedFaults } from "./shared-faults.ts";

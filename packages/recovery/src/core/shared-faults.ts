@@ -1,7 +1,8 @@
 // core: pure
-import { type Alert, isSameFault, type OpenFault } from "@ringrift/protocol";
+import type { Alert, OpenFault } from "@ringrift/protocol";
 import {
   domainLabels,
+  isSameFault,
   isShareable,
   isSharedFault,
   memberKindOf,

@@ -1,4 +1,5 @@
-import { createFault, type Drain, noRecovery, type OpenFault, type RecoveryMemory } from "@ringrift/protocol";
+import { createFault, type Drain, type OpenFault, type RecoveryMemory } from "@ringrift/protocol";
+import { noRecovery } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import type { RecoveryNode } from "./node-signs.ts";
 import { recoveryLimits } from "./recovery-limits.ts";

@@ -1,16 +1,16 @@
 // core: pure
 
+import type { Drain, EventOccurrence, OpenFault, RecoveryMemory, Scheduler } from "@ringrift/protocol";
 import {
   asksForDrain,
-  type Drain,
-  type EventOccurrence,
+  asRepairDrain,
+  bootTag,
+  drainCommand,
+  isManagedDrain,
   isSameFault,
-  type OpenFault,
-  type RecoveryMemory,
-  type Scheduler,
+  shellWord,
   type Undrained,
-} from "@ringrift/protocol";
-import { asRepairDrain, bootTag, drainCommand, isManagedDrain, shellWord } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { type Brake, brakeOf } from "./brakes.ts";
 import type { HeldOrder } from "./failed-orders.ts";
 import { isInspectionHold, isProven, isWell, mayHaveCleared, type RecoveryNode } from "./node-signs.ts";

@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   type FabricStatus,
   type FabricStep,

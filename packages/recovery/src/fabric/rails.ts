@@ -1,6 +1,5 @@
 // core: pure
-import { naturalOrder } from "@ringrift/protocol";
-import type { FabricEndpoint, PortMeasurement } from "@ringrift/protocol/internal";
+import { type FabricEndpoint, naturalOrder, type PortMeasurement } from "@ringrift/protocol/internal";
 
 export interface FabricNode {
   readonly id: string;

@@ -1,6 +1,7 @@
 // core: pure
 
-import { type Alert, isDrill } from "@ringrift/protocol";
+import type { Alert } from "@ringrift/protocol";
+import { isDrill } from "@ringrift/protocol/internal";
 import type { NodeEvent } from "@ringrift/scheduler/internal";
 import { reasonOf } from "./verdict.ts";
 

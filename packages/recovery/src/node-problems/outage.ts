@@ -1,6 +1,6 @@
 // core: pure
-import { createFault, errorText, type OpenFault } from "@ringrift/protocol";
-import { SchedulerError } from "@ringrift/protocol/internal";
+import { createFault, type OpenFault } from "@ringrift/protocol";
+import { errorText, SchedulerError } from "@ringrift/protocol/internal";
 
 /** Consecutive failures of one kind of request. Times are monotonic seconds. */
 export interface Outage {

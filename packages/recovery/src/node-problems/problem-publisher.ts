@@ -1,4 +1,5 @@
-import { errorText, type OpenFault } from "@ringrift/protocol";
+import type { OpenFault } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { matchNodes } from "@ringrift/scheduler";
 import type { NodeApi, NodeRequests } from "@ringrift/scheduler/internal";
 import type { LeaderOptions } from "../leader-recovery.ts";

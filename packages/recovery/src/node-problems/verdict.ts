@@ -1,13 +1,7 @@
 // core: pure
-import {
-  asksForDrain,
-  type CheckReport,
-  HealthThresholds,
-  isDrill,
-  type NodeHealth,
-  type OpenFault,
-  stopsWork,
-} from "@ringrift/protocol";
+
+import { type CheckReport, HealthThresholds, type NodeHealth, type OpenFault } from "@ringrift/protocol";
+import { asksForDrain, isDrill, stopsWork } from "@ringrift/protocol/internal";
 import { isProven, type RecoveryNode } from "../core/node-signs.ts";
 import type { RecoveryLimits } from "../core/recovery-limits.ts";
 

@@ -1,5 +1,5 @@
-import { RingRiftError, schedulerNames } from "@ringrift/protocol";
-import { problemText, SchedulerError } from "@ringrift/protocol/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { problemText, SchedulerError, schedulerNames } from "@ringrift/protocol/internal";
 import { automationHold } from "../core/automation-hold.ts";
 import { isOpen } from "../core/return-gate.ts";
 import type { LeaderOptions } from "../leader-recovery.ts";

@@ -1,12 +1,14 @@
 // core: pure
-import { type Alert, type Drain, isSameFault, type RecoveryMemory, schedulerNames } from "@ringrift/protocol";
+import type { Alert, Drain, RecoveryMemory } from "@ringrift/protocol";
 import {
   firingSeconds,
   isRepairable,
+  isSameFault,
   isShareable,
   needsInspection,
   type Repair,
   repairStepLabels,
+  schedulerNames,
   shellWord,
 } from "@ringrift/protocol/internal";
 import {

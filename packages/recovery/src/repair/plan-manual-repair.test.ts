@@ -1,4 +1,5 @@
-import { type Drain, type NodeHealth, noRecovery } from "@ringrift/protocol";
+import type { Drain, NodeHealth } from "@ringrift/protocol";
+import { noRecovery } from "@ringrift/protocol/internal";
 import { node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
 import { recoveryLimits } from "../core/recovery-limits.ts";

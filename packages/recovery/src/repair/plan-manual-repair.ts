@@ -1,15 +1,10 @@
 // core: pure
-import {
-  type Drain,
-  type NodeHealth,
-  type RecoveryMemory,
-  RingRiftError,
-  schedulerNames,
-} from "@ringrift/protocol";
+import { type Drain, type NodeHealth, type RecoveryMemory, RingRiftError } from "@ringrift/protocol";
 import {
   bootTag,
   type ManualRepair,
   NodeHeldError,
+  schedulerNames,
   shellWord,
   unknownBoot,
 } from "@ringrift/protocol/internal";

@@ -1,4 +1,4 @@
-import { noRecovery } from "@ringrift/protocol";
+import { noRecovery } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { alert, type Change, failCall, otherAlert, repairAt } from "./stages.test.kit.ts";
 

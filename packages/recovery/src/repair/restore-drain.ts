@@ -1,5 +1,5 @@
-import { type Drain, errorText, type RecoveryMemory } from "@ringrift/protocol";
-import { asRepairDrain, isRebooting } from "@ringrift/protocol/internal";
+import type { Drain, RecoveryMemory } from "@ringrift/protocol";
+import { asRepairDrain, errorText, isRebooting } from "@ringrift/protocol/internal";
 import type { SchedulerInventory, SchedulerReader } from "@ringrift/scheduler/internal";
 import type { RecoveryNode } from "../core/node-signs.ts";
 import { isOpen, isRebootPending } from "../core/return-gate.ts";

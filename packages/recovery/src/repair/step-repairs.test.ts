@@ -1,4 +1,4 @@
-import { noRecovery } from "@ringrift/protocol";
+import { noRecovery } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { recoveryLimits } from "../core/recovery-limits.ts";
 import { alert, type Change, otherAlert, repairAt, stageOf } from "./stages.test.kit.ts";

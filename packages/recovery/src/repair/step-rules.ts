@@ -1,8 +1,9 @@
 // core: pure
 
-import { type Drain, durationText } from "@ringrift/protocol";
+import type { Drain } from "@ringrift/protocol";
 import {
   blocksUndrain,
+  durationText,
   type Repair,
   type RepairStep,
   type RepairStepName,

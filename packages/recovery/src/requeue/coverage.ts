@@ -1,6 +1,5 @@
 // core: pure
-import type { JobAdvice } from "@ringrift/protocol";
-import type { RequeueCoverage, RequeuePolicy } from "@ringrift/protocol/internal";
+import type { JobAdvice, RequeueCoverage, RequeuePolicy } from "@ringrift/protocol/internal";
 import { allowedRestarts } from "./consent.ts";
 import {
   type JobFacts,

@@ -1,6 +1,6 @@
 // core: pure
-import { durationText } from "@ringrift/protocol";
 import {
+  durationText,
   failureWindowSeconds,
   type RequeueIntent,
   type RequeuePolicy,

@@ -1,6 +1,6 @@
 // core: pure
-import type { JobAdvice, JobOwner } from "@ringrift/protocol";
-import type { RequeueRecord } from "@ringrift/protocol/internal";
+import type { JobOwner } from "@ringrift/protocol";
+import type { JobAdvice, RequeueRecord } from "@ringrift/protocol/internal";
 import type { QueuedJob } from "@ringrift/scheduler/internal";
 import { allowedRestarts } from "./consent.ts";
 import type { Obstacle } from "./obstacles.ts";

@@ -1,6 +1,12 @@
 // core: pure
-import { createFault, jobText, type OpenFault } from "@ringrift/protocol";
-import { advise, type RequeueIntent, type RequeueRecord, shellWord } from "@ringrift/protocol/internal";
+import { createFault, type OpenFault } from "@ringrift/protocol";
+import {
+  advise,
+  jobText,
+  type RequeueIntent,
+  type RequeueRecord,
+  shellWord,
+} from "@ringrift/protocol/internal";
 import type { QueuedJob } from "@ringrift/scheduler/internal";
 import { unreservedTexts } from "./plan-reservation.ts";
 

@@ -1,5 +1,5 @@
 // core: pure
-import type { JobAdvice } from "@ringrift/protocol";
+import type { JobAdvice } from "@ringrift/protocol/internal";
 
 /** Why a job is not restarted, and what its owner can change. `%` stands for the obstacle's detail. */
 const explanations = {

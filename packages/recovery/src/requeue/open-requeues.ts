@@ -1,6 +1,5 @@
 import { isRequeued } from "@ringrift/presentation/internal";
-import { jobText } from "@ringrift/protocol";
-import type { RequeueIntent } from "@ringrift/protocol/internal";
+import { jobText, type RequeueIntent } from "@ringrift/protocol/internal";
 import type { QueuedJob } from "@ringrift/scheduler/internal";
 import { clusterLimit } from "./decide-requeue.ts";
 import { finalStage, intentRecord, isOpen, nextStep, withConfirmedChanges } from "./intent-steps.ts";

@@ -1,5 +1,4 @@
-import { jobText } from "@ringrift/protocol";
-import type { RequeueIntent } from "@ringrift/protocol/internal";
+import { jobText, type RequeueIntent } from "@ringrift/protocol/internal";
 import type { QueuedJob } from "@ringrift/scheduler/internal";
 import { isOpen } from "./intent-steps.ts";
 import { mayBeHeldByReservation, needsReservation, unreservedTexts } from "./plan-reservation.ts";

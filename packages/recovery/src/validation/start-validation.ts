@@ -1,10 +1,11 @@
 import { randomBytes } from "node:crypto";
-import { type Drain, type Fault, type FaultKind, RingRiftError, schedulerNames } from "@ringrift/protocol";
+import { type Drain, type Fault, type FaultKind, RingRiftError } from "@ringrift/protocol";
 import {
   asRepairDrain,
   type MaintenanceAnswer,
   type MaintenanceOrder,
   runOnText,
+  schedulerNames,
   shellWord,
   type ValidationRequest,
   validationLimits,

@@ -1,12 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import {
-  type Drain,
-  type EventOccurrence,
-  type NodeHealth,
-  noRecovery,
-  type RecoveryMemory,
-} from "@ringrift/protocol";
-import type { Repair } from "@ringrift/protocol/internal";
+import type { Drain, EventOccurrence, NodeHealth, RecoveryMemory } from "@ringrift/protocol";
+import { noRecovery, type Repair } from "@ringrift/protocol/internal";
 import type { WorkScheduler } from "@ringrift/scheduler/internal";
 import { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { type RecoveryLimits, recoveryLimits } from "../core/recovery-limits.ts";

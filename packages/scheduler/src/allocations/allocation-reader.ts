@@ -1,5 +1,10 @@
-import { type Scheduler, schedulerNames } from "@ringrift/protocol";
-import { type ClusterAllocations, type NodeAllocations, problemText } from "@ringrift/protocol/internal";
+import type { Scheduler } from "@ringrift/protocol";
+import {
+  type ClusterAllocations,
+  type NodeAllocations,
+  problemText,
+  schedulerNames,
+} from "@ringrift/protocol/internal";
 import type { SchedulerAdapter } from "../adapter.ts";
 import { matchNodes } from "../node-matches.ts";
 import { unlessSlow } from "../query-pacing.ts";

@@ -1,7 +1,7 @@
 import type { KubernetesEnv } from "@ringrift/kubernetes-client";
 import { roleStep } from "@ringrift/kubernetes-client/internal";
-import { type Drain, errorText, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
-import type { TopologyLabels } from "@ringrift/protocol/internal";
+import { type Drain, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
+import { errorText, type TopologyLabels } from "@ringrift/protocol/internal";
 import { type ScheduledNode, type SchedulerAdapter, type ServiceStates, uncached } from "../adapter.ts";
 import type { SchedulerAllocations } from "../allocations/allocation-source.ts";
 import { isSameDrain, nodeChanged } from "../drain-mark.ts";

@@ -1,6 +1,6 @@
 import { userInfo } from "node:os";
-import { errorText, type SchedulerAccess } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import type { SchedulerAccess } from "@ringrift/protocol";
+import { errorText, shellWord } from "@ringrift/protocol/internal";
 import { failedWith, runSlurm, type SlurmCall } from "./commands.ts";
 
 /** The errors on a host without Slurm's commands, or with neither slurm.conf nor the address of a server that has one. */

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { addAbortSignal } from "node:stream";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 
 const maxErrorLength = 2000;
 const maxStuck = 8;

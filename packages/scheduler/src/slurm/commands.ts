@@ -1,6 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { errorText, slurmPath } from "@ringrift/protocol";
-import { SchedulerError } from "@ringrift/protocol/internal";
+import { errorText, SchedulerError, slurmPath } from "@ringrift/protocol/internal";
 import { CommandFailure, commandOutput } from "./command-output.ts";
 import { type RateLimit, rateLimitText } from "./rate-limit.ts";
 import type { RequestBudget } from "./request-budget.ts";

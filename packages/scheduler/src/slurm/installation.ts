@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { slurmPath } from "@ringrift/protocol";
+import { slurmPath } from "@ringrift/protocol/internal";
 import { failedWith, runSlurm } from "./commands.ts";
 
 /** The search runs in a subshell, so that the shell can be killed even if the search cannot. */

@@ -1,5 +1,5 @@
-import { durationText } from "@ringrift/protocol";
 import {
+  durationText,
   type Reliability,
   reliabilitySchemaName,
   type UsageNote,

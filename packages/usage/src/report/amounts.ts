@@ -1,7 +1,8 @@
 // core: pure
 
-import { type JobOwner, jobText } from "@ringrift/protocol";
+import type { JobOwner } from "@ringrift/protocol";
 import {
+  jobText,
   type LostWork,
   singleJobId,
   type UsageAmounts,

@@ -1,4 +1,4 @@
-import { jobKinds } from "@ringrift/protocol";
+import { jobKinds } from "@ringrift/protocol/internal";
 import { dayOf, daySeconds, type Period } from "../ledger/periods.ts";
 import { blocksOf, chunksOf, type Scope, sumScope } from "../store/scan.ts";
 import { rowsSql } from "../store/sums.ts";

@@ -1,8 +1,7 @@
 // core: pure
 
 import { amountText } from "@ringrift/presentation/internal";
-import { durationText } from "@ringrift/protocol";
-import type { UsageNote } from "@ringrift/protocol/internal";
+import { durationText, type UsageNote } from "@ringrift/protocol/internal";
 import { isFolded } from "../ledger/folded-days.ts";
 import { daySeconds, hourlyDays, hourlySince, retainedSince } from "../ledger/periods.ts";
 import type { Amounts } from "../ledger/rows.ts";

@@ -1,6 +1,6 @@
 // core: pure
-import { asksForDrain, type Fault, isDrill, type NodeHealth, type OpenFault } from "@ringrift/protocol";
-import { type NodeAllocations, needsInspection } from "@ringrift/protocol/internal";
+import type { Fault, NodeHealth, OpenFault } from "@ringrift/protocol";
+import { asksForDrain, isDrill, type NodeAllocations, needsInspection } from "@ringrift/protocol/internal";
 import type { Cause } from "../ledger/block.ts";
 import { storedFaultName } from "../ledger/fault-names.ts";
 import { plannedNames } from "../ledger/outages.ts";

@@ -1,4 +1,4 @@
-import { HistoryError } from "@ringrift/history";
+import { HistoryError } from "@ringrift/history/internal";
 import { expect, it, vi } from "vitest";
 import { replicate } from "../index.test.kit.ts";
 import { at, memoryStore, node, record, totals } from "../ledger.test.kit.ts";

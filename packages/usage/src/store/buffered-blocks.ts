@@ -1,4 +1,4 @@
-import { HistoryError } from "@ringrift/history";
+import { HistoryError } from "@ringrift/history/internal";
 import type { BlockVersion } from "@ringrift/protocol/internal";
 import { type Block, type BlockHeader, packRows, unpackBlock } from "../ledger/block.ts";
 import { isDay, supersedes } from "../ledger/periods.ts";

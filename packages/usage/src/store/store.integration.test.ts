@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { decodeFrame, encodeFrame } from "@ringrift/protocol";
+import { decodeFrame, encodeFrame } from "@ringrift/protocol/internal";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { replicate } from "../index.test.kit.ts";

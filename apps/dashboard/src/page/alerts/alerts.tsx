@@ -1,4 +1,5 @@
-import type { LiveAlerts, LiveNeed, ReceiverList } from "@ringrift/protocol";
+import type { LiveAlerts } from "@ringrift/protocol";
+import type { LiveNeed, ReceiverList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import { link, setQuery, view } from "../address.ts";

@@ -1,5 +1,6 @@
 import { membersOf, withoutMembers } from "@ringrift/presentation/internal";
-import { type AlertList, type AlertRow, jobOfSubject, jobText } from "@ringrift/protocol";
+import type { AlertRow } from "@ringrift/protocol";
+import { type AlertList, jobOfSubject, jobText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { jobLink, nodeLink, view } from "../address.ts";

@@ -1,5 +1,4 @@
-import { type SilenceList, silenceText } from "@ringrift/protocol";
-import { isDrainSilence, isScheduled } from "@ringrift/protocol/internal";
+import { isDrainSilence, isScheduled, type SilenceList, silenceText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { change, useAnswer } from "../ask.ts";

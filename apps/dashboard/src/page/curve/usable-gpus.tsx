@@ -1,5 +1,5 @@
 import { computed } from "@preact/signals";
-import type { AlertList } from "@ringrift/protocol";
+import type { AlertList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { setQuery, view } from "../address.ts";

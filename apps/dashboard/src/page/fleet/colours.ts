@@ -1,4 +1,4 @@
-import type { LiveGpu } from "@ringrift/protocol";
+import type { LiveGpu } from "@ringrift/protocol/internal";
 
 /** What the colour of a GPU means. */
 export interface Mode {

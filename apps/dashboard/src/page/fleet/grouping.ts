@@ -1,4 +1,4 @@
-import type { LiveNode } from "@ringrift/protocol";
+import type { LiveNode } from "@ringrift/protocol/internal";
 
 /** Nodes that belong together, by name. */
 export interface Group {

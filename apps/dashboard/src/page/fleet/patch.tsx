@@ -1,5 +1,5 @@
 import { effect, type ReadonlySignal } from "@preact/signals";
-import type { LiveNode } from "@ringrift/protocol";
+import type { LiveNode } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { fleet, fleetChange } from "../live.ts";

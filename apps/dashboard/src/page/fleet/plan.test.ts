@@ -1,4 +1,4 @@
-import type { LiveNode } from "@ringrift/protocol";
+import type { LiveNode } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { allPatches, layOut } from "./plan.ts";
 

@@ -1,4 +1,4 @@
-import type { LiveNode } from "@ringrift/protocol";
+import type { LiveNode } from "@ringrift/protocol/internal";
 import { groupNodes } from "./grouping.ts";
 import { type TileShape, tileShape } from "./tile.ts";
 

@@ -1,4 +1,4 @@
-import type { LiveGpu } from "@ringrift/protocol";
+import type { LiveGpu } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { fleet, fleetChange, summary } from "../live.ts";
 import { State } from "../sign.tsx";

@@ -1,4 +1,4 @@
-import type { LiveNode } from "@ringrift/protocol";
+import type { LiveNode } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { type Mode, modes, type Palette } from "./colours.ts";
 import { paintTile, type TileLook, tileShape } from "./tile.ts";

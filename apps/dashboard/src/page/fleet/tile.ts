@@ -1,4 +1,4 @@
-import type { LiveGpu, LiveNode } from "@ringrift/protocol";
+import type { LiveGpu, LiveNode } from "@ringrift/protocol/internal";
 import { type Mode, type Palette, stepOf } from "./colours.ts";
 
 /** The size of all tiles of the map, in CSS pixels. */

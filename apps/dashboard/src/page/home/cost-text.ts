@@ -1,5 +1,4 @@
-import { jobText, type LiveNeed } from "@ringrift/protocol";
-import { jobUser } from "@ringrift/protocol/internal";
+import { jobText, jobUser, type LiveNeed } from "@ringrift/protocol/internal";
 import { capitalized, count, counted, jobName, span, timeText } from "../words.ts";
 
 type HitJob = NonNullable<LiveNeed["cost"]>["jobs"][number];

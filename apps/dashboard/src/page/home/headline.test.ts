@@ -1,4 +1,5 @@
-import type { LiveHome, LiveNeed, LiveSummary } from "@ringrift/protocol";
+import type { LiveHome, LiveSummary } from "@ringrift/protocol";
+import type { LiveNeed } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { costText } from "./cost-text.ts";
 import { clusterHeadline } from "./headline.ts";

@@ -1,5 +1,11 @@
-import type { LiveHome, LiveHost, LiveNeed, LiveNodePage, LiveSummary, StateTone } from "@ringrift/protocol";
-import { stateText, stateTone } from "@ringrift/protocol";
+import type { LiveHome, LiveNodePage, LiveSummary } from "@ringrift/protocol";
+import {
+  type LiveHost,
+  type LiveNeed,
+  type StateTone,
+  stateText,
+  stateTone,
+} from "@ringrift/protocol/internal";
 import { capitalized, count, counted, jobName, timeText } from "../words.ts";
 
 /** How things are, in a title and a line below it. What stands between two stars is bold. */

@@ -1,5 +1,5 @@
 import { computed } from "@preact/signals";
-import type { LiveHost } from "@ringrift/protocol";
+import type { LiveHost } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { CheckList } from "../checks.tsx";

@@ -1,5 +1,5 @@
-import { figureText, type LiveHome, type LiveJob } from "@ringrift/protocol";
-import { jobUser } from "@ringrift/protocol/internal";
+import type { LiveHome } from "@ringrift/protocol";
+import { figureText, jobUser, type LiveJob } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { jobLink, link } from "../address.ts";
 import { Plot } from "../curve/plot.tsx";

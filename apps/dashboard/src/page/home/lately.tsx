@@ -1,6 +1,6 @@
 import { computed } from "@preact/signals";
 import { eventRows } from "@ringrift/presentation/internal";
-import type { EventList, LiveJob, StateTone } from "@ringrift/protocol";
+import type { EventList, LiveJob, StateTone } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { link, setQuery, view } from "../address.ts";

@@ -1,6 +1,11 @@
 import { briefSteps, textBesideCommand } from "@ringrift/presentation/internal";
-import { jobOfSubject, type LiveNeed, type StateTone, toldText } from "@ringrift/protocol";
-import { recurrenceText } from "@ringrift/protocol/internal";
+import {
+  jobOfSubject,
+  type LiveNeed,
+  recurrenceText,
+  type StateTone,
+  toldText,
+} from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { jobLink, link, nodeLink } from "../address.ts";
 import { Advice } from "../advice.tsx";

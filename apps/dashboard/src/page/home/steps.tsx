@@ -1,5 +1,6 @@
 import { signal } from "@preact/signals";
-import type { LiveHome, NextStep } from "@ringrift/protocol";
+import type { LiveHome } from "@ringrift/protocol";
+import type { NextStep } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { link } from "../address.ts";

@@ -1,4 +1,4 @@
-import type { LiveNeed } from "@ringrift/protocol";
+import type { LiveNeed } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { link } from "../address.ts";
 import { Sign } from "../sign.tsx";

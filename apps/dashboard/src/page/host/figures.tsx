@@ -1,4 +1,4 @@
-import type { LiveHost } from "@ringrift/protocol";
+import type { LiveHost } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { Plot } from "../curve/plot.tsx";
 import { highest, valueAt } from "../curve/samples.ts";

@@ -1,4 +1,4 @@
-import type { LiveJob } from "@ringrift/protocol";
+import type { LiveJob } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { groupGpus } from "./gpu-groups.ts";
 import type { HostGpu } from "./hour.ts";

@@ -1,4 +1,4 @@
-import type { LiveJob } from "@ringrift/protocol";
+import type { LiveJob } from "@ringrift/protocol/internal";
 import type { HostGpu } from "./hour.ts";
 
 /** GPUs beside one another that do the same work. */

@@ -1,4 +1,4 @@
-import { type LiveHost, type LiveJob, stateText, stateTone } from "@ringrift/protocol";
+import { type LiveHost, type LiveJob, stateText, stateTone } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { home, summary } from "../live.ts";

@@ -1,4 +1,5 @@
-import type { LiveHost, NodeHour } from "@ringrift/protocol";
+import type { NodeHour } from "@ringrift/protocol";
+import type { LiveHost } from "@ringrift/protocol/internal";
 import { useAnswer } from "../ask.ts";
 import { type Axis, firstTime, fittingAxis, noSamples, type Samples } from "../curve/samples.ts";
 import { dataTime } from "../live.ts";

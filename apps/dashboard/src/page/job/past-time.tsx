@@ -1,4 +1,5 @@
-import { figureText, type JobDetail, type JobPoint, signs } from "@ringrift/protocol";
+import type { JobDetail } from "@ringrift/protocol";
+import { figureText, type JobPoint, signs } from "@ringrift/protocol/internal";
 import type { ComponentChildren, JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { lengthText } from "../curve/history.ts";

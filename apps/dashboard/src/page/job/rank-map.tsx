@@ -1,4 +1,4 @@
-import { type JobRank, signs } from "@ringrift/protocol";
+import { type JobRank, signs } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { counted } from "../words.ts";

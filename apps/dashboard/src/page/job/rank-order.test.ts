@@ -1,4 +1,4 @@
-import type { JobRank } from "@ringrift/protocol";
+import type { JobRank } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { nodesInOrder, shortName } from "./rank-order.ts";
 

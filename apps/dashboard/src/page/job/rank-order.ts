@@ -1,4 +1,4 @@
-import type { JobRank } from "@ringrift/protocol";
+import type { JobRank } from "@ringrift/protocol/internal";
 
 const mostLetters = 9;
 

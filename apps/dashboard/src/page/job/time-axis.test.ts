@@ -1,4 +1,5 @@
-import type { JobDetail, JobFault } from "@ringrift/protocol";
+import type { JobDetail } from "@ringrift/protocol";
+import type { JobFault } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { axisOf, faultsOnAxis } from "./time-axis.ts";
 

@@ -1,4 +1,5 @@
-import type { JobDetail, JobFault } from "@ringrift/protocol";
+import type { JobDetail } from "@ringrift/protocol";
+import type { JobFault } from "@ringrift/protocol/internal";
 import { type Axis, fittingAxis } from "../curve/samples.ts";
 
 /** The page shows so much of a job's past. */

@@ -1,5 +1,6 @@
 import { logSourceText } from "@ringrift/presentation/internal";
-import { figureText, type JobProgress } from "@ringrift/protocol";
+import type { JobProgress } from "@ringrift/protocol";
+import { figureText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { dataTime } from "../live.ts";
 

@@ -1,10 +1,5 @@
-import {
-  getsText,
-  type ReceiverKind,
-  type ReceiverKinds,
-  type ReceiverList,
-  type ReceiverRow,
-} from "@ringrift/protocol";
+import type { ReceiverKind, ReceiverRow } from "@ringrift/protocol";
+import { getsText, type ReceiverKinds, type ReceiverList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { Advice } from "../advice.tsx";

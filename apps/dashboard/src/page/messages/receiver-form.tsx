@@ -1,4 +1,5 @@
-import { durationText, type ReceiverKind, type ReceiverRow } from "@ringrift/protocol";
+import type { ReceiverKind, ReceiverRow } from "@ringrift/protocol";
+import { durationText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Advice } from "../advice.tsx";

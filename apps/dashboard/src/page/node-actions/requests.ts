@@ -1,7 +1,12 @@
 import { signal } from "@preact/signals";
 import { startFabricRun } from "@ringrift/presentation/internal";
-import { type Drain, type DrainAnswer, drainAnswerText, type SilenceList } from "@ringrift/protocol";
-import { isManagedDrain } from "@ringrift/protocol/internal";
+import type { Drain } from "@ringrift/protocol";
+import {
+  type DrainAnswer,
+  drainAnswerText,
+  isManagedDrain,
+  type SilenceList,
+} from "@ringrift/protocol/internal";
 import { change, Refusal } from "../ask.ts";
 import { counted, timeText } from "../words.ts";
 

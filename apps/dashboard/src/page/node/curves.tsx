@@ -1,4 +1,5 @@
-import { type AlertRow, type LiveNodePage, signs } from "@ringrift/protocol";
+import type { AlertRow, LiveNodePage } from "@ringrift/protocol";
+import { signs } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { view } from "../address.ts";

@@ -1,6 +1,5 @@
 import { type FabricRow, fabricLegend, fabricMatrix } from "@ringrift/presentation/internal";
-import { signs } from "@ringrift/protocol";
-import { outcomeLabels, type Validation, type ValidationList } from "@ringrift/protocol/internal";
+import { outcomeLabels, signs, type Validation, type ValidationList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { nodeLink } from "../address.ts";

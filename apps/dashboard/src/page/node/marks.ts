@@ -1,4 +1,5 @@
-import type { AlertRow, LiveNodePage, StateTone } from "@ringrift/protocol";
+import type { AlertRow, LiveNodePage } from "@ringrift/protocol";
+import type { StateTone } from "@ringrift/protocol/internal";
 import { type Axis, partOf } from "../curve/samples.ts";
 import { jobName } from "../words.ts";
 

@@ -1,11 +1,11 @@
+import type { LiveNodePage } from "@ringrift/protocol";
 import {
   type AlertList,
   type EventList,
-  type LiveNodePage,
   type NamedCheck,
   signs,
   stateTone,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { link } from "../address.ts";

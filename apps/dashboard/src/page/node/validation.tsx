@@ -1,7 +1,8 @@
 import { bandwidthText, gpuSpeedText } from "@ringrift/presentation/internal";
-import type { EventList, LiveHost } from "@ringrift/protocol";
 import {
+  type EventList,
   type GpuResult,
+  type LiveHost,
   outcomeLabels,
   type TestResult,
   type Validation,

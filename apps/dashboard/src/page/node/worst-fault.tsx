@@ -1,4 +1,5 @@
-import type { AlertRow, LiveNeed } from "@ringrift/protocol";
+import type { AlertRow } from "@ringrift/protocol";
+import type { LiveNeed } from "@ringrift/protocol/internal";
 import type { ComponentChildren, JSX } from "preact";
 import { link } from "../address.ts";
 import { costText } from "../home/cost-text.ts";

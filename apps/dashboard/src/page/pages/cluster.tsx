@@ -1,5 +1,6 @@
 import { describeElection } from "@ringrift/presentation/internal";
-import type { LeaderAnswer, MemberList, StatusMember } from "@ringrift/protocol";
+import type { StatusMember } from "@ringrift/protocol";
+import type { LeaderAnswer, MemberList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { Advice } from "../advice.tsx";
 import { useAnswer } from "../ask.ts";

@@ -1,4 +1,4 @@
-import type { DaemonList, DaemonLogsAnswer, StatusDaemon } from "@ringrift/protocol";
+import type { DaemonList, DaemonLogsAnswer, StatusDaemon } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { nodeLink } from "../address.ts";

@@ -4,8 +4,12 @@ import {
   inventoryGroupText,
   inventoryNodesText,
 } from "@ringrift/presentation/internal";
-import { signs } from "@ringrift/protocol";
-import { type InventoryGroup, inventoryAttributes, inventoryTitles } from "@ringrift/protocol/internal";
+import {
+  type InventoryGroup,
+  inventoryAttributes,
+  inventoryTitles,
+  signs,
+} from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { link, view } from "../address.ts";
 import { DownloadButton } from "../download-button.tsx";

@@ -9,26 +9,21 @@ import {
   type TimelineAttempt,
   usageHints,
 } from "@ringrift/presentation/internal";
+import type { JobDetail, JobOwner, PastJob, PastJobList } from "@ringrift/protocol";
 import {
+  arrayIdOf,
   doingText,
+  endedJobState,
   groupRanks,
-  type JobDetail,
-  type JobOwner,
+  type JobArray,
+  type JobRequeueAnswer,
   jobState,
   jobText,
+  jobUser,
   type LiveHost,
-  type PastJob,
-  type PastJobList,
   type RankGroup,
   rankRow,
   signs,
-} from "@ringrift/protocol";
-import {
-  arrayIdOf,
-  endedJobState,
-  type JobArray,
-  type JobRequeueAnswer,
-  jobUser,
   type Usage,
 } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";

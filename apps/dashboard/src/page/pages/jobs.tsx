@@ -1,18 +1,15 @@
 import { partialExitText, restartText, slowdownText } from "@ringrift/presentation/internal";
+import type { JobList, JobOwner, JobRow, PastJob, PastJobList } from "@ringrift/protocol";
 import {
+  endedJobState,
   figureText,
   heldUpText,
-  type JobList,
-  type JobOwner,
-  type JobRow,
   jobFaultText,
   jobState,
   jobText,
-  type PastJob,
-  type PastJobList,
+  jobUser,
   signs,
-} from "@ringrift/protocol";
-import { endedJobState, jobUser } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { jobLink, nodeLink, setQuery, view } from "../address.ts";

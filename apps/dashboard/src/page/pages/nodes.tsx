@@ -1,6 +1,7 @@
 import { computed } from "@preact/signals";
 import { byNodeSeverity } from "@ringrift/presentation/internal";
-import { type LiveNode, type NodeList, stateText } from "@ringrift/protocol";
+import type { NodeList } from "@ringrift/protocol";
+import { type LiveNode, stateText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { nodeLink, view } from "../address.ts";

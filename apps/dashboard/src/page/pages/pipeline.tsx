@@ -1,4 +1,4 @@
-import { figureText, type PipelineAnswer, type StatusStage } from "@ringrift/protocol";
+import { figureText, type PipelineAnswer, type StatusStage } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { useAnswer } from "../ask.ts";

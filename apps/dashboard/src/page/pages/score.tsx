@@ -1,4 +1,4 @@
-import type { ScoreComponent } from "@ringrift/protocol";
+import type { ScoreComponent } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { summary } from "../live.ts";
 

@@ -1,5 +1,5 @@
 // core: pure
-import { readSpan } from "@ringrift/protocol";
+import { readSpan } from "@ringrift/protocol/internal";
 
 const daySeconds = 86_400;
 

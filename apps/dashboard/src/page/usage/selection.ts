@@ -1,6 +1,11 @@
 // core: pure
-import { readSpan } from "@ringrift/protocol";
-import { priceFormat, readPrice, type UsageGrouping, usageGroupings } from "@ringrift/protocol/internal";
+import {
+  priceFormat,
+  readPrice,
+  readSpan,
+  type UsageGrouping,
+  usageGroupings,
+} from "@ringrift/protocol/internal";
 
 interface Selection {
   readonly since: string;

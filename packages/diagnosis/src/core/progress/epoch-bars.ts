@@ -1,4 +1,4 @@
-import type { Loss } from "@ringrift/protocol";
+import type { Loss } from "@ringrift/protocol/internal";
 import type { ProgressBar } from "./progress-bar.ts";
 
 /** Recognizes the unnamed bar of a training loop that prints its loss separately. */

@@ -1,4 +1,4 @@
-import type { Loss } from "@ringrift/protocol";
+import type { Loss } from "@ringrift/protocol/internal";
 import { labelled, parseLoss } from "./reading.ts";
 
 export interface LossField {

@@ -1,4 +1,4 @@
-import type { Loss } from "@ringrift/protocol";
+import type { Loss } from "@ringrift/protocol/internal";
 import type { Reading } from "./reading.ts";
 
 /** The losses of one run. */

@@ -1,4 +1,4 @@
-import type { Loss } from "@ringrift/protocol";
+import type { Loss } from "@ringrift/protocol/internal";
 
 export type ProgressFormat =
   "megatron" | "trainer" | "lightning" | "torchtitan" | "deepspeed" | "nanogpt" | "verl" | "generic";

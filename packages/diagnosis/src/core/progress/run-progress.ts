@@ -1,4 +1,4 @@
-import type { Loss } from "@ringrift/protocol";
+import type { Loss } from "@ringrift/protocol/internal";
 import { type CheckpointProgress, createCheckpoints } from "./checkpoints.ts";
 import { createLossHistory } from "./loss-history.ts";
 import type { ProgressFormat, Reading } from "./reading.ts";

@@ -1,7 +1,11 @@
 import { once } from "node:events";
 import { networkInterfaces } from "node:os";
-import { errorText } from "@ringrift/protocol";
-import type { FabricEndpoint, FabricStep, PortResult } from "@ringrift/protocol/internal";
+import {
+  errorText,
+  type FabricEndpoint,
+  type FabricStep,
+  type PortResult,
+} from "@ringrift/protocol/internal";
 import type { RdmaConfig } from "../../config/config-schema.ts";
 import type { FabricLink } from "../../host-actions.ts";
 import { resultText } from "../core/result-text.ts";

@@ -1,4 +1,4 @@
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { RdmaConfig } from "../../config/config-schema.ts";
 import type { FabricLink } from "../../host-actions.ts";
 import { type TestedGpu, untested } from "../core/verdict.ts";

@@ -1,6 +1,6 @@
 import { readdir, readFile, realpath } from "node:fs/promises";
 import { join } from "node:path";
-import { naturalOrder } from "@ringrift/protocol";
+import { naturalOrder } from "@ringrift/protocol/internal";
 import type { PortContext, RdmaPort } from "./compute-ports.ts";
 
 const fabrics: Readonly<Record<string, RdmaPort["fabric"]>> = { InfiniBand: "InfiniBand", Ethernet: "RoCE" };

@@ -1,5 +1,4 @@
-import { alertName } from "@ringrift/protocol";
-import { isJobEnd } from "@ringrift/protocol/internal";
+import { alertName, isJobEnd } from "@ringrift/protocol/internal";
 import { inertText, withInertTexts } from "../../inert-text.ts";
 import type { Message } from "../../message.ts";
 import { NotifyError } from "../../notify-error.ts";

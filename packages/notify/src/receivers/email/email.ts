@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { errorText } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import { NotifyError } from "../../notify-error.ts";
 import type { Receiver, ReceiverType } from "../../receiver.ts";
 import { type SmtpError, smtpAdvice } from "../../repair-advice.ts";

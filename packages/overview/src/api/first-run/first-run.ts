@@ -1,5 +1,7 @@
 // core: pure
-import type { FirstRun, NodeHealth, StatusHeadline } from "@ringrift/protocol";
+
+import type { NodeHealth } from "@ringrift/protocol";
+import type { FirstRun, StatusHeadline } from "@ringrift/protocol/internal";
 import { hostResources } from "./host-resources.ts";
 import { namedChecks } from "./named-checks.ts";
 import { nextSteps, type OwnHost } from "./next-steps.ts";

@@ -1,6 +1,7 @@
 // core: pure
-import { bytesText } from "@ringrift/orchestrator";
-import type { HostAmount, NodeHealth } from "@ringrift/protocol";
+import { bytesText } from "@ringrift/orchestrator/internal";
+import type { NodeHealth } from "@ringrift/protocol";
+import type { HostAmount } from "@ringrift/protocol/internal";
 
 /** A host can have hundreds of mounts. */
 const maxDisks = 2;

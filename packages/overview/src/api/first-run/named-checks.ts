@@ -1,7 +1,8 @@
 // core: pure
 
 import { unmonitoredSources } from "@ringrift/presentation/internal";
-import type { NamedCheck, NodeHealth, SignalState } from "@ringrift/protocol";
+import type { NodeHealth, SignalState } from "@ringrift/protocol";
+import type { NamedCheck } from "@ringrift/protocol/internal";
 
 /** Display names for checks whose ID is not descriptive enough. */
 const names: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 // core: pure
-import type { LiveHome, NextStep, NodeHealth } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import type { LiveHome, NodeHealth } from "@ringrift/protocol";
+import { type NextStep, shellWord } from "@ringrift/protocol/internal";
 
 /** The host of this server. */
 export interface OwnHost {

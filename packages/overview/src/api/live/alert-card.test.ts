@@ -1,5 +1,5 @@
-import { joinIncidents, listConcerns, type OpenFault } from "@ringrift/protocol";
-import type { Repair } from "@ringrift/protocol/internal";
+import type { OpenFault } from "@ringrift/protocol";
+import { joinIncidents, listConcerns, type Repair } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { lostGpu } from "../../overview.test.kit.ts";
 import { alertCardOf } from "./alert-card.ts";

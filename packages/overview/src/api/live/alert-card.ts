@@ -8,20 +8,17 @@ import {
   planAdvice,
   withoutRepeats,
 } from "@ringrift/presentation/internal";
+import type { AlertRow, JobRow, NodeHealth, OpenFault } from "@ringrift/protocol";
 import {
-  type AlertRow,
   type Cause,
   isDrill,
+  isGroupAlert,
   isSameFault,
-  type JobRow,
   joinGpuFaults,
   type LiveHandling,
   type LiveNeed,
-  type NodeHealth,
-  type OpenFault,
   shownFault,
-} from "@ringrift/protocol";
-import { isGroupAlert } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { deliveriesOf, impactOf, type Receivers } from "./alert-impact.ts";
 
 const maxOthers = 4;

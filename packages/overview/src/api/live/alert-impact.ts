@@ -1,17 +1,16 @@
 // core: pure
 
-import { gpuCounts, isAvailable } from "@ringrift/cluster-monitor";
+import { gpuCounts, isAvailable } from "@ringrift/cluster-monitor/internal";
 import { interruptedJobs } from "@ringrift/jobs/internal";
+import type { AlertRow, Fault, JobRow, NodeHealth } from "@ringrift/protocol";
 import {
-  type AlertRow,
   alertDelaySeconds,
-  type Fault,
-  type JobRow,
+  isGroupAlert,
+  isSchedulerFault,
+  jobOwnerOf,
   type LiveNeed,
-  type NodeHealth,
   stopsWork,
-} from "@ringrift/protocol";
-import { isGroupAlert, isSchedulerFault, jobOwnerOf } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { isStalled } from "./live-home.ts";
 
 const maxJobs = 3;

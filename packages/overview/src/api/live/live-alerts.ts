@@ -1,16 +1,15 @@
 // core: pure
+import type { AlertRow, LiveAlerts } from "@ringrift/protocol";
 import {
-  type AlertRow,
   alertCountText,
   type Cause,
   type Concern,
   joinIncidents,
-  type LiveAlerts,
   type LiveNeed,
   naturalOrder,
   needsPerson,
   withoutExplained,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import { type AlertCardInputs, alertCardOf } from "./alert-card.ts";
 
 /** Longer lists are not useful to an operator; search finds the rest. */

@@ -1,4 +1,5 @@
-import type { LiveNodes, LiveSummary, NodeHealth } from "@ringrift/protocol";
+import type { LiveSummary, NodeHealth } from "@ringrift/protocol";
+import type { LiveNodes } from "@ringrift/protocol/internal";
 import { node as nodeHealth } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
 import { LiveFeed } from "./live-feed.ts";

@@ -1,13 +1,5 @@
-import {
-  type GpuStatus,
-  type JobProgress,
-  type LiveNeed,
-  liveHomeSchema,
-  liveNodePageSchema,
-  type NodeHealth,
-  type NodeJob,
-  type OpenFault,
-} from "@ringrift/protocol";
+import type { GpuStatus, JobProgress, NodeHealth, NodeJob, OpenFault } from "@ringrift/protocol";
+import { type LiveNeed, liveHomeSchema, liveNodePageSchema } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { member } from "../../mesh-status.test.kit.ts";
 import { createHost, type Host, type HostPlan, lostGpu, start } from "../../overview.test.kit.ts";

@@ -1,21 +1,11 @@
 // core: pure
 
-import { isGpuBusy } from "@ringrift/cluster-monitor";
+import { isGpuBusy } from "@ringrift/cluster-monitor/internal";
 import { jobKey } from "@ringrift/jobs";
 import type { JobCurves } from "@ringrift/jobs/internal";
 import { setupNote, unmonitoredSources } from "@ringrift/presentation/internal";
-import {
-  type AlertRow,
-  type GpuStatus,
-  type JobRow,
-  jobState,
-  type LiveHome,
-  type LiveJob,
-  type NodeHealth,
-  naturalOrder,
-  needsPerson,
-} from "@ringrift/protocol";
-import { trainingTone } from "@ringrift/protocol/internal";
+import type { AlertRow, GpuStatus, JobRow, LiveHome, NodeHealth } from "@ringrift/protocol";
+import { jobState, type LiveJob, naturalOrder, needsPerson, trainingTone } from "@ringrift/protocol/internal";
 import { homeSteps, type OwnHost } from "../first-run/next-steps.ts";
 import { liveHost } from "./live-host.ts";
 import { isSilent } from "./live-node.ts";

@@ -1,16 +1,14 @@
 // core: pure
-import { isAvailable, isGpuBusy } from "@ringrift/cluster-monitor";
+import { isAvailable, isGpuBusy } from "@ringrift/cluster-monitor/internal";
 import { jobKey } from "@ringrift/jobs";
+import type { GpuStatus, NodeHealth, Reading } from "@ringrift/protocol";
 import {
-  type GpuStatus,
+  gpuNumbers,
   joinGpuFaults,
   type LiveHost,
-  type NodeHealth,
-  type Reading,
   stateTone,
   worstFaultText,
-} from "@ringrift/protocol";
-import { gpuNumbers } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { namedChecks } from "../first-run/named-checks.ts";
 import { isSilent } from "./live-node.ts";
 

@@ -1,17 +1,15 @@
 // core: pure
 
 import { labelTexts, setupNote, unmonitoredSources } from "@ringrift/presentation/internal";
+import type { JobRow, LiveNodePage, NodeHealth } from "@ringrift/protocol";
 import {
   isDrill,
-  type JobRow,
+  isSharedFault,
   joinGpuFaults,
   joinIncidents,
-  type LiveNodePage,
   listConcerns,
   liveNodePageSchemaName,
-  type NodeHealth,
-} from "@ringrift/protocol";
-import { isSharedFault } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import { namedChecks } from "../first-run/named-checks.ts";
 import { type AlertCardInputs, alertCardOf } from "./alert-card.ts";
 import { type JobFacts, liveJob } from "./live-home.ts";

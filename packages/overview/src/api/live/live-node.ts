@@ -1,17 +1,14 @@
 // core: pure
+import type { GpuStatus, NodeHealth, NodeState, SignalState } from "@ringrift/protocol";
 import {
-  type GpuStatus,
   isDrill,
   jobText,
   joinGpuFaults,
   type LiveGpu,
   type LiveNode,
-  type NodeHealth,
-  type NodeState,
-  type SignalState,
+  pendingFaultText,
   worstFaultText,
-} from "@ringrift/protocol";
-import { pendingFaultText } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 
 const maxJobs = 3;
 const states: Readonly<Record<SignalState, LiveGpu[4]>> = {

@@ -1,15 +1,14 @@
-import { schedulerOf } from "@ringrift/cluster-monitor";
-import { type EndpointsApp, routeAdder, StreamReaders } from "@ringrift/endpoints";
+import { schedulerOf } from "@ringrift/cluster-monitor/internal";
+import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import { StreamReaders } from "@ringrift/endpoints/internal";
+import type { JobRow, NodeHealth, Scheduler } from "@ringrift/protocol";
 import {
-  type JobRow,
   liveAlertsSchema,
   liveHomeSchema,
   liveNodePageSchema,
   liveNodesSchema,
   liveSummarySchema,
-  type NodeHealth,
-  type Scheduler,
-} from "@ringrift/protocol";
+} from "@ringrift/protocol/internal";
 import type { Overview } from "../../overview.ts";
 import { unknownNode } from "../routes.ts";
 import { alertsUnknown } from "./live-alerts.ts";

@@ -1,5 +1,6 @@
-import { applyProposal, proposalText } from "@ringrift/orchestrator";
-import { type EndedJob, noRecovery, type OpenFault } from "@ringrift/protocol";
+import { applyProposal, proposalText } from "@ringrift/orchestrator/internal";
+import type { EndedJob, OpenFault } from "@ringrift/protocol";
+import { noRecovery } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { member } from "../../mesh-status.test.kit.ts";
 import { createHost, lostGpu, start } from "../../overview.test.kit.ts";

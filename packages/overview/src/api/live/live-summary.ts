@@ -1,19 +1,21 @@
 // core: pure
 import { isQuorumAtRisk } from "@ringrift/presentation/internal";
+import type {
+  LeaderView,
+  LiveSummary,
+  NodeHealth,
+  OpenFault,
+  StatusCluster,
+  ViewNode,
+} from "@ringrift/protocol";
 import {
+  type ElectionStatus,
   type FirstRun,
   joinIncidents,
-  type LeaderView,
-  type LiveSummary,
   listConcerns,
-  type NodeHealth,
-  type OpenFault,
-  type StatusCluster,
   type StatusHeadline,
   type StatusPipeline,
-  type ViewNode,
-} from "@ringrift/protocol";
-import type { ElectionStatus } from "@ringrift/protocol/internal";
+} from "@ringrift/protocol/internal";
 import type { Identity } from "../../options.ts";
 import { type AlertCardInputs, alertCardOf } from "./alert-card.ts";
 

@@ -1,4 +1,4 @@
-import type { LiveNeed } from "@ringrift/protocol";
+import type { LiveNeed } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { withSharedLabels } from "./shared-label.ts";
 

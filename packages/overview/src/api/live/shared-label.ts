@@ -1,5 +1,7 @@
 // core: pure
-import type { LiveNeed, NodeHealth } from "@ringrift/protocol";
+
+import type { NodeHealth } from "@ringrift/protocol";
+import type { LiveNeed } from "@ringrift/protocol/internal";
 
 type Labelled = Pick<NodeHealth, "id" | "labels">;
 

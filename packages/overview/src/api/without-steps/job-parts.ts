@@ -1,6 +1,7 @@
 // core: pure
 import { jobKey } from "@ringrift/jobs";
-import type { JobNode, JobRow, NodeHealth } from "@ringrift/protocol";
+import type { JobRow, NodeHealth } from "@ringrift/protocol";
+import type { JobNode } from "@ringrift/protocol/internal";
 import { type HostGpu, hostGpus } from "../live/live-host.ts";
 import { isSilent } from "../live/live-node.ts";
 

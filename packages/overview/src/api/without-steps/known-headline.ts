@@ -1,5 +1,7 @@
 // core: pure
-import { durationText, type JobDetail, type JobRow, type StateTone, stateTone } from "@ringrift/protocol";
+
+import type { JobDetail, JobRow } from "@ringrift/protocol";
+import { durationText, type StateTone, stateTone } from "@ringrift/protocol/internal";
 import { counted, gpusText, isIdle, type JobPart, nodesText, plural } from "./job-parts.ts";
 
 type Headline = Omit<JobDetail["headline"], "more">;

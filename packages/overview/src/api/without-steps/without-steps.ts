@@ -1,14 +1,8 @@
 // core: pure
 import type { RunningJob } from "@ringrift/jobs";
 import { gpusShowHang } from "@ringrift/jobs/internal";
-import {
-  type JobDetail,
-  type JobRow,
-  jobFaultText,
-  type LiveHost,
-  stateText,
-  stateTone,
-} from "@ringrift/protocol";
+import type { JobDetail, JobRow } from "@ringrift/protocol";
+import { jobFaultText, type LiveHost, stateText, stateTone } from "@ringrift/protocol/internal";
 import { fetchModule, watchLines } from "../first-run/next-steps.ts";
 import { liveHost, modelText } from "../live/live-host.ts";
 import { counted, gpusText, isIdle, type JobGpu, type JobPart, plural } from "./job-parts.ts";

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { errorText } from "@ringrift/protocol";
-import { SchedulerError } from "@ringrift/protocol/internal";
+import { errorText, SchedulerError } from "@ringrift/protocol/internal";
 import type { ExclusionChange, JobControl, QueuedJob, RequeueConflict } from "../../job-control.ts";
 import { failedWith, runSlurm, type SlurmCall } from "../commands.ts";
 import { hasAdminHold } from "./admin-hold.ts";

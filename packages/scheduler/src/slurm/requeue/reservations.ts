@@ -1,5 +1,4 @@
-import { errorText } from "@ringrift/protocol";
-import { SchedulerError } from "@ringrift/protocol/internal";
+import { errorText, SchedulerError } from "@ringrift/protocol/internal";
 import { type JobControl, type QueuedJob, reservationSeconds } from "../../job-control.ts";
 import { failedWith, isOutage, runSlurm, type SlurmCall } from "../commands.ts";
 import { readMajorVersion } from "../queries.ts";

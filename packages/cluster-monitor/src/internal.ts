@@ -1,0 +1,14 @@
+// For RingRift packages only. These names can change in any version.
+
+export { briefStaySeconds, unseenNode } from "./cluster-monitor.ts";
+export { byRoleAndId } from "./order.ts";
+export { isGpuBusy } from "./resource-list.ts";
+export {
+  countedAgents,
+  gpuCounts,
+  isAvailable,
+  isOverloaded,
+  isUnderutilized,
+  takesWork,
+} from "./resources.ts";
+export { schedulerOf } from "./scheduler.ts";
