@@ -1,5 +1,5 @@
-import { type FaultKind, faultCatalog } from "@ringrift/protocol";
-import { type AdviceStep, type Remedy, remedyText } from "@ringrift/protocol/internal";
+import { type AdviceStep, type FaultKind, faultCatalog } from "@ringrift/protocol";
+import { type Remedy, remedyText } from "@ringrift/protocol/internal";
 import { expect, test } from "vitest";
 import { AdviceScenario, type Interfaces, type NodeState, nodeStates } from "./advice-scenario.ts";
 

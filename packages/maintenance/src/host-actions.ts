@@ -1,10 +1,5 @@
-import type { Scheduler } from "@ringrift/protocol";
-import type {
-  FabricStatus,
-  FabricStep,
-  ValidationProgress,
-  ValidationResult,
-} from "@ringrift/protocol/internal";
+import type { Scheduler, ValidationProgress } from "@ringrift/protocol";
+import type { FabricStatus, FabricStep, ValidationResult } from "@ringrift/protocol/internal";
 
 export interface HostInspection {
   /** Why the host is not known to be free of jobs, as a sentence. Null if it is. */

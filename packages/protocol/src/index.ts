@@ -1,3 +1,4 @@
+export type { AdviceStep } from "./api/advice.ts";
 export type { Acknowledgement, AlertRow, Silence } from "./api/alerts.ts";
 export type { StatusCluster } from "./api/cluster.ts";
 export type { SchedulerAccess } from "./api/drains.ts";
@@ -77,4 +78,5 @@ export type { NodeRank, NodeRun, RememberedRank } from "./messages/node-run.ts";
 export type { Notification } from "./messages/notification.ts";
 export type { Drain, RecoveryMemory, Scheduler } from "./messages/recovery.ts";
 export type { ServerClock } from "./messages/server-clock.ts";
+export type { ValidationProgress } from "./messages/validation.ts";
 export type { Shape } from "./shape.ts";

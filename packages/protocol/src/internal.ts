@@ -11,7 +11,6 @@ export {
   tokenListSchema,
   tokenNameSchema,
 } from "./api/access.ts";
-export type { AdviceStep } from "./api/advice.ts";
 export {
   type AlertList,
   type AlertMessage,
@@ -556,7 +555,6 @@ export {
   type TestResult,
   type Validation,
   type ValidationOutcome,
-  type ValidationProgress,
   type ValidationRequest,
   type ValidationResult,
   validationLimits,

@@ -1,14 +1,8 @@
 // core: pure
 
 import { briefAdvice, planAdvice, schedulingText, withoutRepeats } from "@ringrift/presentation/internal";
-import type { OpenFault, SignalState, StatusDocument } from "@ringrift/protocol";
-import {
-  type AdviceStep,
-  isDrill,
-  joinGpuFaults,
-  type StatusNode,
-  stateText,
-} from "@ringrift/protocol/internal";
+import type { AdviceStep, OpenFault, SignalState, StatusDocument } from "@ringrift/protocol";
+import { isDrill, joinGpuFaults, type StatusNode, stateText } from "@ringrift/protocol/internal";
 import { clusterStateOf } from "../screens/cluster-state.ts";
 
 /** The answer of a monitoring plugin: one line with performance data, and an exit code. */

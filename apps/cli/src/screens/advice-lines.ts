@@ -1,5 +1,5 @@
 import { nextStepOf, textBesideCommand } from "@ringrift/presentation/internal";
-import type { AdviceStep } from "@ringrift/protocol/internal";
+import type { AdviceStep } from "@ringrift/protocol";
 import { wrap } from "./table.ts";
 
 /** The steps up to the next one, its command, and the later steps. The command is not wrapped, so that it can be copied. */

@@ -7,9 +7,8 @@ import {
   unmonitoredSources,
   withoutRepeats,
 } from "@ringrift/presentation/internal";
-import type { Drain, NodeHealth, OpenFault } from "@ringrift/protocol";
+import type { AdviceStep, Drain, NodeHealth, OpenFault } from "@ringrift/protocol";
 import {
-  type AdviceStep,
   durationText,
   gpuNumbers,
   jobText,

@@ -6,9 +6,8 @@ import {
   planAdvice,
   schedulingText,
 } from "@ringrift/presentation/internal";
-import type { AlertRow, OpenFault, Scheduler, StatusDocument } from "@ringrift/protocol";
+import type { AdviceStep, AlertRow, OpenFault, Scheduler, StatusDocument } from "@ringrift/protocol";
 import {
-  type AdviceStep,
   type Cause,
   jobOfSubject,
   joinIncidents,

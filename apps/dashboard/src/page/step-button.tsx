@@ -1,4 +1,4 @@
-import type { AdviceStep } from "@ringrift/protocol/internal";
+import type { AdviceStep } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { openRepairDialog } from "./node/repair-button.tsx";
 import { openValidationDialog } from "./node/validate-button.tsx";

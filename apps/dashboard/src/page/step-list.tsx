@@ -1,4 +1,4 @@
-import type { AdviceStep } from "@ringrift/protocol/internal";
+import type { AdviceStep } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { Advice } from "./advice.tsx";
 import { CommandLine } from "./copy-button.tsx";

@@ -1,7 +1,13 @@
 import { jobAdvice } from "@ringrift/jobs/internal";
 import { type JobAdviceState, planJobAdvice, plannedJobAdvice } from "@ringrift/presentation/internal";
-import { createFault, type JobDetail, type OpenFault, type PastJobList } from "@ringrift/protocol";
-import type { AdviceStep, JobOutcome, RequeueRecord } from "@ringrift/protocol/internal";
+import {
+  type AdviceStep,
+  createFault,
+  type JobDetail,
+  type OpenFault,
+  type PastJobList,
+} from "@ringrift/protocol";
+import type { JobOutcome, RequeueRecord } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { now } from "../../sim/index.ts";
 import { ownerFailure, ownerProblem } from "../notifications/owner-events.ts";

@@ -1,7 +1,6 @@
 // core: pure
-import type { JobOwner, PastJob } from "@ringrift/protocol";
+import type { AdviceStep, JobOwner, PastJob } from "@ringrift/protocol";
 import {
-  type AdviceStep,
   type JobOutcome,
   operatorStep,
   ownerStep,

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ValidationProgress, ValidationResult } from "@ringrift/protocol/internal";
+import type { ValidationProgress } from "@ringrift/protocol";
+import type { ValidationResult } from "@ringrift/protocol/internal";
 import { hostSchedulers } from "../host/inspect-host.ts";
 import { createDrainCheck } from "../host/slurm-drain.ts";
 import { comparedResult } from "../node/final-result.ts";

@@ -1,6 +1,6 @@
 import { hostTrees } from "@ringrift/probe-kit/internal";
-import { type Fault, RingRiftError } from "@ringrift/protocol";
-import { errorText, type ValidationProgress, type ValidationResult } from "@ringrift/protocol/internal";
+import { type Fault, RingRiftError, type ValidationProgress } from "@ringrift/protocol";
+import { errorText, type ValidationResult } from "@ringrift/protocol/internal";
 import type { MaintenanceConfig } from "../config/config-schema.ts";
 import { loadMaintenanceConfig } from "../config/maintenance-config.ts";
 import { createGpuSurvey, patientSurveyMs } from "../host/gpu-survey.ts";

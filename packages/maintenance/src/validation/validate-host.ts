@@ -1,6 +1,7 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
-import type { ValidationProgress, ValidationResult } from "@ringrift/protocol/internal";
+import type { ValidationProgress } from "@ringrift/protocol";
+import type { ValidationResult } from "@ringrift/protocol/internal";
 import { runLocalValidation } from "./local-validation.ts";
 
 export interface ValidateHostOptions {

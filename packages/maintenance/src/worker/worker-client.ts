@@ -1,5 +1,5 @@
-import { RingRiftError } from "@ringrift/protocol";
-import { errorText, type ValidationProgress } from "@ringrift/protocol/internal";
+import { RingRiftError, type ValidationProgress } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol/internal";
 import type { FabricLink, HostActions } from "../host-actions.ts";
 import { invalidMessage, receive, send } from "./json-lines.ts";
 import { type Request, type Response, responseSchema } from "./messages.ts";

@@ -1,4 +1,5 @@
-import { type AdviceStep, remedyText } from "@ringrift/protocol/internal";
+import type { AdviceStep } from "@ringrift/protocol";
+import { remedyText } from "@ringrift/protocol/internal";
 
 /** The steps that apply to a whole node, so that one mention covers all its faults. */
 const nodeStepTypes: ReadonlySet<AdviceStep["type"]> = new Set([

@@ -1,7 +1,6 @@
 // core: pure
-import type { Alert, Fault, Scheduler } from "@ringrift/protocol";
+import type { AdviceStep, Alert, Fault, Scheduler } from "@ringrift/protocol";
 import {
-  type AdviceStep,
   drainCommand,
   isSharedFault,
   jobOfSubject,

@@ -1,7 +1,6 @@
 // core: pure
-import type { Alert, Fault, FaultKind, OpenFault } from "@ringrift/protocol";
+import type { AdviceStep, Alert, Fault, FaultKind, OpenFault } from "@ringrift/protocol";
 import {
-  type AdviceStep,
   advise,
   asRecurred,
   catalogEntry,

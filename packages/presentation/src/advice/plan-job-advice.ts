@@ -1,11 +1,6 @@
 // core: pure
-import {
-  type AdviceStep,
-  ownerStep,
-  parseJobStep,
-  type RequeueRecord,
-  shellWord,
-} from "@ringrift/protocol/internal";
+import type { AdviceStep } from "@ringrift/protocol";
+import { ownerStep, parseJobStep, type RequeueRecord, shellWord } from "@ringrift/protocol/internal";
 import type { TimelineAttempt } from "../jobs/attempt-timeline.ts";
 import { isRequeued } from "../jobs/requeue-status.ts";
 

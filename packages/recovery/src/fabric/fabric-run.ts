@@ -1,12 +1,12 @@
 // core: pure
 
+import type { ValidationProgress } from "@ringrift/protocol";
 import {
   type FabricStatus,
   type FabricStep,
   fabricLimits,
   type PortMeasurement,
   type PortResult,
-  type ValidationProgress,
 } from "@ringrift/protocol/internal";
 import { judgePorts } from "./judge-ports.ts";
 import { planRound, type Transfer } from "./plan-round.ts";
