@@ -50,7 +50,7 @@ it.each([
 });
 
 it.each([
-  ["docs/guide.md", 'import { type Options, flush as drain } from "@ringrift/queue";'],
+  ["docs/guide.md", 'import { type Queue, flush as drain } from "@ringrift/queue";'],
   [
     "packages/queue/README.md",
     "## API\n\n| Export | Purpose |\n| --- | --- |\n| `Queue`, `flush()` | See `other` |",
