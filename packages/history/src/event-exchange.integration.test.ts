@@ -126,6 +126,31 @@ describe("servers and agents that exchange events", () => {
     expect(identities(agent)).toHaveLength(500);
   });
 
+  it("keeps and relays the unknown events and fields of a later version", async () => {
+    const network = new Network();
+    const [a, b] = [await network.add("a", "server"), await network.add("b", "server")];
+    const events = [
+      { number: 1, time: 1000, epoch: null, name: "NOVELTY", data: { size: [1, 2] } },
+      {
+        number: 2,
+        time: 1000,
+        epoch: null,
+        name: "NODE_DOWN",
+        data: { nodeId: "x", reason: "", novelty: 1 },
+      },
+    ];
+    const range = { emitter: "later", start: 1, after: 0, upTo: 2 };
+    await a.exchange.receive("later", "agent", {
+      type: "events",
+      sentAt: 1000,
+      ...range,
+      events,
+      more: false,
+    });
+    await network.settle();
+    for (const { store } of [a, b]) expect(store.events).toMatchObject(events);
+  });
+
   it("gives a server that comes back what it missed, and the others what only that one had", async () => {
     const network = new Network();
     const [a, b] = [await network.add("a", "server"), await network.add("b", "server")];

@@ -29,7 +29,7 @@ const knownQuestion = z.discriminatedUnion("type", [
   /** The last lines that a daemon wrote; fewer where they do not fit into an answer. */
   z.object({ type: z.literal("daemon_logs"), daemon, lines: z.int().min(0).max(logLineCount.most) }),
   z.object({ type: z.literal("daemon_act"), daemon, act: z.enum(daemonActs) }),
-  z.object({ type: z.literal("drill"), order: drillOrderSchema }),
+  z.object({ type: z.literal("drill"), order: z.object(drillOrderSchema.shape) }),
   /** The frames of a job's ranks and their workers. */
   z.object({ type: z.literal("dump_stacks"), job: jobOwnerSchema }),
   /** The leader suspects a hang. The response is empty; fingerprints follow in the agent's reports. */

@@ -50,7 +50,10 @@ const alertEvent = z.strictObject({
 });
 const pipelineEvent = z.strictObject({ reasons: z.array(reason).max(100) });
 
-/** One schema per event, enforced where the event is emitted. */
+/**
+ * One schema per event, enforced where the event is emitted. Version 0.4.0 cannot read an event with an extra field
+ * if its schema is strict, so those keep their shape.
+ */
 export const eventSchemas = {
   HEALTH_CHECK_PASSED: checkEvent,
   HEALTH_CHECK_FAILED: checkEvent,
@@ -186,10 +189,14 @@ export function checkEventData(occurrence: EventOccurrence): void {
   );
 }
 
-/** Null where this version does not know the event, or its data does not fit. */
+const readSchemas: Partial<Record<EventName, z.ZodType>> = {};
+
+/** Reads an event without the fields that a later version added. Null for an unknown name or invalid data. */
 export function readOccurrence(name: string, data: unknown): EventOccurrence | null {
   if (!Object.hasOwn(eventSchemas, name)) return null;
-  const parsed = eventSchemas[name as EventName].safeParse(data);
+  const known = name as EventName;
+  readSchemas[known] ??= z.object(eventSchemas[known].shape);
+  const parsed = readSchemas[known].safeParse(data);
   return parsed.success ? ({ name, data: parsed.data } as EventOccurrence) : null;
 }
 

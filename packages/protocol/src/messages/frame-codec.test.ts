@@ -56,6 +56,17 @@ describe("frames", () => {
     expect(refusal('{"type":"election","message":{"type":7}}')).toBe("bad_fields");
   });
 
+  it.each([
+    ["history", "type", "have"],
+    ["audit", "kind", "pull"],
+    ["usage", "kind", "pull"],
+  ])("with an unknown kind of %s message are skipped, unlike invalid ones", (type, discriminator, known) => {
+    const text = (kind: unknown): string => JSON.stringify({ type, message: { [discriminator]: kind } });
+    expect(refusal(text("from_the_future"))).toBe("unknown_type");
+    expect(refusal(text(known))).toBe("bad_fields");
+    expect(refusal(text(7))).toBe("bad_fields");
+  });
+
   it("are refused when they are no JSON object with a type", () => {
     expect(refusal("GET / HTTP/1.1")).toBe("not_json");
     for (const text of ["null", "[]", "7", '"hello"', "{}"]) expect(refusal(text)).toBe("unknown_type");

@@ -1,18 +1,13 @@
 import { z } from "zod";
 import { matchAgentHeartbeat } from "./agent-heartbeat.ts";
-import { electionMessageSchema, type Frame, frameSchemas, maxFrameBytes, maxFrameDepth } from "./frames.ts";
+import { type Frame, frameSchemas, maxFrameBytes, maxFrameDepth } from "./frames.ts";
 
 const schemas = new Map<string, z.ZodType<Frame>>(Object.entries(frameSchemas));
 /** Frames whose volume grows with the cluster. They are compiled on first use, so agents do not pay for it. */
 const toCompile = new Set(["heartbeat", "packed_report", "report_update", "observations", "verdict"]);
 
-const electionKinds: ReadonlySet<string> = new Set(
-  electionMessageSchema.options.map(({ shape }) => shape.type.value),
-);
-const kindOnlySchema = z.object({
-  type: z.literal("election"),
-  message: z.object({ type: z.string() }),
-});
+/** The frames of elections, history, the audit log and usage wrap one of several kinds of message. */
+const wrapperSchema = z.object({ message: z.record(z.string(), z.unknown()) });
 
 /** Why a text is no frame. An `unknown_type` of a newer version does not end the link. */
 export interface RefusedFrame {
@@ -40,10 +35,10 @@ export function decodeFrame(text: string, maxBytes: number = maxFrameBytes): Fra
   if (schema === undefined) return { refused: "unknown_type", detail: typeText(type) };
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
-  const unknownKind = unknownElectionKind(value);
-  if (unknownKind !== null)
-    return { refused: "unknown_type", detail: `election ${unknownKind}`.slice(0, 40) };
   const issue = parsed.error.issues[0];
+  const unknownKind = issue && unknownMessageKind(value, issue);
+  if (typeof unknownKind === "string")
+    return { refused: "unknown_type", detail: `${type} ${unknownKind}`.slice(0, 40) };
   return { refused: "bad_fields", detail: `${issue?.path.join(".")}: ${issue?.message}`.slice(0, 200) };
 }
 
@@ -60,10 +55,11 @@ function typeText(type: unknown): string {
   return typeof type === "string" ? type.slice(0, 40) : `a non-string type (${typeof type})`;
 }
 
-/** The kind of an election's message that only a newer voter knows; null for any other frame. */
-function unknownElectionKind(value: unknown): string | null {
-  const kind = kindOnlySchema.safeParse(value).data?.message.type;
-  return kind === undefined || electionKinds.has(kind) ? null : kind;
+/** The discriminator of a wrapped message, if that is what the schema rejected. */
+function unknownMessageKind(frame: unknown, { code, path }: z.core.$ZodIssue): unknown {
+  const [field, discriminator = ""] = path;
+  if (code !== "invalid_union" || field !== "message" || path.length !== 2) return undefined;
+  return wrapperSchema.safeParse(frame).data?.message[String(discriminator)];
 }
 
 /** A frame as text; whether it fits is checked where it is sent. */

@@ -12,7 +12,6 @@ const short = z.string().max(200);
 const count = z.int().min(0);
 const maybeNumber = z.number().nullable();
 
-/** Released servers reject this event if it has any other field. */
 export const jobEndedSchema = z.strictObject({
   nodeId: short.min(1),
   job: jobOwnerSchema,
@@ -23,12 +22,12 @@ export const jobEndedSchema = z.strictObject({
   /** Null where nothing says how it ended. */
   failed: z.boolean().nullable(),
   /** The rank of this node that ended first. Null where no rank is known. */
-  first: z.strictObject({ rank: maybeNumber, pid: count, at: z.number(), how: text }).nullable(),
+  first: z.object({ rank: maybeNumber, pid: count, at: z.number(), how: text }).nullable(),
   /** What the job scheduler says of the end, or that the node restarted. */
   reason: text.optional(),
   step: maybeNumber,
   loss: lossSchema.nullable(),
-  checkpoint: z.strictObject({ step: z.number(), at: z.number() }).nullable(),
+  checkpoint: z.object({ step: z.number(), at: z.number() }).nullable(),
 });
 
 const schedulerEnd = z.object({
@@ -66,7 +65,6 @@ const outputStatus = z.enum(["read", "disabled", "not_a_file", "unreadable", "sh
 /** Whether the job's output was read, or why not. `shared`: another job writes to the same file. */
 export type OutputStatus = z.output<typeof outputStatus>;
 
-/** Not strict, so that later versions can add fields. */
 export const jobOutcomeSchema = z.object({
   ...jobEndedSchema.shape,
   /** When the first and the last rank on this node exited. */
