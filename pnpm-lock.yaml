@@ -66,6 +66,12 @@ catalogs:
     hono:
       specifier: ^4.13.19 || ^5.0.8
       version: 5.0.8
+    http-proxy-agent:
+      specifier: ^9.1.2
+      version: 9.1.2
+    https-proxy-agent:
+      specifier: ^9.1.3
+      version: 9.1.3
     knip:
       specifier: ^6.56.0
       version: 6.56.0
@@ -860,6 +866,12 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
+      http-proxy-agent:
+        specifier: 'catalog:'
+        version: 9.1.2
+      https-proxy-agent:
+        specifier: 'catalog:'
+        version: 9.1.3
       nodemailer:
         specifier: 'catalog:'
         version: 11.4.3
@@ -2187,6 +2199,10 @@ packages:
     engines: {node: '>=0.4.0'}
     hasBin: true
 
+  agent-base@9.0.2:
+    resolution: {integrity: sha512-v1c2AyHoV07htAdRvjOCb8txRYlt2ZkNZvz9sDe60VfpAhAE4A1suJ6AQvhDZm7iqcLaBy/y3EFLJErdq64rHQ==}
+    engines: {node: '>= 20'}
+
   ajv-draft-04@1.0.0:
     resolution: {integrity: sha512-mv00Te6nmYbRp5DCwclxtt7yV/joXJPGS7nM+97GdxvuttCOfgI3K4U25zboyeX0O+myI8ERluxQe5wljMmVIw==}
     peerDependencies:
@@ -2255,6 +2271,15 @@ packages:
 
   dateformat@4.6.3:
     resolution: {integrity: sha512-2P0p0pFGzHS5EMnhdxQi7aJN+iMheud0UhG4dlE1DLAlvL8JHjJJTX/CSm4JXwV0Ka5nGk3zC5mcb5bUQUxxMA==}
+
+  debug@4.4.3:
+    resolution: {integrity: sha512-RGwwWnwQvkVfavKVt22FGLw+xYSdzARwm0ru6DhTVA3umU5hZc28V3kO4stgYryrTlLpuvgI9GiijltAjNbcqA==}
+    engines: {node: '>=6.0'}
+    peerDependencies:
+      supports-color: '*'
+    peerDependenciesMeta:
+      supports-color:
+        optional: true
 
   detect-libc@2.1.2:
     resolution: {integrity: sha512-Btj2BOOO83o3WyH59e8MgXsxEQVcarkUOpEYrubB0urwnN10yQ364rsiByU11nZlqWYZm05i/of7io4mzihBtQ==}
@@ -2340,6 +2365,14 @@ packages:
   hono@5.0.8:
     resolution: {integrity: sha512-aqbUkZnz3AJIBk7bjIOivW3rsoYTgU0lQkP7u9HoPLu3z773Qtiiz93mZ7sd4fhYv/s84uubDV9m29fkLy/LVg==}
     engines: {node: '>=22.12.0'}
+
+  http-proxy-agent@9.1.2:
+    resolution: {integrity: sha512-zG2oAf6U2q0w4H8m/Mo09hUKcKomiyNyLhI/f9TlvoMn7FgPXJVOhtylMkxH1JipG78T1XmMRPc20/N+9sr82A==}
+    engines: {node: '>= 20'}
+
+  https-proxy-agent@9.1.3:
+    resolution: {integrity: sha512-hd1EPsc94IdvZmLbhe3x61syeXQgaxjeNAa2U9ojyzRkfnlZ2GR84H/aWRHd76wIRc2PaOb7KVLFO8bXc6lVQQ==}
+    engines: {node: '>= 20'}
 
   human-id@4.2.2:
     resolution: {integrity: sha512-Z+8unD6em/MJwyrkWQ2M3wygRGI1+MztbutiNwk1DCuEPXOZRWGjtcMPZYP1exY9iNZMhd7ZOSMQSo9WYtiQRw==}
@@ -2468,6 +2501,9 @@ packages:
     resolution: {integrity: sha512-q17gyzLiCw2wf/Rcl5c3EA5ynB2hOHb5+qMpbaILOQBaTiBx9bumfXC5sMk0wQrVoLtlBhW77dJTnLArlczsGg==}
     engines: {node: '>=18.0.0'}
 
+  ms@2.1.3:
+    resolution: {integrity: sha512-6FlzubTLZG3J2a/NVCAleEhjzq5oxgHyaCU9yYXvcLsvoVaHJq/s5xXI6/XXP6tz7R9xAOtHnSO/tXtF3WRTlA==}
+
   nanoid@3.3.20:
     resolution: {integrity: sha512-uKdg2G3GNCKQn9byYOpxbGqrT2fGO5KRt5J/8b3pok8rT6qxGWF6hxMyJiEYtAf+FVyYuD9hRaDqX5uPFYJ4ZQ==}
     engines: {node: ^10 || ^12 || ^13.7 || ^14 || >=15.0.1}
@@ -2559,6 +2595,15 @@ packages:
   prom-client@15.1.3:
     resolution: {integrity: sha512-6ZiOBfCywsD4k1BN9IX0uZhF+tJkV8q8llP64G5Hajs4JOeVLPCwpPVcpXy3BwYiUGgyJzsJJQeOIv7+hDSq8g==}
     engines: {node: ^16 || ^18 || >=20}
+
+  proxy-agent-negotiate@1.1.2:
+    resolution: {integrity: sha512-uAmD4q+rBvCAFtk16nUv7iylu+Ij2jZ6yM8K+6cYc31NPGRqrHDYVcHJnCdUi67UiWc9l19VEyhYJYNNP/FBTw==}
+    engines: {node: '>= 20'}
+    peerDependencies:
+      kerberos: ^2.0.0
+    peerDependenciesMeta:
+      kerberos:
+        optional: true
 
   pump@3.0.4:
     resolution: {integrity: sha512-VS7sjc6KR7e1ukRFhQSY5LM2uBWAUPiOPa/A3mkKmiMwSmRFUITt0xuj+/lesgnCv+dPIEYlkzrcyXgquIHMcA==}
@@ -3582,6 +3627,8 @@ snapshots:
 
   acorn@8.19.2: {}
 
+  agent-base@9.0.2: {}
+
   ajv-draft-04@1.0.0(ajv@8.21.0):
     optionalDependencies:
       ajv: 8.21.0
@@ -3630,6 +3677,10 @@ snapshots:
   croner@11.2.2: {}
 
   dateformat@4.6.3: {}
+
+  debug@4.4.3:
+    dependencies:
+      ms: 2.1.3
 
   detect-libc@2.1.2: {}
 
@@ -3703,6 +3754,24 @@ snapshots:
   help-me@5.0.0: {}
 
   hono@5.0.8: {}
+
+  http-proxy-agent@9.1.2:
+    dependencies:
+      agent-base: 9.0.2
+      debug: 4.4.3
+      proxy-agent-negotiate: 1.1.2
+    transitivePeerDependencies:
+      - kerberos
+      - supports-color
+
+  https-proxy-agent@9.1.3:
+    dependencies:
+      agent-base: 9.0.2
+      debug: 4.4.3
+      proxy-agent-negotiate: 1.1.2
+    transitivePeerDependencies:
+      - kerberos
+      - supports-color
 
   human-id@4.2.2: {}
 
@@ -3805,6 +3874,8 @@ snapshots:
   minimist@1.2.8: {}
 
   modern-tar@0.8.7: {}
+
+  ms@2.1.3: {}
 
   nanoid@3.3.20: {}
 
@@ -3934,6 +4005,8 @@ snapshots:
     dependencies:
       '@opentelemetry/api': 1.10.0
       tdigest: 0.1.3
+
+  proxy-agent-negotiate@1.1.2: {}
 
   pump@3.0.4:
     dependencies:

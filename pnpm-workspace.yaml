@@ -54,8 +54,11 @@ catalog:
   github-slugger: ^2.0.0
   # The exports of `endpoints` accept and return Hono applications, so the packed library must share a caller's Hono 4.
   hono: ^4.13.19 || ^5.0.8
+  http-proxy-agent: ^9.1.2
+  https-proxy-agent: ^9.1.3
   knip: ^6.56.0
   marked: ^18.4.5
+  minisearch: ^7.3.1
   modern-tar: ^0.8.7
   nodemailer: ^11.4.3
   node: ^26.15.1

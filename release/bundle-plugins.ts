@@ -1,3 +1,4 @@
+import { isBuiltin } from "node:module";
 import { join } from "node:path";
 import type { Plugin } from "rolldown";
 
@@ -24,10 +25,11 @@ const requiredNodeModules: Plugin = {
   name: "required-node-modules",
   resolveId(id, importer, { kind }) {
     // The thread of the history is started from its text, which has no place to require from.
-    if (!id.startsWith("node:") || importer?.endsWith("sqlite-worker.ts")) return null;
-    return kind === "require-call" || id === "node:module"
-      ? { id, external: true }
-      : { id: `\0${id}`, moduleSideEffects: false };
+    if (!isBuiltin(id) || importer?.endsWith("sqlite-worker.ts")) return null;
+    const name = id.replace(/^(?:node:)?/, "node:");
+    return kind === "require-call" || name === "node:module"
+      ? { id: name, external: true }
+      : { id: `\0${name}`, moduleSideEffects: false };
   },
   load(id) {
     return id.startsWith("\0node:") ? `module.exports = require(${JSON.stringify(id.slice(1))});` : null;
@@ -49,8 +51,15 @@ const systemParts: Plugin = {
       : null,
 };
 
-/** What libraries require for parts that we do not use: trace ids and other kinds of metrics, and logs that another thread writes. */
-const unused = ["@opentelemetry/api", "thread-stream", "pump", "pino-abstract-transport"];
+/** What libraries require for features that we do not use: trace IDs, other metric types, log threads, debug colors and Kerberos. */
+const unused = [
+  "@opentelemetry/api",
+  "thread-stream",
+  "pump",
+  "pino-abstract-transport",
+  "supports-color",
+  "kerberos",
+];
 const withoutUnused: Plugin = {
   name: "without-unused",
   resolveId: (id, importer = "") =>

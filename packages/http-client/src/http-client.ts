@@ -12,6 +12,8 @@ export interface HttpQuestion {
   readonly signal: AbortSignal;
   /** Lets the process exit while it waits for the response. */
   readonly unref?: boolean;
+  /** @internal Connects instead of the client's own agents, such as through a proxy. */
+  readonly agent?: HttpAgent;
 }
 
 export interface HttpAnswer {
@@ -35,7 +37,7 @@ export class HttpClient {
   }
 
   /** @throws the signal's reason when it aborts, else what the connection threw: see `connectionFault` */
-  ask(url: URL, { method, headers = {}, body, signal, unref }: HttpQuestion): Promise<HttpAnswer> {
+  ask(url: URL, { method, headers = {}, body, signal, unref, agent }: HttpQuestion): Promise<HttpAnswer> {
     return new Promise((resolve, reject) => {
       const options = { method, headers: { ...headers }, signal };
       const answered = (answer: IncomingMessage): void => {
@@ -43,8 +45,8 @@ export class HttpClient {
       };
       const asked =
         url.protocol === "https:"
-          ? httpsModule().request(url, { ...options, agent: this.#secureAgent() }, answered)
-          : request(url, { ...options, agent: this.#plain }, answered);
+          ? httpsModule().request(url, { ...options, agent: agent ?? this.#secureAgent() }, answered)
+          : request(url, { ...options, agent: agent ?? this.#plain }, answered);
       asked.on("error", (error) => reject(signal.aborted ? signal.reason : error));
       if (unref) asked.on("socket", (socket) => socket.unref());
       asked.end(body);

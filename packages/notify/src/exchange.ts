@@ -1,10 +1,4 @@
-import {
-  connectionFault,
-  type HttpAnswer,
-  HttpClient,
-  type HttpQuestion,
-  readBody,
-} from "@ringrift/http-client";
+import { connectionFault, HttpClient, type HttpQuestion, readBody } from "@ringrift/http-client";
 
 const client = new HttpClient();
 const longestAnswer = 64 * 1024;
@@ -17,25 +11,19 @@ export type Outcome =
       /** The beginning of the answer, in one line. */
       readonly text: string;
       readonly retryAfter: string | undefined;
-      /** How it was asked, where that was not directly. */
+      /** Names the proxy, if one was used. */
       readonly way?: string;
     }
   | {
       /** Why there is no answer. */
       readonly problem: string;
       readonly mayHaveArrived: boolean;
-      /** The time ran out. */
-      readonly isSilent: boolean;
       readonly cause: unknown;
     };
 
-export function askDirectly(url: URL, question: HttpQuestion): Promise<Outcome> {
-  return outcomeOf(client.ask(url, question));
-}
-
-export async function outcomeOf(asked: Promise<HttpAnswer>): Promise<Outcome> {
+export async function exchange(url: URL, question: HttpQuestion): Promise<Outcome> {
   try {
-    const answer = await asked;
+    const answer = await client.ask(url, question);
     // With a status, an answer that is cut off is one all the same.
     const body = await readBody(answer, longestAnswer).catch(() => "");
     // Proxies and web servers say it in a page.
@@ -44,12 +32,6 @@ export async function outcomeOf(asked: Promise<HttpAnswer>): Promise<Outcome> {
     return { status: answer.status, text, retryAfter: answer.headers["retry-after"] };
   } catch (cause) {
     const { fault, reason } = connectionFault(cause);
-    const isSilent = fault === "timeout";
-    return {
-      problem: reason,
-      mayHaveArrived: isSilent || fault === "hung_up" || fault === "other",
-      isSilent,
-      cause,
-    };
+    return { problem: reason, mayHaveArrived: ["timeout", "hung_up", "other"].includes(fault), cause };
   }
 }

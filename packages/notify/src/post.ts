@@ -1,8 +1,8 @@
 import { connectionFault } from "@ringrift/http-client";
-import { askDirectly } from "./exchange.ts";
+import { exchange } from "./exchange.ts";
 import { NotifyError } from "./notify-error.ts";
 import { type ProxyVariables, proxyFor } from "./proxy/proxy-choice.ts";
-import { askByProxy } from "./proxy/way-out.ts";
+import { exchangeThroughProxy } from "./proxy/proxy-exchange.ts";
 import { connectionAdvice, statusAdvice } from "./repair-advice.ts";
 
 const longestPauseSeconds = 3600;
@@ -42,11 +42,13 @@ export async function post(
   };
   const question = { method, headers, signal, ...(text === undefined ? {} : { body: text }) };
   const proxy = proxyFor(url, env);
-  const outcome = await (proxy === null ? askDirectly(url, question) : askByProxy(proxy, url, question));
+  const outcome = await (proxy === null
+    ? exchange(url, question)
+    : exchangeThroughProxy(proxy, url, question));
   if ("problem" in outcome)
     throw new NotifyError(`${url.host} is unreachable: ${outcome.problem}`, {
       code: outcome.mayHaveArrived ? "UNCERTAIN" : "NOT_REACHED",
-      nextStep: connectionAdvice(connectionFault(outcome.cause).fault),
+      nextStep: connectionAdvice(connectionFault(outcome.cause).fault, proxy !== null),
       cause: outcome.cause,
     });
   const { status, retryAfter, way } = outcome;

@@ -19,11 +19,11 @@ const opensslErrors: readonly (readonly [RegExp, ConnectionFault])[] = [
 ];
 
 /** How to fix an HTTP receiver that cannot be reached. */
-export function connectionAdvice(fault: ConnectionFault): string {
-  return (
-    tlsAdvice[fault] ??
-    "Check the URL. Every health server must be able to reach it. If outbound traffic requires a proxy, set `HTTPS_PROXY`."
-  );
+export function connectionAdvice(fault: ConnectionFault, usesProxy: boolean): string {
+  const advice = usesProxy
+    ? "Check the proxy and the credentials in its URL. To bypass it for this receiver, add the host to `NO_PROXY`."
+    : "Check the URL. Every health server must be able to reach it. If outbound traffic requires a proxy, set `HTTPS_PROXY`.";
+  return tlsAdvice[fault] ?? advice;
 }
 
 /** How to fix an HTTP receiver that returned an error status. */

@@ -17,7 +17,7 @@ export function proxyFor(url: URL, env: ProxyVariables): URL | null {
 }
 
 /** Without the brackets of an IPv6 address. */
-export function hostOf({ hostname }: URL): string {
+function hostOf({ hostname }: URL): string {
   return hostname.replace(/^\[|\]$/g, "");
 }
 

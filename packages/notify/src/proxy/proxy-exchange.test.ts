@@ -72,26 +72,66 @@ it("the certificate is checked in a tunnel too", async () => {
   await expect(send(`https://${receiver}/`, proxy)).rejects.toThrow(/through the proxy .*: certificate is/);
 });
 
-it("a receiver is asked directly where the proxy is gone, refuses, or keeps silent", async () => {
-  const plain = await listening(createServer(answering(200, "direct")));
-  for (const status of [403, 407, 502, 503])
-    expect(await send(`http://${plain}/`, await listening(createServer(answering(status))))).toBe(
-      "200 direct",
-    );
-  expect(await send(`http://${plain}/`, "127.0.0.1:1")).toBe("200 direct");
-  const refusing = createServer().on("connect", (_, socket) => socket.end("HTTP/1.1 403 Forbidden\r\n\r\n"));
-  const silent = createServer().on("connect", () => undefined);
-  for (const proxy of [refusing, silent])
-    expect(await send(`https://${await secureReceiver()}/`, await listening(proxy))).toBe("200 / undefined");
+it("a password with a bare percent sign is sent as it is", async () => {
+  const seen: string[] = [];
+  const [receiver, proxy] = [await secureReceiver(), await listening(tunnelling(seen))];
+  await send(`https://${receiver}/`, `a:100%@${proxy}`);
+  expect(seen).toEqual([`${receiver} Basic ${btoa("a:100%")}`]);
 });
 
-it("a message that the proxy took and never answered is not sent twice, and the next one goes directly", async () => {
-  const receiver = await listening(createServer(answering(200, "direct")));
-  const ended = new AbortController();
-  const proxy = await listening(createServer(() => ended.abort(new DOMException("", "TimeoutError"))));
-  const first = post(`http://${receiver}/`, {}, ended.signal, { HTTP_PROXY: proxy });
-  await expect(first).rejects.toMatchObject({ code: "UNCERTAIN", message: expect.stringContaining(proxy) });
-  expect(await send(`http://${receiver}/`, proxy)).toBe("200 direct");
+it("a reachable receiver is not contacted directly if the proxy is down or refuses", async () => {
+  let requests = 0;
+  const receiver = await listening(createServer((_, response) => response.end(String(++requests))));
+  const failing = await listening(createServer(answering(502)));
+  await expect(send(`http://${receiver}/`, failing)).rejects.toMatchObject({ code: "REFUSED" });
+  await expect(send(`http://${receiver}/`, "127.0.0.1:1")).rejects.toMatchObject({ code: "NOT_REACHED" });
+  expect(requests).toBe(0);
+});
+
+it.each([400, 403, 407])(
+  "a tunnel refused with %i is not blamed on the receiver or the notification",
+  async (status) => {
+    const refusing = createServer().on("connect", (_, socket) => socket.end(`HTTP/1.1 ${status} No\r\n\r\n`));
+    await expect(send(`https://${await secureReceiver()}/`, await listening(refusing))).rejects.toMatchObject(
+      {
+        code: "NOT_REACHED",
+        message: expect.stringContaining(`the proxy returned ${status} No`),
+        nextStep: expect.stringContaining("NO_PROXY"),
+      },
+    );
+  },
+);
+
+it("a proxy that never opens the tunnel is disconnected at the timeout, and nothing was sent", async () => {
+  const timeout = new AbortController();
+  const closed = Promise.withResolvers<void>();
+  const silent = createServer().on("connect", (_, socket: Socket) => {
+    socket
+      .resume()
+      .on("end", closed.resolve)
+      .on("error", () => closed.resolve());
+    timeout.abort(new DOMException("", "TimeoutError"));
+  });
+  const env = { HTTPS_PROXY: await listening(silent) };
+  await expect(post(`https://${await secureReceiver()}/`, {}, timeout.signal, env)).rejects.toMatchObject({
+    code: "NOT_REACHED",
+    message: expect.stringContaining("request timed out"),
+  });
+  await closed.promise;
+});
+
+it("a notification that the proxy accepted without a response may have arrived", async () => {
+  const receiver = await listening(createServer(answering(200)));
+  const timeout = new AbortController();
+  const silent = await listening(createServer(() => timeout.abort(new DOMException("", "TimeoutError"))));
+  await expect(post(`http://${receiver}/`, {}, timeout.signal, { HTTP_PROXY: silent })).rejects.toMatchObject(
+    {
+      code: "UNCERTAIN",
+      message: expect.stringContaining(silent),
+    },
+  );
+  const closing = await listening(createServer(({ socket }) => socket.destroy()));
+  await expect(send(`http://${receiver}/`, closing)).rejects.toMatchObject({ code: "UNCERTAIN" });
 });
 
 it("what a receiver says through the proxy counts, also that it wants a pause", async () => {
@@ -107,21 +147,13 @@ it("of a proxy's page, the error has the title", async () => {
     createServer(answering(502, "<html><title>Unable to connect</title><body>…")),
   );
   await expect(send("http://127.0.0.1:2/", proxy)).rejects.toThrow(
-    `returned 502 Unable to connect (through the proxy ${proxy}; directly: connection refused)`,
+    `returned 502 Unable to connect (through the proxy ${proxy})`,
   );
 });
 
-it("where both ways fail, the error names the proxy and not its password", async () => {
+it("the error names the proxy and not its password", async () => {
   await expect(send("https://127.0.0.1:2/", "http://anna:secret@127.0.0.1:1")).rejects.toMatchObject({
     code: "NOT_REACHED",
-    message:
-      "127.0.0.1:2 is unreachable: through the proxy 127.0.0.1:1: connection refused; directly: connection refused",
+    message: "127.0.0.1:2 is unreachable: through the proxy 127.0.0.1:1: connection refused",
   });
-});
-
-it("the next message goes directly too where the proxy hangs up", async () => {
-  const receiver = await listening(createServer(answering(200, "direct")));
-  const proxy = await listening(createServer(({ socket }) => socket.destroy()));
-  await expect(send(`http://${receiver}/`, proxy)).rejects.toMatchObject({ code: "UNCERTAIN" });
-  expect(await send(`http://${receiver}/`, proxy)).toBe("200 direct");
 });
