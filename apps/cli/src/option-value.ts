@@ -52,7 +52,7 @@ export function readPort(option: string): (text: string) => string {
   };
 }
 
-/** Version 0.1.0 accepted November 31, 24:00 and times that daylight saving skips, and moved them forward. */
+/** November 31, 24:00 and times that daylight saving skips move forward, with a warning. */
 function readOverflowingDate(text: string): number | null {
   const [, day, time = "00:00"] =
     /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::[\d.]+)?(?:Z|[+-]\d\d:?\d\d)?))?$/.exec(

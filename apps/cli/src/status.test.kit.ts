@@ -1,3 +1,4 @@
+import { describeElection } from "@ringrift/presentation/internal";
 import type { Drain, OpenFault, StatusDocument } from "@ringrift/protocol";
 import { type StatusNode, statusSchemaName } from "@ringrift/protocol/internal";
 
@@ -41,6 +42,11 @@ export function drainOf(node: string, fields: Partial<Drain> = {}): Drain {
   };
 }
 
+const leadership = {
+  leaderId: "coord-1",
+  elector: "mesh",
+  quorum: { held: true, have: 3, need: 2, voters: ["a", "b", "c"].map((id) => ({ id, reachable: true })) },
+};
 const component = { score: 100, weight: 0.25, known: true, detail: "all is well" };
 
 /** A cluster of three servers without nodes; `fields` say what matters to a test. */
@@ -63,20 +69,16 @@ export function statusOf(fields: Partial<StatusDocument> = {}): StatusDocument {
     counts: { total: 4, takeWork: 3, unknown: 0, gpus: 32, usableGpus: 24 },
     cluster: {
       id: "prod",
-      leaderId: "coord-1",
+      ...leadership,
+      election: describeElection(leadership),
       epoch: "1.7",
-      elector: "mesh",
       ageSeconds: 0,
-      quorum: {
-        held: true,
-        have: 3,
-        need: 2,
-        voters: ["a", "b", "c"].map((id) => ({ id, reachable: true })),
-      },
       counts: { alive: 6, suspect: 0, down: 1, left: 0 },
       mesh: {
         leaseAgeSeconds: null,
         leadership: { availability: 1, windowSeconds: 3600, changes: 1 },
+        massFailure: null,
+        agreed: null,
         accusations: [],
         links: [],
         refused: {},
@@ -91,6 +93,7 @@ export function statusOf(fields: Partial<StatusDocument> = {}): StatusDocument {
     pipeline: { state: "running", known: true, reasons: [], text: "", ageSeconds: 0, stages: [] },
     alerts: [],
     drains: [],
+    scheduler: null,
     timestamp: 1_800_000_000,
     ...fields,
   };

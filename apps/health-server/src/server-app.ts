@@ -15,7 +15,6 @@ import { MetricsPage, ReadingsExporter } from "@ringrift/metrics";
 import { ProcessMetrics } from "@ringrift/metrics/internal";
 import type { AlertMessages } from "@ringrift/notify";
 import { addLiveRoute, addReadingRoutes, type Overview } from "@ringrift/overview";
-import { describeElection } from "@ringrift/presentation/internal";
 import type { ProgramContext } from "@ringrift/program";
 import { faultCatalog, HealthCheckResult } from "@ringrift/protocol";
 import { hostAndPort } from "@ringrift/protocol/internal";
@@ -174,7 +173,7 @@ export function createServerApp(
 function gates(overview: Overview, elector: MeshStatus["elector"]): ReadinessCheck[] {
   const cluster = overview.cluster();
   const { quorum, leaderId, epoch } = cluster;
-  const { detail, problem } = cluster.election ?? describeElection(cluster);
+  const { detail, problem } = cluster.election;
   // `ringrift up` prints these reasons while the other servers are not installed yet, so they give no advice on quorum loss.
   const explanation =
     problem?.cause == null ? "" : `: ${problem.cause}. ${detail} ${problem.impact} ${problem.action}`;

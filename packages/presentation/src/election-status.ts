@@ -7,7 +7,7 @@ interface Obstacle {
   readonly action: string;
 }
 
-/** Only servers know the optional facts. The others are in the responses of every version. */
+/** Only servers know the optional facts. */
 interface ElectionFacts extends Pick<StatusCluster, "leaderId" | "elector" | "quorum"> {
   readonly etcd?: (NonNullable<ElectionStatus["etcd"]> & { readonly error: Obstacle | null }) | undefined;
   readonly waiting?: Obstacle | undefined;

@@ -13,7 +13,6 @@ export {
   type Audience,
   type JobAdviceState,
   planJobAdvice,
-  plannedJobAdvice,
 } from "./advice/plan-job-advice.ts";
 export { type Cell, csvLine } from "./csv-line.ts";
 export { describeElection, isQuorumAtRisk } from "./election-status.ts";

@@ -7,7 +7,7 @@ import {
   readBody,
 } from "@ringrift/http-client";
 import { RingRiftError, type StatusDocument } from "@ringrift/protocol";
-import { statusDocumentSchema } from "@ringrift/protocol/internal";
+import { baselineVersion, isBeforeBaseline, statusDocumentSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { cleanText, readJson } from "../screens/clean-text.ts";
 
@@ -30,7 +30,7 @@ const maxCsvBytes = 400 * 1024 * 1024;
 
 /**
  * GETs JSON from a server or agent.
- * @throws RingRiftError `SERVER_UNREACHABLE`, `SERVER_DENIED`, `NOT_FOUND` or `SERVER_ANSWER_BAD`, naming the address.
+ * @throws RingRiftError `SERVER_UNREACHABLE`, `SERVER_DENIED`, `NOT_FOUND`, `SERVER_TOO_OLD` or `SERVER_ANSWER_BAD`, naming the address.
  */
 async function getJson(path: string, options: ClientOptions): Promise<unknown> {
   return await askJson(path, options, { method: "GET" });
@@ -62,7 +62,7 @@ export async function getCsv(path: string, options: ClientOptions): Promise<stri
   const url = new URL(options.server + path);
   const answer = await ask(url, options, { method: "GET" }, AbortSignal.timeout(options.timeoutMs));
   const text = await textOf(url, options, answer, maxCsvBytes);
-  if (!isGood(answer.status)) throw refusal(url, answer.status, text);
+  if (!isGood(answer.status)) throw await explained(refusal(url, answer.status, text), options);
   if (answer.headers["content-type"]?.startsWith("text/csv")) return text;
   throw new RingRiftError(`Invalid response from ${url.href}: expected CSV.`, { code: "SERVER_ANSWER_BAD" });
 }
@@ -83,7 +83,7 @@ async function askJson(path: string, options: ClientOptions, question: Question)
   const url = new URL(options.server + path);
   const answer = await ask(url, options, question, AbortSignal.timeout(options.timeoutMs));
   const text = await textOf(url, options, answer);
-  if (!isGood(answer.status)) throw refusal(url, answer.status, text);
+  if (!isGood(answer.status)) throw await explained(refusal(url, answer.status, text), options);
   try {
     return readJson(text);
   } catch (cause) {
@@ -233,10 +233,36 @@ export async function getAnswer<Value>(
   const parsed = schema.safeParse(await getJson(path, options));
   if (parsed.success) return parsed.data;
   const issue = parsed.error.issues[0];
-  throw new RingRiftError(
+  const error = new RingRiftError(
     `Invalid response from ${options.server}${path}: field ${issue?.path.join(".") ?? ""}: ${issue?.message ?? ""}.`,
     { code: "SERVER_ANSWER_BAD", nextStep: "Use a ringrift CLI that matches the server version." },
   );
+  throw (await unsupportedVersion(options)) ?? error;
+}
+
+/** The server's codes for an unknown route, field and parameter. */
+const mismatchCodes: readonly unknown[] = ["NOT_FOUND", "BODY_INVALID", "QUERY_INVALID"];
+const identitySchema = z.object({ node: z.object({ version: z.string() }) });
+
+/** Replaces a refusal that is due to an unsupported version. */
+async function explained(error: RingRiftError, options: ClientOptions): Promise<RingRiftError> {
+  return (mismatchCodes.includes(error.cause) ? await unsupportedVersion(options) : null) ?? error;
+}
+
+/** Null unless the server or agent is known to be older than the baseline. It costs a request, so it runs only after a failure. */
+async function unsupportedVersion(options: ClientOptions): Promise<RingRiftError | null> {
+  const url = new URL(`${options.server}/status`);
+  try {
+    const answer = await ask(url, options, { method: "GET" }, AbortSignal.timeout(options.timeoutMs));
+    const { version } = identitySchema.parse(readJson(await textOf(url, options, answer))).node;
+    if (isBeforeBaseline(version) !== true) return null;
+    return new RingRiftError(`${options.server} runs RingRift ${version}, which this CLI does not support.`, {
+      code: "SERVER_TOO_OLD",
+      nextStep: `Upgrade it to ${baselineVersion} first. Until then, use the CLI of its version.`,
+    });
+  } catch {
+    return null;
+  }
 }
 
 /** The status document. @throws as {@link getJson} */

@@ -51,7 +51,7 @@ export class EventReader {
     const events = mayHaveOlder ? await this.#newestPerNode(filter, limit) : page.events.slice(-limit);
     const recent = events.filter(({ time }) => time >= since);
     const hasOlder = isList
-      ? page.events.length > limit || (page.truncated === true && events.length === limit)
+      ? page.events.length > limit || (page.truncated && events.length === limit)
       : page.truncated;
     return { ...page, events: recent, truncated: hasOlder && recent.length === events.length };
   }

@@ -9,7 +9,7 @@ const maxWaitMs = 2000;
 
 export type RequeueStatus = Pick<JobRequeueAnswer, "coverage" | "records" | "incomplete">;
 
-/** Undefined for a job outside Slurm, and from an agent or an older server. */
+/** Undefined for a job outside Slurm, and from an agent. */
 export async function fetchRequeue(line: CommandLine, job: JobOwner): Promise<RequeueStatus | undefined> {
   const path = requeuePath(job);
   if (path === null) return undefined;

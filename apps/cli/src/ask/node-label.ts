@@ -12,8 +12,9 @@ export interface LabelOption {
 }
 
 const maxListed = 40;
+/** `label` confirms that the list is filtered. */
 const matchesSchema = z.object({
-  label: z.string().optional(),
+  label: z.string(),
   nodes: z.array(z.object({ id: z.string() })),
 });
 
@@ -53,14 +54,7 @@ export async function labeledNodes(
 }
 
 async function fetchMatches(line: CommandLine, label: string): Promise<readonly string[]> {
-  const { value } = await line.ask(async (server) => {
-    const answer = await getAnswer(`/v1/nodes?${new URLSearchParams({ label })}`, matchesSchema, server);
-    if (answer.label !== undefined) return answer.nodes;
-    // An older server ignores the parameter and lists every node.
-    throw new RingRiftError(`${server.server} does not support selecting nodes by label.`, {
-      code: "NOT_NOW",
-      nextStep: "Upgrade it, or specify the nodes by name.",
-    });
-  });
-  return value.map(({ id }) => id).sort(new Intl.Collator("en", { numeric: true }).compare);
+  const path = `/v1/nodes?${new URLSearchParams({ label })}`;
+  const { value } = await line.ask((server) => getAnswer(path, matchesSchema, server));
+  return value.nodes.map(({ id }) => id).sort(new Intl.Collator("en", { numeric: true }).compare);
 }

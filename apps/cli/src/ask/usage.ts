@@ -3,7 +3,6 @@ import { type Reliability, reliabilitySchema, type Usage, usageSchema } from "@r
 import type { CommandLine } from "../command-line.ts";
 import { getAnswer } from "./client.ts";
 import type { FirstAnswer } from "./first-answer.ts";
-import { askUpgraded } from "./upgraded-server.ts";
 
 export type UsageQuery = Readonly<
   Partial<Record<"from" | "to" | "by" | "job" | "price" | "limit", string | number | undefined>>
@@ -25,14 +24,14 @@ export function fetchUsage(
   query: UsageQuery,
   timeoutMs: number = Math.max(line.timeoutMs, reportTimeoutMs),
 ): Promise<FirstAnswer<Usage>> {
-  return askUpgraded(line, "GPU usage reports", (server) =>
+  return line.ask((server) =>
     getAnswer(`/v1/usage?${usageParameters(query)}`, usageSchema, { ...server, timeoutMs }),
   );
 }
 
 export function fetchReliability(line: CommandLine, query: UsageQuery): Promise<FirstAnswer<Reliability>> {
   const timeoutMs = Math.max(line.timeoutMs, reportTimeoutMs);
-  return askUpgraded(line, "reliability reports", (server) =>
+  return line.ask((server) =>
     getAnswer(`/v1/usage/reliability?${usageParameters(query)}`, reliabilitySchema, { ...server, timeoutMs }),
   );
 }

@@ -6,7 +6,6 @@ import {
 } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { getAnswer } from "../ask/client.ts";
-import { askUpgraded } from "../ask/upgraded-server.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { readLimit, readOnce, readTime } from "../option-value.ts";
 import { momentText } from "../screens/moment.ts";
@@ -35,9 +34,7 @@ export function addAudit(program: Command, line: CommandLine): void {
       const query = new URLSearchParams(
         Object.entries(options).map(([name, value]): [string, string] => [name, String(value)]),
       );
-      const { value } = await askUpgraded(line, "the audit log", (server) =>
-        getAnswer(`/v1/audit?${query}`, auditListSchema, server),
-      );
+      const { value } = await line.ask((server) => getAnswer(`/v1/audit?${query}`, auditListSchema, server));
       line.print({ json: value, screen: auditScreen(value) });
     });
 }

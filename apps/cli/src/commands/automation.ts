@@ -1,20 +1,13 @@
-import { pauseAlternative } from "@ringrift/presentation/internal";
 import { automationAnswerSchema } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { getAnswer, postJson } from "../ask/client.ts";
 import { byOption } from "../ask/operator-name.ts";
-import { requireRoute } from "../ask/upgraded-server.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { automationScreen } from "../screens/automation-screen.ts";
 
-const feature = "the automation command";
-
 export function addAutomation(program: Command, line: CommandLine): void {
   const change = async (action: "pause" | "resume", body: object): Promise<void> => {
-    const alternative = action === "pause" ? pauseAlternative : "";
-    const response = await line.change(
-      requireRoute(feature, (server) => postJson(`/v1/automation/${action}`, server, body), alternative),
-    );
+    const response = await line.change((server) => postJson(`/v1/automation/${action}`, server, body));
     const json = automationAnswerSchema.parse(response);
     line.print({ json, screen: automationScreen(json) });
   };
@@ -30,8 +23,8 @@ export function addAutomation(program: Command, line: CommandLine): void {
       ),
     )
     .action(async () => {
-      const { value } = await line.ask(
-        requireRoute(feature, (server) => getAnswer("/v1/automation", automationAnswerSchema, server)),
+      const { value } = await line.ask((server) =>
+        getAnswer("/v1/automation", automationAnswerSchema, server),
       );
       line.print({ json: value, screen: automationScreen(value) });
     });

@@ -17,7 +17,7 @@ let orders: { readonly at: number; readonly call: string; readonly body: unknown
 
 /** A server with these job schedulers, in which bob drained gpu-1; gpu-9 is unknown to it, and two drained nodes are many. */
 function serverWith(at: number, schedulers: readonly SchedulerAccess[]): SmallServer {
-  // Server 0 is older, and ignores the label.
+  // Server 0 does not confirm the label.
   const labeled = at === 0 ? nodesResponse : JSON.stringify(rack);
   return new SmallServer(async (request, response) => {
     if (request.url === "/v1/nodes") return void response.end(nodesResponse);
@@ -73,7 +73,7 @@ it("leaves a node that is drained already as it is, and says by whom and why", a
   expect(code).toBe(0);
 });
 
-it("fails if an older server leaves an automatic drain in place", async () => {
+it("fails if an automatic drain stays in place", async () => {
   const { code, stdout } = await drain("gpu-7");
   expect([code, stdout]).toEqual([1, expect.stringContaining("automation can still reboot or undrain")]);
 });
@@ -115,7 +115,7 @@ it("silences only the nodes that were drained, and reports a failed silence besi
 });
 
 it("changes nothing if the server ignores the label, or the silence is too long", async () => {
-  const older = await ringrift(urls.slice(0, 1), "retire", "--label", "rack=r2");
-  expect(older.stderr).toContain("does not support selecting nodes by label");
+  const unfiltered = await ringrift(urls.slice(0, 1), "retire", "--label", "rack=r2");
+  expect(unfiltered.stderr).toContain("field label");
   expect([(await drain("gpu-2", "--silence", "31d")).code, orders]).toEqual([64, []]);
 });

@@ -75,8 +75,6 @@ function readSilence(text: string): number {
 async function drainNodes(line: CommandLine, words: readonly string[], options: Options): Promise<void> {
   const { reason = plannedReason, by, label, silence } = options;
   const post = confirmingOnce(schedulerRequests(line, "drain"), "Drain", options.yes);
-  const drain = async (node: string, others: readonly string[]): Promise<DrainAnswer> =>
-    drainAnswerSchema.parse(await post(node, { reason, by, others }));
   const drained: DrainAnswer[] = [];
   let isSilenceDue = silence !== undefined;
   const after = async (): Promise<object> => {
@@ -85,8 +83,6 @@ async function drainNodes(line: CommandLine, words: readonly string[], options: 
     const list = await createSilence(line, { node, by, reason, durationSeconds: silence });
     if (list === null) return { silences: [] };
     isSilenceDue = false;
-    // An older server keeps an automatic drain, which the leader was free to end until the silence existed.
-    for (const each of drained) if (each.drain && isManagedDrain(each.drain)) await drain(each.node, []);
     if (!line.asJson) line.print({ json: null, screen: `\n${newSilenceText(list)}` });
     return { silences: list.silences };
   };
@@ -96,10 +92,11 @@ async function drainNodes(line: CommandLine, words: readonly string[], options: 
       words,
       { schema: "ringrift.drain-answers/1", label, after },
       async (node, index, nodes) => {
-        const answer = await drain(node, nodes.slice(index + 1));
+        const answer = drainAnswerSchema.parse(
+          await post(node, { reason, by, others: nodes.slice(index + 1) }),
+        );
         if (answer.drain !== null) drained.push(answer);
-        if (answer.drain === null || (isManagedDrain(answer.drain) && silence === undefined))
-          process.exitCode = exitCodes.failed;
+        if (answer.drain === null || isManagedDrain(answer.drain)) process.exitCode = exitCodes.failed;
         return { json: answer, screen: `${answer.node}  ${drainAnswerText(answer, "drain", dateTime)}` };
       },
     );

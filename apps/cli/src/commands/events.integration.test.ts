@@ -45,7 +45,7 @@ class EventServer {
         const events = this.#page(query);
         const lastSeq = this.events.at(-1)?.seq ?? 0;
         response.setHeader("content-type", "application/json");
-        response.end(JSON.stringify({ schema: "ringrift.events/1", events, lastSeq }));
+        response.end(JSON.stringify({ schema: "ringrift.events/1", events, truncated: false, lastSeq }));
         return;
       }
       const [seq, from] = String(request.headers["last-event-id"] ?? "").split("@");

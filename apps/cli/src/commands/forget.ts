@@ -1,5 +1,4 @@
 import { exitCodes } from "@ringrift/program/internal";
-import { RingRiftError } from "@ringrift/protocol";
 import { expandNodeList, type ForgetAnswer, forgetAnswerSchema, spanText } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { postJson } from "../ask/client.ts";
@@ -68,7 +67,7 @@ async function send(line: CommandLine, names: readonly string[], options: Option
   const { offlineFor: offlineSeconds, unretire, dryRun, reason } = options;
   const body = { nodes: names.slice(0, namesPerRequest), offlineSeconds, unretire, dryRun, reason };
   const first = await line.change(async (server) =>
-    forgetAnswerSchema.parse(await postJson("/v1/nodes/forget", server, body).catch(explainMissingRoute)),
+    forgetAnswerSchema.parse(await postJson("/v1/nodes/forget", server, body)),
   );
   if (names.length <= namesPerRequest) return first;
   const rest = await send(line, names.slice(namesPerRequest), options);
@@ -77,14 +76,6 @@ async function send(line: CommandLine, names: readonly string[], options: Option
     forgotten: [...new Set([...first.forgotten, ...rest.forgotten])],
     skipped: [...first.skipped, ...rest.skipped],
   };
-}
-
-function explainMissingRoute(error: unknown): never {
-  if (!(error instanceof RingRiftError) || error.code !== "NOT_FOUND") throw error;
-  throw new RingRiftError("This server does not support forgetting nodes.", {
-    code: "REFUSED",
-    nextStep: "Upgrade all servers, or use `ringrift retire` in the meantime.",
-  });
 }
 
 function forgetScreen({ dryRun, forgotten, skipped }: ForgetAnswer): string {

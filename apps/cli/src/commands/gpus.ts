@@ -3,7 +3,6 @@ import { gpuListSchema, naturalOrder } from "@ringrift/protocol/internal";
 import { type Command, CommanderError } from "commander";
 import { getAnswer, getCsv } from "../ask/client.ts";
 import { filteredNodes } from "../ask/node-names.ts";
-import { askUpgraded } from "../ask/upgraded-server.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { worstFirst } from "../scan/checks.ts";
 import { cleanText } from "../screens/clean-text.ts";
@@ -67,6 +66,6 @@ ${examples("ringrift gpus --bad", "ringrift gpus --csv > gpus.csv", "ringrift gp
 async function printCsv(line: CommandLine, filter: RowFilter): Promise<void> {
   if (line.asJson || Object.keys(filter).length > 0)
     throw new CommanderError(exitCodes.usage, "gpus", "--csv cannot be used with filters or --json.");
-  const { value } = await askUpgraded(line, "the GPU export", (server) => getCsv("/v1/gpus.csv", server));
+  const { value } = await line.ask((server) => getCsv("/v1/gpus.csv", server));
   process.stdout.write(process.stdout.isTTY ? value.split("\r\n").map(cleanText).join("\n") : value);
 }

@@ -32,7 +32,7 @@ async function inspect(line: CommandLine, id: string, source: keyof typeof timeo
       if (!(error instanceof RingRiftError) || error.code !== "NOT_FOUND") throw error;
       throw new RingRiftError(`Failed to inspect the job through ${server}: ${error.message}`, {
         code: error.code,
-        nextStep: `--${source} requires a server, not an agent. Upgrade the server if it is older than this CLI.`,
+        nextStep: `--${source} requires a server, not an agent.`,
       });
     });
 }

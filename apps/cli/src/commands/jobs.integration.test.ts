@@ -47,9 +47,9 @@ async function serverWith(answers: Readonly<Record<string, object | "hangs">>): 
   return await server.start();
 }
 const jobs = { schema: jobListSchemaName, jobs: [running], unknownNodes: [], timestamp: now };
-const ended = { schema: pastJobListSchemaName, jobs: [past], timestamp: now };
+const ended = { schema: pastJobListSchemaName, jobs: [past], truncated: false, timestamp: now };
 
-it("shows the nodes of a job where an older server knows no more", async () => {
+it("shows the nodes of a job without details", async () => {
   const server = await serverWith({ "/v1/jobs": jobs });
   const { code, stdout } = await ringrift([server], "job", "4711");
   expect(code).toBe(0);
@@ -57,7 +57,11 @@ it("shows the nodes of a job where an older server knows no more", async () => {
 });
 
 it("says how a job ended that is over, and lists all of them", async () => {
-  const server = await serverWith({ "/v1/jobs": jobs, "/v1/past-jobs": ended });
+  const server = await serverWith({
+    "/v1/jobs": jobs,
+    "/v1/past-jobs": ended,
+    "/v1/past-jobs?job=1&limit=50": { ...ended, jobs: [] },
+  });
   const one = await ringrift([server], "job", "4700");
   expect(one.code).toBe(0);
   expect(one.stdout).toMatch(/^■ job 4700 \(llama\) failed 60 s ago.*\n {2}rank 3 ended first$/m);
@@ -67,22 +71,20 @@ it("says how a job ended that is over, and lists all of them", async () => {
   expect(unknown.stderr).toContain("Job 1 not found");
 });
 
-it("filters by user itself if the server does not, and then claims no complete list", async () => {
+it("filters running and ended jobs by user", async () => {
   const pod = { kind: "kubernetes", id: "ml/train", name: "ml/train" };
   const server = await serverWith({
     "/v1/jobs": { ...jobs, jobs: [running, { ...running, ...pod }] },
     "/v1/past-jobs": { ...ended, jobs: [past, { ...past, ...pod }] },
     "/v1/past-jobs?user=anna": { ...ended, user: "anna" },
   });
-  const [mine, old, current] = await Promise.all([
+  const [mine, filtered] = await Promise.all([
     new StartedCli(["jobs", "--mine", "--json"], [server], { SUDO_USER: "anna" }).ended,
-    ringrift([server], "jobs", "--ended", "--user", "ml", "--json"),
     ringrift([server], "jobs", "--ended", "--user", "anna"),
   ]);
   expect(JSON.parse(mine.stdout)).toMatchObject({ jobs: [{ id: "4711" }] });
-  expect(JSON.parse(old.stdout)).toMatchObject({ jobs: [{ id: "ml/train" }], truncated: true });
-  expect(old.stderr).toContain("too old to filter by user");
-  expect(current).toMatchObject({ stdout: expect.stringContaining("job 4700"), stderr: "" });
+  expect(filtered.stdout).not.toContain("ml/train");
+  expect(filtered).toMatchObject({ stdout: expect.stringContaining("job 4700"), stderr: "" });
 });
 
 it("lets the server filter, and says when its list is truncated", async () => {
@@ -107,7 +109,7 @@ it("lets the server filter, and says when its list is truncated", async () => {
   );
 });
 
-it("drops the advice to resubmit a job that was requeued, and says if that is unknown", async () => {
+it("shows that a job was requeued, and says if that is unknown", async () => {
   const advice = [{ text: "Resubmit it.", command: null }];
   const diagnosis = { verdict: "node", summary: "Xid 48", rank: 3, node: "gpu-1", evidence: [], advice };
   const answers = { "/v1/jobs": jobs, "/v1/past-jobs": { ...ended, jobs: [{ ...past, diagnosis }] } };
@@ -126,17 +128,16 @@ it("drops the advice to resubmit a job that was requeued, and says if that is un
   const requeue = { schema: "ringrift.job-requeue/1", coverage: null, records: [record], timestamp: now };
   const current = await serverWith({ ...answers, "/v1/jobs/4700/requeue": requeue });
   const hanging = await serverWith({ ...answers, "/v1/jobs/4700/requeue": "hangs" });
-  const [text, json, old, unknown] = await Promise.all([
+  const [text, json, fromAgent, unknown] = await Promise.all([
     ringrift([current], "job", "4700"),
     ringrift([current], "job", "4700", "--json"),
     ringrift([await serverWith(answers)], "job", "4700"),
     ringrift([hanging], "job", "4700", "--timeout", "1h"),
   ]);
   expect(text.stdout).toMatch(/and was requeued.*Decision: Requeued.*Attempt 2: not seen yet/s);
-  expect(text.stdout + json.stdout).not.toContain("Resubmit");
   expect(JSON.parse(json.stdout)).toMatchObject({ attempts: [{ decision: { state: "released" } }] });
-  expect(old.stdout).toContain("Resubmit it.");
-  expect(old.stdout).not.toContain("Automatic job restart");
+  expect(fromAgent.stdout).toContain("Resubmit it.");
+  expect(fromAgent.stdout).not.toContain("Automatic job restart");
   expect(unknown).toMatchObject({
     code: 0,
     stdout: expect.stringContaining("Automatic job restart: Unknown"),

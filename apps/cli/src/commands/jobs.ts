@@ -1,4 +1,4 @@
-import { isRequeued, maxTimelineAttempts, plannedJobAdvice } from "@ringrift/presentation/internal";
+import { isRequeued, maxTimelineAttempts } from "@ringrift/presentation/internal";
 import {
   type JobOwner,
   type JobRow,
@@ -84,7 +84,6 @@ function jobsOf<Job extends JobOwner>(user: string | undefined, jobs: readonly J
   return jobs.filter((job) => user === undefined || jobUser(job) === user);
 }
 
-/** Released servers ignore the query, so the caller applies the filters too. */
 async function fetchPastJobs(
   line: CommandLine,
   query: Readonly<Record<string, string | undefined>>,
@@ -99,7 +98,6 @@ async function fetchPastJobs(
 }
 
 async function printPastJobs(line: CommandLine, filter: RowFilter, user: string | undefined): Promise<void> {
-  // An invalid list gets the same error as in other commands.
   // The server rejects malformed parts. `filteredNodes` reports them.
   const labeled = filter.label === undefined ? undefined : await filteredNodes(line, filter, []);
   let node = labeled === undefined ? filter.node : [...labeled].join(",");
@@ -109,9 +107,6 @@ async function printPastJobs(line: CommandLine, filter: RowFilter, user: string 
       node = undefined;
     });
   const value = await fetchPastJobs(line, { node, user, failed: filter.bad ? "true" : undefined });
-  const isPartialSearch = value.user !== user && value.truncated !== false;
-  if (isPartialSearch)
-    notice("warning: This server is too old to filter by user, so only its most recent jobs were searched.");
   const selected =
     labeled ??
     (await filteredNodes(
@@ -119,18 +114,14 @@ async function printPastJobs(line: CommandLine, filter: RowFilter, user: string 
       filter,
       value.jobs.flatMap(({ nodes }) => nodes),
     ));
-  const { rows, more } = filterRows(
-    jobsOf(user, value.jobs),
-    { ...filter, selected },
-    ({ failed, nodes }) => ({
-      isBad: failed === true,
-      nodes,
-    }),
-  );
+  const { rows, more } = filterRows(value.jobs, { ...filter, selected }, ({ failed, nodes }) => ({
+    isBad: failed === true,
+    nodes,
+  }));
   const isFiltered = filter.bad === true || selected !== undefined || user !== undefined;
   const screen =
     rows.length === 0 && isFiltered
-      ? `No ${isPartialSearch ? "recently " : ""}ended jobs match the filters.`
+      ? "No ended jobs match the filters."
       : pastJobsScreen(rows, value.timestamp, value);
   const notes = [
     ...(more > 0 ? [`and ${more} more`] : []),
@@ -139,7 +130,7 @@ async function printPastJobs(line: CommandLine, filter: RowFilter, user: string 
       : []),
   ];
   line.print({
-    json: { ...value, jobs: rows, user, ...((more > 0 || isPartialSearch) && { truncated: true }) },
+    json: { ...value, jobs: rows, truncated: value.truncated || more > 0 },
     screen: [screen, ...notes].join("\n\n"),
   });
 }
@@ -164,10 +155,11 @@ export function addJob(program: Command, line: CommandLine): void {
       const { job } = detail.value;
       const past = arrayIdOf(job) === id ? await known(fetchPastJobs(line, { job: id, limit: "1" })) : null;
       const { json, blocks } = await runningAttempts(line, job, detail.value.timestamp, all);
-      const shown = { ...detail.value, advice: plannedJobAdvice(detail.value.advice, json.attempts) };
-      const screen = [jobDetailScreen(shown, all), ...blocks].join("\n\n");
+      const screen = [jobDetailScreen(detail.value, all), ...blocks].join("\n\n");
       // Scripts read `jobs` of every response.
-      line.print(await withUsage(line, { ...shown, ...json, jobs: [job], array: past?.array }, screen));
+      line.print(
+        await withUsage(line, { ...detail.value, ...json, jobs: [job], array: past?.array }, screen),
+      );
     });
 }
 
@@ -204,25 +196,18 @@ async function endedJob(
     now: past.timestamp,
     all,
   });
-  const diagnosis = last.diagnosis && {
-    ...last.diagnosis,
-    advice: plannedJobAdvice(last.diagnosis.advice, json.attempts),
-  };
-  const job = { ...last, diagnosis };
-  const summary = pastJobScreen(job, past.timestamp, isRequeued(json.attempts.at(-1)?.decision));
+  const summary = pastJobScreen(last, past.timestamp, isRequeued(json.attempts.at(-1)?.decision));
   return {
-    json: { ...past, ...json, jobs: [job], truncated: past.jobs.length > 1 || past.truncated },
+    json: { ...past, ...json, jobs: [last], truncated: past.jobs.length > 1 || past.truncated },
     screen: [summary, ...blocks].join("\n\n"),
   };
 }
 
-/** A job without ranks, one that has ended, or one of an older server. @throws RingRiftError `JOB_UNKNOWN` */
+/** A job without ranks, or one that has ended. @throws RingRiftError `JOB_UNKNOWN` */
 async function otherJob(line: CommandLine, id: string, all: boolean): Promise<Answer> {
   const { value } = await line.ask((server) => getAnswer("/v1/jobs", jobListSchema, server));
   const jobs = value.jobs.filter((job) => isJobCalled(job, id));
   const past = await known(fetchPastJobs(line, { job: id, limit }));
-  // A server that filters also knows the job's pods.
-  const matches = past?.jobs.filter((job) => past.truncated !== undefined || isJobCalled(job, id)) ?? [];
   if (past?.array !== undefined) {
     const running = jobs.filter(({ endedAt }) => endedAt === null);
     if (running.length > 0)
@@ -240,10 +225,10 @@ async function otherJob(line: CommandLine, id: string, all: boolean): Promise<An
       (task?.failed && ended?.screen) || "",
     );
   }
-  const last = matches.find((job) => job.id === id) ?? matches[0];
+  const last = past?.jobs.find((job) => job.id === id) ?? past?.jobs[0];
   if (past !== null && last !== undefined && jobs.every(({ endedAt }) => endedAt !== null)) {
-    const { json, screen } = await endedJob(line, last, { ...past, jobs: matches }, all);
-    // Released agents report the faults that ended a job only here.
+    const { json, screen } = await endedJob(line, last, past, all);
+    // Without a verdict, the nodes' faults are the only evidence.
     const faults = (last.diagnosis?.verdict ?? "unknown") === "unknown" ? jobs.map(jobNodesTable) : [];
     return await withUsage(line, json, [screen, ...faults].join("\n\n"));
   }

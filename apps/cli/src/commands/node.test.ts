@@ -20,7 +20,7 @@ async function runbookLines(hasPage: (path: string) => boolean): Promise<readonl
   const server = new SmallServer(({ url = "" }, response) => {
     if (url === "/v1/nodes") return void response.end(nodesResponse);
     if (url === "/v1/nodes/gpu-7")
-      response.end(JSON.stringify({ schema: nodeDetailSchemaName, node: shown, timestamp: 0 }));
+      response.end(JSON.stringify({ schema: nodeDetailSchemaName, node: shown, drain: null, advice: [] }));
     else response.writeHead(hasPage(url) ? 200 : 404).end();
   });
   await server.start();
@@ -38,7 +38,7 @@ it("gives the addresses of the runbooks of a node's three worst kinds of faults"
   ]);
 });
 
-it("gives no address that the program lacks, as an agent or an older server does", async () => {
+it("gives no address that the program lacks, as an agent does", async () => {
   expect(await runbookLines(() => false)).toEqual([]);
   expect(await runbookLines((path) => !path.includes("custom"))).toHaveLength(2);
 });

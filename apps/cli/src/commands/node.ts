@@ -46,7 +46,7 @@ export function addNode(program: Command, line: CommandLine): void {
     );
 }
 
-/** Agents and older servers have none. A failure must not hide the node's current state. */
+/** Agents have none. A failure must not hide the node's current state. */
 async function readHistory(
   path: string,
   server: ClientOptions,

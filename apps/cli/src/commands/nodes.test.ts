@@ -15,7 +15,7 @@ const summary = {
 };
 let nodes: readonly object[] = [];
 const server = new SmallServer((_, response) => {
-  response.end(JSON.stringify({ schema: nodeListSchemaName, nodes, summary, timestamp: 0 }));
+  response.end(JSON.stringify({ schema: nodeListSchemaName, nodes, drains: [], summary, timestamp: 0 }));
 });
 beforeAll(async () => {
   await server.start();
@@ -31,8 +31,8 @@ it("ringrift nodes groups the nodes that match the conditions", async () => {
   expect(stdout).toMatch(/^DRIVER .*\n580\.1 +2 +gpu-\[0-1\]\n580\.2 +1 +▲ minority +gpu-2\n$/);
 });
 
-it("ringrift nodes does not report an empty result for an older server", async () => {
+it("ringrift nodes does not report an empty result without an inventory", async () => {
   nodes = [node("gpu-1")];
   const { stdout, stderr } = await ringrift([server.url], "nodes", "--where", "driver!=580.1");
-  expect([stdout, stderr]).toEqual(["", expect.stringContaining("too old for --by and --where")]);
+  expect([stdout, stderr]).toEqual(["", expect.stringContaining("has no inventory")]);
 });

@@ -1,6 +1,5 @@
 import { groupInventory, parseInventoryFilter } from "@ringrift/presentation/internal";
 import { exitCodes, listOption } from "@ringrift/program/internal";
-import { RingRiftError } from "@ringrift/protocol";
 import { errorText, inventoryAttributes, nodeListSchema } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { getAnswer } from "../ask/client.ts";
@@ -12,6 +11,12 @@ import { addRowFilter, filterRows, noneLeft, type RowFilter } from "../screens/r
 import { nodesTable } from "../screens/screens.ts";
 
 type Options = RowFilter & { readonly drained?: boolean; readonly by?: string; readonly where?: string };
+
+/** Without an inventory, `--where` would silently match nothing. */
+const withInventorySchema = nodeListSchema.refine(
+  ({ nodes }) => nodes.every(({ role, retired, inventory }) => role !== "agent" || retired || inventory),
+  { path: ["nodes"], error: "an agent has no inventory" },
+);
 
 export function addNodes(program: Command, line: CommandLine): void {
   addRowFilter(program.command("nodes"))
@@ -37,12 +42,7 @@ export function addNodes(program: Command, line: CommandLine): void {
     )
     .action(async ({ drained = false, by, where, ...filter }: Options) => {
       const matches = readFilter(where);
-      const { value } = await line.ask(async (server) => {
-        const list = await getAnswer("/v1/nodes", nodeListSchema, server);
-        const isOld = list.nodes.some((node) => node.role === "agent" && !node.retired && !node.inventory);
-        if (!isOld || !(by || where)) return list;
-        throw new RingRiftError(`${server.server} is too old for --by and --where.`, { code: "NOT_NOW" });
-      });
+      const { value } = await line.ask((server) => getAnswer("/v1/nodes", withInventorySchema, server));
       const selected = await filteredNodes(
         line,
         filter,

@@ -7,9 +7,11 @@ import { ringrift, SmallServer } from "../cli.test.kit.ts";
 const list: ReceiverList = {
   timestamp: 1_800_000_000,
   schema: "ringrift.receivers/1",
+  headline: { tone: "ok", title: "", text: "" },
   receivers: [
     {
       name: "email",
+      title: "Email",
       type: "email",
       target: "smtp://mail.example.org/…",
       severity: "warning",

@@ -1,5 +1,4 @@
 import { repairAnswerText } from "@ringrift/presentation/internal";
-import { RingRiftError } from "@ringrift/protocol";
 import { repairAnswerSchema, shellWord } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { confirmingOnce } from "../ask/confirmation.ts";
@@ -46,22 +45,14 @@ ${examples("ringrift repair gpu-7", 'ringrift repair --label rack=r2 --reason "n
     .action(async (words: readonly string[], { reason, by, label, yes, cancel, overrideHold }: Options) => {
       const start = confirmingOnce(schedulerRequests(line, "repair"), "Repair", yes);
       const stop = schedulerRequests(line, "repair/cancel", false);
-      // Servers of version 0.3.0 accept no name here.
-      const stopAs = (node: string): Promise<unknown> =>
-        stop(node, { by }).catch((error: unknown) => {
-          if (error instanceof RingRiftError && error.cause === "BODY_INVALID") return stop(node, {});
-          throw error;
-        });
       const send = (node: string, others: readonly string[]): Promise<unknown> =>
-        cancel ? stopAs(node) : start(node, { reason, by, others, overrideHolds: overrideHold });
+        cancel ? stop(node, { by }) : start(node, { reason, by, others, overrideHolds: overrideHold });
       await forEachNode(
         line,
         words,
         { schema: "ringrift.repair-answers/1", label },
         async (node, index, nodes) => {
-          const json = repairAnswerSchema.parse(
-            await send(node, nodes.slice(index + 1)).catch(explainMissingRoute),
-          );
+          const json = repairAnswerSchema.parse(await send(node, nodes.slice(index + 1)));
           const progress = nodes.length === 1 ? `node ${shellWord(node)}` : "automation";
           const hint =
             !cancel && index === nodes.length - 1 ? `\nFollow the progress with: ringrift ${progress}` : "";
@@ -69,10 +60,4 @@ ${examples("ringrift repair gpu-7", 'ringrift repair --label rack=r2 --reason "n
         },
       );
     });
-}
-
-function explainMissingRoute(error: unknown): never {
-  if (!(error instanceof RingRiftError) || error.code !== "NOT_FOUND" || error.cause === "NODE_UNKNOWN")
-    throw error;
-  throw new RingRiftError("Manual repair requires all servers to be upgraded.", { code: "SERVER_TOO_OLD" });
 }

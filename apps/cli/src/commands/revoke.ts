@@ -74,13 +74,10 @@ ${examples("ringrift revoke gpu-7", "ringrift revoke gpu-7 --undo")}`,
 async function revokedNames(line: CommandLine): Promise<readonly string[]> {
   const { value } = await line.ask((server) => getAnswer("/v1/members", memberListSchema, server));
   if (value.revoked === undefined)
-    throw new RingRiftError(
-      "This address does not support revoking nodes: it is an agent or an older server.",
-      {
-        code: "REFUSED",
-        nextStep: "Upgrade all servers, and specify one with --server.",
-      },
-    );
+    throw new RingRiftError("Revoking nodes requires a server, not an agent.", {
+      code: "REFUSED",
+      nextStep: "Specify a server with --server.",
+    });
   return value.revoked.map(({ id }) => id);
 }
 

@@ -1,4 +1,5 @@
 import { text } from "node:stream/consumers";
+import { describeElection } from "@ringrift/presentation/internal";
 import type { ServerRow } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { ringrift, SmallServer } from "../cli.test.kit.ts";
@@ -6,12 +7,12 @@ import { ringrift, SmallServer } from "../cli.test.kit.ts";
 function row(host: number, fields: Partial<ServerRow> = {}): ServerRow {
   const voter = `10.0.0.${host}:8790`;
   const state = host === 1 ? "leader" : "voting";
-  const known = { name: `coord-${host}`, url: `ws://${voter}/mesh`, version: "0.1.0" };
+  const known = { name: `coord-${host}`, url: `ws://${voter}/mesh`, version: "0.4.0" };
   return { voter, ...known, isSelf: host === 1, isListed: true, state, problem: null, ...fields };
 }
 
 /** @param after The list after a change, or the status that refuses it. */
-async function server(before: readonly ServerRow[] | 404, after: readonly ServerRow[] | 503 = []) {
+async function server(before: readonly ServerRow[], after: readonly ServerRow[] | 503 = []) {
   const posts: string[] = [];
   const small = new SmallServer(async (request, response) => {
     const isPost = request.method === "POST";
@@ -21,7 +22,15 @@ async function server(before: readonly ServerRow[] | 404, after: readonly Server
       return response.writeHead(servers).end(JSON.stringify({ code: "NO", detail: "Not now." }));
     const leaderId = servers.find(({ state }) => state === "leader")?.name ?? null;
     const voting = servers.filter(({ state }) => state === "leader" || state === "voting").length;
-    return response.end(JSON.stringify({ schema: "ringrift.servers/1", leaderId, voting, servers }));
+    const quorum = { held: leaderId !== null, have: voting, need: 2, voters: [] };
+    const election = {
+      ...describeElection({ leaderId, elector: "mesh", quorum }),
+      detail: "Election.",
+      problem: null,
+    };
+    return response.end(
+      JSON.stringify({ schema: "ringrift.servers/1", leaderId, voting, election, servers }),
+    );
   });
   onTestFinished(() => small.kill());
   return { url: await small.start(), posts };
@@ -41,11 +50,13 @@ it("lists the servers, and what to do about each", async () => {
   ]);
   expect((await ringrift([url], "servers")).stdout).toMatchInlineSnapshot(`
     "NAME     ADDRESS                  STATE           VERSION
-    coord-1  ws://10.0.0.1:8790/mesh  ● leader        0.1.0
-    coord-2  ws://10.0.0.2:8790/mesh  ● voting        0.1.0
+    coord-1  ws://10.0.0.1:8790/mesh  ● leader        0.4.0
+    coord-2  ws://10.0.0.2:8790/mesh  ● voting        0.4.0
     coord-3  ws://10.0.0.3:8790/mesh  ■ unreachable   unknown
-    coord-4                           ○ not a member  0.1.0
-    coord-5                           ■ mismatch      0.1.0
+    coord-4                           ○ not a member  0.4.0
+    coord-5                           ■ mismatch      0.4.0
+
+    Election.
 
     The cluster has 3 servers and can tolerate no further failures.
 
@@ -73,17 +84,12 @@ it("advises no change of the list where no leader could make it", async () => {
   }
 });
 
-it("passes over a server that is too old, or that waits, and says so where there is no other", async () => {
-  const old = await server(404);
+it("passes over a server that waits, unless there is no other", async () => {
   const waiting = await server([row(4, { isSelf: true, isListed: false, state: "waiting" })]);
-  expect((await ringrift([old.url, waiting.url, (await server(three)).url], "servers")).stdout).toContain(
+  expect((await ringrift([waiting.url, (await server(three)).url], "servers")).stdout).toContain(
     "has 3 servers",
   );
-  expect((await ringrift([old.url, waiting.url], "servers")).stdout).toContain("coord-4");
-  expect(await ringrift([old.url], "servers", "add", "10.0.0.2")).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining("upgrade all servers"),
-  });
+  expect((await ringrift([waiting.url], "servers")).stdout).toContain("coord-4");
 });
 
 it("adds a server by its host, and warns of two", async () => {

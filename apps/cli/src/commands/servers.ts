@@ -66,27 +66,12 @@ ${examples("sudo ringrift servers reset")}`,
     .action((options: { readonly yes?: boolean }) => reset(line, options));
 }
 
-async function getList(server: ClientOptions): Promise<ServersAnswer> {
-  return await getAnswer(path, serversAnswerSchema, server).catch((error: unknown) => {
-    if (!(error instanceof RingRiftError) || error.code !== "NOT_FOUND") throw error;
-    // The next server may be newer.
-    throw new RingRiftError(
-      `${server.server} is an agent, or a server version without membership management.`,
-      {
-        code: "NOT_NOW",
-        nextStep:
-          "Point --server at a server, or upgrade all servers. To list older servers, run: ringrift leader",
-      },
-    );
-  });
-}
-
 /** Prefers a server of the list that knows the leader: one that waits or is cut off knows less. */
 async function askForList(line: CommandLine): Promise<Pick<FirstAnswer<ServersAnswer>, "server" | "value">> {
   let second: Pick<FirstAnswer<ServersAnswer>, "server" | "value"> | undefined;
   try {
     return await line.ask(async (server) => {
-      const value = await getList(server);
+      const value = await getAnswer(path, serversAnswerSchema, server);
       if (value.leaderId !== null && value.servers.some(({ isSelf, isListed }) => isSelf && isListed))
         return value;
       second ??= { server: server.server, value };
@@ -133,8 +118,8 @@ async function post(line: CommandLine, server: string, to: string, body: object)
 
 async function reset(line: CommandLine, options: { readonly yes?: boolean }): Promise<void> {
   const server = await serverToReset(line.servers());
-  const { servers, leaderId, election } = await getList(server);
-  if (election?.backend === "etcd")
+  const { servers, leaderId, election } = await getAnswer(path, serversAnswerSchema, server);
+  if (election.backend === "etcd")
     throw new RingRiftError("A reset does not apply to etcd: any one server that reaches etcd can lead.", {
       code: "SERVERS_UNSAFE",
       nextStep: election.problem?.action ?? "To remove a server, run: ringrift servers remove NAME",

@@ -68,7 +68,7 @@ export function addSilence(program: Command, line: CommandLine): void {
         const what = isGiven
           ? { node: await nodeMatcher(line, node), kind, label }
           : await named(line, words);
-        // Only informative: older servers accept the label, but cannot list its nodes.
+        // Only informative: a silence may name a label that no node has yet.
         if (label !== undefined) await filteredNodes(line, { node, label }, []).catch(() => undefined);
         // With an id of ours, a second server that is asked makes no second silence.
         const id = crypto.randomUUID().slice(0, 8);
@@ -114,7 +114,7 @@ export function addUnsilence(program: Command, line: CommandLine): void {
     });
 }
 
-/** Resolved here as well as on the server, because older servers do not expand ranges. */
+/** Resolves the names against the cluster's nodes, and warns about malformed parts. */
 async function nodeMatcher(line: CommandLine, list: string | undefined): Promise<string | undefined> {
   if (list === undefined) return undefined;
   const { patterns } = matchNodeList(list, await knownNodes(line));

@@ -1,7 +1,6 @@
-import { RingRiftError, type Scheduler, type StatusDocument } from "@ringrift/protocol";
-import { asksForDrain, jobListSchema, schedulerOfJobs } from "@ringrift/protocol/internal";
+import { RingRiftError, type StatusDocument } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { getAnswer, getStatus } from "../ask/client.ts";
+import { getStatus } from "../ask/client.ts";
 import type { FirstAnswer } from "../ask/first-answer.ts";
 import { type CommandLine, examples, notice } from "../command-line.ts";
 import { statusScreen } from "../screens/status-screen.ts";
@@ -14,8 +13,7 @@ export function addStatus(program: Command, line: CommandLine): void {
     .addHelpText("after", examples("ringrift status --server http://10.0.0.1:8790"))
     .action(async ({ all }: { readonly all?: boolean }) => {
       const { value, failed } = await line.ask(getStatus).catch((error: unknown) => localStatus(line, error));
-      const scheduler = line.asJson ? null : await schedulerFor(value, line);
-      line.print({ json: value, screen: statusScreen(value, { failed, all: all === true, scheduler }) });
+      line.print({ json: value, screen: statusScreen(value, { failed, all: all === true }) });
     });
 }
 
@@ -27,16 +25,4 @@ async function localStatus(line: CommandLine, error: unknown): Promise<FirstAnsw
   const value = await getStatus(agent).catch(() => Promise.reject(error));
   notice("Showing this node only. To see the whole cluster, use sudo or --token-file.");
   return { value, server: agent.server, failed: [] };
-}
-
-/** Servers up to 0.3.0 do not report the scheduler. Null if it is unknown, or no node must be drained. */
-async function schedulerFor(
-  { nodes, schedulable, scheduler }: StatusDocument,
-  line: CommandLine,
-): Promise<Scheduler | null> {
-  if (scheduler !== undefined) return scheduler;
-  if (schedulable?.[0] !== undefined) return schedulable[0].scheduler;
-  if (!nodes.some(({ faults }) => faults.some(asksForDrain))) return null;
-  const answer = line.ask((server) => getAnswer("/v1/jobs", jobListSchema, server));
-  return await answer.then(({ value }) => schedulerOfJobs(value.jobs)).catch(() => null);
 }

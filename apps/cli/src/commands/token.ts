@@ -11,7 +11,6 @@ import {
 import { type Command, CommanderError, Option } from "commander";
 import { type ClientOptions, deleteJson, getAnswer, postJson } from "../ask/client.ts";
 import type { FirstAnswer } from "../ask/first-answer.ts";
-import { askUpgraded } from "../ask/upgraded-server.ts";
 import { type CommandLine, examples, notice } from "../command-line.ts";
 import { readDuration } from "../option-value.ts";
 import { dateTime, table, tint } from "../screens/table.ts";
@@ -79,7 +78,7 @@ function readName(name: string): string {
 }
 
 function listTokens(line: CommandLine): Promise<FirstAnswer<TokenList>> {
-  return askUpgraded(line, "named tokens", (server) => getAnswer("/v1/tokens", tokenListSchema, server));
+  return line.ask((server) => getAnswer("/v1/tokens", tokenListSchema, server));
 }
 
 /** These changes are not idempotent, so a slow server must not cause a second request to another one. */

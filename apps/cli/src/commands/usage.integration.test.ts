@@ -6,7 +6,7 @@ import { ringrift, SmallServer } from "../cli.test.kit.ts";
 const csv = "user,gpu_hours\r\nanna,40\r\n";
 const period = "from=1793577600&to=1793664000&price=2";
 const job = { kind: "slurm", id: "1", name: "", user: null, command: "", startedAt: null, endedAt: null };
-const noJobs = { schema: pastJobListSchemaName, jobs: [], timestamp: 0 };
+const noJobs = { schema: pastJobListSchemaName, jobs: [], truncated: false, timestamp: 0 };
 const responses: Readonly<Record<string, object>> = {
   [`/v1/usage?${period}`]: clusterUsage,
   "/v1/usage/reliability?limit=1000": clusterReliability,
@@ -27,18 +27,17 @@ const current = new SmallServer(({ url = "" }, response) => {
   if (url === `/v1/usage.csv?${period}&by=user`) response.setHeader("content-type", "text/csv").end(csv);
   else response.writeHead(url in responses ? 200 : 404).end(JSON.stringify(responses[url]));
 });
-const older = new SmallServer((_, response) => response.writeHead(404).end());
 
 beforeAll(async () => {
-  await Promise.all([current.start(), older.start()]);
+  await current.start();
 });
 afterAll(() => {
-  for (const server of [current, older]) server.kill();
+  current.kill();
 });
 
-it("exports the CSV of the first upgraded server, with notes on stderr", async () => {
+it("exports CSV, with notes on stderr", async () => {
   const args = "usage --since 2026-11-02 --until 2026-11-03 --price 2 --by user --csv".split(" ");
-  expect(await ringrift([older.url, current.url], ...args)).toEqual({
+  expect(await ringrift([current.url], ...args)).toEqual({
     code: 0,
     stdout: csv,
     stderr: "Period: 2026-11-02 00:00 to 03:30 UTC\nNote: No scheduler is connected.\n",
@@ -46,15 +45,13 @@ it("exports the CSV of the first upgraded server, with notes on stderr", async (
 });
 
 it.each([
-  ["usage", "does not support GPU usage reports"],
   ["usage --price $2", 'Invalid --price "$2"'],
   ["usage --since 1d --until 2d", "--since must be earlier"],
-  ["usage --reliability", "does not support reliability reports"],
   ["usage --reliability --by user", "expected fault, rack, model or node"],
   ["usage --by rack --csv", "does not support --csv"],
   ["usage --csv --json", "cannot be used together"],
 ])("explains why `%s` fails", async (args, message) => {
-  const { code, stderr } = await ringrift([older.url], ...args.split(" "));
+  const { code, stderr } = await ringrift([current.url], ...args.split(" "));
   expect(code).not.toBe(0);
   expect(stderr).toContain(message);
 });

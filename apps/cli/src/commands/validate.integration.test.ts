@@ -70,15 +70,6 @@ it("aborts a run with too few nodes, and reports it as JSON", async () => {
   expect(code).toBe(3);
 });
 
-it("names a server without the route, and skips it if there is another", async () => {
-  const old = await startServer(() => [404, "NOT_FOUND"]);
-  expect(await validate([old.url], "gpu-*")).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining(`${old.url} does not support fabric tests.`),
-  });
-  expect(await validate([old.url, (await startServer()).url], "gpu-[1,2,7]")).toMatchObject({ code: 0 });
-});
-
 it.each([
   ["gpu-[1-2]", 1, "requires 3 to 2048 nodes"],
   ["--local", 64, "cannot be used with"],

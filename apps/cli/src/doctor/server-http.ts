@@ -1,7 +1,6 @@
 import { type HttpClient, readBody } from "@ringrift/http-client";
 import type { ServerAddress } from "@ringrift/mesh";
 import type { RefusalReason } from "@ringrift/mesh/internal";
-import { describeElection } from "@ringrift/presentation/internal";
 import type { CheckReport, SchedulerAccess, ServerClock } from "@ringrift/protocol";
 import {
   drainListSchema,
@@ -63,7 +62,7 @@ export class ServerPages {
   /** Null if the server cannot be queried. */
   async election(): Promise<ElectionStatus | null> {
     const { data } = leaderAnswerSchema.safeParse(await this.#json("/v1/leader"));
-    return data === undefined ? null : (data.election ?? describeElection(data));
+    return data?.election ?? null;
   }
 
   /** The member of that name; null where the server knows none, or cannot be asked. */
@@ -72,7 +71,7 @@ export class ServerPages {
     return parsed.data?.node ?? null;
   }
 
-  /** Null if the server cannot be queried, or is too old to have a disk budget. */
+  /** Null if the server cannot be queried or reports no disk budget. */
   async diskBudget(serverId: string): Promise<Pick<CheckReport, "state" | "reason"> | null> {
     const { data } = nodeDetailSchema.safeParse(
       await this.#json(`/v1/nodes/${encodeURIComponent(serverId)}`),
@@ -80,7 +79,7 @@ export class ServerPages {
     return data?.node.checks.find(({ check }) => check === "disk-budget") ?? null;
   }
 
-  /** The job schedulers that the server has found on its host; null where it does not say it, as older ones. */
+  /** The job schedulers that the server has found on its host; null if it cannot be queried. */
   async schedulers(): Promise<readonly SchedulerAccess[] | null> {
     const parsed = drainListSchema.safeParse(
       await this.#json("/v1/drains", Math.max(this.#timeoutMs, schedulerTimeoutMs)),

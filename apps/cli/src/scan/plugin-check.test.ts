@@ -26,7 +26,7 @@ describe("the monitoring plugin convention", () => {
   it("begins with who needs a person, why and what to do", () => {
     const answer = checkCluster(withHeadline("critical"));
     expect(pluginLine(answer)).toMatch(
-      /^CLUSTER CRITICAL - 1 of 2 nodes needs attention\. gpu-1: a lost \/ GPU\. Reboot it\. Score 88 \| /,
+      /^CLUSTER CRITICAL - 1 of 2 nodes needs attention\. gpu-1: a lost \/ GPU\. Reboot it\. Score 88; built-in election, .* \| /,
     );
     expect(pluginJson(answer)).toMatchObject({ schema: "ringrift.check/1", state: "CRITICAL", exitCode: 2 });
   });

@@ -50,7 +50,6 @@ export function checkCluster(status: StatusDocument): PluginAnswer {
 }
 
 function electionText({ election }: StatusDocument["cluster"]): string {
-  if (election === undefined) return "";
   const { summary, detail, problem } = election;
   return problem === null ? `; ${summary}` : `. ${detail} ${problem.impact}`;
 }

@@ -1,3 +1,4 @@
+import { describeElection } from "@ringrift/presentation/internal";
 import type { StatusMember } from "@ringrift/protocol";
 import { leaderSchemaName, memberListSchemaName, type StatusMesh } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
@@ -6,6 +7,8 @@ import { leaderScreen, membersScreen } from "./mesh-screens.ts";
 const mesh: StatusMesh = {
   leaseAgeSeconds: 0.05,
   leadership: { availability: 1, windowSeconds: 3_600, changes: 1 },
+  massFailure: null,
+  agreed: null,
   accusations: [],
   links: [
     {
@@ -63,13 +66,17 @@ describe("the screen of the leader", () => {
   const screen = (agreed: StatusMesh["agreed"]): string => {
     const quorum = { configured: true, held: true, have: 2, need: 2, voters: [] };
     const cluster = { leaderId: "server-1", epoch: "2.5", elector: "etcd", quorum, ageSeconds: 0 };
-    return leaderScreen({ schema: leaderSchemaName, ...cluster, mesh: { ...mesh, agreed } }, "server-1");
+    const election = describeElection(cluster);
+    return leaderScreen(
+      { schema: leaderSchemaName, ...cluster, election, mesh: { ...mesh, agreed } },
+      "server-1",
+    );
   };
 
   it("says how new what the servers agreed on is, and when that is not confirmed", () => {
     expect(screen({ stamp: "2.57", confirmed: true })).toMatch(/^replicated +2\.57 \(up to date\)$/m);
     expect(screen({ stamp: "2.57", confirmed: false })).toMatch(/^replicated +2\.57 .*unconfirmed/m);
     expect(screen({ stamp: "0.0", confirmed: true })).toMatch(/^replicated +empty$/m);
-    for (const untold of [null, undefined]) expect(screen(untold)).not.toContain("agreed");
+    expect(screen(null)).not.toContain("agreed");
   });
 });

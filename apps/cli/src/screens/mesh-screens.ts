@@ -1,4 +1,3 @@
-import { describeElection } from "@ringrift/presentation/internal";
 import {
   durationText,
   type LeaderAnswer,
@@ -12,7 +11,7 @@ import { age, stateWord, table, tint, wrap } from "./table.ts";
 /** The screen of `ringrift leader`. */
 export function leaderScreen(cluster: LeaderAnswer, server: string): string {
   const { quorum, mesh } = cluster;
-  const { etcd, detail, tolerance, problem } = cluster.election ?? describeElection(cluster);
+  const { etcd, detail, tolerance, problem } = cluster.election;
   const lines = [
     `leader      ${cluster.leaderId ?? tint(leaderText(null, problem), "bad")}`,
     `epoch       ${cluster.epoch}  (elector ${cluster.elector}, reported by ${server}, updated ${age(cluster.ageSeconds)})`,

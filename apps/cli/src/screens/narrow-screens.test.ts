@@ -68,8 +68,8 @@ beforeEach(() => {
 });
 
 it.each([
-  ["node", () => nodeScreen({ node: health, drain }, false)],
-  ["node --all", () => nodeScreen({ node: health, drain }, true)],
+  ["node", () => nodeScreen({ node: health, drain, advice: [] }, false)],
+  ["node --all", () => nodeScreen({ node: health, drain, advice: [] }, true)],
   ["nodes", () => nodesTable([node(name, { state: "unhealthy", reasons: [summary] })], { drains: [drain] })],
   ["gpus", () => gpusScreen({ schema: "", gpus: [gpu], unknownNodes: [name, name], timestamp: now }, "")],
   [

@@ -1,8 +1,22 @@
+import { planAdvice } from "@ringrift/presentation/internal";
 import type { CheckReport, GpuStatus, NodeHealth, SignalState } from "@ringrift/protocol";
 import { unknownFacts } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { drainOf, fault, node as listed } from "../status.test.kit.ts";
-import { nodeScreen as screenOf } from "./node-screen.ts";
+import { nodeScreen as screenOfDetail } from "./node-screen.ts";
+
+/** With the advice that a server plans. */
+function screenOf(detail: Omit<Parameters<typeof screenOfDetail>[0], "advice">, all: boolean): string {
+  const { node, drain, repair, schedulable } = detail;
+  const cluster = {
+    drains: drain ? [drain] : [],
+    repairs: repair && [repair],
+    schedulable,
+    node: () => node,
+  };
+  const advice = node.faults.map((each) => ({ ...each, steps: planAdvice(each, [node.id], cluster) }));
+  return screenOfDetail({ ...detail, advice }, all);
+}
 
 const nodeScreen = (shown: NodeHealth, all = true): string => screenOf({ node: shown, drain: null }, all);
 const check = (name: string, state: SignalState): CheckReport => ({

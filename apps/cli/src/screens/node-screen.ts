@@ -2,7 +2,6 @@ import {
   groupInventory,
   inventoryGroupText,
   labelTexts,
-  planAdvice,
   schedulingText,
   unmonitoredSources,
   withoutRepeats,
@@ -34,7 +33,7 @@ import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "
  * @param runbooks Addresses. They are not wrapped, so that a terminal can open them.
  */
 export function nodeScreen(
-  detail: Pick<NodeDetail, "advice" | "inventory" | "remedies" | "node" | "drain" | "repair" | "schedulable">,
+  detail: Pick<NodeDetail, "advice" | "inventory" | "node" | "drain" | "repair" | "schedulable">,
   all: boolean,
   runbooks: readonly string[] = [],
 ): string {
@@ -70,20 +69,8 @@ export function nodeScreen(
   return blocks.filter((text) => text !== "").join("\n\n");
 }
 
-/** Servers up to 0.3.0 send no advice. */
-function stepsOf(
-  fault: OpenFault,
-  { advice, node, drain, repair, schedulable, remedies }: Parameters<typeof nodeScreen>[0],
-): readonly AdviceStep[] {
-  const planned = advice?.find(({ kind, subject }) => kind === fault.kind && subject === fault.subject);
-  const cluster = {
-    drains: drain ? [drain] : [],
-    repairs: repair && [repair],
-    schedulable,
-    remedies,
-    node: () => node,
-  };
-  return planned?.steps ?? planAdvice(fault, [node.id], cluster);
+function stepsOf(fault: OpenFault, { advice }: Pick<NodeDetail, "advice">): readonly AdviceStep[] {
+  return advice.find(({ kind, subject }) => kind === fault.kind && subject === fault.subject)?.steps ?? [];
 }
 
 function isDisconnected({ link }: NodeHealth): boolean {

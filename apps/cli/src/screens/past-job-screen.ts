@@ -65,7 +65,7 @@ function diagnosisBlocks({
 export function pastJobsScreen(
   jobs: readonly PastJob[],
   now: number,
-  { truncated, recordedSince }: Pick<PastJobList, "truncated" | "recordedSince"> = {},
+  { truncated, recordedSince }: Partial<Pick<PastJobList, "truncated" | "recordedSince">> = {},
 ): string {
   if (jobs.length === 0) {
     if (truncated) return "No ended jobs were found in the available history.";

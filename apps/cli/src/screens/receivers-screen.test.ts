@@ -5,6 +5,7 @@ import { newReceiverText, receiversScreen, receiverTestText } from "./receivers-
 
 const slack: ReceiverRow = {
   name: "slack",
+  title: "Slack",
   type: "slack",
   target: "https://hooks.slack.com/…",
   severity: "warning",
@@ -18,7 +19,12 @@ const slack: ReceiverRow = {
 };
 
 function list(...receivers: readonly ReceiverRow[]): ReceiverList {
-  return { schema: "ringrift.receivers/1", receivers, timestamp: 0 };
+  return {
+    schema: "ringrift.receivers/1",
+    receivers,
+    headline: { tone: "ok", title: "", text: "" },
+    timestamp: 0,
+  };
 }
 
 it("The list of receivers says who gets what, and which ones fail", () => {

@@ -31,7 +31,7 @@ export function serversScreen(answer: ServersAnswer): string {
     ...electionRemarks(answer),
     ...servers
       .filter((row) => !isWaiting(row, answer))
-      .flatMap((row) => remarkOf(row, answer.leaderId !== null, election?.backend === "etcd")),
+      .flatMap((row) => remarkOf(row, answer.leaderId !== null, election.backend === "etcd")),
   ];
   return [table(["NAME", "ADDRESS", "STATE", "VERSION"], rows), ...remarks.map((text) => wrap(text, 0))].join(
     "\n\n",
@@ -39,13 +39,13 @@ export function serversScreen(answer: ServersAnswer): string {
 }
 
 function isWaiting({ isSelf, problem }: ServerRow, { election }: ServersAnswer): boolean {
-  return isSelf && problem !== null && election?.problem?.isWaiting === true;
+  return isSelf && problem !== null && election.problem?.isWaiting === true;
 }
 
 function stateOf(row: ServerRow, answer: ServersAnswer): readonly [StateTone, string] {
   if (isWaiting(row, answer)) return ["warning", "waiting"];
   if (row.state !== "voting" && row.state !== "learning") return states[row.state];
-  const { etcd, problem } = answer.election ?? {};
+  const { etcd, problem } = answer.election;
   if (problem?.peerLeaderId === serverName(row)) return states.leader;
   if (problem?.isWaiting === true) return ["unknown", "connected"];
   if (etcd == null) return states[row.state];
@@ -54,7 +54,6 @@ function stateOf(row: ServerRow, answer: ServersAnswer): readonly [StateTone, st
 }
 
 function electionRemarks(answer: ServersAnswer): readonly string[] {
-  if (answer.election === undefined) return [toleranceText(answer)];
   const { backend, detail, tolerance, problem } = answer.election;
   if (backend !== "etcd" && problem?.cause == null) return [detail, toleranceText(answer)];
   return [detail, problem === null ? tolerance : problemText(problem)];

@@ -1,10 +1,11 @@
+import { describeElection } from "@ringrift/presentation/internal";
 import type { AlertRow, StatusDocument } from "@ringrift/protocol";
 import { describe, expect, it, vi } from "vitest";
 import { drainOf, fault, node, statusOf } from "../status.test.kit.ts";
 import { statusScreen } from "./status-screen.ts";
 
 const screen = (fields: Partial<StatusDocument>, failed: readonly string[] = [], all = false): string =>
-  statusScreen(statusOf(fields), { failed, all, scheduler: "slurm" });
+  statusScreen(statusOf({ scheduler: "slurm", ...fields }), { failed, all });
 
 describe("the screen of the status", () => {
   const nodes = [
@@ -78,7 +79,8 @@ describe("the screen of the status", () => {
     const voters = ["a", "b", "c"].map((id) => ({ id, reachable: id !== "c" }));
     expect(screen({})).not.toMatch(/election|score/);
     expect(screen({}, [], true)).toContain("quorum 3 of 3, can lose 1, leader coord-1, score 88");
-    expect(screen({ cluster: { ...cluster, quorum: { held: true, have: 2, need: 2, voters } } })).toContain(
+    const atRisk = { ...cluster, quorum: { held: true, have: 2, need: 2, voters } };
+    expect(screen({ cluster: { ...atRisk, election: describeElection(atRisk) } })).toContain(
       "quorum 2 of 3, can lose 0, leader coord-1, score 88",
     );
   });

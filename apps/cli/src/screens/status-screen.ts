@@ -1,12 +1,11 @@
 import {
   briefSteps,
   type ClusterState,
-  describeElection,
   isQuorumAtRisk,
   planAdvice,
   schedulingText,
 } from "@ringrift/presentation/internal";
-import type { AdviceStep, AlertRow, OpenFault, Scheduler, StatusDocument } from "@ringrift/protocol";
+import type { AdviceStep, AlertRow, OpenFault, StatusDocument } from "@ringrift/protocol";
 import {
   type Cause,
   jobOfSubject,
@@ -32,8 +31,6 @@ export interface StatusScreenOptions {
   readonly failed: readonly string[];
   /** Also the election, the score, every node and every daemon. */
   readonly all: boolean;
-  /** For a server that does not report it. */
-  readonly scheduler?: Scheduler | null;
 }
 
 const headlineTones = { ok: "ok", warning: "warn", critical: "bad", unknown: "dim" } as const;
@@ -47,7 +44,7 @@ export function statusScreen(status: StatusDocument, options: StatusScreenOption
   const tone = headlineTones[headline.tone ?? headline.severity];
   const concerns = listConcerns({ nodes, faults: faults.filter(isOfConcern) }, status.alerts);
   const byId = new Map(nodes.map((node) => [node.id, node]));
-  const cluster = clusterStateOf({ scheduler: options.scheduler, ...status });
+  const cluster = clusterStateOf(status);
   const rows = joinIncidents(concerns, status.timestamp).map((cause) => rowOf(cause, byId, status, cluster));
   const job = jobOfSubject(concerns[0]?.fault.subject ?? "");
   const node = concerns.find(({ id }) => id !== null)?.id ?? null;
@@ -166,7 +163,7 @@ function clusterLines(status: StatusDocument, all: boolean): string[] {
   const { counts, drains, pipeline, cluster, score, faults } = status;
   const { total, takeWork, gpus, usableGpus } = counts;
   const { leaderId } = cluster;
-  const election = cluster.election ?? describeElection(cluster);
+  const { election } = cluster;
   const { summary, problem } = election;
   const isAtRisk = isQuorumAtRisk(election, cluster.quorum);
   const electionLine = `${summary}, leader ${leaderText(leaderId, problem)}, score ${score ?? "unknown"}`;
@@ -200,7 +197,7 @@ function details(status: StatusDocument): string[] {
       `  ${String(score === null ? "?" : Math.round(score)).padStart(3)} x ${Math.round(weight * 100)}%  ${detail}`,
   );
   return [
-    wrap((cluster.election ?? describeElection(cluster)).detail, 0),
+    wrap(cluster.election.detail, 0),
     [
       // Without its level: a mean can be HEALTHY while a node needs a person.
       `score ${status.score ?? "unknown"}`,

@@ -6,7 +6,6 @@ import {
   validationListSchema,
 } from "@ringrift/protocol/internal";
 import { getAnswer, postJson } from "../ask/client.ts";
-import { askUpgraded, requireRoute } from "../ask/upgraded-server.ts";
 import type { CommandLine } from "../command-line.ts";
 
 /** A server queries the scheduler, and then the node inspects its processes. */
@@ -15,9 +14,7 @@ const requestTimeoutMs = 45_000;
 export function listValidations(
   line: CommandLine,
 ): Promise<{ readonly server: string; readonly value: ValidationList }> {
-  return askUpgraded(line, "validating nodes", (server) =>
-    getAnswer("/v1/validations", validationListSchema, server),
-  );
+  return line.ask((server) => getAnswer("/v1/validations", validationListSchema, server));
 }
 
 /** The first is known to respond. */
@@ -34,13 +31,14 @@ export async function postValidation(
   body: object,
 ): Promise<ValidationAnswer> {
   const path = `/v1/nodes/${encodeURIComponent(node)}/${action}`;
-  const feature = action === "validate/fabric" ? "fabric tests" : "validating nodes";
-  const request = requireRoute(feature, (server) => postJson(path, server, body));
   const errors: unknown[] = [];
   for (const server of servers)
     try {
       return validationAnswerSchema.parse(
-        await line.change(request, { server, timeoutMs: requestTimeoutMs }),
+        await line.change((options) => postJson(path, options, body), {
+          server,
+          timeoutMs: requestTimeoutMs,
+        }),
       );
     } catch (error) {
       if (!(error instanceof RingRiftError) || !["NOT_NOW", "SERVER_UNREACHABLE"].includes(error.code))

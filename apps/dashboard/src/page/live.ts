@@ -28,7 +28,6 @@ const hiddenPauseMs = 15_000;
 /** Whether all of the first turn has come, so that the first screen is drawn once. */
 export const isComplete = computed(() => heardAt.value !== null && summary.value !== null);
 export const summary = signal<LiveSummary | null>(null);
-/** Null also where an older server is read. */
 export const home = signal<LiveHome | null>(null);
 /**
  * The nodes of the map. `fleetChange` says that some changed, `fleetShape` that nodes or labels

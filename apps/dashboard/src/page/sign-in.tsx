@@ -12,10 +12,10 @@ export const session = signal<Session | null>(null);
 
 const limitMs = 3000;
 
-/** Older servers report no actor: whoever can make changes there is an admin. */
+/** False while the session is unknown. */
 export function lacksRole(needed: Role): boolean {
-  const { actor, mayChange = true } = session.value ?? {};
-  if (actor === undefined) return !mayChange;
+  if (session.value === null) return false;
+  const { actor, mayChange } = session.value;
   return { viewer: actor?.role == null, operator: !mayChange, admin: actor?.role !== "admin" }[needed];
 }
 

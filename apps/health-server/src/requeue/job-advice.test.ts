@@ -1,5 +1,5 @@
 import { jobAdvice } from "@ringrift/jobs/internal";
-import { type JobAdviceState, planJobAdvice, plannedJobAdvice } from "@ringrift/presentation/internal";
+import { type JobAdviceState, planJobAdvice } from "@ringrift/presentation/internal";
 import {
   type AdviceStep,
   createFault,
@@ -100,7 +100,6 @@ describe.each<[string, Change]>([
       .advice;
 
     const { text, command } = nextOf(advice);
-    expect(plannedJobAdvice(advice, [])).toBe(advice);
     expect(alert.action).toBe(command === null ? text : `${text.slice(0, -1)}: \`${command}\``);
     expectOwnerPlan(email, advice);
     expect([nextOf(advice).type, nextOf(email).type]).not.toContain("restart_job");

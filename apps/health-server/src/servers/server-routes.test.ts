@@ -1,8 +1,12 @@
 import { type Listening, listen } from "@ringrift/endpoints";
+import { describeElection } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import { afterEach, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addServerRoutes } from "./server-routes.ts";
+
+const quorum = { held: true, have: 1, need: 1, voters: [] };
+const election = describeElection({ leaderId: "a", elector: "standalone", quorum });
 
 let listening: Listening | undefined;
 afterEach(() => listening?.close());
@@ -17,7 +21,7 @@ async function startServer(code?: string) {
       if (code !== undefined) throw new RingRiftError("No.", { code, nextStep: "Do this." });
     },
   };
-  addServerRoutes(app, { mesh, onChange: (change) => made.push(change) });
+  addServerRoutes(app, { mesh, election: () => election, onChange: (change) => made.push(change) });
   listening = await listen({ app, host: "127.0.0.1", port: 0 });
   const url = `http://127.0.0.1:${listening.port}/v1/servers`;
   const post = (path: string, body: object, token = "secret"): Promise<Response> =>
@@ -35,6 +39,7 @@ it("requires the token to change the list, but not to read it", async () => {
     schema: "ringrift.servers/1",
     leaderId: "a",
     voting: 1,
+    election,
     servers: [],
   });
   const change = { add: "ws://b:8790/mesh", remove: "c" };

@@ -31,7 +31,7 @@ export interface ServerRouteParts {
   readonly mesh: Pick<Mesh, "changeServers"> & {
     status(): Pick<MeshStatus, "leaderId" | "servers"> & { readonly quorum: { readonly have: number } };
   };
-  readonly election?: () => ServersAnswer["election"];
+  readonly election: () => ServersAnswer["election"];
   /** Called after each change that an operator makes through this server. */
   onChange(change: Change): void;
 }
@@ -41,7 +41,7 @@ export function addServerRoutes(app: EndpointsApp, { mesh, election, onChange }:
   const addRoute = routeAdder(app, "cluster", refusals);
   const response = (): ServersAnswer => {
     const { leaderId, quorum, servers = [] } = mesh.status();
-    return { schema: serversSchemaName, leaderId, voting: quorum.have, election: election?.(), servers };
+    return { schema: serversSchemaName, leaderId, voting: quorum.have, election: election(), servers };
   };
   const change = async (requested: Change): Promise<ServersAnswer> => {
     await mesh.changeServers(requested);

@@ -96,7 +96,7 @@ export function authorizeChanges(token: string | null, byAnyUser: boolean = fals
 export function operatorName(context: RequestContext, declared: string): string {
   const actor = callers.get(context)?.actor;
   const isPersonal = actor?.via === "token" || actor?.via === "proxy";
-  // Older servers accept at most 60 characters.
+  // The replicated state holds names of at most 60 characters.
   return isPersonal ? actor.name.slice(0, 60).toWellFormed() : declared;
 }
 

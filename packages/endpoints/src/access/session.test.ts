@@ -39,13 +39,14 @@ it("rejects every truncation and single-character edit, and another token's name
   expect(forged.filter((each) => verify(each) !== null)).toEqual([]);
 });
 
-it("accepts the cookie of an older version, unless it was signed with an empty token", () => {
-  const legacy = (key: string): string =>
-    `${now + 9}.${createHmac("sha256", key)
-      .update(`ringrift session until ${now + 9}`)
-      .digest("hex")}`;
-  expect(verify(legacy("secret"))?.token).toBe(admin);
-  expect(verify(legacy(""), now, "")).toBeNull();
+it("rejects a cookie that was signed with an empty token", () => {
+  const [end, nonce] = [now + 9, "0".repeat(24)];
+  const signedWith = (key: string): string => {
+    const claims = `ringrift session until ${end} ${nonce} ${admin.hash}`;
+    return `${end}.${createHmac("sha256", key).update(claims).digest("hex")}.${nonce}.${admin.name}`;
+  };
+  expect(verify(signedWith("secret"))?.token).toBe(admin);
+  expect(verify(signedWith(""), now, "")).toBeNull();
 });
 
 it("has a cookie of its own for each port, since browsers share cookies between ports", () => {

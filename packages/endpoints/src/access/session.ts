@@ -1,5 +1,4 @@
 import { createHmac, hash, randomBytes, timingSafeEqual } from "node:crypto";
-import { fileTokenNames } from "@ringrift/protocol/internal";
 
 /** An operator signs in about once a month. */
 export const sessionSeconds: number = 30 * 86_400;
@@ -28,18 +27,18 @@ export function createSession(token: SessionToken, apiToken: string | null, wall
   return `${end}.${sign(apiToken, `${end} ${nonce} ${token.hash}`)}.${nonce}.${token.name}`;
 }
 
-/** Also accepts `END.SIGNATURE`, which older versions issue for the API token. */
+/** Null unless the cookie is valid, unexpired and belongs to one of these tokens. */
 export function verifySession<Token extends SessionToken>(
   cookie: string,
   tokens: readonly Token[],
   apiToken: string | null,
   wallSeconds: number,
 ): { readonly token: Token; readonly session: SessionClaim } | null {
-  const [, end = "", signature, nonce, name = fileTokenNames.admin] =
-    /^(\d+)\.([0-9a-f]{64})(?:\.([0-9a-f]{24})\.(.+))?$/.exec(cookie) ?? [];
+  const [, end = "", signature, nonce, name] =
+    /^(\d+)\.([0-9a-f]{64})\.([0-9a-f]{24})\.(.+)$/.exec(cookie) ?? [];
   const token = tokens.find((each) => each.name === name);
   if (signature === undefined || token === undefined || Number(end) <= wallSeconds) return null;
-  const expected = sign(apiToken, nonce === undefined ? end : `${end} ${nonce} ${token.hash}`);
+  const expected = sign(apiToken, `${end} ${nonce} ${token.hash}`);
   if (!timingSafeEqual(Buffer.from(expected), Buffer.from(signature))) return null;
   const id = hash("sha256", signature).slice(0, 16);
   return { token, session: { id, issuedAt: Number(end) - sessionSeconds } };

@@ -4,7 +4,7 @@ import { gpuCounts, schedulerOf } from "@ringrift/cluster-monitor/internal";
 import { hitJobs } from "@ringrift/jobs/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { gateText } from "@ringrift/pipeline/internal";
-import { describeElection, unmonitoredSources } from "@ringrift/presentation/internal";
+import { unmonitoredSources } from "@ringrift/presentation/internal";
 import type {
   AlertRow,
   HealthCheckResult,
@@ -90,7 +90,7 @@ function missingServerReasons(cluster: StatusCluster, differing: readonly string
   const missing = voters.filter(({ reachable }) => !reachable).map(({ id }) => id);
   // The score's reasons already report a lost quorum.
   if (!held || missing.length === 0) return [];
-  const more = (cluster.election ?? describeElection(cluster)).tolerance;
+  const more = cluster.election.tolerance;
   const verb = missing.length === 1 ? "is" : "are";
   const what = missing.some((id) => differing.includes(id)) ? "voting" : "responding";
   return [

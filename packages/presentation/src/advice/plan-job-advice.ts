@@ -1,7 +1,6 @@
 // core: pure
 import type { AdviceStep } from "@ringrift/protocol";
-import { ownerStep, parseJobStep, type RequeueRecord, shellWord } from "@ringrift/protocol/internal";
-import type { TimelineAttempt } from "../jobs/attempt-timeline.ts";
+import { ownerStep, type RequeueRecord, shellWord } from "@ringrift/protocol/internal";
 import { isRequeued } from "../jobs/requeue-status.ts";
 
 /** The state of the attempt that the advice is about. */
@@ -50,16 +49,6 @@ export function planJobAdvice(
   ];
   const next = planned.find(({ type }) => type !== "note") ?? planned[0];
   return planned.map((step) => (step === next ? { ...step, isNext: true } : step));
-}
-
-/** A server's advice for a job's latest attempt. Servers up to 0.3.0 do not plan it. */
-export function plannedJobAdvice(
-  advice: readonly AdviceStep[],
-  attempts: readonly TimelineAttempt[],
-): readonly AdviceStep[] {
-  if (advice.some(({ isNext }) => isNext)) return advice;
-  const { decision, endedAt } = attempts.at(-1) ?? {};
-  return planJobAdvice(advice.map(parseJobStep), { isRunning: endedAt === null, decision });
 }
 
 /** A step without an audience is for operators, so that new advice never reaches an owner by accident. */

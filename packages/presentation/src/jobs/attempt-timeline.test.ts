@@ -1,7 +1,6 @@
 import type { JobProgress, JobRow, PastJob } from "@ringrift/protocol";
 import type { RequeueRecord } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
-import { plannedJobAdvice } from "../advice/plan-job-advice.ts";
 import { attemptTimeline, type TimelineAttempt } from "./attempt-timeline.ts";
 import { hasCurrentDecision, timelineEntries } from "./timeline-entries.ts";
 
@@ -129,28 +128,4 @@ it("treats a decision as outdated once the job resumes", () => {
 
 it("counts the attempts that a truncated history omits", () => {
   expect(titles(timeline([{ ...hung, restarts: 60 }], null))).toEqual(["Attempt 61: failed"]);
-});
-
-it("removes a manual restart from an older server's advice while ours is pending or done", () => {
-  const inspect = { text: "Check it.", command: "ringrift node gpu-9" };
-  const advice = [
-    { text: "Resubmit.", command: null },
-    { text: "Restart.", command: "scontrol requeue 7" },
-    inspect,
-  ];
-  const remaining = (attempts: readonly TimelineAttempt[]): readonly object[] =>
-    plannedJobAdvice(advice, attempts)
-      .map(({ text, command }) => ({ text, command }))
-      .filter(({ text }) => advice.some((step) => step.text === text));
-  for (const state of ["scheduled", "waiting", "held", "stalled", "released", "abandoned"] as const)
-    expect(remaining(timeline([hung], null, { ...released, state }))).toEqual([inspect]);
-  for (const state of ["not_covered", "advised", "refused"] as const)
-    expect(remaining(timeline([hung], null, { ...released, state }))).toEqual(advice);
-  expect(remaining(timeline([], stuck, released))).toEqual([inspect]);
-  expect(remaining(timeline([], stuck, { ...released, state: "waiting" }))).toEqual(advice);
-  expect(remaining(timeline([], stuck, { ...released, state: "scheduled" }))).toEqual([inspect]);
-  expect(remaining(timeline([hung], second, released))).toEqual(advice);
-  const forks = { ...released, state: "refused", reason: "chain" } as const;
-  expect(remaining(timeline([hung], null, forks))).toEqual([inspect]);
-  expect(remaining(timeline([], stuck, forks))).toEqual([inspect]);
 });

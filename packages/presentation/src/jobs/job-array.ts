@@ -1,17 +1,7 @@
 // core: pure
 
-import type { ArrayOutcome, JobArray, JobStateName, StateTone } from "@ringrift/protocol/internal";
+import type { JobArray, JobStateName, StateTone } from "@ringrift/protocol/internal";
 import { amountText } from "../usage-report.ts";
-
-const arrayOutcomeTones: Readonly<Record<ArrayOutcome, StateTone>> = {
-  failed: "critical",
-  stuck: "critical",
-  preempted: "warning",
-  canceled: "unknown",
-  unknown: "unknown",
-  running: "ok",
-  completed: "ok",
-};
 
 type TaskGroup = Pick<JobArray["groups"][number], "outcome" | "state" | "tasks">;
 
@@ -22,9 +12,9 @@ interface ArrayCounts {
   readonly truncated: boolean;
 }
 
-/** Servers up to 0.3.0 send only the outcome. */
+/** Only the group that combines the rare causes of failure has no state. */
 export function taskGroupState({ outcome, state }: TaskGroup): JobStateName {
-  return state ?? { tone: arrayOutcomeTones[outcome], text: outcome === "unknown" ? "ended" : outcome };
+  return state ?? { tone: outcome === "failed" ? "critical" : "unknown", text: outcome };
 }
 
 /** Such as `Job array 7: 20 failed, 80 completed`, and what the counts cover. */

@@ -55,7 +55,7 @@ export function repairTimeline({ state, steps }: Repair): readonly TimelineRow[]
       return { ...row, state: index < reached ? "not recorded" : isRunning ? "pending" : "not run" };
     if (!isRunning && (step.state === "running" || step.state === "waiting"))
       return { ...row, state: "stopped" };
-    // Released versions accept no other state for the step that a cancellation interrupts.
+    // 0.4.0 accepts no other state for the step that a cancellation interrupts.
     if (state === "canceled" && step === steps.at(-1) && step.state === "skipped")
       return { ...row, state: "canceled", detail: step.detail };
     return { ...row, state: step.state, tone: tones[step.state], detail: step.detail };

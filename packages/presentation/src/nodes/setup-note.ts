@@ -13,7 +13,7 @@ const undetected = {
 export type MonitoredSource = keyof typeof undetected;
 const allSources = Object.keys(undetected) as MonitoredSource[];
 
-/** The sources that these checks name in `details.notMonitored`, which older servers pass on unchanged. */
+/** The sources that these checks name in `details.notMonitored`. */
 export function unmonitoredSources(checks: readonly Pick<CheckReport, "details">[]): string[] {
   const lists = checks.map(({ details }) => details.notMonitored).filter(Array.isArray);
   return allSources.filter((source) => lists.some((list) => list.includes(source)));

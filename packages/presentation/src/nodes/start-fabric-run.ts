@@ -57,7 +57,7 @@ export async function startFabricRun(
       return !fatalCodes.includes(code);
     }
   };
-  // Alone, so that a missing token or an old server is reported once.
+  // Alone, so that a missing token is reported once.
   await add(first);
   // Not in batches: one slow node must not cause the pause after which the leader begins.
   const work = async (): Promise<void> => {

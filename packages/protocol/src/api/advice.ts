@@ -15,7 +15,7 @@ export const adviceStepSchema = z
       .enum([...remedyStepTypes, ...jobStepTypes, "wait", "save_evidence", "repair"])
       .optional()
       .catch(undefined)
-      .describe("Absent in the responses of versions up to 0.3.0."),
+      .describe("Absent if unknown."),
     text: z.string(),
     command: z.string().nullable(),
     isNext: z.boolean().optional().describe("True for the one step that is safe to take now."),

@@ -20,7 +20,7 @@ const leader = {
     need: z.number(),
     voters: z.array(z.object({ id: z.string(), reachable: z.boolean() })),
   }),
-  election: electionStatusSchema.optional(),
+  election: electionStatusSchema,
   ...knowledge,
 };
 

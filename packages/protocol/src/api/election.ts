@@ -45,6 +45,6 @@ export const electionStatusSchema = z
   })
   .meta({
     id: "ElectionStatus",
-    description: "Leader election as seen by the responding server or agent. Older versions omit it.",
+    description: "Leader election as seen by the responding server or agent.",
   });
 export interface ElectionStatus extends Shape<typeof electionStatusSchema> {}

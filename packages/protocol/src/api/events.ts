@@ -29,7 +29,7 @@ export const eventListSchemaName = "ringrift.events/1";
 export const eventListSchema = answer("EventList", eventListSchemaName, {
   /** In the order in which this program got them. */
   events: z.array(listedEventSchema),
-  truncated: z.boolean().optional().describe("True if `limit` omitted matching events."),
+  truncated: z.boolean().describe("True if `limit` omitted matching events."),
   incomplete: incompleteHistory,
   lastSeq: z.number().describe("`seq` of the newest event, or 0 if there are none."),
 });

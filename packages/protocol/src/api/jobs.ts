@@ -91,7 +91,7 @@ const progress = z
     heldUpBy: rankPlace
       .extend({
         why: z.string().describe("Such as `is stopped`."),
-        more: z.number().default(0).describe("Number of other ranks in the same condition."),
+        more: z.number().describe("Number of other ranks in the same condition."),
       })
       .nullable()
       .describe(
@@ -105,7 +105,7 @@ export const attemptOutcomeSchema = z
   .enum(["completed", "failed", "timed_out", "preempted", "requeued", "canceled"])
   .optional()
   .catch(undefined)
-  .describe("How the attempt ended. Absent if unknown, and in the responses of versions up to 0.3.0.");
+  .describe("How the attempt ended. Absent if unknown.");
 
 const row = jobOwnerSchema.extend({
   command: z.string().describe("Command of one of the job's processes. Empty after the job ends."),
@@ -126,19 +126,13 @@ const row = jobOwnerSchema.extend({
     .describe("Number of ranks that have exited. Present only while other ranks are still running."),
   /** The worst first. */
   nodes: z.array(jobNode),
-  progress: progress
-    .nullable()
-    .default(null)
-    .describe("Null after the job ends, or if no agent has progress data."),
+  progress: progress.nullable().describe("Null after the job ends, or if no agent has progress data."),
 });
 export const jobRowSchema = row;
 /** One owner's work on the GPUs of all its nodes. */
 export interface JobRow extends Shape<typeof row> {}
 
-export const userFilterSchema = z
-  .string()
-  .optional()
-  .describe("The `user` filter that was applied. Version 0.2.0 ignores the filter and omits this field.");
+export const userFilterSchema = z.string().optional().describe("The `user` filter that was applied.");
 
 export const jobListSchemaName = "ringrift.jobs/1";
 export const jobListSchema = answer("JobList", jobListSchemaName, {

@@ -71,18 +71,17 @@ export const liveNeedSchema = z.object({
   alerts: z.array(text),
   /** Null while no person handles it. */
   handled: handling.nullable(),
-  // Older servers do not tell the rest.
   /** The recommended actions, in order. */
-  steps: z.array(adviceStepSchema).optional(),
+  steps: z.array(adviceStepSchema),
   /** The first of its other faults, with their actions. */
-  also: z.array(faultSchema.pick({ severity: true, summary: true, action: true })).optional(),
+  also: z.array(faultSchema.pick({ severity: true, summary: true, action: true })),
   /** How many faults `others` stands for. */
-  otherCount: z.number().optional(),
+  otherCount: z.number(),
   /** How many GPUs or nodes have the fault. */
-  parts: z.number().optional(),
+  parts: z.number(),
   /** Draining is one of the steps. */
-  canDrain: z.boolean().optional(),
-  cost: cost.optional(),
+  canDrain: z.boolean(),
+  cost,
   /** The messages about it that arrived. */
   told: alertRowSchema.shape.told,
   /** If its alerts differ, one that automation is not handling. */
@@ -105,17 +104,12 @@ export const liveSummarySchema = clusterScoreSchema
     leaderId: text.nullable(),
     /** `of`: how many servers vote. */
     quorum: z.object({ held: z.boolean(), have: z.number(), need: z.number(), of: z.number() }),
-    election: text
-      .optional()
-      .describe("The election backend, its state and the fault tolerance in one line."),
-    isQuorumAtRisk: z
-      .boolean()
-      .optional()
-      .describe("There is no leader, or failures have used up the fault tolerance."),
+    election: text.describe("The election backend, its state and the fault tolerance in one line."),
+    isQuorumAtRisk: z.boolean().describe("There is no leader, or failures have used up the fault tolerance."),
     /** The worst first. */
     needs: z.array(liveNeedSchema),
-    /** Ids of all drained nodes. Older servers do not tell them. */
-    drained: z.array(text).optional(),
+    /** IDs of all drained nodes. */
+    drained: z.array(text),
     /** Those of them that nobody drained: Slurm has them down. */
     down: z.array(text).optional(),
     repairing: z.array(text).optional().describe("IDs of the nodes with a running repair."),

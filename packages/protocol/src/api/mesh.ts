@@ -66,7 +66,7 @@ const link = z.object({
   kid: maybeText.describe("ID of the peer's signing key. Null without a keyring."),
   sinceSeconds: z.number().describe("Age of the connection."),
   heardSeconds: z.number().describe("Time since the last message."),
-  /** Absent from an older version. Only a server has a quorum. */
+  /** Only a server has a quorum. */
   says: z
     .object({
       leaderId: maybeText,
@@ -110,12 +110,12 @@ export const statusMeshSchema = z
     ),
     leadership,
     massFailure: massFailure
-      .nullish()
+      .nullable()
       .describe("Set while down detection is suspended because many agents disconnected simultaneously."),
     /** `confirmed`: the leader, or etcd, says that more than half of the servers have it. */
     agreed: z
       .object({ stamp: z.string(), confirmed: z.boolean() })
-      .nullish()
+      .nullable()
       .describe("Version of the replicated state. Null on agents."),
     accusations: z.array(statusMemberSchema).describe("Members that are unreachable or have left."),
     /** Those with servers first. */

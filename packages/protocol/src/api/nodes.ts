@@ -31,8 +31,6 @@ const nodeHealth = nodeFactsSchema
         "The source of each discovered label: `slurm`, `kubernetes` or `nvidia-smi`. Other labels are manual.",
       ),
     retired: statusRetirementSchema.nullable().describe("Null if the node is not retired."),
-    // Older servers do not tell them.
-    runs: nodeFactsSchema.shape.runs.default([]),
   })
   .meta({ id: "NodeHealth" });
 /** One node: what it says of itself and what the servers know of it. Null is unknown. */
@@ -98,13 +96,9 @@ export const nodeListSchema = answer("NodeList", nodeListSchemaName, {
     }),
   ),
   groups: z.array(inventoryGroupSchema).optional().describe("Only with `by`. `nodes` is then empty."),
-  where: z.string().optional().describe("The conditions that were applied. Older servers ignore them."),
-  label: z
-    .string()
-    .optional()
-    .describe("The label that `nodes` was filtered by. Older servers ignore the filter."),
-  // Older servers do not tell them.
-  drains: z.array(drainSchema).default([]).describe("Drained nodes."),
+  where: z.string().optional().describe("The conditions that were applied."),
+  label: z.string().optional().describe("The label that `nodes` was filtered by."),
+  drains: z.array(drainSchema).describe("Drained nodes."),
   schedulable: schedulableSchema,
   summary,
   timestamp: z.number(),
@@ -116,16 +110,11 @@ export const nodeDetailSchemaName = "ringrift.node/1";
 export const nodeDetailSchema = answer("NodeDetail", nodeDetailSchemaName, {
   node: nodeHealth,
   inventory: nodeInventorySchema.optional(),
-  // Older servers do not tell it.
-  drain: drainSchema
-    .nullable()
-    .default(null)
-    .describe("Null if the node is not drained, or no scheduler is connected."),
+  drain: drainSchema.nullable().describe("Null if the node is not drained, or no scheduler is connected."),
   repair: repairSchema.optional(),
   remedies: remediesSchema,
   advice: z
     .array(z.object({ kind: z.string(), subject: z.string(), steps: z.array(adviceStepSchema) }))
-    .optional()
     .describe(
       "The recommended actions for each fault, given the node's state. Faults of several GPUs have one entry.",
     ),

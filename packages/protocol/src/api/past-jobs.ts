@@ -64,7 +64,7 @@ export const pastJobListSchemaName = "ringrift.past-jobs/1";
 export const pastJobListSchema = answer("PastJobList", pastJobListSchemaName, {
   jobs: z.array(pastJob).describe("One entry per attempt, most recent first."),
   user: userFilterSchema,
-  truncated: z.boolean().optional().describe("True if older matching jobs may have been omitted."),
+  truncated: z.boolean().describe("True if older matching jobs may have been omitted."),
   incomplete: incompleteHistory,
   recordedSince: z.number().optional().describe("When the history begins, if within the last 30 days."),
   array: jobArraySchema.optional().describe("Present if `job` is the ID of a Slurm job array."),

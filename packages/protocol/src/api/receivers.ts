@@ -50,10 +50,8 @@ const row = receiverSettingsSchema
     state: z.enum(["works", "fails", "off", "unknown"]),
     answer: z.string().describe("The receiver's last response."),
     waiting: z.number().describe("Number of queued notifications."),
-    // Older servers do not tell the rest.
     title: z
       .string()
-      .optional()
       .describe(
         "Display name: the receiver's name, or its type's title (such as `Email`) if it is named after the type.",
       ),
@@ -74,7 +72,7 @@ export interface ReceiverRow extends Shape<typeof row> {}
 export const receiverListSchemaName = "ringrift.receivers/1";
 export const receiverListSchema = answer("ReceiverList", receiverListSchemaName, {
   receivers: z.array(row),
-  headline: pageHeadline.optional().describe("Summary of the delivery status of all receivers."),
+  headline: pageHeadline.describe("Summary of the delivery status of all receivers."),
   replaced: z
     .object({
       hasNewTarget: z.boolean().describe("False if only its options or password have changed."),

@@ -32,7 +32,7 @@ export const serversAnswerSchema = answer("ServersAnswer", serversSchemaName, {
     .describe(
       "Number of members that are reachable and able to vote. With etcd: 1 if etcd is usable, otherwise 0.",
     ),
-  election: electionStatusSchema.optional(),
+  election: electionStatusSchema,
   servers: z.array(serverRow).describe("Members in list order, followed by running non-members."),
 });
 /** The answer of `GET /v1/servers`, and of the calls that change the list. */

@@ -8,7 +8,7 @@ export const sessionSchema = z
     mayChange: z.boolean().describe("Whether the caller has at least the operator role."),
     until: z.number().nullable().describe("Session expiry. Null if not signed in."),
     hasToken: z.boolean().describe("Whether an API token is configured."),
-    actor: actorSchema.nullable().optional().describe("Null if the caller is not authenticated."),
+    actor: actorSchema.nullable().describe("Null if the caller is not authenticated."),
     help: nextStepSchema.describe("Instructions for obtaining or creating the token."),
   })
   .meta({ id: "Session" });

@@ -4,7 +4,7 @@ import { type StatusDocument, statusDocumentSchema, statusSchemaName } from "./s
 const component = { score: 100, weight: 0.25, known: true, detail: "" };
 const document: StatusDocument = {
   schema: statusSchemaName,
-  node: { id: "server-1", role: "server", version: "0.1.0", uptimeSeconds: 1 },
+  node: { id: "server-1", role: "server", version: "0.4.0", uptimeSeconds: 1 },
   headline: { severity: "unknown", title: "No nodes have reported yet", text: "" },
   score: null,
   level: "UNKNOWN",
@@ -23,10 +23,21 @@ const document: StatusDocument = {
     elector: "mesh",
     quorum: { held: false, have: 1, need: 2, voters: [{ id: "10.0.0.1:8790", reachable: true }] },
     counts: { alive: 1, suspect: 0, down: 0, left: 0 },
+    election: {
+      backend: "builtin",
+      etcd: null,
+      tolerableFailures: null,
+      summary: "",
+      detail: "",
+      tolerance: "",
+      problem: null,
+    },
     ageSeconds: null,
     mesh: {
       leaseAgeSeconds: null,
       leadership: { availability: null, windowSeconds: 3600, changes: 0 },
+      massFailure: null,
+      agreed: null,
       accusations: [],
       links: [],
       refused: {},
@@ -42,6 +53,7 @@ const document: StatusDocument = {
   daemons: [],
   pipeline: { state: "running", known: false, reasons: [], text: "", ageSeconds: null, stages: [] },
   drains: [],
+  scheduler: null,
   alerts: [],
   timestamp: 1,
 };
@@ -49,6 +61,11 @@ const document: StatusDocument = {
 describe("the status document", () => {
   it("says what is not known as null, and passes through JSON unchanged", () => {
     expect(statusDocumentSchema.parse(JSON.parse(JSON.stringify(document)))).toEqual(document);
+  });
+
+  it("requires the scheduler, and reads an unknown one as none", () => {
+    expect(statusDocumentSchema.safeParse({ ...document, scheduler: undefined }).success).toBe(false);
+    expect(statusDocumentSchema.parse({ ...document, scheduler: "pbs" }).scheduler).toBeNull();
   });
 
   it("of another major version is refused, naming the field", () => {

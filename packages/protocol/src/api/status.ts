@@ -50,17 +50,15 @@ export const statusDocumentSchema = clusterScoreSchema
     daemons: z.array(statusDaemonSchema),
     pipeline: statusPipelineSchema,
     alerts: z.array(alertRowSchema).describe("Most severe first. Empty on agents."),
-    // Older servers do not tell them.
-    drains: z.array(drainSchema).default([]).describe("Drained nodes. Empty on agents."),
+    drains: z.array(drainSchema).describe("Drained nodes. Empty on agents."),
     repairs: z.array(repairSchema).optional().describe("Repairs in progress."),
     automation: automationSchema.optional(),
     schedulable: schedulableSchema,
     remedies: remediesSchema,
     scheduler: z
-      .enum(schedulers)
+      .string()
       .nullable()
-      .optional()
-      .catch(undefined)
+      .pipe(z.enum(schedulers).nullable().catch(null))
       .describe("The scheduler of the observed jobs. Null if there is none."),
     /** Of a server, only while no node has a GPU. */
     firstRun: firstRunSchema.optional(),

@@ -90,6 +90,12 @@ export const sweepArray: JobArray = {
   ...{ id: "7", name: "<b>sweep</b>", user: "ada", tasks: 100, truncated: false },
   groups: [
     { outcome: "failed", cause: "CUDA out of memory", tasks: 20, examples: ["7_3", "7_4"] },
-    { outcome: "completed", cause: "", tasks: 80, examples: ["7_0"] },
+    {
+      outcome: "completed",
+      state: { tone: "ok", text: "completed" },
+      cause: "",
+      tasks: 80,
+      examples: ["7_0"],
+    },
   ],
 };

@@ -8,7 +8,7 @@ const maxErrors = 10;
 /**
  * Expands a Slurm-style host list, separated by commas or whitespace. Duplicates are removed and `*` is kept.
  *
- * @param onInvalid Receives the errors instead, and the invalid parts are skipped. For input that 0.1.0 accepted.
+ * @param onInvalid Receives the errors instead, and the invalid parts are skipped. For filters, in which they only cause a warning.
  * @throws RingRiftError `NODE_LIST_INVALID` if the list is empty, malformed or has more than `maxNames` names.
  *
  * @example

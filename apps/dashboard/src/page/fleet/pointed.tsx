@@ -34,7 +34,7 @@ export function Tip(props: {
       }}
     >
       <b>{node.id}</b> <State state={node.state} />
-      {summary.value?.drained?.includes(node.id) && ", drained"}
+      {summary.value?.drained.includes(node.id) && ", drained"}
       {node.fault !== null && <div>{node.fault.summary}</div>}
       {node.jobs.length > 0 && <div class="dim">{node.jobs.join(", ")}</div>}
       <table>

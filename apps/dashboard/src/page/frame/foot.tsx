@@ -10,11 +10,11 @@ export function Foot(): JSX.Element {
   const who = actor == null ? "" : ` as ${actor.name} (${actor.role ?? "no role"})`;
   return (
     <footer>
-      {now === null || now.isQuorumAtRisk === false ? (
+      {now === null || !now.isQuorumAtRisk ? (
         <a href="#/cluster">Cluster status</a>
       ) : (
         <a href="#/cluster" class={now.quorum.held && now.leaderId !== null ? "warning" : "critical"}>
-          {now.election ?? (now.quorum.held ? "Quorum held" : "Quorum lost")}
+          {now.election}
           {now.leaderId === null ? ", no known leader" : now.quorum.of > 1 && `, leader ${now.leaderId}`}
           {`, score ${now.score ?? "unknown"}`}
         </a>

@@ -1,11 +1,11 @@
 import { jobText, jobUser, type LiveNeed } from "@ringrift/protocol/internal";
 import { capitalized, count, counted, jobName, span, timeText } from "../words.ts";
 
-type HitJob = NonNullable<LiveNeed["cost"]>["jobs"][number];
+type HitJob = LiveNeed["cost"]["jobs"][number];
 
 /** What a fault costs, in sentences: the jobs that it ended, holds up or puts at risk, and the unusable GPUs. */
-export function costText({ jobs: ended, cost, node, nodes, drains = [] }: LiveNeed, now: number): string {
-  const { gpus = 0, jobs = [], moreJobs = 0 } = cost ?? {};
+export function costText({ jobs: ended, cost, node, nodes, drains }: LiveNeed, now: number): string {
+  const { gpus, jobs, moreJobs } = cost;
   const stopped = jobs.filter(({ stoppedAt }) => stoppedAt !== null);
   const running = jobs.filter(({ stoppedAt }) => stoppedAt === null);
   const names = [...running.map(whose), ...(moreJobs > 0 ? [counted(moreJobs, "more job")] : [])];

@@ -20,7 +20,7 @@ type Facts = Pick<LiveHome, "hosts" | "gpus" | "runningJobs">;
 /**
  * The server says how bad it is. Its title counts nodes; where there is more to say in as few words, this one names the thing.
  *
- * @param home Null from an older server.
+ * @param home Null until it has been received.
  */
 export function clusterHeadline(summary: LiveSummary, home: Facts | null): Headline {
   const { headline, needs, counts, firstRun, training } = summary;
@@ -144,7 +144,7 @@ function faultsTitle(open: readonly LiveNeed[], only: LiveHost | undefined): str
   const critical = open.filter(({ fault }) => fault.severity === "critical");
   const parts = { job_stuck: 0, gpu_lost: 0, node_down: 0 };
   for (const { fault, parts: affected } of critical) {
-    if (!(fault.kind in parts) || affected === undefined) return null;
+    if (!(fault.kind in parts)) return null;
     parts[fault.kind as keyof typeof parts] += affected;
   }
   const texts = [
@@ -157,8 +157,8 @@ function faultsTitle(open: readonly LiveNeed[], only: LiveHost | undefined): str
   return texts.length === 0 ? null : new Intl.ListFormat("en-GB").format(texts);
 }
 
-function stoppedJobs(needs: readonly LiveNeed[]): NonNullable<LiveNeed["cost"]>["jobs"] {
-  const jobs = needs.flatMap(({ cost }) => cost?.jobs ?? []).filter(({ stoppedAt }) => stoppedAt !== null);
+function stoppedJobs(needs: readonly LiveNeed[]): LiveNeed["cost"]["jobs"] {
+  const jobs = needs.flatMap(({ cost }) => cost.jobs).filter(({ stoppedAt }) => stoppedAt !== null);
   return [...new Map(jobs.map((job) => [`${job.kind} ${job.id}`, job])).values()];
 }
 
@@ -179,9 +179,6 @@ function waitingText(needs: readonly LiveNeed[], runningJobs: number): string {
 }
 
 function moreText(needs: readonly LiveNeed[]): string {
-  const more = needs.reduce(
-    (total, need) => total + (need.otherCount ?? need.others.length),
-    needs.length - 1,
-  );
+  const more = needs.reduce((total, need) => total + need.otherCount, needs.length - 1);
   return more === 0 ? "" : `There ${more === 1 ? "is" : "are"} **${counted(more, "more fault")}**.`;
 }

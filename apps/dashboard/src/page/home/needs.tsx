@@ -50,11 +50,6 @@ export function toneOf({ handled, fault, phase }: LiveNeed): StateTone {
   return handled !== null || fault.severity === "info" || phase === "back" ? "unknown" : fault.severity;
 }
 
-/** Older servers give the action as one text. */
-export function stepsOf({ steps, fault, command }: LiveNeed): NonNullable<LiveNeed["steps"]> {
-  return steps ?? [{ text: fault.action, command, isNext: true }];
-}
-
 function Need({
   need,
   here,
@@ -127,12 +122,12 @@ export function NodesButton({ need }: { need: LiveNeed }): JSX.Element | null {
 
 /** What a fault costs, what to do, who knows of it, and the buttons. */
 export function NeedBody({ need, isBrief }: { need: LiveNeed; isBrief?: boolean }): JSX.Element {
-  const { node, nodes = [], shared, fault, handled, drains = [] } = need;
+  const { node, nodes = [], shared, fault, handled, drains } = need;
   const of = node === null ? nodes : [node];
   const job = jobOfSubject(fault.subject ?? "");
   // With a drain, the button stays in place after an undrain, until the server reports the new state.
-  const canDrain = need.canDrain === true || drains.length > 0;
-  const otherSteps = stepsOf(need).filter(({ type }) => type === "repair" || type === "validate");
+  const canDrain = need.canDrain || drains.length > 0;
+  const otherSteps = need.steps.filter(({ type }) => type === "repair" || type === "validate");
   return (
     <div class="body">
       {nodes.length > 0 && (isBrief || openRow.value === rowKey(need)) && (
@@ -227,7 +222,7 @@ export function Answers({ need }: { need: LiveNeed }): JSX.Element {
 
 /** The steps up to the next one, its command, and the rest. */
 function ToDo({ need }: { need: LiveNeed }): JSX.Element {
-  const steps = briefSteps(stepsOf(need));
+  const steps = briefSteps(need.steps);
   const place = steps.findIndex(({ isNext, command }) => isNext && command !== null);
   const command = steps[place]?.command ?? null;
   const [first = "", rest = ""] = [steps.slice(0, place + 1), steps.slice(place + 1)].map(textBesideCommand);
@@ -249,7 +244,7 @@ function ToDo({ need }: { need: LiveNeed }): JSX.Element {
 }
 
 /** The other faults of the node, each with what to do. */
-function Also({ need: { node, others, also = [] } }: { need: LiveNeed }): JSX.Element | null {
+function Also({ need: { node, others, also } }: { need: LiveNeed }): JSX.Element | null {
   if (others.length === 0) return null;
   const rest = others.slice(also.length).join("; ");
   return (

@@ -72,7 +72,7 @@ export function Attempts({
   );
 }
 
-/** Whether the job would be restarted. Agents and older servers respond with 404. */
+/** Whether the job would be restarted. */
 export function Coverage({
   answer,
   attempts,

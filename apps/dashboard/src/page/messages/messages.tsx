@@ -73,7 +73,7 @@ function Receiver(props: {
   kind: ReceiverKind | undefined;
 }): JSX.Element {
   const { row, all, kind } = props;
-  const { name, title = name, state, target, answer, advice = "", waiting, lastMessageAt, isInFile } = row;
+  const { name, title, state, target, answer, advice = "", waiting, lastMessageAt, isInFile } = row;
   const [problem, setProblem] = useState("");
   const edit = async (of: ReceiverKind): Promise<void> => {
     const { fields } = await getAsOperator<{ fields: Entered }>(`v1/receivers/${name}/fields`);

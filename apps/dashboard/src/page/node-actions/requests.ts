@@ -120,22 +120,13 @@ function resultOf(action: SingleAction, answer: DrainAnswer, name: string): Part
 async function silence(request: NodeRequest, drains: readonly Drain[]): Promise<Partial<Results>> {
   const { nodes, by, reason, silenceSeconds: durationSeconds } = request;
   const endsWithDrain = drains.length > 0;
-  const done: string[] = [];
   try {
     const body = { node: nodes.join(","), by, reason, durationSeconds, endsWithDrain };
     const { timestamp, warnings = [] } = await post<SilenceList>("v1/silences", body);
     const end = `${timeText(timestamp + durationSeconds)}${endsWithDrain ? ", or until undrained" : ""}`;
-    done.push(`Silenced ${counted(nodes.length, "node")} until ${end}.`);
-    // An older server keeps an automatic drain, which the leader was free to end until the silence existed.
-    for (const { node } of drains.filter(isManagedDrain)) await postAction(request, node, []);
-    return { done, problems: warnings };
+    return { done: [`Silenced ${counted(nodes.length, "node")} until ${end}.`], problems: warnings };
   } catch (error) {
-    return {
-      done,
-      problems: [
-        `Failed to ${done.length === 0 ? "create the silence" : "confirm the drains"}: ${messageOf(error)}`,
-      ],
-    };
+    return { problems: [`Failed to create the silence: ${messageOf(error)}`] };
   }
 }
 
@@ -153,10 +144,7 @@ async function testFabric({ nodes, by }: NodeRequest): Promise<Partial<Results>>
       progressNode: started[0]?.node ?? "",
     };
   } catch (error) {
-    const isOld = error instanceof Refusal && error.code === "NOT_FOUND";
-    return {
-      problems: [isOld ? "This server does not support fabric tests. Upgrade it." : messageOf(error)],
-    };
+    return { problems: [messageOf(error)] };
   }
 }
 

@@ -3,7 +3,7 @@ import type { LiveNeed } from "@ringrift/protocol/internal";
 import type { ComponentChildren, JSX } from "preact";
 import { link } from "../address.ts";
 import { costText } from "../home/cost-text.ts";
-import { Age, Answers, handledText, stepsOf, Told, toneOf } from "../home/needs.tsx";
+import { Age, Answers, handledText, Told, toneOf } from "../home/needs.tsx";
 import { dataTime } from "../live.ts";
 import { Sign } from "../sign.tsx";
 import { StepList } from "../step-list.tsx";
@@ -12,7 +12,7 @@ import { timeText } from "../words.ts";
 /** The worst fault of a node in full: what is known of it, and each step. @param alerts of the node, also past ones */
 export function WorstFault({ need, alerts }: { need: LiveNeed; alerts: readonly AlertRow[] }): JSX.Element {
   const { fault, handled, told, untold } = need;
-  const steps = stepsOf(need);
+  const { steps } = need;
   const messages = (
     <>
       {untold !== undefined && <Sign tone="warning" />} <Told need={need} />{" "}

@@ -1,4 +1,3 @@
-import { describeElection } from "@ringrift/presentation/internal";
 import type { StatusMember } from "@ringrift/protocol";
 import type { LeaderAnswer, MemberList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
@@ -55,7 +54,7 @@ export function ClusterPage(): JSX.Element {
 
 function Leader({ answer }: { answer: LeaderAnswer }): JSX.Element {
   const { leaderId, epoch, quorum, mesh } = answer;
-  const { etcd, detail, tolerance, problem } = answer.election ?? describeElection(answer);
+  const { etcd, detail, tolerance, problem } = answer.election;
   return (
     <>
       <p>

@@ -3,7 +3,6 @@ import {
   attemptTimeline,
   isRequeued,
   maxTimelineAttempts,
-  plannedJobAdvice,
   requeuePath,
   restartText,
   type TimelineAttempt,
@@ -94,11 +93,7 @@ export function JobPage({ id }: { id: string }): JSX.Element {
   if (detail !== null)
     return (
       <>
-        <Job
-          detail={{ ...detail, advice: plannedJobAdvice(detail.advice, attempts) }}
-          problem={problem}
-          restarts={restarts}
-        />
+        <Job detail={detail} problem={problem} restarts={restarts} />
         {footer}
       </>
     );
@@ -155,8 +150,7 @@ function Namesakes({
 function attemptsOf(past: PastJobList | null, id: string): readonly PastJob[] {
   const matches = past?.jobs ?? [];
   const ofId = matches.filter((job) => job.id === id);
-  // An older server ignores the filter, and omits `truncated`.
-  return ofId.length > 0 || past?.truncated === undefined ? ofId : matches;
+  return ofId.length > 0 ? ofId : matches;
 }
 
 /** @param own The task that has the array's ID. Its alerts link to this page. */
@@ -227,7 +221,7 @@ function LedgerJob({ id, usage }: { id: string; usage: Usage }): JSX.Element {
   );
 }
 
-/** @param detail The faults that began when it ended, which is all that released agents report. */
+/** @param detail The faults that began when it ended, which are shown if there is no verdict. */
 function EndedJob({
   job,
   detail,
@@ -249,11 +243,7 @@ function EndedJob({
           text: [job.why, restartText(job), ...(faults?.headline.more ?? [])].filter(Boolean).join(" · "),
         }}
       />
-      {job.diagnosis && (
-        <Diagnosis
-          diagnosis={{ ...job.diagnosis, advice: plannedJobAdvice(job.diagnosis.advice, attempts) }}
-        />
-      )}
+      {job.diagnosis && <Diagnosis diagnosis={job.diagnosis} />}
       {faults && (
         <section class="card">
           <Faults job={faults.job} />

@@ -223,8 +223,7 @@ function PastJobs(): JSX.Element {
     ...(onlyFailed && { failed: "true" }),
   });
   const { value, problem } = useAnswer<PastJobList>(`v1/past-jobs?${query}`, 15);
-  // During an upgrade, the response can come from a server that ignores the filter.
-  const jobs = value?.jobs.filter((each) => user === "" || jobUser(each) === user) ?? [];
+  const jobs = value?.jobs ?? [];
   return (
     <section class="card" aria-labelledby="ended">
       <div class="head">

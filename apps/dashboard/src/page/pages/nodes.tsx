@@ -107,7 +107,7 @@ export function NodesPage(): JSX.Element {
   useTitle("Nodes");
   const answer = useAnswer<NodeList>("v1/nodes?by=all", 10);
   const groups = answer.value?.groups;
-  const problem = answer.value && !groups ? "Upgrade this server to see the inventory." : answer.problem;
+  const { problem } = answer;
   const inventory = useMemo((): Filter<LiveNode> => {
     const pairs = (groups ?? []).flatMap((group) => group.nodes.map((id) => ({ id, group })));
     const byNode = Map.groupBy(pairs, ({ id }) => id);

@@ -36,9 +36,6 @@ export function ReliabilityPage(): JSX.Element {
   const { since, parameters, pastSeconds, problem } = readPeriod(view.value.query, dataTime.peek());
   const answer = useAnswer<Reliability>(`v1/usage/reliability?limit=100&${parameters}`, 60, pastSeconds);
   const report = answer.value;
-  const failure = answer.isNotFound
-    ? "This server does not support reliability reports. Upgrade it."
-    : answer.problem;
   const { current, previous } = report ?? {};
   return (
     <div class="usage reliability">
@@ -47,7 +44,7 @@ export function ReliabilityPage(): JSX.Element {
         <div>
           <h1>Reliability</h1>
           <p class="dim">
-            {report === null && failure === "" && "Loading…"}
+            {report === null && answer.problem === "" && "Loading…"}
             {current && `Cluster ${summary.value?.clusterId ?? "unknown"}, `}
             {current && periodText(current.from, current.to)}
             {current && <br />}
@@ -61,7 +58,7 @@ export function ReliabilityPage(): JSX.Element {
           <DateInput name="until" />
         </div>
       </div>
-      {[problem, failure].filter(Boolean).map((text) => (
+      {[problem, answer.problem].filter(Boolean).map((text) => (
         <p key={text} role="alert" class="say bad">
           {text}
         </p>

@@ -44,9 +44,6 @@ function GpuHoursPage(): JSX.Element {
   const shown = useRef<Usage | null>(null);
   if (!isLoading) shown.current = answer.value;
   const usage = shown.current;
-  const failure = answer.isNotFound
-    ? "This server does not support GPU usage reports. Upgrade it."
-    : answer.problem;
   return (
     <div class="usage" aria-busy={isLoading}>
       <ReportTabs />
@@ -58,7 +55,7 @@ function GpuHoursPage(): JSX.Element {
         <Choices name="since" label="Period" of={periods} chosen={since} />
         <PriceInput configured={price === null && !isLoading ? usage?.price : null} />
       </div>
-      {[...problems, failure].filter(Boolean).map((text) => (
+      {[...problems, answer.problem].filter(Boolean).map((text) => (
         <p key={text} role="alert" class="say bad">
           {text}
         </p>
