@@ -68,6 +68,7 @@ export const lostGpu: OpenFault = {
   severity: "critical",
   summary: "GPU 5 fell off the bus",
   action: "Reboot it.",
+  remedy: [{ type: "task", text: "Reboot it." }],
   alertAfterSeconds: 10,
   ageSeconds: 0,
 };

@@ -29,7 +29,7 @@ export function startCheck<Needs>(check: Check<Needs>, host: NoInfer<Needs> & Cl
 export function expectTypedRemedy(fault: Fault): void {
   const { kind, action, remedy = catalogEntry(kind)?.remedy } = fault;
   if (remedy !== undefined) expect.soft(action, kind).toBe(clip(remedyText(remedy), 500));
-  // Released servers read only the action, so it must agree with the field.
+  // Events have only the action, so it must agree with the field.
   expect.soft(drainAdviceOf({ action }), action).toBe(drainAdviceOf(fault));
 }
 

@@ -8,7 +8,7 @@ import {
   type Reading,
   type SignalState,
 } from "@ringrift/protocol";
-import { maxReadingsPerCheck, type Remedy } from "@ringrift/protocol/internal";
+import { adviceOf, maxReadingsPerCheck, type Remedy } from "@ringrift/protocol/internal";
 import { distinctFaults, noResult, reasonOfFaults, stateOfFaults } from "./check-faults.ts";
 
 /** Whether a check had access to a source that needs privileges or the host's namespaces. */
@@ -119,9 +119,9 @@ export function conclude(
   if (absence === "unknown" && reportedBy === undefined) {
     const summary = (why: string): string => `Check ${check} unavailable: ${why}`;
     const fault = noResult(`check:${check}`, summary(reason), remedy, summary(shortReason));
-    const plain = remedy === undefined &&
-      action !== undefined && { action: clip(action, 500), ...(drainAdvice && { drainAdvice }) };
-    const faults = [...known, { ...fault, ...plain }];
+    const text = remedy === undefined && action !== undefined && { action, drainAdvice };
+    const own = text && adviceOf(createFault("check_gave_no_result", fault.subject, "", text));
+    const faults = [...known, { ...fault, ...own }];
     return {
       faults,
       state: stateOfFaults(faults),

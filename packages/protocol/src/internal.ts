@@ -223,6 +223,7 @@ export {
   validationAnswerSchema,
   validationListSchema,
 } from "./api/validations.ts";
+export { drainAdviceOf, parseJobStep } from "./faults/action-text.ts";
 export type { JobEffect } from "./faults/cataloged-fault.ts";
 export {
   asksForDrain,
@@ -248,12 +249,17 @@ export {
 export { catalogEntry, faultsByPart } from "./faults/fault-catalog.ts";
 export { byUrgency, faultSeverities, worstSeverity } from "./faults/fault-severity.ts";
 export { operatorStep, ownerStep } from "./faults/job-step.ts";
-export { asRecurred, drainAdviceOf, parseJobStep } from "./faults/legacy-advice.ts";
-export { blocksVoting, gpuIndexOf, xidOf } from "./faults/legacy-summary.ts";
 export { isNvlinkXid } from "./faults/nvlink-xid.ts";
 export { type CatalogedReading, meaningOf, readingCatalog } from "./faults/reading-catalog.ts";
 export { adviceOf, remedyOf } from "./faults/remedy.ts";
-export { advise, isRestart, type Remedy, type RemedyStep, remedyText } from "./faults/remedy-step.ts";
+export {
+  advise,
+  asRecurred,
+  isRestart,
+  type Remedy,
+  type RemedyStep,
+  remedyText,
+} from "./faults/remedy-step.ts";
 export {
   alertName,
   directReportText,
@@ -271,6 +277,7 @@ export {
   memberKindOf,
   sharedWindowSeconds,
 } from "./faults/shared-fault.ts";
+export { gpuIndexOf, xidOf } from "./faults/summary-facts.ts";
 export { type ActivityVerdict, judgeActivity } from "./health/activity.ts";
 export { errorText } from "./health/errors.ts";
 export { EventSubscribers } from "./health/event-subscribers.ts";
@@ -586,6 +593,7 @@ export {
   pendingFaultText,
   worstFaultText,
 } from "./words/concerns.ts";
+export { drainCommand, drainTool, schedulerOfJobs } from "./words/drain-command.ts";
 export { drainAnswerText, drainsText, runOnText, schedulerNames } from "./words/drain-text.ts";
 export { durationText } from "./words/duration.ts";
 export { endOrder, rankEnds } from "./words/end-text.ts";
@@ -616,7 +624,6 @@ export { outcomeLabels, problemText, repairStepLabels, validationText } from "./
 export { withNodeName } from "./words/named-action.ts";
 export { naturalOrder } from "./words/natural-order.ts";
 export { definedNames, nearestName } from "./words/nearest-name.ts";
-export { drainCommand, drainTool, schedulerOfJobs } from "./words/next-command.ts";
 export { pauseReasonText } from "./words/pause-reason.ts";
 export {
   heldUpText,

@@ -1,13 +1,12 @@
 // core: pure
 import type { Alert, Fault, OpenFault } from "@ringrift/protocol";
-import { alertAfterSeconds, alertDelaySeconds, xidOf } from "@ringrift/protocol/internal";
+import { alertDelaySeconds } from "@ringrift/protocol/internal";
 import { isOfWholeNode, type Visibility } from "./visibility.ts";
 
 /** A fault that returns after this time is another fault, not one that comes and goes. */
 export const reopenSeconds = 600;
 
 const longestFlapSeconds = 60;
-const olderAgentSeconds = 65;
 
 /**
  * The alert of a fault that has none.
@@ -119,13 +118,7 @@ function lasts(fault: OpenFault, presentSeconds: number, returns: number): boole
 
 /** How long a fault must last to be an alert. */
 export function delayOf(fault: Fault): number {
-  const { alertAfterSeconds: own, severity } = fault;
-  if (own !== undefined || severity === "info") return own ?? 0;
-  // An older agent does not say how long, and checks only once a minute. The kernel's errors need
-  // no second check.
-  return xidOf(fault) !== undefined
-    ? alertAfterSeconds[severity]
-    : Math.max(olderAgentSeconds, alertDelaySeconds(fault) ?? 0);
+  return fault.alertAfterSeconds ?? alertDelaySeconds(fault) ?? 0;
 }
 
 /**

@@ -61,9 +61,12 @@ describe("servers that cannot write to their data directory", () => {
   });
 
   it("explain a missing leader only if they cannot save their vote", () => {
-    expect(unsavedVotes([failing("s1", vote), failing("s2", "The history file cannot be used.")])).toEqual([
-      why,
-    ]);
+    expect(
+      unsavedVotes([
+        { id: "s1", faults: failing("s1", vote).faults.map((fault) => ({ ...fault, blocksVoting: true })) },
+        failing("s2", "The history file cannot be used."),
+      ]),
+    ).toEqual([why]);
   });
 
   it("do not report the cluster as leaderless if the others have a leader", () => {

@@ -10,7 +10,7 @@ import {
   type NodeHealth,
   type OpenFault,
 } from "@ringrift/protocol";
-import { advise, blocksVoting, isSameFault } from "@ringrift/protocol/internal";
+import { advise, isSameFault } from "@ringrift/protocol/internal";
 import type { Identity } from "../options.ts";
 import { electionOf, etcdFault, leaderlessTexts } from "../state/election.ts";
 import { leaderStaleSeconds } from "../state/latest-view.ts";
@@ -31,7 +31,7 @@ export interface OwnFacts {
 export function unsavedVotes(servers: readonly Pick<NodeHealth, "id" | "faults">[]): string[] {
   return servers.flatMap(({ id, faults }) => {
     const fault = faults.find(({ kind }) => kind === "server_cannot_save");
-    if (fault === undefined || !blocksVoting(fault)) return [];
+    if (fault?.blocksVoting !== true) return [];
     return (fault.evidence ?? "").replace(/^This server /, () => `${id} `).replace(/\.$/, "");
   });
 }

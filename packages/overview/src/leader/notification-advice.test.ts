@@ -1,11 +1,12 @@
 import type { Alert, Notification } from "@ringrift/protocol";
+import { advise, withRemedy } from "@ringrift/protocol/internal";
 import { node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
 import { lostGpu } from "../overview.test.kit.ts";
 import { adviseOn } from "./notification-advice.ts";
 
 const gate = { state: "paused", reasons: ["nodes_offline:50%"] } as const;
-const drain = { ...lostGpu, action: "Drain the node, then reboot it." };
+const drain = withRemedy(lostGpu, [advise.drain(), advise.reboot()]);
 const notification = { ...drain, id: "n", node: "b" } as Notification;
 const alertOf = (id: string, fields: Partial<Alert> = {}): Alert =>
   ({ ...drain, node: id, notification: "n", state: "firing", ...fields }) as Alert;

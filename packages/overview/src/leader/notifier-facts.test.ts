@@ -16,7 +16,13 @@ it.each([
   ],
   ["The history cannot be stored.", undefined],
 ])("blames a missing leader on a disk only if it prevents a vote: %s", (evidence, summary) => {
-  const faults = [{ ...createFault("server_cannot_save", "node", "", { evidence }), ageSeconds: 0 }];
+  const faults = [
+    {
+      ...createFault("server_cannot_save", "node", "", { evidence }),
+      blocksVoting: summary !== undefined,
+      ageSeconds: 0,
+    },
+  ];
   const { outage } = notifierFacts(mesh, (id) => ({ id, faults }) as unknown as NodeHealth);
   expect(outage?.summary).toBe(summary);
   expect(outage?.evidence.includes("s2 cannot save")).toBe(summary !== undefined);

@@ -160,13 +160,9 @@ it("has no next step for an informational fault, and no steps for one that is cl
 it.each([
   ["Drain the node and reboot it; if it recurs, call.", "drain* save_evidence reboot note"],
   ["Fix the original fault, then run `ringrift undrain a`.", "undrain"],
-  [
-    "A reboot or expiry only cleared the evidence. Original advice: Drain the node and replace the GPU. Then run `ringrift undrain a`.",
-    "drain* save_evidence note service undrain",
-  ],
   ["If it is gone, run `ringrift forget a`.", "note"],
   ["Look there: `echo 'One. Two'`", "task*"],
-])("reads the action of a user rule or an older version: %s", (action, steps) => {
+])("reads the action of a user rule: %s", (action, steps) => {
   expect(plan(createCustomFault("x", { severity: "critical", summary: "", action }), {})).toBe(steps);
 });
 
@@ -192,10 +188,14 @@ it("shows the steps for the whole node once", () => {
   expect(briefAdvice(withoutRepeats(second ?? [], first ?? []))).toBe("Replace the GPU.");
 });
 
-it("gives a held node the steps of its hold, also for the original fault and from an older leader", () => {
-  const action =
-    "A reboot or expiry only cleared the evidence. Original advice: Drain the node and replace the GPU. Then run `ringrift undrain a`.";
-  const hold = createFault("inspection_required", "node", "", { action });
+it("gives a held node the steps of its hold, also for the original fault", () => {
+  const remedy = [
+    advise.note("A reboot only cleared the evidence."),
+    advise.drain(),
+    advise.service("Replace the GPU."),
+    advise.undrain(),
+  ];
+  const hold = createFault("inspection_required", "node", "", { remedy });
   const cluster = { drains: [drained("a", "x")], node: () => ({ faults: [hold] }) };
   expect(plan(hold, cluster)).toBe("note service* undrain");
   expect(plan(createFault("gpu_broken", "gpu:1", ""), cluster)).toBe("note service* undrain");

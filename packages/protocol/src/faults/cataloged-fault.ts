@@ -1,6 +1,6 @@
 // core: pure
 import type { FaultSeverity } from "./fault-severity.ts";
-import { isRestart, type Remedy, releasedAdvice } from "./remedy-step.ts";
+import { derivedAdvice, isRestart, type Remedy } from "./remedy-step.ts";
 
 /** What the catalogue says of one kind of fault. */
 export interface CatalogedFault {
@@ -75,7 +75,7 @@ export function faultsOfPart<Kind extends string>(
 ): Readonly<Record<Kind, CatalogEntry>> {
   const entries = Object.entries<FaultDefinition>(definitions).map(([kind, definition]) => {
     const { remedy } = definition;
-    const advice = releasedAdvice(remedy);
+    const advice = derivedAdvice(remedy);
     const rebootMayFix = advice.drainAdvice === "drain" && remedy.some(isRestart);
     return [kind, { ...definition, ...advice, ...(rebootMayFix && { rebootMayFix }) }];
   });

@@ -1,7 +1,8 @@
 // core: pure
+
+import { drainAdviceOf } from "./action-text.ts";
 import type { Fault } from "./fault.ts";
 import { catalogEntry } from "./fault-catalog.ts";
-import { drainAdviceOf } from "./legacy-advice.ts";
 import { adviceOf, type FaultAdvice, remedyOf } from "./remedy.ts";
 import { isRestart } from "./remedy-step.ts";
 

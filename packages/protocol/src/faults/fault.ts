@@ -1,10 +1,11 @@
 import { z } from "zod";
 import type { HealthStatus } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
+import { parseUserAction } from "./action-text.ts";
 import type { CatalogedFault } from "./cataloged-fault.ts";
 import { catalogEntry, type FaultKind, faultCatalog } from "./fault-catalog.ts";
 import { type FaultSeverity, faultSeverities, worstSeverity } from "./fault-severity.ts";
-import { type Remedy, releasedAdvice, remedyStepTypes } from "./remedy-step.ts";
+import { derivedAdvice, type Remedy, remedyStepTypes } from "./remedy-step.ts";
 
 const maxSummaryLength = 80;
 export const maxTextLength = 500;
@@ -55,7 +56,7 @@ export const faultSchema = z.object({
   /** What was measured or read, where the summary does not say it all. */
   evidence: z.string().max(maxTextLength).optional(),
   user: z.string().max(200).optional().describe("The user of a job's fault; in Kubernetes, the namespace."),
-  /** How long it lasts before it is an alert. Older servers need it for kinds that they lack. */
+  /** How long it lasts before it is an alert. A server may not know the kind. */
   alertAfterSeconds: z.number().min(0).max(maxAlertAfterSeconds).optional(),
   /** How many GPUs of the node have it, where one fault stands for several. */
   parts: z.int().min(2).optional(),
@@ -102,7 +103,8 @@ export function createFault(
   const { severity, action, drainAdvice, alertAfterSeconds: own } = faultCatalog[kind];
   const advice = more.action === undefined ? { action, drainAdvice } : { action: more.action };
   const fault = toFault({ kind, subject, summary, severity, alertAfterSeconds: own, ...advice, ...more });
-  return more.remedy === undefined ? fault : withRemedy(fault, more.remedy);
+  if (more.remedy !== undefined) return withRemedy(fault, more.remedy);
+  return fault.action === action ? fault : { ...fault, remedy: bounded(parseUserAction(fault)) };
 }
 
 type AdviceField = "action" | "drainAdvice" | "remedy";
@@ -113,13 +115,8 @@ export function withRemedy<Own extends Fault>(
   steps: Remedy,
 ): Omit<Own, AdviceField> & Pick<Fault, AdviceField> {
   const { action, drainAdvice, remedy: _, ...rest } = fault;
-  // A truncated command could do something else.
-  const remedy = steps.slice(0, maxRemedySteps).map(({ type, text, command }) => ({
-    type,
-    text: clip(text, maxTextLength),
-    ...(command !== undefined && command.length <= maxTextLength && { command }),
-  }));
-  const advice = releasedAdvice(remedy);
+  const remedy = bounded(steps);
+  const advice = derivedAdvice(remedy);
   const isUsual = JSON.stringify(remedy) === JSON.stringify(catalogEntry(fault.kind)?.remedy);
   return {
     ...rest,
@@ -127,6 +124,15 @@ export function withRemedy<Own extends Fault>(
     action: clip(advice.action, maxTextLength),
     ...(!isUsual && { remedy }),
   };
+}
+
+function bounded(steps: Remedy): Remedy {
+  // A truncated command could do something else.
+  return steps.slice(0, maxRemedySteps).map(({ type, text, command }) => ({
+    type,
+    text: clip(text, maxTextLength),
+    ...(command !== undefined && command.length <= maxTextLength && { command }),
+  }));
 }
 
 /** The fault with the GPU index and Xid that it lacks, from another report of the same fault. */

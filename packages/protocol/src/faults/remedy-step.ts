@@ -72,10 +72,7 @@ interface RenderedStep {
   readonly command?: string | null | undefined;
 }
 
-/**
- * Steps as one paragraph, which is the `action` of a fault. Servers up to 0.2.0 decide from this text, so a drain
- * must remain a sentence that starts with "Drain".
- */
+/** Steps as one paragraph, which is the `action` of a fault. Events have only this text, so a drain must remain a sentence that starts with "Drain". */
 export function remedyText(steps: readonly RenderedStep[]): string {
   return steps.reduce((before, step, index) => {
     const { type, text, command } = step;
@@ -87,12 +84,17 @@ export function remedyText(steps: readonly RenderedStep[]): string {
   }, "");
 }
 
-/** The fields from which released versions read a remedy. */
-export function releasedAdvice(remedy: Remedy): {
+/** The fields that are derived from a remedy. */
+export function derivedAdvice(remedy: Remedy): {
   readonly action: string;
   readonly drainAdvice?: "drain" | "keep_drained";
 } {
   const action = remedyText(remedy);
   if (remedy.some(({ type }) => type === "drain")) return { action, drainAdvice: "drain" };
   return remedy.some(({ type }) => type === "accept") ? { action, drainAdvice: "keep_drained" } : { action };
+}
+
+/** A step's advice for a recurrence, reworded for a fault that has recurred. */
+export function asRecurred(text: string): string {
+  return text.replace(/If the (fault|errors?) recurs?[,:]/, "Because the $1 recurred,");
 }

@@ -1,7 +1,6 @@
 import { execFileSync } from "node:child_process";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { nextCommand } from "../words/next-command.ts";
 import { shellWord } from "./shell-word.ts";
 
 const unit = fc.constantFrom(..."q1 -=%'\"`\\$(){}[]*?~#!;&|\n\t\u001b\u202eé😀", "$(echo x)");
@@ -17,7 +16,7 @@ it.each(["sh", "bash"])("%s reads each quoted value as one unchanged argument", 
 it("a quoted value cannot end the command that advice puts between backticks", () => {
   for (const command of values.map((value) => `ringrift job ${shellWord(value)}`)) {
     expect(command).not.toMatch(/[\p{Cc}\p{Cf}]/u);
-    expect(nextCommand({ action: `Run \`${command}\`.`, summary: "" }, [], null)).toBe(command);
+    expect(command).not.toContain("`");
   }
 });
 

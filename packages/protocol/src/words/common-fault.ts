@@ -1,10 +1,10 @@
 // core: pure
 
 import { clip, type Fault, maxTextLength, type OpenFault } from "../faults/fault.ts";
-import { withPlaceholders } from "../faults/legacy-advice.ts";
 import { remedyOf } from "../faults/remedy.ts";
 import { type Remedy, remedyText } from "../faults/remedy-step.ts";
 import { commonSummary } from "./common-summary.ts";
+import { withPlaceholders } from "./named-action.ts";
 
 interface NodeFault {
   readonly id: string | null;

@@ -1,7 +1,7 @@
 // core: pure
 import type { Fault } from "../faults/fault.ts";
 import { catalogEntry } from "../faults/fault-catalog.ts";
-import { xidOf } from "../faults/legacy-summary.ts";
+import { xidOf } from "../faults/summary-facts.ts";
 
 type Summarized = Pick<Fault, "kind" | "subject" | "summary" | "xid">;
 

@@ -124,7 +124,11 @@ describe("the same fault on several nodes", () => {
   });
 
   it("names no node in what to do, and is the same although the texts name the nodes", () => {
-    const down = (id: string): OpenFault => ({ ...fault("node_down"), action: `Or: ringrift retire ${id}` });
+    const down = (id: string): OpenFault => ({
+      ...fault("node_down"),
+      kind: "custom:gone",
+      action: `Or: ringrift retire ${id}`,
+    });
     expect(causesOf(["a", "b.example"].map((id) => node(id, down(id))))).toMatchObject([
       { nodes: ["a", "b.example"], fault: { action: "Or: ringrift retire NODE" } },
     ]);
@@ -146,7 +150,8 @@ describe("the same fault on several nodes", () => {
   });
 
   it("is listed separately for nodes that need different actions", () => {
-    const refused = (id: string, action: string) => node(id, { ...fault("agent_refused"), action });
+    const refused = (id: string, action: string) =>
+      node(id, { ...fault("agent_refused"), action, remedy: [{ type: "task", text: action }] });
     expect(causesOf([refused("a", "Renew the key."), refused("b", "Upgrade it.")])).toHaveLength(2);
   });
 

@@ -1,11 +1,11 @@
 // core: pure
 
 import type { Fault } from "../faults/fault.ts";
-import { withPlaceholders } from "../faults/legacy-advice.ts";
-import { xidDescription } from "../faults/legacy-summary.ts";
+import { xidDescription } from "../faults/summary-facts.ts";
 import { commonSummary } from "./common-summary.ts";
 import { causeOf } from "./concerns.ts";
 import { durationText } from "./duration.ts";
+import { withPlaceholders } from "./named-action.ts";
 
 interface Happened {
   readonly name: string;

@@ -34,10 +34,8 @@ describe("the faults of one node", () => {
     const reboot = of("gpu_needs_reset", 1, "", {
       remedy: [advise.drain(), advise.reboot()],
     });
-    const ofOlderAgent = of("gpu_needs_reset", 1, "", { action: "Drain the node, then reboot it." });
     const severities = (...faults: OpenFault[]) => joinGpuFaults(faults, 8).map(({ severity }) => severity);
     expect(severities(reboot, ...lost.slice(0, 1))).toEqual(["info", "critical"]);
-    expect(severities(ofOlderAgent, ...lost.slice(0, 1))).toEqual(["info", "critical"]);
     expect(severities({ ...reboot, xid: 119 }, ...lost.slice(0, 1))).toEqual(["critical", "critical"]);
     expect(severities(reboot)).toEqual(["critical"]);
   });

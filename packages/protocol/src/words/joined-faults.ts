@@ -2,8 +2,8 @@
 import type { Fault, OpenFault } from "../faults/fault.ts";
 import { catalogEntry, type FaultKind } from "../faults/fault-catalog.ts";
 import { byUrgency } from "../faults/fault-severity.ts";
-import { gpuIndexOf, xidOf } from "../faults/legacy-summary.ts";
 import { remedyOf } from "../faults/remedy.ts";
+import { gpuIndexOf, xidOf } from "../faults/summary-facts.ts";
 import { commonXid } from "./common-summary.ts";
 
 /** What a lost GPU causes elsewhere on its node. */

@@ -14,3 +14,12 @@ export function namedAction(action: string, nodeId: string, subject: string): st
 export function withNodeName<Own extends Fault>(fault: Own, nodeId: string): Own {
   return { ...fault, action: clip(namedAction(fault.action, nodeId, fault.subject), maxTextLength) };
 }
+
+/** Restores the placeholders in a parsed or stored text. Only a name in the position of an argument is replaced: a node can be called "node". */
+export function withPlaceholders(text: string, nodeId: string | null, subject: string): string {
+  const general = text.replace(/(?<=ringrift [a-z]+ |--node |nodeName=|\bon )[\w-]+(?:\.[\w-]+)*/g, (word) =>
+    word === nodeId ? "NODE" : word,
+  );
+  const [, busId] = /^gpu:(\w+:\S+)$/.exec(subject) ?? [];
+  return busId === undefined ? general : general.replaceAll(busId, "BUS_ID");
+}

@@ -1,6 +1,6 @@
 // core: pure
 import type { JobRank } from "../api/job-detail.ts";
-import { isRankBusy } from "../faults/legacy-advice.ts";
+import { isRankBusy } from "../faults/action-text.ts";
 import { durationText } from "./duration.ts";
 import { rankText } from "./progress-text.ts";
 import type { StateTone } from "./state-text.ts";

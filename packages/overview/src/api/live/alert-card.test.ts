@@ -1,10 +1,10 @@
 import type { OpenFault } from "@ringrift/protocol";
-import { joinIncidents, listConcerns, type Repair } from "@ringrift/protocol/internal";
+import { advise, joinIncidents, listConcerns, type Repair, withRemedy } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { lostGpu } from "../../overview.test.kit.ts";
 import { alertCardOf } from "./alert-card.ts";
 
-const lost: OpenFault = { ...lostGpu, action: "Drain the node, then reboot it." };
+const lost: OpenFault = withRemedy(lostGpu, [advise.drain(), advise.reboot()]);
 const step = { step: "reboot", state: "running", at: 0, detail: "" } as const;
 const running: Repair = { node: "a", alert: "a1", kind: "gpu_lost", state: "running", steps: [step] };
 
@@ -46,5 +46,7 @@ it("keeps that advice for other nodes, before the drain, and after a failure", (
 });
 
 it("keeps the advice for a fault that a repair does not address", () => {
-  expect(advice(["a"], running, { ...lost, kind: "disk_full", action: "Free space." })).toBe("Free space.");
+  expect(
+    advice(["a"], running, withRemedy({ ...lost, kind: "disk_full" }, [advise.task("Free space.")])),
+  ).toBe("Free space.");
 });

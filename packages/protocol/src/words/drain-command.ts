@@ -1,10 +1,7 @@
-// core: pure
-import { asksForDrain } from "../faults/drain-advice.ts";
-import { clip, type Fault } from "../faults/fault.ts";
-import { firstCommand } from "../faults/legacy-advice.ts";
+import { clip } from "../faults/fault.ts";
 import type { Alert } from "../messages/alert.ts";
 import type { JobKind } from "../messages/node-job.ts";
-import type { Drain, RecoveryMemory, Scheduler } from "../messages/recovery.ts";
+import type { RecoveryMemory, Scheduler } from "../messages/recovery.ts";
 import { shellWord } from "../untrusted/shell-word.ts";
 
 /** Who started these jobs; null while there are none of a known scheduler. */
@@ -29,32 +26,6 @@ const maxDrainReasons = 8;
 const maxReasonLength = 200;
 
 type NodeSummary = Pick<Alert, "node" | "summary">;
-
-/**
- * The command line for the first step of the fault's action; null if there is none, or if all nodes are already drained.
- * It never kills running jobs. This released export reads only the action; RingRift itself uses `planAdvice`.
- *
- * @param scheduler Whose command drains the nodes. Use `ringrift` if the servers have scheduler access.
- * @param alerts Give each node its own drain reason. The fault's summary is the fallback, so it must hold for all nodes.
- */
-export function nextCommand(
-  { action, drainAdvice, summary }: Pick<Fault, "action" | "drainAdvice" | "summary">,
-  nodes: readonly string[],
-  scheduler: Scheduler | "ringrift" | null,
-  drains: readonly Pick<Drain, "node" | "state">[] = [],
-  alerts: readonly NodeSummary[] = [],
-): string | null {
-  if (asksForDrain({ action, drainAdvice }) && scheduler !== null) {
-    const working = nodes.filter(
-      (node) => !drains.some((drain) => drain.node === node && drain.state === undefined),
-    );
-    return working.length === 0 ? null : drainCommand(scheduler, working, summary, alerts);
-  }
-  const command = firstCommand(action);
-  const [node = ""] = nodes;
-  if (command === null || !/\bNODE\b/.test(command)) return command;
-  return nodes.length === 1 ? command.replace(/\bNODE\b/, () => shellWord(node)) : null;
-}
 
 /** @param alerts Give each node its own reason. `common` is the fallback. */
 export function drainCommand(

@@ -1,5 +1,5 @@
 // core: pure
-// The only parser of advice. It reads the faults of older versions, and those of user rules and checks.
+// Reads the free-text actions of user rules and custom checks.
 import type { AdviceStep } from "../api/advice.ts";
 import type { JobRank } from "../api/job-detail.ts";
 import type { Fault } from "./fault.ts";
@@ -7,7 +7,7 @@ import { advise, type Remedy, type RemedyStep } from "./remedy-step.ts";
 
 type Advice = Pick<Fault, "action" | "drainAdvice">;
 
-/** Without the field, the convention of released servers applies: a sentence that starts with "Drain", or `ringrift accept`. */
+/** Without the field, the documented convention applies: a sentence that starts with "Drain", or `ringrift accept`. */
 export function drainAdviceOf({ action, drainAdvice }: Advice): Fault["drainAdvice"] {
   if (drainAdvice !== undefined) return drainAdvice;
   if (/^Drain\b|\. Drain\b/.test(action)) return "drain";
@@ -15,9 +15,8 @@ export function drainAdviceOf({ action, drainAdvice }: Advice): Fault["drainAdvi
 }
 
 /** The steps of an action, one per sentence. */
-export function parseRemedy(fault: Advice): Remedy {
+export function parseUserAction(fault: Advice): Remedy {
   const sentences = fault.action
-    .replace("Original advice: ", "")
     .replace(
       /(?<=\bDrain the node(?: when convenient)?)(?:, then|,| and) (\w)|; (?=if )(\w)/g,
       (_, next?: string, other?: string) => `. ${(next ?? other ?? "").toUpperCase()}`,
@@ -32,7 +31,7 @@ export function parseRemedy(fault: Advice): Remedy {
   return isDrainImplied ? [advise.drain(), ...steps] : steps;
 }
 
-const remark = /^(?:If|Otherwise|For a vendor ticket|No action|This is|A reboot or expiry)\b/;
+const remark = /^(?:If|Otherwise|No action|This is)\b/;
 /** They remove a node or server, so they must never be offered before that is certain. */
 const removal = /\bringrift (?:retire|forget|servers (?:replace|remove|reset))\b/;
 
@@ -49,7 +48,6 @@ function parseStep(text: string, isAfterDrain: boolean): RemedyStep {
     return { type: "reboot", text: text.replace(/^Reboot it\b/, "Reboot the node") };
   if (isAfterDrain) return /^Reset\b/.test(text) ? advise.resetGpu(text) : advise.service(text);
   const [, command] = /`([^`]+)`/.exec(text) ?? [];
-  // Released versions mention it only as the step after a fix.
   if (command === undefined || unsafe.test(text) || command.startsWith("ringrift validate "))
     return advise.task(text);
   return advise.task(text.replace(/^([^`]*): `[^`]+`\.?$/, "$1:"), command);
@@ -66,24 +64,4 @@ export function parseJobStep(step: AdviceStep): AdviceStep {
 /** Servers up to 0.2.0 send no `isBusy`. */
 export function isRankBusy({ isBusy, doing }: Pick<JobRank, "isBusy" | "doing">): boolean {
   return isBusy ?? doing.startsWith("at work");
-}
-
-/** The first quoted command of an action that does not dismiss the fault. */
-export function firstCommand(action: string): string | null {
-  const commands = [...action.matchAll(/`([^`]+)`/g)].map(([, text = ""]) => text);
-  return commands.find((text) => !removal.test(text) && !/^ringrift (?:accept|undrain)\b/.test(text)) ?? null;
-}
-
-/** Restores the placeholders in a parsed or stored text. Only a name in the position of an argument is replaced: a node can be called "node". */
-export function withPlaceholders(text: string, nodeId: string | null, subject: string): string {
-  const general = text.replace(/(?<=ringrift [a-z]+ |--node |nodeName=|\bon )[\w-]+(?:\.[\w-]+)*/g, (word) =>
-    word === nodeId ? "NODE" : word,
-  );
-  const [, busId] = /^gpu:(\w+:\S+)$/.exec(subject) ?? [];
-  return busId === undefined ? general : general.replaceAll(busId, "BUS_ID");
-}
-
-/** A remedy's advice for a recurrence, reworded for a fault that has recurred. Agents of any version send it as text. */
-export function asRecurred(text: string): string {
-  return text.replace(/If the (fault|errors?) recurs?[,:]/, "Because the $1 recurred,");
 }

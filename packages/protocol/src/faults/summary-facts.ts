@@ -1,5 +1,5 @@
 // core: pure
-// The only parser of summaries. Events, and the faults of agents up to 0.3.0, have these facts only as text.
+// The only parser of summaries. Events, and alerts that were stored before 0.4.0, have these facts only as text.
 import type { Fault } from "./fault.ts";
 
 export function xidOf({ xid, summary }: Pick<Fault, "xid" | "summary">): number | undefined {
@@ -18,9 +18,4 @@ export function xidDescription(reason: string): string {
 function numberIn(text: string, pattern: RegExp): number | undefined {
   const digits = pattern.exec(text)?.[1];
   return digits === undefined ? undefined : Number(digits);
-}
-
-/** Whether a `server_cannot_save` fault stops its server from voting. */
-export function blocksVoting(fault: Pick<Fault, "blocksVoting" | "evidence">): boolean {
-  return fault.blocksVoting ?? /^This server cannot save .*\.$/.test(fault.evidence ?? "");
 }
