@@ -5,7 +5,7 @@ export { diagnoseLogs } from "./core/judge/diagnosis.ts";
 export { leadSuspect } from "./core/judge/lead-suspect.ts";
 export { createProgressReader } from "./core/progress/progress-reader.ts";
 export type { PrintedProgress } from "./core/progress/run-progress.ts";
-export { suspectNumbers, withReportedRule } from "./core/reported-finding.ts";
+export { suspectNumbers } from "./core/reported-finding.ts";
 export { isOccupied } from "./core/rules/gpu-memory.ts";
 export { restartPhrases } from "./core/scan/progress.ts";
 export { type Suspect, withSuspectText } from "./core/suspect.ts";

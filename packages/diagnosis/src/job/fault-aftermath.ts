@@ -7,11 +7,20 @@ import { faultLagSeconds } from "./fault-role.ts";
 
 /** The symptoms that only a process on a GPU can have. */
 const gpuSymptoms: ReadonlySet<string> = new Set([
+  "container_gpu",
+  "container_hook",
   "cuda_error",
+  "driver_too_old",
   "gpu_kernel_fault",
+  "gpu_memory_sharing",
+  "gpu_occupied",
+  "gpu_oom_at_start",
   "gpu_unavailable",
+  "imex_unavailable",
+  "irreproducible_result",
   "native_crash",
   "nvlink_error",
+  "nvlink_p2p_disabled",
   "nvls_error",
   "nvshmem_failed",
 ]);

@@ -6,9 +6,18 @@ import { ruleOf } from "../core/rules/catalog.ts";
 import { faultRole, faultWindowSeconds, isFresh, kernelDelaySeconds } from "./fault-role.ts";
 
 const noSpace = ["disk_full", "checkpoint_write", "ephemeral_storage"];
-const brokenDisk = ["io_error", "checkpoint_write", "unreadable_file"];
-const brokenDriver = ["gpu_unavailable", "gpu_lost", "driver_mismatch"];
-const brokenPort = ["ib_port_error", "ib_retry_exceeded", "ib_connect_failed", "efa_unreachable", "no_route"];
+const brokenDisk = ["io_error", "checkpoint_write", "unreadable_file", "container_path"];
+const noGpu = ["gpu_unavailable", "gpu_oom_at_start", "container_gpu", "container_hook", "driver_too_old"];
+const brokenDriver = [...noGpu, "gpu_lost", "driver_mismatch"];
+const brokenPort = [
+  "ib_port_error",
+  "ib_retry_exceeded",
+  "ib_connect_failed",
+  "efa_unreachable",
+  "libfabric_unreachable",
+  "no_route",
+  "name_resolution",
+];
 
 /** The log rules that each fault can trigger for as long as it lasts. */
 const symptoms: ReadonlyMap<string, readonly string[]> = new Map<FaultKind, readonly string[]>([
@@ -22,7 +31,7 @@ const symptoms: ReadonlyMap<string, readonly string[]> = new Map<FaultKind, read
   ["network_mount_down", ["stale_file_handle", "mount_lost", "io_error", "checkpoint_write"]],
   ["gpu_driver_failed", brokenDriver],
   ["gpu_driver_hung", brokenDriver],
-  ["nvlink_fabric_error", ["fabric_manager", "nvlink_error", "gpu_unavailable"]],
+  ["nvlink_fabric_error", ["fabric_manager", "nvls_fabric", "nvlink_error", ...noGpu]],
   ["port_down", brokenPort],
   ["port_flapping", brokenPort],
   ["port_hung", brokenPort],
@@ -61,12 +70,13 @@ export function fitsFailure(fault: LinkedFault, part: JobOutcome, failure: Sympt
   // A broken port also fails the ranks at the other end.
   if (role === "storage" && (origin ?? part.nodeId) !== part.nodeId) return false;
   const [lead] = log.deciding;
-  if (lead?.refinedRule === "gpu_occupied") return false;
+  const rule = (lead && ruleOf(lead)?.id) ?? "";
+  if (rule === "gpu_occupied") return false;
   const isNew = isFresh(fault, part);
   const rules = symptoms.get(fault.kind);
   // A disk that has long been almost full is not the one that ran out of space.
   if (!isNew && rules === noSpace && fault.severity !== "critical") return false;
-  if (rules?.includes(lead?.rule ?? "")) return true;
+  if (rules?.includes(rule)) return true;
   if (hang && isUnexplainedBy(failure) && catalogEntry(fault.kind)?.blocks === "storage")
     return isNew || hang.stalled?.state === "io_wait";
   return isNew && coincides(fault, failure);

@@ -21,7 +21,7 @@ const unreadOutput: Readonly<Record<Exclude<OutputStatus, "read">, string>> = {
   not_a_file: "it goes to a terminal, a pipe or another node, or the agent lacks CAP_SYS_PTRACE",
   unreadable: "the agent could not read the file",
   shared: "another job writes to the same file",
-  missed: "the agent was not running, or is too old to read it",
+  missed: "the agent was not running",
 };
 
 /** Why an attempt failed, from the records of all its nodes. It never acts on the result. */

@@ -1,5 +1,5 @@
 // core: pure
-import { isOccupied, withReportedRule } from "@ringrift/diagnosis/internal";
+import { isOccupied } from "@ringrift/diagnosis/internal";
 import type { GpuStatus, NodeJob } from "@ringrift/protocol";
 import { type JobProcess, jobText, jobUser, type LogFinding } from "@ringrift/protocol/internal";
 import { isSameRun, type KnownRank } from "../ranks/known-rank.ts";
@@ -37,7 +37,7 @@ export class GpuHolders {
   explain(finding: LogFinding, group: readonly Rank[]): LogFinding {
     const { totalBytes, otherBytes, holderPid } = finding.numbers ?? {};
     const isOwnMemory = totalBytes !== undefined && otherBytes === undefined;
-    if (isOwnMemory || !memoryRules.includes(finding.refinedRule ?? finding.rule)) return finding;
+    if (isOwnMemory || !memoryRules.includes(finding.rule)) return finding;
     const failed = failedRanks(finding, group);
     if (failed.length === 0) return finding;
     const processes = this.#processesAtExit(failed);
@@ -52,14 +52,14 @@ export class GpuHolders {
         : held >= otherBytes / 2 || holder?.pid === holderPid;
     if (holder !== undefined && isExplained) {
       const numbers = { otherBytes: otherBytes ?? held, ...(gpu?.index != null && { gpu: gpu.index }) };
-      return { ...withReportedRule(finding, "gpu_occupied"), numbers, holder: holderText(holder) };
+      return { ...finding, rule: "gpu_occupied", numbers, holder: holderText(holder) };
     }
     const own = onGpu.filter((entry) => belongsTo(entry, group));
     const siblings = own.filter(({ pid }) => failed.length > 1 || pid !== failed[0]?.pid);
     const isShared =
       [...group, ...own].some(({ pid }) => pid === holderPid) ||
       (own.length > 1 && bytesOf(siblings) >= (otherBytes ?? Number.POSITIVE_INFINITY) / 2);
-    return isShared ? withReportedRule(finding, "gpu_shared") : finding;
+    return isShared ? { ...finding, rule: "gpu_shared" } : finding;
   }
 
   #processesAtExit(failed: readonly Rank[]): Process[] {

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { createLogScanner, type ScannedFinding } from "@ringrift/diagnosis";
-import { suspectNumbers, withReportedRule } from "@ringrift/diagnosis/internal";
+import { suspectNumbers } from "@ringrift/diagnosis/internal";
 import { endOrder, type LogFinding, logFindingSchema } from "@ringrift/protocol/internal";
 import type { KnownRank } from "../ranks/known-rank.ts";
 import { hasOwnError } from "../ranks/run-end.ts";
@@ -32,7 +32,7 @@ function toReported(finding: ScannedFinding): LogFinding {
     ...(location !== undefined && location.file === script && { scriptLine: location.line }),
     ...(suspect && suspectNumbers(suspect)),
   };
-  return { ...withReportedRule(finding, finding.rule), ...(Object.keys(numbers).length > 0 && { numbers }) };
+  return { ...finding, ...(Object.keys(numbers).length > 0 && { numbers }) };
 }
 
 /** Applies the rules to the errors that `ringrift.py` reported, for a job whose output is unavailable. */

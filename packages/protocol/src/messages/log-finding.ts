@@ -14,7 +14,7 @@ const ruleId = z.string().regex(/^[a-z0-9_]{1,40}$/);
 export const logFindingSchema = z.object({
   /** A server ignores rules that it does not know. */
   rule: ruleId,
-  /** A newer rule, which replaces `rule` on servers that know it. */
+  /** Replaces `rule`. Agents up to 0.4.0 report some rules here, with a more general one in `rule`. */
   refinedRule: ruleId.optional(),
   /** Who occupies the GPU, from the agent's process list: `PID 5, job 7, user ada`. */
   holder: z.string().max(160).optional(),

@@ -77,11 +77,19 @@ export function firstRank(lead: Evidence, own: readonly Evidence[], all: readonl
   return named.includes(firstPrinted) ? firstPrinted : null;
 }
 
+const lostPeerRules = new Set([
+  "peer_lost",
+  "daemon_lost",
+  "ray_node_lost",
+  "ray_head_lost",
+  "jax_task_lost",
+]);
+
 /** The rank that exited without a message, if the launcher saw it first and other ranks lost a peer. */
 export function silentExitRank(all: readonly Evidence[]): number | null {
   const consequences = all.filter(({ rule }) => rule.role === "consequence");
   const areVictims = consequences.every(
-    ({ rule, finding }) => (rule.fallback ?? rule.id) === "peer_lost" && finding.rank !== null,
+    ({ rule, finding }) => lostPeerRules.has(rule.id) && finding.rank !== null,
   );
   if (consequences.length === 0 || !areVictims) return null;
   return only(ranksOf(credibleRoots([], all).filter(({ finding }) => (finding.numbers?.exitCode ?? 0) > 0)));

@@ -13,15 +13,6 @@ it("gives every rule a unique, transmittable ID, and a verdict only to causes", 
   }
 });
 
-it("falls back to a released rule with the same role and verdict, or to one that blames nobody", () => {
-  for (const { id, role, verdict, fallback = id } of logRules) {
-    const released = logRules.find((rule) => rule.id === fallback && rule.fallback === undefined);
-    expect(released, id).toBeDefined();
-    if (released?.verdict !== undefined || verdict === undefined)
-      expect([released?.role, released?.verdict], id).toEqual([role, verdict]);
-  }
-});
-
 it.each([
   ["RuntimeError: CUDA error: uncorrectable ECC error encountered", "node 2", "gpu_ecc"],
   ["pynvml.NVMLError_GpuIsLost: GPU is lost", "node 2", "gpu_lost"],

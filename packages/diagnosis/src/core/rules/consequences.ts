@@ -47,7 +47,6 @@ export const consequenceRules: readonly Rule[] = [
   {
     ...consequence,
     id: "deepep_timeout",
-    fallback: "communication_error",
     phrases: ["DeepEP "],
     when: /DeepEP .{0,60}timeout/,
     isSpecific: true,
@@ -58,7 +57,6 @@ export const consequenceRules: readonly Rule[] = [
   {
     ...consequence,
     id: "libfabric_error",
-    fallback: "nccl_error",
     phrases: ["NET/OFI", "libfabric:", "cxil_map", "Open MPI failed an OFI", "MPIDI_OFI"],
     when: /failed an OFI|Unexpected number|cxil_map: \w+ error|MPIDI_OFI.{0,60}failed|Couldn't (?:find any|open|enable|allocate|bind|insert|register)|Unable to (?:register|insert|post)|endpoint.{0,60}failed|completed with error|_handle_\w{0,20}error/,
     isSpecific: true,
@@ -69,7 +67,6 @@ export const consequenceRules: readonly Rule[] = [
   {
     ...consequence,
     id: "mpi_error",
-    fallback: "nccl_error",
     phrases: [
       "UCX  ERROR",
       "transport error: Endpoint timeout",
@@ -206,7 +203,6 @@ export const consequenceRules: readonly Rule[] = [
   {
     ...consequence,
     id: "error_message",
-    fallback: "communication_error",
     phrases: [],
     summary: "The log ends with an error that no rule recognizes",
     action: "Start from that line, and check the logs of the other ranks and nodes.",

@@ -156,7 +156,6 @@ export const jobRules: readonly Rule[] = [
   {
     ...job,
     id: "slurm_request",
-    fallback: "command_line",
     phrases: ["srun: ", "sbatch: ", "salloc: "],
     when: /\b(?:srun|sbatch|salloc): (?:(?:unrecognized|invalid) option|option .{1,60}(?:requires an|ambiguous|doesn't allow)|(?:error|fatal): .{0,160}(?:invalid |not a valid|mutually exclusive|No command given|two different environment|More processors requested|configuration is not available|Memory (?:required by task|specification)|Only allocated \d|DOS line breaks|violates accounting))/i,
     unless: /credential|job ?id|protocol|authenticat|Invalid (?:argument|message|msg|user)|ignor/i,
@@ -167,7 +166,6 @@ export const jobRules: readonly Rule[] = [
   {
     ...job,
     id: "shell_error",
-    fallback: "command_line",
     phrases: [
       "syntax error",
       "unexpected EOF while looking",

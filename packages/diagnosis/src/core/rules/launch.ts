@@ -2,7 +2,6 @@ import type { Rule } from "./rule.ts";
 
 const launchFailure = {
   role: "exit",
-  fallback: "launcher_failed",
   isSpecific: true,
   ignoresLevel: true,
 } as const;
@@ -24,7 +23,6 @@ const runtime = String.raw`(?:error: pyxis: |${apptainer}|\benroot-\w+: |respons
 export const launchRules: readonly Rule[] = [
   {
     id: "container_gpu",
-    fallback: "gpu_unavailable",
     role: "cause",
     verdict: "node",
     phrases: ["nvidia-container-", "no healthy devices", "unhealthy devices nvidia"],
@@ -36,7 +34,6 @@ export const launchRules: readonly Rule[] = [
   },
   {
     id: "container_hook",
-    fallback: "gpu_unavailable",
     role: "symptom",
     phrases: ["nvidia-container-cli"],
     when: /nvidia-container-cli\S* .{0,40}error/,
@@ -48,7 +45,6 @@ export const launchRules: readonly Rule[] = [
   },
   {
     id: "container_host",
-    fallback: "launcher_failed",
     role: "cause",
     verdict: "node",
     phrases: ["loop device", "user namespace", "squashfuse", "/dev/fuse"],
@@ -59,7 +55,6 @@ export const launchRules: readonly Rule[] = [
   },
   {
     id: "container_request",
-    fallback: "command_line",
     role: "cause",
     verdict: "job",
     phrases: runtimePhrases,
@@ -73,7 +68,6 @@ export const launchRules: readonly Rule[] = [
   },
   {
     id: "container_path",
-    fallback: "unreadable_file",
     role: "symptom",
     phrases: runtimePhrases,
     when: new RegExp(
@@ -124,7 +118,6 @@ export const launchRules: readonly Rule[] = [
   },
   {
     id: "slurm_unavailable",
-    fallback: "launcher_failed",
     role: "cause",
     verdict: "scheduler",
     phrases: ["srun: ", "salloc: "],
@@ -159,7 +152,6 @@ export const launchRules: readonly Rule[] = [
   },
   {
     id: "step_unkillable",
-    fallback: "launcher_failed",
     role: "exit",
     ignoresLevel: true,
     phrases: ["DUE TO JOB NOT ENDING WITH SIGNALS"],
@@ -169,7 +161,6 @@ export const launchRules: readonly Rule[] = [
   },
   {
     id: "daemon_lost",
-    fallback: "peer_lost",
     role: "consequence",
     isSpecific: true,
     phrases: [

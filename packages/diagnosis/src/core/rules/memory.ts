@@ -82,7 +82,6 @@ export const memoryRules: readonly Rule[] = [
   },
   {
     id: "gpu_oom_at_start",
-    fallback: "gpu_unavailable",
     role: "symptom",
     phrases: [
       "PrimaryCtxRetain",
@@ -100,7 +99,6 @@ export const memoryRules: readonly Rule[] = [
   },
   {
     id: "gpu_occupied",
-    fallback: "gpu_unavailable",
     role: "symptom",
     phrases: [],
     resubmits: true,
@@ -111,7 +109,6 @@ export const memoryRules: readonly Rule[] = [
   {
     ...job,
     id: "gpu_shared",
-    fallback: "gpu_oom",
     phrases: [],
     summary: "CUDA out of memory on a GPU that several of the job's processes use",
     action:

@@ -42,7 +42,6 @@ export const networkRules: readonly Rule[] = [
   {
     ...network,
     id: "ib_failed",
-    fallback: "nccl_error",
     phrases: ["Got completion", "Call to ibv_", "NET/IB"],
     // A flushed request or a receiver that is not ready follows from another error.
     when: /Got completion.{0,120}(?:error|status)[ =](?:(?:[12489]|1[01])\b|IBV_WC_(?:LOC|REM)_)|Call to ibv_(?:modify_qp|create_[qc]p?|query_gid|alloc_pd|post_\w+) failed|incompatible devices|is incompatible with the local|failed devices out of/,
@@ -55,7 +54,6 @@ export const networkRules: readonly Rule[] = [
   {
     ...network,
     id: "net_plugin_missing",
-    fallback: "nccl_error",
     phrases: ["Error: network ", "any NET plugin"],
     when: /Error: network [\w -]{1,40} not found|Failed to initialize any NET/,
     isWeak: true,
@@ -75,7 +73,6 @@ export const networkRules: readonly Rule[] = [
   {
     ...network,
     id: "libfabric_unreachable",
-    fallback: "ib_retry_exceeded",
     phrases: libfabric,
     when: /UNDELIVERABLE|unreachable|No route to host|link (?:is )?down|Network is down|retr(?:y|ies).{0,12}exceeded/i,
     isWeak: true,
@@ -86,7 +83,6 @@ export const networkRules: readonly Rule[] = [
   {
     ...network,
     id: "libfabric_failed",
-    fallback: "peer_lost",
     phrases: libfabric,
     when: /completed with error|OFI poll failed|_handle_\w{0,20}error|Unable to retrieve completion/,
     // The peer closed its endpoint.
@@ -99,7 +95,6 @@ export const networkRules: readonly Rule[] = [
   {
     ...network,
     id: "name_resolution",
-    fallback: "no_route",
     phrases: ["Name or service not known", "failure in name resolution"],
     when: /NCCL|gloo|c10d|TCPStore|DistNetworkError|rendezvous|coordinat/i,
     unless: /IPv6 network addresses/,

@@ -68,7 +68,6 @@ export const nodeRules: readonly Rule[] = [
   {
     ...node,
     id: "nvls_fabric",
-    fallback: "fabric_manager",
     phrases: ["Failed to bind NVLink SHARP", "nvls.cc:"],
     when: /Failed to bind|Cuda failure (?:401|'the operation cannot)/,
     unless: /out of memory/,
@@ -81,7 +80,6 @@ export const nodeRules: readonly Rule[] = [
   {
     ...node,
     id: "imex_unavailable",
-    fallback: "cuda_error",
     phrases: ["Check the IMEX", "MNNVL is available but not", "failed for fabric handles"],
     isWeak: true,
     summary: "Multi-node NVLink (MNNVL) is unusable, because the IMEX channel or daemon is unavailable",
@@ -91,7 +89,6 @@ export const nodeRules: readonly Rule[] = [
   {
     ...node,
     id: "nvlink_p2p_disabled",
-    fallback: "cuda_error",
     phrases: ["P2P is disabled between NVLINK"],
     isWeak: true,
     summary: "Peer-to-peer access is disabled between GPUs that NVLink connects",

@@ -12,8 +12,6 @@ export type Role = "cause" | "symptom" | "consequence" | "exit" | "success";
 export interface Rule {
   /** Stored and transmitted, so it never changes. */
   readonly id: string;
-  /** For a rule that version 0.2.0 lacks, the closest one that it has, with the same verdict or none. */
-  readonly fallback?: string;
   readonly role: Role;
   /** Only a cause has one. */
   readonly verdict?: Verdict;

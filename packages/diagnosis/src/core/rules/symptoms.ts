@@ -22,7 +22,6 @@ export const symptomRules: readonly Rule[] = [
   {
     ...symptom,
     id: "irreproducible_result",
-    fallback: "gpu_kernel_fault",
     phrases: [
       "unexpected result is not reproducible",
       "Possible transient error!",
@@ -59,7 +58,6 @@ export const symptomRules: readonly Rule[] = [
   {
     ...symptom,
     id: "driver_too_old",
-    fallback: "gpu_unavailable",
     phrases: [
       "CUDA driver version is insufficient",
       "NVIDIA driver on your system is too old",
@@ -105,7 +103,6 @@ export const symptomRules: readonly Rule[] = [
   {
     ...symptom,
     id: "nvls_error",
-    fallback: "cuda_error",
     phrases: ["nvls.cc:", "Failed to bind NVLink SHARP"],
     when: /Cuda failure|Failed to bind/,
     summary: "NCCL could not use NVLink SHARP (NVLS)",
@@ -115,7 +112,6 @@ export const symptomRules: readonly Rule[] = [
   {
     ...symptom,
     id: "gpu_memory_sharing",
-    fallback: "cuda_error",
     phrases: [
       "FromShareableHandle",
       "ToShareableHandle",
@@ -191,7 +187,6 @@ export const symptomRules: readonly Rule[] = [
   {
     ...symptom,
     id: "nvshmem_failed",
-    fallback: "unclassified_error",
     phrases: [
       "nvshmem initialization failed",
       "non-zero status: ",
@@ -241,7 +236,6 @@ export const symptomRules: readonly Rule[] = [
   {
     ...symptom,
     id: "service_error",
-    fallback: "unclassified_error",
     phrases: [],
     summary: "A request to an HTTP service or object store failed",
     action:
