@@ -186,16 +186,6 @@ describe.each(["22.05", "24.11"] as const)("Slurm %s, as a non-root SlurmUser", 
       expect(await control.read(id)).toMatchObject({ state: "pending", hasOtherHold: true });
   });
 
-  it("sees an administrator's hold on top of `requeuehold` where Slurm shows it", async () => {
-    const { id } = await start();
-    await slurm.ask("scontrol", "requeuehold", id);
-    const held = await until(id, "held");
-    await slurm.ask("scontrol", "hold", id);
-    expect((await control.read(id))?.state).toBe(version === "22.05" ? "held" : "pending");
-    await control.release(held);
-    expect(await control.read(id)).not.toHaveProperty("hasOtherHold");
-  });
-
   it.each([
     "--dependency=afterany:$SLURM_JOB_ID $0",
     "--dependency=afterok:$SLURM_JOB_ID --wrap=true",

@@ -127,10 +127,6 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     guarantee: 10,
     edits: [["recovery/src/requeue/intent-steps.ts", 'if (isOwn) return "held";', ""]],
   },
-  "lifted-job-hold": {
-    guarantee: 10,
-    edits: [["recovery/src/requeue/open-requeues.ts", "if (!intent.hasNoHold) await", "await"]],
-  },
   "abandoned-reservation": {
     guarantee: 10,
     needsBusyCluster: true,

@@ -150,7 +150,6 @@ export class JobQueue {
           if (job !== undefined) record("endReservation", job.id);
           this.#endReservation(name);
         }),
-      release: ({ id }) => update("resume", id, (job) => Object.assign(job, { hold: null })),
     };
   }
 

@@ -12,7 +12,7 @@ export interface QueuedJob {
    * `held`: in the hold of `scontrol requeuehold`, with its processes gone. `pending`: queued, or under any other hold.
    * `ended`: any final state except FAILED. `other`: suspended, configuring and the like.
    *
-   * A second hold on top of the requeue's is invisible, except for an administrator's in versions after 22.05.
+   * A second hold on top of the requeue's is invisible.
    */
   readonly state: "running" | "completing" | "failed" | "held" | "pending" | "ended" | "other";
   /** True in the state `held`, and while the job is completing on its way there, even if it was canceled meanwhile. */
@@ -113,6 +113,4 @@ export interface JobControl {
   attach(job: QueuedJob, name: string | null): Promise<void>;
   /** It does nothing if the reservation does not exist. */
   endReservation(name: string): Promise<void>;
-  /** Only for the holds that version 0.3.0 placed. */
-  release(job: QueuedJob): Promise<void>;
 }

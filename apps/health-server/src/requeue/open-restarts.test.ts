@@ -27,16 +27,6 @@ const audit = async ({ server }: RequeueScene): Promise<string[]> =>
     ([, summary = "", outcome]) => `${summary.replace(/job 7[^,]*/, "job")} ${outcome}`,
   ).sort();
 
-/** Applies to the reads that follow the removal of the start delay. */
-function afterResume(change: Change): Change {
-  return (scene) => {
-    scene.slurm.read = async () => {
-      if (scene.commands.includes("resume")) await change(scene);
-      return scene.queued;
-    };
-  };
-}
-
 /** A failed job, just after its requeue. */
 async function requeuedScene(): Promise<RequeueScene> {
   const scene = await failedScene();
@@ -226,41 +216,10 @@ describe("a requeued job", () => {
     expect(scene.commands).toEqual(restartElsewhere);
   });
 
-  it.each<[Change, string, readonly string[]]>([
-    [job({}), "released", ["exclude gpu-1", "resume", "release"]],
-    [job({ state: "pending", hasRequeueHold: false, hasOtherHold: true }), "abandoned", []],
-    [job({ restarts: 2 }), "abandoned", []],
-    [
-      afterResume(({ server }) => Object.assign(server, { hasLease: false })),
-      "",
-      ["exclude gpu-1", "resume"],
-    ],
-    [
-      afterResume(() => new Promise((resolve) => setTimeout(resolve, 31_000))),
-      "held",
-      ["exclude gpu-1", "resume"],
-    ],
-    [
-      (scene) => {
-        scene.conflict = { kind: "successor", job: "8" };
-        scene.slurm.postpone = scene.slurm.resume = () => Promise.reject(rejected);
-      },
-      "held",
-      [],
-    ],
-    [
-      (scene) =>
-        Object.assign(scene.slurm, {
-          resume: async () => scene.change({ state: "pending", hasRequeueHold: false, hasOtherHold: true }),
-        }),
-      "abandoned",
-      ["exclude gpu-1"],
-    ],
-  ])("is released only from the hold that version 0.3.0 placed, case %#", async (change, state, commands) => {
+  it("is closed without lifting the hold if version 0.3.0 stored it", async () => {
     const scene = await RequeueScene.create();
     scene.run = null;
     scene.change({ state: "held", hasRequeueHold: true, restarts: 1 });
-    change(scene);
     const intent: RequeueIntent = {
       ...{
         job: { kind: "slurm", id: "7", name: "train", user: "alice" },
@@ -275,7 +234,7 @@ describe("a requeued job", () => {
     const value = JSON.stringify({ ...scene.server.overview.operatorDecisions(), requeues: [intent] });
     scene.server.emit({ type: "agreed", agreed: { value, stamp: "1.2", confirmed: true } });
     await scene.pass(60);
-    expect([await scene.decisions(), scene.commands]).toEqual([state, commands]);
+    expect([await scene.decisions(), scene.commands]).toEqual(["abandoned", []]);
   });
 });
 

@@ -53,7 +53,6 @@ export class RequeueScene {
     attach: async (_, reservation) =>
       reservation === null ? this.#apply("detach", {}) : this.#apply("attach", { reservation }),
     endReservation: async (name) => void this.reservations.delete(name),
-    release: async () => this.#apply("release", { state: "pending", hasRequeueHold: false }),
   };
 
   private constructor(server: RecoveryServer) {

@@ -20,12 +20,7 @@ export const requeuePolicySchema = z
     mode: z.enum(["off", "advise", "act"]).catch("off"),
     problem: z.string().optional().describe("Why the leader cannot restart jobs."),
     limit: z.int().optional().describe("The most restarts that a job's owner can allow. The default is 3."),
-    reservations: z
-      .boolean()
-      .optional()
-      .describe(
-        "Whether a restart reserves the job's healthy nodes. False if that is enabled, but a server is too old.",
-      ),
+    reservations: z.boolean().optional().describe("Whether a restart reserves the job's healthy nodes."),
     warnings: z.array(z.string()).optional().describe("Slurm settings that can prevent restarts."),
   })
   .meta({ id: "RequeuePolicy", description: "The `requeue` settings in the leader's rules file." });
@@ -90,7 +85,7 @@ export const requeueIntentSchema = interruptedAttempt.extend({
   limit: z.int(),
   /** `planned`: Slurm may or may not have received the requeue. `held`: the job is requeued, and its start postponed. */
   stage: z.enum(["planned", "held", "released", "abandoned"]),
-  /** Absent if version 0.3.0 began the restart, with a hold that must be released. */
+  /** Only for 0.4.0 leaders, which otherwise release a hold of the job. */
   hasNoHold: z.boolean().optional(),
   /** The job was found requeued after a request whose outcome is unknown. */
   isUnconfirmed: z.boolean().optional(),

@@ -22,7 +22,7 @@ export function isOpen({ stage }: RequeueIntent): boolean {
 /** What follows from the job's state for an open intent. No step repeats the requeue, which would kill the next attempt. */
 export function nextStep(intent: RequeueIntent, found: QueuedJob | null): IntentStep {
   const job = found?.uid === intent.uid ? found : null;
-  const isOwn = job?.restarts === intent.attempt + 1 && job.hasRequeueHold === !intent.hasNoHold;
+  const isOwn = job?.restarts === intent.attempt + 1 && !job.hasRequeueHold;
   if (intent.stage === "planned") {
     if (isOwn) return "held";
     return job?.restarts === intent.attempt && job.submittedAt === intent.submittedAt
@@ -32,7 +32,7 @@ export function nextStep(intent: RequeueIntent, found: QueuedJob | null): Intent
   if (job === null || job.restarts <= intent.attempt || job.state === "ended") return "abandoned";
   if (isOwn) {
     if (job.state === "completing") return "wait";
-    if (job.state === "pending" || job.state === "held") return "resume";
+    if (job.state === "pending") return "resume";
   }
   return finalStage(job);
 }
@@ -76,9 +76,6 @@ export function intentRecord(intent: RequeueIntent, now: number): RequeueRecord 
   const text = [
     `Requeued (restart ${intent.number} of ${intent.limit})${ending}.`,
     isUnconfirmed && "Slurm's response was lost, so someone else may have requeued it.",
-    state === "stalled" &&
-      !intent.hasNoHold &&
-      "If Slurm refuses to release it, cancel it and submit it again.",
     state === "released" && readmit.length > 0 && `It no longer excludes ${readmit.join(", ")}.`,
     state === "released" && reservationText(intent),
     state === "released" &&

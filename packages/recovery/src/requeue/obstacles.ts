@@ -13,7 +13,7 @@ const explanations = {
   no_requeue: ["requeueing is disabled for it in Slurm", "Submit it with `#SBATCH --requeue`."],
   unverified: [
     "its processes cannot be matched to the Slurm job",
-    "Run the ranks as the job's user. Each node needs an agent newer than 0.2.0 that is named after its Slurm node.",
+    "Run the ranks as the job's user. Each node needs an agent that is named after its Slurm node.",
   ],
   truncates: [
     "the next attempt could overwrite its output",

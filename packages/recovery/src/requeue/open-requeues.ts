@@ -9,8 +9,6 @@ import { withdraw } from "./reservations.ts";
 
 /** A request that timed out, or that a dead leader sent, has arrived once Slurm has been responding for this long. */
 const inFlightSeconds = 20;
-/** After a longer read, the server may have been suspended, and the hold may no longer be ours. */
-const maxReadSeconds = 30;
 /** A job is read at every tick at first, and then at this interval. */
 const slowPoll = { afterSeconds: 90, seconds: 10 } as const;
 /** The try after this many failures lets the job start even if the queue is unreadable or an update fails. */
@@ -37,15 +35,14 @@ export function auditSummary({ job, cause }: RequeueIntent): string {
 
 /** Null if the finished restart changed nothing else that lasts. */
 function updateSummary(intent: RequeueIntent): string | null {
-  const { job, stage, hasNoHold, exclude, keepsNode, readmit = [], after } = intent;
+  const { job, exclude, keepsNode, readmit = [], after } = intent;
   const changes = [
     ...(exclude === null || keepsNode ? [] : [`excluding ${exclude}`]),
     ...readmit.map((node) => `no longer excluding ${node}`),
     ...(after === undefined ? [] : [`waiting for job ${after}`]),
   ];
-  const isRelease = !hasNoHold && stage === "released";
-  if (isOpen(intent) || (changes.length === 0 && !isRelease)) return null;
-  return [`${isRelease ? "Release" : "Update"} ${jobText(job)}`, ...changes].join(", ");
+  if (isOpen(intent) || changes.length === 0) return null;
+  return [`Update ${jobText(job)}`, ...changes].join(", ");
 }
 
 /** Finishes the restarts that this or an earlier leader began, regardless of the policy and the pause. */
@@ -110,7 +107,7 @@ export class OpenRequeues {
       await withdraw(links, intent);
       links.audit(auditSummary(intent), step === "unchanged" ? "failed" : "unknown");
     } else if (step === "held") {
-      await links.propose("requeue", { ...intent, stage: step, isUnconfirmed: intent.hasNoHold === true });
+      await links.propose("requeue", { ...intent, stage: step, isUnconfirmed: true });
     } else if (step === "wait" || step === "resume") {
       await this.#update(intent, job as QueuedJob, poll).catch((error: unknown) => {
         poll.isPostponed = undefined;
@@ -151,7 +148,7 @@ export class OpenRequeues {
     const conflict = await slurm.conflict(job, null, intent.at).catch(tolerate);
     const copy = conflict !== null && "job" in conflict ? conflict.job : undefined;
     // The dependency is not optional while the job can be kept from starting.
-    const canWait = conflict?.kind === "successor" && (poll.isPostponed || !intent.hasNoHold);
+    const canWait = conflict?.kind === "successor" && poll.isPostponed;
     links.assertLeader();
     if (canWait) await slurm.resume(job, copy);
     const isDelayed = !canWait && !(await succeeds(() => slurm.resume(job)));
@@ -160,15 +157,11 @@ export class OpenRequeues {
 
   async #confirm(intent: RequeueIntent): Promise<void> {
     const links = this.#links;
-    const readAt = links.nowSeconds();
     const job = await links.slurm().read(intent.job.id);
     const step = nextStep(intent, job);
-    if (links.nowSeconds() - readAt > maxReadSeconds) return;
     links.assertLeader();
     if (step === "released" || step === "abandoned") return await this.#finish(intent, step, job);
-    if (job === null || step !== "resume") return;
-    if (!intent.hasNoHold) await links.slurm().release(job);
-    await this.#finish(intent, intent.hasNoHold ? finalStage(job) : "released", job);
+    if (job !== null && step === "resume") await this.#finish(intent, finalStage(job), job);
   }
 
   async #finish(intent: RequeueIntent, stage: RequeueIntent["stage"], job: QueuedJob | null): Promise<void> {

@@ -97,15 +97,6 @@ it.each([
   expect(await read()).toMatchObject({ state, hasRequeueHold });
 });
 
-it.each([
-  [7, "pending"],
-  [8, "held"],
-])("with an administrator's hold on task %i, task 7 is %s", async (id, state) => {
-  queue = [{ ...own, State: "PENDING", Reason: hold }];
-  responses = { "--json": `{"array_job_id": 7, "job_id": ${id}, "state_reason": "JobHeldAdmin"}` };
-  expect(await read()).toMatchObject({ state });
-});
-
 it("merges the task's exclusions on Slurm 22.05, and starts it 2 s after the requeue", async () => {
   responses = {
     ExcNodes: new output.CommandFailure("Invalid job format specification"),

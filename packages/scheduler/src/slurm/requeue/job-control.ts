@@ -2,7 +2,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { errorText, SchedulerError } from "@ringrift/protocol/internal";
 import type { ExclusionChange, JobControl, QueuedJob, RequeueConflict } from "../../job-control.ts";
 import { failedWith, runSlurm, type SlurmCall } from "../commands.ts";
-import { hasAdminHold } from "./admin-hold.ts";
 import { findDeletedNode } from "./deleted-node.ts";
 import { ownSuccessor } from "./own-successor.ts";
 import { queueRows, readExclusions, readRow, unknownField } from "./queue-rows.ts";
@@ -108,11 +107,7 @@ export function createJobControl(call: SlurmCall): JobControl {
   }
 
   return {
-    async read(id) {
-      const job = await readJob(id);
-      const isOverruled = job?.state === "held" && hasExclusionField && (await hasAdminHold(call, id));
-      return isOverruled ? { ...job, state: "pending", hasRequeueHold: false, hasOtherHold: true } : job;
-    },
+    read: readJob,
     conflict,
     async queuedSuccessor(job) {
       const found = await conflict(job, null, Date.now() / 1000);
@@ -130,7 +125,6 @@ export function createJobControl(call: SlurmCall): JobControl {
     },
     ...createReservations(call, placementOf),
     attach: async (job, name) => await update(job, null, [`ReservationName=${name ?? ""}`]),
-    release: async (job) => await change("release", targetOf(job)),
   };
 }
 
