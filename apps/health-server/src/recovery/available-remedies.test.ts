@@ -25,7 +25,6 @@ it.each<[string, Change, string[] | undefined]>([
     ({ slurm }) => Object.assign(slurm, { rebootWarnings: async () => [{ preventsReboot: true }] }),
     [],
   ],
-  ["an older server", (server) => Object.assign(server, { isUpgraded: false }), []],
   ["a server on the host", (server) => Object.assign(server, { serverUrl: "ws://gpu-1.invalid/mesh" }), []],
   [
     "a second fault that a reboot hides",

@@ -168,7 +168,6 @@ it("does not apply an old request to a later drain with the same reason", async 
 });
 
 it.each<[string, Change]>([
-  ["SERVER_TOO_OLD", (server) => Object.assign(server, { isUpgraded: false })],
   ["A health-server runs", (server) => Object.assign(server, { serverUrl: "ws://gpu-1/mesh" })],
   ["retired", (server) => server.request("POST", "nodes/gpu-1/retire")],
   ["scheduler state is", ({ slurm }) => [slurm.set("gpu-1", ""), slurm.amend("gpu-1", { state: "down" })]],

@@ -30,7 +30,6 @@ it.each<[string, string, Change]>([
   ["the node is in service", "NODE_NOT_DRAINED", ({ slurm }) => slurm.set("gpu-1", null)],
   ["a job is running", "NODE_NOT_EMPTY", ({ slurm }) => slurm.amend("gpu-1", { jobs: 1 })],
   ["the job count is unknown", "NODE_NOT_EMPTY", ({ slurm }) => slurm.amend("gpu-1", { jobs: null })],
-  ["a server is not upgraded", "SERVER_TOO_OLD", (server) => Object.assign(server, { isUpgraded: false })],
 ])("refuses a validation if %s", async (_, code, change) => {
   const server = await drained();
   change(server);

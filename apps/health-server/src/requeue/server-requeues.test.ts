@@ -35,11 +35,6 @@ describe("a hung job", () => {
     ["the policy is advise", mode("advise"), "advised"],
     ["automation is paused", pause, "waiting paused"],
     [
-      "a server is too old",
-      ({ server }) => Object.assign(server, { isUpgraded: false }),
-      "waiting unavailable",
-    ],
-    [
       "its diagnosis is not saved",
       ({ server }) => Object.assign(server.overview.events, { query: async () => [] }),
       "waiting unsaved",
@@ -62,7 +57,7 @@ describe("a hung job", () => {
     ["its ranks belong to another user", job({ uid: 1001 }), ""],
     ["its ranks run outside its allocation", job({ nodes: ["gpu-2"] }), "refused unverified"],
     ["no rank runs on its batch node", job({ nodes: ["gpu-0", "gpu-1"] }), "refused output_unchecked"],
-    ["its agent is too old", set({ run: { requeue: undefined } }), "refused unverified"],
+    ["its agent cannot verify the job", set({ run: { requeue: undefined } }), "refused unverified"],
     [
       "it truncates its output",
       set({ run: { requeue: { target: "7", appends: false, uid: 1000 } } }),

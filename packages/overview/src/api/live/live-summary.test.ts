@@ -75,7 +75,7 @@ it("shows who acknowledged a fault, and sorts it after unacknowledged faults", (
 
 it("has one card for the same fault on several nodes, with one command for all", () => {
   const host = createHost({ members: ["a", "b", "c"].map((id) => member(id)) });
-  const lost = { ...lostGpu, action: "Drain the node, then reboot it." };
+  const lost = { ...lostGpu, action: "Drain the node, then reboot it.", remedy: undefined };
   for (const id of ["a", "b"]) host.report(id, { faults: [full, lost] });
   host.report("c");
   host.at(0);
@@ -88,7 +88,7 @@ it("has one card for the same fault on several nodes, with one command for all",
 
 it("lists drained nodes, and offers no command to drain them again", () => {
   const host = createHost({ members: ["a", "b"].map((id) => member(id)) });
-  const lost = { ...lostGpu, action: "Drain the node, then reboot it." };
+  const lost = { ...lostGpu, action: "Drain the node, then reboot it.", remedy: undefined };
   for (const id of ["a", "b"]) host.report(id, { faults: [lost] });
   host.at(0);
   host.at(11);
