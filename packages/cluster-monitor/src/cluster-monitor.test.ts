@@ -85,14 +85,12 @@ describe("the table of nodes", () => {
     expect(monitor.node("a", start)).toMatchObject({
       lastSeenSeconds: 0,
       reportAgeSeconds: 0,
-      knownSeconds: 0,
     });
     monitor.applyMembers([sighting({ link: "suspect", lastSeenSeconds: 3 })], start + 20);
     expect(monitor.node("a", start + 20)).toMatchObject({
       link: "suspect",
       lastSeenSeconds: 3,
       reportAgeSeconds: 20,
-      knownSeconds: 17,
     });
   });
 
@@ -246,7 +244,7 @@ describe("a node over time", () => {
     const after = createClusterMonitor();
     after.restore(before.known());
     expect([...after.nodes(start + 1100)]).toMatchObject([
-      { id: "a", sighted: false, link: "down", lastSeenSeconds: 140, knownSeconds: 960 },
+      { id: "a", sighted: false, link: "down", lastSeenSeconds: 140 },
     ]);
   });
 

@@ -44,8 +44,6 @@ export interface NodeRecord extends NodeFacts {
   readonly version: string;
   /** Null when it was never seen. */
   readonly lastSeenSeconds: number | null;
-  /** From its first sign of life to its last one. */
-  readonly knownSeconds: number;
   /** For how long it has answered this process without a break; 0 while it does not. */
   readonly answersSeconds: number;
   /** By this process' clock, since a node's own clock may be wrong; null when it never reported. */
@@ -125,8 +123,6 @@ export interface DroppedCounts {
 
 /** As many as one report may hold. */
 const maxChecksPerNode = 200;
-/** Servers up to 0.2.0 drop a node that shuts down cleanly after a shorter membership. */
-export const briefStaySeconds = 600;
 /** By then the connection of a silent node is closed, so it sends a full report if it returns. */
 const keepReadingsSeconds = 30;
 /** Servers pass on reports of an earlier start for a moment. */
@@ -469,7 +465,6 @@ function record(id: string, entry: Entry, nowSeconds: number, topology?: Topolog
     hostAnswers: sighting?.link === "down" && sighting.hostAnswers === true,
     version: report?.version ?? sighting?.version ?? "",
     lastSeenSeconds: lastSeenAt === null ? null : Math.max(0, nowSeconds - lastSeenAt),
-    knownSeconds: lastSeenAt === null ? 0 : Math.max(0, lastSeenAt - entry.knownSince),
     answersSeconds: entry.answersSince === null ? 0 : Math.max(0, nowSeconds - entry.answersSince),
     reportAgeSeconds: report === null ? null : Math.max(0, nowSeconds - entry.reportedAt),
     reportsForSeconds: report === null ? 0 : Math.max(0, nowSeconds - entry.reportsSince),

@@ -62,7 +62,7 @@ export class Topology {
   ): void {
     for (const id of new Set([...this.#entries.keys(), ...found.keys()])) {
       const { [source]: before, "nvidia-smi": own } = this.#entries.get(id)?.sources ?? {};
-      // GPU Feature Discovery removes its label while the fabric is down, and older agents report no domain.
+      // GPU Feature Discovery removes its label while the fabric is down, and the agent may report no domain.
       const keepsDomain = own === undefined && fabricUuid.test(before?.nvlink_domain ?? "");
       const kept = isOnline(id) ? { nvlink_domain: keepsDomain ? before?.nvlink_domain : undefined } : before;
       this.#set(id, source, { ...kept, ...found.get(id) });

@@ -26,7 +26,7 @@ import type { Packet } from "./packet.ts";
 import type { SimulatedClock } from "./simulated-clock.ts";
 
 export interface VoterOptions extends ElectionOptions {
-  /** It is of the release before: it has no list, and counts by its start command. */
+  /** It has no list, and counts by its start command, as in the library's example. */
   readonly isWithoutList?: boolean;
 }
 

@@ -182,7 +182,7 @@ export function simulate(options: SimulationOptions, log?: (line: string) => voi
       queue.now,
     );
     clocks.set(self, clock);
-    const isWithoutList = mixedVersions && !changes && !isNewer(self);
+    const isWithoutList = mixedVersions && !changes;
     return createSimulatedVoter(
       { self, voters: command, timing: defaultElectionTiming, random: random.next, isWithoutList },
       clock,

@@ -320,7 +320,7 @@ export interface Mesh {
    *
    * @throws RingRiftError, as a rejection. Nothing was changed: `NO_LEADER`, `BAD_SERVERS`,
    *   `SERVER_UNKNOWN`, `SERVER_NOT_READY` (the new one does not answer, or differs),
-   *   `SERVERS_FIXED` (an older server, or a custom elector), `SERVERS_UNSAFE` (no majority would be
+   *   `SERVERS_FIXED` (a custom elector), `SERVERS_UNSAFE` (no majority would be
    *   left; a reset beside a leader), `SERVERS_BUSY`, `NOT_A_SERVER`. Outcome unknown, look again:
    *   `NOT_AGREED`, after 25 s at the latest.
    */
@@ -338,7 +338,7 @@ export interface Mesh {
   sendHistory(message: HistoryMessage, to: string | null): void;
   /**
    * Sends an audit message to a server. Without `to`, a server sends it to all others, and an agent to any one.
-   * Returns the recipients, which exclude disconnected servers and older versions.
+   * Returns the recipients, which exclude disconnected servers.
    */
   sendAudit(message: AuditMessage, to?: string): readonly string[];
   /**
@@ -379,7 +379,7 @@ export interface Mesh {
    * Removes agents from the tables given to `syncNodes` on all servers, except for agents that are responding. Resolves
    * once a quorum has removed them.
    *
-   * @throws RingRiftError, as a rejection. Nothing was changed: `NO_LEADER`, `SERVER_TOO_OLD`, `NOT_A_SERVER`.
+   * @throws RingRiftError, as a rejection. Nothing was changed: `NO_LEADER`, `NOT_A_SERVER`.
    *   Outcome unknown: `NOT_AGREED`, after 4 s.
    */
   forgetNodes(departures: Departures): Promise<void>;

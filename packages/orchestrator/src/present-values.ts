@@ -18,7 +18,7 @@ const noValues = {
 
 /**
  * The values of a node without those of its lost GPUs. The kernel log and the PCI bus show a loss
- * before nvidia-smi runs again, and older agents go on sending its last answer.
+ * before nvidia-smi runs again.
  *
  * A lost GPU keeps its name, its bus id and its counts of errors. `formerIndex` is the number that it had.
  */

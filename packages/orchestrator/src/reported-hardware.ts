@@ -16,8 +16,6 @@ interface Hardware {
   kernel?: string | undefined;
   /** By GPU UUID. */
   vbios?: ReadonlyMap<string, string>;
-  /** Agents up to 0.3.0 report only this one, and only the oldest firmware of each adapter model. */
-  oldestVbios?: string | undefined;
   adapters?: readonly { readonly model: string; readonly value: string | undefined }[];
 }
 
@@ -37,22 +35,16 @@ export class ReportedHardware {
     this.#nodes.set(id, known);
     if (gpus !== null) known.gpus = gpus;
     known.driver = textOf(detailsOf(report, "gpu").driverVersion) ?? known.driver;
-    const { kernel, profile, vbios, adapters } = detailsOf(report, "machine");
+    const { kernel, vbios, adapters } = detailsOf(report, "machine");
     if (kernel === undefined) return;
-    const versions = fieldsOf(fieldsOf(profile).versions);
     known.kernel = textOf(kernel);
-    known.oldestVbios = textOf(versions.VBIOS) ?? known.oldestVbios;
     // A lost GPU is still listed, but nvidia-smi no longer reports its VBIOS.
     const kept = [...(known.vbios ?? [])].filter(([uuid]) => known.gpus?.some((gpu) => gpu.uuid === uuid));
     const current = Object.entries(fieldsOf(vbios)).slice(0, maxComponents);
     known.vbios = new Map([...kept, ...current.map(([uuid, value]) => [uuid, textOf(value) ?? ""] as const)]);
-    const cards = Array.isArray(adapters)
-      ? adapters.map(fieldsOf)
-      : Object.entries(versions).flatMap(([name, firmware]) =>
-          name.endsWith(" firmware") ? { type: name.slice(0, -" firmware".length), firmware } : [],
-        );
-    if (Array.isArray(adapters) || cards.length > 0)
-      known.adapters = cards
+    if (Array.isArray(adapters))
+      known.adapters = adapters
+        .map(fieldsOf)
         .slice(0, maxComponents)
         .map(({ type, firmware }) => ({ model: textOf(type) ?? "RDMA", value: textOf(firmware) }));
   }
@@ -76,13 +68,13 @@ export class ReportedHardware {
 
   /** The one definition of the inventory attributes. */
   inventoryOf(node: NodeHealth): Record<InventoryAttribute, InventoryEntry[]> {
-    const { gpus, driver, kernel, vbios, oldestVbios, adapters } = this.#nodes.get(node.id) ?? {};
+    const { gpus, driver, kernel, vbios, adapters } = this.#nodes.get(node.id) ?? {};
     const isGpuOld = textOf(detailsOf(node, "gpu").driverVersion) === undefined;
     const isHostOld = detailsOf(node, "machine").kernel === undefined;
     const named = gpus?.some(({ name }) => name !== "") ? gpus.filter(({ name }) => name !== "") : gpus;
     const boards = named?.map(({ name, uuid }) => ({
       model: textOf(gpuModelName(name)),
-      value: textOf(vbios?.size ? vbios.get(uuid) : oldestVbios),
+      value: textOf(vbios?.get(uuid)),
     }));
     return {
       model: distinct(

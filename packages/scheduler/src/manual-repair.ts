@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Drain } from "@ringrift/protocol";
 import { type ManualRepair, manualRepairMark } from "@ringrift/protocol/internal";
-import { isSlurmReason, resemblesSlurmReason, withoutSlurmText } from "./slurm/own-reasons.ts";
+import { isSlurmReason, withoutSlurmText } from "./slurm/own-reasons.ts";
 
 /** Whether an operator, the scheduler or another tool drained the node, for a purpose that a repair does not end. */
 export function isForeignDrain({ alert, reason }: Drain): boolean {
@@ -11,7 +11,7 @@ export function isForeignDrain({ alert, reason }: Drain): boolean {
 /** An operator's reason in a form that cannot be mistaken for one of our marks, or for a reason of Slurm. */
 export function manualReason(reason: string): string {
   const text = reason.replaceAll(/\s+/g, " ").trim();
-  return /^ringrift(?::|-repair:|-manual-repair)/.test(text) || resemblesSlurmReason(text)
+  return /^ringrift(?::|-repair:|-manual-repair)/.test(text) || isSlurmReason(text)
     ? `Manual drain: ${text}`
     : reason;
 }

@@ -77,11 +77,7 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
   const acknowledge = async (selection: AlertSelection, fields: Acknowledgement): Promise<unknown> => {
     const plain = { type: "acknowledge", ...fields, alerts: selectedIds(selection) } as const;
     if (Object.keys(selection.members).length === 0) return await parts.propose(plain);
-    return await parts.propose({ ...plain, ...selection }).catch((error: unknown) => {
-      // A leader of version 0.3.0 or older rejects `members`.
-      if (error instanceof RingRiftError && error.code === "PROPOSAL_INVALID") return parts.propose(plain);
-      throw error;
-    });
+    return await parts.propose({ ...plain, ...selection });
   };
   const onAlerts = {
     parameters: { ids: "Comma-separated IDs of open alerts." },

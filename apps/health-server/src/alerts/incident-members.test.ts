@@ -1,5 +1,5 @@
 import { alertRows, applyProposal, type Proposal, proposalText } from "@ringrift/orchestrator/internal";
-import { type Alert, createFault, type FaultKind, RingRiftError } from "@ringrift/protocol";
+import { type Alert, createFault, type FaultKind } from "@ringrift/protocol";
 import type { AlertList } from "@ringrift/protocol/internal";
 import { beforeEach, describe, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
@@ -8,7 +8,6 @@ import { addAlertRoutes } from "./alert-routes.ts";
 const token = "t".repeat(32);
 let alerts: readonly Alert[];
 let decisions: string;
-let isLeaderOld: boolean;
 
 const idOf = (name: string): string => name.padEnd(10, "0");
 const nameOf = ({ id }: { id: string }): string => id.replaceAll("0", "");
@@ -34,8 +33,6 @@ async function post(action: "ack" | "unack", names: string, by = "anna"): Promis
     resolvedAlerts: expect.unreachable as never,
     wallSeconds: () => 1000,
     propose: async (proposal: Proposal) => {
-      if (isLeaderOld && "members" in proposal)
-        throw new RingRiftError("Rejected.", { code: "PROPOSAL_INVALID" });
       decisions = applyProposal(decisions, proposalText(proposal));
     },
   });
@@ -64,7 +61,6 @@ describe.each([
   };
   beforeEach(() => {
     decisions = "";
-    isLeaderOld = false;
     begin();
   });
 
@@ -130,11 +126,5 @@ describe.each([
     await post("ack", "a b c");
     await post("unack", request);
     expect(acknowledged()).toBe(left);
-  });
-
-  it("are still acknowledged by an older leader", async () => {
-    isLeaderOld = true;
-    expect(await post("ack", "a b c")).toBe("a b c rack");
-    expect(acknowledged()).toBe("a b c rack");
   });
 });

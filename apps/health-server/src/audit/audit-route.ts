@@ -67,10 +67,7 @@ function gaps(
 ): string[] {
   const absent = (mesh.status().servers ?? [])
     .filter(({ isSelf, isListed, name }) => isListed && !isSelf && !audit.peers.includes(name ?? ""))
-    .map(
-      ({ name, voter }) =>
-        `Entries from ${name ?? voter} may be missing: it is unreachable or runs an older version.`,
-    );
+    .map(({ name, voter }) => `Entries from ${name ?? voter} may be missing: it is unreachable.`);
   const trimmed = categories.flatMap((category) => {
     const from = audit.table(category).completeSince ?? 0;
     return from > since

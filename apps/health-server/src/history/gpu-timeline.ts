@@ -24,7 +24,7 @@ export class GpuTimeline {
   readonly errors: LoggedError[] = [];
   readonly #byUuid: ReadonlyMap<string | null, InventoryGpu>;
 
-  /** @param current Identifies the GPUs of an older agent, which records no inventory. */
+  /** @param current Identifies the GPUs of errors that were recorded without an inventory. */
   constructor(events: readonly RecordedEvent[], current: readonly InventoryGpu[]) {
     for (const { name, data, time } of events.toSorted((a, b) => a.time - b.time)) {
       const event = readOccurrence(name, data);

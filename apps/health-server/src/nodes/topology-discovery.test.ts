@@ -78,7 +78,7 @@ it("queries once a minute, sooner for a new node, and never as a follower", asyn
   expect(topology).toHaveBeenCalledTimes(2);
 });
 
-it("a new server has all labels before it leads, also after an older leader and without a scheduler", async () => {
+it("a new server has all labels before it leads, also after a view without labels and without a scheduler", async () => {
   links.b = "down";
   await wait(1);
   const view = inflateView(

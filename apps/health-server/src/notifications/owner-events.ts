@@ -146,7 +146,7 @@ export function ownerRequeue(record: RequeueRecord, recipient: Recipient): Owner
   };
 }
 
-/** Without the final state, a preempted job may be back in the queue. Older agents do not report that. */
+/** Without the final state, a preempted job may be back in the queue. */
 function endType({ record }: EndedAttempt): OwnerEvent["type"] {
   return record.job.outcome === "preempted" && record.awaitsScheduler ? "ended" : "failed";
 }

@@ -11,7 +11,7 @@ export interface PersistedVote {
   readonly votedFor: string | null;
   /** Its copy of the value that the voters agree on; absent before the first. */
   readonly copy?: AgreedCopy | undefined;
-  /** The list of servers. A voter without one counts by its start command, as those before version 4 of the frames. */
+  /** The list of servers. A voter without one counts by its start command. */
   readonly list?: ServerList | undefined;
 }
 

@@ -1,6 +1,6 @@
 import { difference } from "./server-list.ts";
 
-// Until a leader has written the list, as among servers of an older version, each server counts by its start command. Majorities
+// Until a leader has written the list, each server counts by its start command. Majorities
 // of two lists always have a voter in common only when the lists differ by one server. So such a list may change by one server at
 // a time, and only after a leader was known with it: then a majority uses it, and none can form with the list before.
 

@@ -184,7 +184,7 @@ it("Four states of a daemon are faults, and the others are none", () => {
   expect(faulty).toEqual(["failed", "degraded", "start_refused", "stuck"]);
 });
 
-it("A crash loop without numbers, as an older agent sends it, has a text all the same", () => {
+it("A crash loop without numbers has a text all the same", () => {
   const health: DaemonHealth = { ...trainer().health(now), state: "degraded" };
   expect(daemonFaults([health])).toMatchObject([
     { summary: "Daemon trainer is in a crash loop", evidence: "Last exit: unknown" },

@@ -88,7 +88,7 @@ function faultOf(daemon: DaemonHealth): Fault | null {
   }
 }
 
-/** `crashed 5 times in 2 minutes`. An older agent sends no numbers. */
+/** `crashed 5 times in 2 minutes`. */
 function crashText(loop: DaemonHealth["crashLoop"]): string {
   if (loop === undefined || loop.crashes < 2) return "is in a crash loop";
   return `crashed ${loop.crashes} times in ${spanText(loop.windowSeconds)}`;

@@ -1,5 +1,5 @@
 import type { KnownStart } from "@ringrift/protocol";
-import { type HistoryState, maxKnownStarts, type StoredStart } from "@ringrift/protocol/internal";
+import type { HistoryState, StoredStart } from "@ringrift/protocol/internal";
 import type { EventLog } from "../event-log.ts";
 import type { EventFetcher } from "./event-fetcher.ts";
 import type { PeerRequests, PeerResponse } from "./peer-requests.ts";
@@ -15,8 +15,7 @@ export interface ComparisonParts {
 
 export interface Comparison {
   readonly peer: string;
-  /** Undefined for versions up to 0.2.0, which report neither their state nor their old starts. */
-  readonly theirs: HistoryState | undefined;
+  readonly theirs: HistoryState;
   /** Called with the time of the last event of each start that this server lacks. */
   onBehind(time: number): void;
 }
@@ -31,7 +30,7 @@ export async function copyMissing(parts: ComparisonParts, comparison: Comparison
   const { peer, theirs, onBehind } = comparison;
   const { generation } = replica;
   const own = await replica.flush();
-  const reachesFurther = (theirs?.since ?? 0) < own.since;
+  const reachesFurther = theirs.since < own.since;
   const trimmedBefore = own.isPending || reachesFurther ? 0 : await replica.oldest();
   const held = async (starts: readonly KnownStart[]): Promise<readonly number[]> => {
     await replica.flush();
@@ -45,11 +44,11 @@ export async function copyMissing(parts: ComparisonParts, comparison: Comparison
   };
   const verify = ({ replica: current }: PeerResponse, isShort: boolean): void => {
     if (replica.generation !== generation) throw new Error("Events were lost during the comparison.");
-    if (theirs !== undefined && (isShort || current === undefined || current.since > theirs.since))
+    if (isShort || current === undefined || current.since > theirs.since)
       throw new Error(`The history of ${peer} changed during the comparison.`);
   };
   let isOutdated = false;
-  for await (const listed of theirs === undefined ? knownPages(log) : storedPages(parts, peer, verify)) {
+  for await (const listed of storedPages(parts, peer, verify)) {
     const bounds = await held(listed);
     const starts = listed.filter(
       ({ upTo, time }, index) => upTo > (bounds[index] ?? 0) && time >= trimmedBefore,
@@ -72,12 +71,6 @@ async function hasGapAfter(
   for (const start of shorter)
     if ((await replica.eventsAfter(start))[0]?.number !== start.upTo + 1) return true;
   return false;
-}
-
-function* knownPages(log: EventLog): Generator<readonly StoredStart[]> {
-  const starts = log.known.all();
-  while (starts.length > 0)
-    yield starts.splice(-maxKnownStarts).map((start) => ({ ...start, time: Number.POSITIVE_INFINITY }));
 }
 
 async function* storedPages(

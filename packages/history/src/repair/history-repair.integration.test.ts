@@ -46,13 +46,13 @@ function deliver(from: string, to: Member, sent: HistoryMessage): void {
   if (rest !== null) void to.exchange.receive(from, role, rest);
 }
 
-/** `old` and `agent` run only the event exchange, as version 0.2.0 does. */
+/** `agent` runs only the event exchange. */
 async function start(id: string, isExpected: boolean = false): Promise<Member> {
   const store = createSqliteStore({
     path: pathOf(id),
     onProblem: () => undefined,
     retryMs: 50,
-    ...(id !== "old" && id !== "agent" && { replica: { isExpected } }),
+    ...(id !== "agent" && { replica: { isExpected } }),
   });
   const log = new EventLog({ emitter: id, start: Date.now(), store, wallSeconds });
   const send = (message: HistoryMessage, to: string | null): void => {
@@ -165,14 +165,10 @@ it("fills a new disk in time order, including old starts, without announcing the
   expect(b.log.coverage.recordedSince()).toBe(0);
 });
 
-it.each([
-  ["a", "deleted"],
-  ["a", "replaced"],
-  ["old", "deleted"],
-])("restores its own events from server %s after its open database was %s", async (peer, damage) => {
-  for (const id of [peer, "b"]) await seed(id, 3, 250, "b");
+it.each(["deleted", "replaced"])("restores its own events after its open database was %s", async (damage) => {
+  for (const id of ["a", "b"]) await seed(id, 3, 250, "b");
   await seed("backup", 1, 100, "b");
-  await start(peer);
+  await start("a");
   const b = await start("b");
   record(b, 5);
   await expectRepaired(b, 755);

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { HistoryMessage, KnownStart, NodeRole } from "@ringrift/protocol";
-import type { HistoryState } from "@ringrift/protocol/internal";
 import { type EventPage, eventsOf, type Have } from "../core/event-pages.ts";
 import { KnownStarts } from "../core/known-starts.ts";
 import type { EventLog, HistoryCoverage } from "../event-log.ts";
@@ -45,7 +44,6 @@ const liveSeconds = 60;
 const retentionSeconds = 365 * 86_400;
 /** An agent's link admits 1 MiB per second. */
 const framesPerAgentRequest = 50;
-const assumedState: HistoryState = { since: 0, isLoss: false, isPending: false };
 
 /** Compares a server's stored events with those of its peers, fetches the missing ones, and knows whether any remain. */
 export class HistoryRepair implements HistoryCoverage {
@@ -211,9 +209,9 @@ export class HistoryRepair implements HistoryCoverage {
 
   async #compare(id: string, peer: Peer): Promise<void> {
     const { replica, wallSeconds } = this.#options;
-    const theirs = (await this.#parts.requests.request(id, [], {})).replica;
+    const state = (await this.#parts.requests.request(id, [], {})).replica;
+    if (state === undefined) throw new Error(`${id} did not report the state of its history.`);
     const { generation } = replica;
-    const state = theirs ?? assumedState;
     peer.failures = 0;
     peer.activity = "comparing";
     if (state.isPending) {
@@ -226,10 +224,7 @@ export class HistoryRepair implements HistoryCoverage {
       peer.activity = "catchingUp";
       this.#hasCompared = false;
     };
-    // An older version's starts are only known from its announcements.
-    if (theirs === undefined && !(await this.#fetchWanted(id, peer)))
-      throw new Error(`${id} did not respond.`);
-    const isOutdated = await copyMissing(this.#parts, { peer: id, theirs, onBehind });
+    const isOutdated = await copyMissing(this.#parts, { peer: id, theirs: state, onBehind });
     if (!(await this.#fetchWanted(id, peer))) throw new Error(`${id} did not respond.`);
     if (replica.generation !== generation) return;
     if (!isOutdated) replica.inherit(state);

@@ -2,14 +2,14 @@ import type { HistoryMessage, KnownStart } from "@ringrift/protocol";
 import type { EventPage, Have } from "../core/event-pages.ts";
 
 /**
- * Each request ends with a start of this emitter, which is not a valid node ID. Every version processes starts in order
+ * Each request ends with a start of this emitter, which is not a valid node ID. Every peer processes starts in order
  * and replies that it lacks this one, which marks the end of the response.
  */
 export const marker = "/";
 
 export interface PeerResponse {
   readonly pages: readonly EventPage[];
-  /** Absent from versions up to 0.2.0, and from agents. */
+  /** Only in the response of a server to a repair request. */
   readonly replica: Have["replica"];
 }
 

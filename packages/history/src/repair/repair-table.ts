@@ -19,7 +19,6 @@ export function stateIn(columns: SqlColumns | undefined): HistoryState | undefin
   }))[0];
 }
 
-/** Older versions ignore this table. */
 export function saveStateSteps({ since, isLoss, isPending }: HistoryState): readonly SqlStep[] {
   return [
     {

@@ -4,7 +4,7 @@ import type { SqlColumns, SqlStep } from "./sqlite-worker.ts";
 
 /*
  * What came after version 0.1.0 is added to a file together with the next minute that is written. So a file that takes no writes
- * can be read as it is. Version 0.1.0 names the columns that it uses, and does not see other columns and tables.
+ * can be read as it is.
  */
 
 /** The columns that a file has, as `table.column`. */

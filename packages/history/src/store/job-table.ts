@@ -29,7 +29,7 @@ export interface JobFilter {
 /** The attempts of one job that overlap a period. */
 export type JobSpan = readonly [key: string, from: number, to: number];
 
-/** Older versions ignore these tables. `jobCursor` holds the last event that the records include. */
+/** `jobCursor` holds the last event that the records include. */
 export const createJobTables: readonly SqlStep[] = [
   `create table if not exists job (id integer primary key, key text not null, startedAt real not null, endedAt real not null,
     failed integer not null, names text not null, nodes text not null, events text not null, body text not null)`,

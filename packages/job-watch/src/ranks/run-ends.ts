@@ -27,7 +27,7 @@ interface Followed {
 export interface Ends {
   /** New and revised records. */
   readonly outcomes: readonly Outcome[];
-  /** The same in their released form, as far as older servers can merge a revision. */
+  /** The same as `JOB_ENDED` events, which are only revised with news from the scheduler. */
   readonly ended: readonly RunEnd[];
   /** All records that can still change, published or not. */
   readonly open: readonly Outcome[];

@@ -5,8 +5,8 @@ import type { NodeRun } from "@ringrift/protocol";
 export type JobRequeue = NonNullable<NodeRun["requeue"]>;
 
 /**
- * Combines the reports of a job's nodes. The numeric ID of an array's last task addresses the whole array, and older
- * agents do not report whether a job is an array task, so that ID is used only if an agent confirms it.
+ * Combines the reports of a job's nodes. The numeric ID of an array's last task addresses the whole array,
+ * so that ID is used only if an agent confirms it.
  */
 export function jobRequeue(runs: readonly NodeRun[]): JobRequeue {
   const reports = runs.flatMap(({ requeue }) => requeue ?? []);

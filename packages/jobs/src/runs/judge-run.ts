@@ -99,7 +99,7 @@ function isInteractive(rank: PlacedRank): boolean {
 
 /** The ranks whose own word says whether the job moves. */
 function tellingOf(run: JobRun, ranks: readonly PlacedRank[]): readonly PlacedRank[] {
-  // An older agent cannot say what a rank does after its loop.
+  // Without `stops`, it is unknown what a rank does after its loop.
   const looping = ranks.filter(
     ({ progress, stops }) => progress !== null && (progress.phase !== "done" || stops),
   );

@@ -141,7 +141,7 @@ function patienceOf(run: JobRun, telling: readonly PlacedRank[]): (rank: PlacedR
   const hasBegun = longest(telling, (rank) => rank.steps) >= stepsToStart;
   // Rank 0 saves and evaluates in most trainings. Where it is not seen, the others may wait for that.
   const isSaverUnseen = (run.world ?? 0) > run.ranks.length && !run.ranks.some(({ rank }) => rank === 0);
-  // An older agent does not look for work, and nobody does for a rank that reports over HTTP.
+  // No agent monitors the work of a rank that reports over HTTP.
   const stops = telling.every((rank) => rank.stops !== undefined) ? stopsOf(telling) : null;
   const isBlind = hasBegun
     ? isSaverUnseen && (stops === null || !unseen?.areMissing)

@@ -1,7 +1,7 @@
 import type { HostInspection } from "../host-actions.ts";
 import type { MaintenancePorts } from "./maintenance-record.ts";
 
-/** Servers up to 0.2.0 wait 10 s for every response. */
+/** Servers wait only 10 s for most responses. */
 const waitSeconds = 5;
 /** The leader repeats an order after 10 s. */
 const maxAgeSeconds = 30;

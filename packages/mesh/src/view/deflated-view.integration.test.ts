@@ -35,9 +35,9 @@ describe("a deflated view", () => {
     expect(Math.min(deflatingTurns, inflatingTurns)).toBeGreaterThan(1);
   });
 
-  it("lacks what the view of an older leader lacked", async () => {
-    const { recovery, returned, ...older } = badView(2);
-    expect(inflateView(await bytesOf(older))).toStrictEqual(older);
+  it("adds no optional list that the view lacks", async () => {
+    const { recovery, returned, ...partial } = badView(2);
+    expect(inflateView(await bytesOf(partial))).toStrictEqual(partial);
   });
 
   it("is made once for a view, and not at all for one that came deflated", async () => {

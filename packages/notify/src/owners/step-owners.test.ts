@@ -141,12 +141,6 @@ it("reports a crash loop once, without waiting for it to pause", () => {
   expect(run(1000, () => ({ failures })).sent).toMatchObject([{ second: 60 }]);
 });
 
-it("does not release an untrusted failure after its agent is upgraded", () => {
-  expect(run(300, (second) => ({ failures: [{ ...failure("5", 1), isMuted: second < 100 }] })).sent).toEqual(
-    [],
-  );
-});
-
 it("reports each automatic restart promptly, also of array tasks", () => {
   const failures = [1, 2, 3, 4].map((task) =>
     failure(`7_${task}`, 200 * task, { type: "requeued", array: "7" }),

@@ -201,7 +201,7 @@ export function messageNumber(
 ): number {
   const last = deliveryTo(notification, receiver);
   if (last === undefined) return 1;
-  // An older server does not count. No notification has more messages than seconds.
+  // An old saved delivery has no number. No notification has more messages than seconds.
   const { number = last.state === "sending" ? 1 : Math.max(1, Math.ceil(last.at)) } = last;
   return last.state === begun[reason] ? number : number + 1;
 }

@@ -75,7 +75,7 @@ function deliveryLog(
       state: state === "sending" ? "sending" : state === "ended" ? "over" : "told",
     }),
   );
-  // An older leader keeps no log. A message from before the alert was not about it.
+  // An old saved view has no log. A message from before the alert was not about it.
   if (members === undefined) return ({ since }) => latest.filter(({ at }) => at >= since);
   const byId = new Map(members.map((member) => [member.id, member]));
   return ({ id }) => {

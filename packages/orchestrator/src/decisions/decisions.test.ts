@@ -102,10 +102,10 @@ describe("a silence", () => {
     expect(codeOf(() => applied("", silence(fields)))).toBe("SILENCE_FITS_ALL");
   });
 
-  it("names several nodes, which no older server takes for one", () => {
+  it("names several nodes, also in the form that 0.4.0 stored", () => {
     const value = applied("", silence({ node: "gpu-1,gpu-2" }));
     expect(silences(value)[0]?.node).toBe("gpu-1,gpu-2");
-    expect(JSON.parse(value).silences[0][1]).toContain("*");
+    expect(silences(value.replace("gpu-2", "gpu-2,*"))[0]?.node).toBe("gpu-1,gpu-2");
   });
 
   it("may name every node with a kind of fault, for 30 days and not longer", () => {

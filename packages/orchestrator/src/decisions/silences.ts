@@ -18,10 +18,7 @@ export type SilenceProposal =
 const text = z.string();
 const recordSchema = z.tuple([text, text, text, text, text, text, z.number(), z.number()], z.unknown());
 
-/**
- * Ends a list of several nodes. Without a `*`, older servers take the list for the name of one
- * node. With it they send messages about all these nodes.
- */
+/** Versions up to 0.4.0 stored this after a list of several nodes. */
 const listEnd = ",*";
 
 /** The silences, with those that have ended and are not removed yet. */
@@ -64,8 +61,7 @@ export function applySilence(decisions: StoredDecisions, proposal: SilencePropos
       nextStep: "Expire unused silences, or cover many nodes with one wildcard or label silence.",
     });
   const { node = "", kind = "", label = "", by, reason, at, until } = proposal;
-  const nodes = node.includes(",") ? node + listEnd : node;
-  const record = [id, nodes, kind, label, by, reason, Math.round(at), Math.round(until)];
+  const record = [id, node, kind, label, by, reason, Math.round(at), Math.round(until)];
   return { ...decisions, silences: [...kept, record] };
 }
 

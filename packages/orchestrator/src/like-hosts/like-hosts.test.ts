@@ -104,15 +104,6 @@ describe("hardware beside that of like nodes", () => {
     expect(at(10)).toHaveLength(1);
   });
 
-  it("is no fault of a node that goes back to an older agent, which cannot accept it", () => {
-    const { tell, at, faultsAt, orchestrator } = cluster([sevenGpus, ...times(3)]);
-    const faults = faultsAt(1).n0 ?? [];
-    tell(2, "n0", undefined);
-    expect(at(10)).toEqual([]);
-    orchestrator.restoreDifferences([{ id: "n0", faults }], start + 1);
-    expect(at(20)).toEqual([]);
-  });
-
   it("is not measured by a retired node", () => {
     const { orchestrator, at } = cluster([sevenGpus, ...times(3)]);
     expect(at(1)).toHaveLength(1);

@@ -29,8 +29,8 @@ interface Finding {
 
 /** The faults of nodes that differ from the others of their model. Pure: calls bring the time. */
 export class LikeHosts {
-  /** What a node cannot tell now, as while its agent starts, stays as it told it last. Null is an older agent. */
-  readonly #profiles = new Map<string, { readonly text: string; readonly profile: HostProfile | null }>();
+  /** What a node cannot tell now, as while its agent starts, stays as it told it last. */
+  readonly #profiles = new Map<string, { readonly text: string; readonly profile: HostProfile }>();
   readonly #findings = new Map<string, readonly Finding[]>();
   #compared = { at: Number.NEGATIVE_INFINITY, hosts: 0, isOutdated: false };
 
@@ -39,11 +39,11 @@ export class LikeHosts {
     if (machine?.state !== "healthy") return;
     const before = this.#profiles.get(id);
     const told = machine.details.profile;
-    const text = JSON.stringify(told) ?? "";
+    const text = JSON.stringify(told);
     if (text === before?.text) return;
-    const next = told === undefined ? null : hostProfileSchema.safeParse(told).data;
+    const next = hostProfileSchema.safeParse(told).data;
     if (next === undefined) return;
-    this.#profiles.set(id, { text, profile: next && merged(before?.profile, next) });
+    this.#profiles.set(id, { text, profile: merged(before?.profile, next) });
     this.#compared.isOutdated = true;
   }
 
@@ -70,7 +70,7 @@ export class LikeHosts {
   compare(counts: (id: string) => boolean, now: number): void {
     if (Math.abs(now - this.#compared.at) < compareEverySeconds) return;
     const hosts = [...this.#profiles].flatMap(([id, { profile }]) =>
-      profile !== null && counts(id) ? [[id, profile] as const] : [],
+      counts(id) ? [[id, profile] as const] : [],
     );
     const isOutdated = this.#compared.isOutdated || hosts.length !== this.#compared.hosts;
     this.#compared = { at: now, hosts: hosts.length, isOutdated: false };
@@ -124,8 +124,8 @@ function nextFinding(
 }
 
 /** True for a version that the node cannot tell yet, as that of a driver which is being loaded. */
-function isVersionUnknown({ kind, differences }: Finding, profile: HostProfile | null): boolean {
-  const unknown = Object.entries(profile?.versions ?? {}).filter(([, text]) => text === "");
+function isVersionUnknown({ kind, differences }: Finding, profile: HostProfile): boolean {
+  const unknown = Object.entries(profile.versions).filter(([, text]) => text === "");
   return (
     kind === "node_outdated" &&
     unknown.some(([name]) => differences?.some((own) => own.name === name) ?? true)
@@ -143,7 +143,7 @@ function isKind(kind: string): kind is Kind {
   return Object.hasOwn(patienceSeconds, kind);
 }
 
-function merged(before: HostProfile | null | undefined, next: HostProfile): HostProfile {
+function merged(before: HostProfile | undefined, next: HostProfile): HostProfile {
   if (before?.model !== next.model) return next;
   const kept = (what: "hardware" | "versions") => {
     const known = new Map(Object.entries(before[what]));

@@ -126,17 +126,10 @@ describe("the inventory", () => {
     expect(overview.orchestrator.hardware.gpusOf("n2")).toBeUndefined();
   });
 
-  it("reads the host profile of a 0.3.0 agent, and ignores malformed details", async () => {
+  it("ignores malformed details", async () => {
     const { report, groups } = setUp();
-    const profile = { versions: { VBIOS: "95.0", "CX7 firmware": "28.1" } };
-    report("n7", {
-      gpus: [gpu("n7", 0, "H100")],
-      checks: [check("gpu", { driverVersion: "535" }), check("machine", { kernel: "5.15", profile })],
-    });
     report("n6", { checks: [check("machine", { kernel: 7, profile: 1, vbios: null, adapters: [null] })] });
-    expect(await groups("all")).toEqual(
-      expect.arrayContaining(["95.0 (H100): n7 minority", "28.1 (CX7): n7 minority", "unknown: n6"]),
-    );
+    expect(await groups("all")).toEqual(expect.arrayContaining([expect.stringMatching(/^unknown: n\[?6/)]));
   });
 
   it("exports lost GPUs, and a row for a node whose GPUs are unknown", async () => {

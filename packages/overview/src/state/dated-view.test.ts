@@ -74,8 +74,8 @@ describe("the leader's view", () => {
       faulty("d"),
     ];
     expect(offlineNodes({ view: view(nodes), at: start })).toEqual([
-      { id: "a", knownSince: start - 700, lastSeenAt: start - 100, left: false },
-      { id: "b", knownSince: start - 1500, lastSeenAt: start - 900, left: true },
+      { id: "a", knownSince: start - 100, lastSeenAt: start - 100, left: false },
+      { id: "b", knownSince: start - 900, lastSeenAt: start - 900, left: true },
     ]);
   });
 });

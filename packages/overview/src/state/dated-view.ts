@@ -1,7 +1,6 @@
 // core: pure
 
 import type { KnownNode } from "@ringrift/cluster-monitor";
-import { briefStaySeconds } from "@ringrift/cluster-monitor/internal";
 import { statusOfState } from "@ringrift/orchestrator/internal";
 import type { LeaderView, NodeHealth, NodeState, OpenFault } from "@ringrift/protocol";
 
@@ -62,6 +61,6 @@ export function offlineNodes({ view, at }: DatedView): KnownNode[] {
     if (role !== "agent" || state !== "offline" || fault === undefined) return [];
     const lastSeenAt = at - fault.ageSeconds;
     const left = fault.kind !== "node_down";
-    return [{ id, knownSince: lastSeenAt - briefStaySeconds, lastSeenAt, left }];
+    return [{ id, knownSince: lastSeenAt, lastSeenAt, left }];
   });
 }

@@ -4,7 +4,7 @@ import type { GateDecision, NodeHealth } from "@ringrift/protocol";
 /** A trainer is assumed to obey the gate for this long after a query. */
 export const queryWindowSeconds = 600;
 
-/** Marks a pause that blocks no trainer. Older versions do not report queries, and are assumed to get them. */
+/** Marks a pause that blocks no trainer. A node that has not reported on queries is assumed to get them. */
 export function withGateQueries(
   { unasked: _, ...gate }: GateDecision,
   nodes: readonly NodeHealth[],

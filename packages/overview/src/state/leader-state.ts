@@ -139,7 +139,7 @@ export class LeaderState {
     this.notifications = this.notifications.map((item) => (item.id === id ? next(item) : item));
   }
 
-  /** Adopts the state in the leader's view. Older versions omit some fields. */
+  /** Adopts the state in the leader's view. A saved view can lack some fields. */
   adopt({ view, at }: DatedView): void {
     this.alerts = view.alerts;
     const holds = view.alerts.filter(

@@ -43,7 +43,7 @@ export function createStateUpdates(options: OverviewOptions, store: ClusterStore
   }
 
   function applyView({ view: received, at }: DatedView): void {
-    // An older leader sends no topology. The last known one is then saved with its view.
+    // An old saved view has no topology. The last known one is then kept.
     if (received.topology !== undefined) topology.adopt(received.topology);
     const view = { ...maskView(received, options.jobErrors), topology: topology.groups() };
     latestView.adopt({ view, at });

@@ -220,12 +220,8 @@ export const clusterFaults = faultsOfPart({
     severity: "warning",
     meaning:
       "The agent is connected and sending incremental updates, but no full host report has arrived for 1 minute. The state of some GPUs, jobs or checks is unknown.",
-    howToTell:
-      "`ringrift node NODE` shows the available data and the agent version. The earliest 0.1.0 agents cannot send a full report for a host with 8 GPUs and their links.",
-    remedy: [
-      advise.task("Upgrade the agent."),
-      advise.note("If it is up to date, check the agent log on the node, then restart the agent."),
-    ],
+    howToTell: "`ringrift node NODE` shows the available data and the agent version.",
+    remedy: [advise.task("Check the agent log on the node, then restart the agent.")],
     jobEffect: "none",
   },
   many_nodes_silent: {

@@ -49,9 +49,8 @@ export const programFaults = faultsOfPart({
     howToTell:
       "`ringrift node NODE` shows which section is too large. The agent's `/metrics` endpoint still exposes all metrics.",
     remedy: [
-      advise.task("Upgrade any 0.1.0 servers, which can have a lower size limit."),
-      advise.note(
-        "Otherwise, scrape the agent directly with Prometheus, or reduce the number of metrics from custom checks.",
+      advise.task(
+        "Scrape the agent directly with Prometheus, or reduce the number of metrics from custom checks.",
       ),
     ],
     jobEffect: "none",

@@ -61,7 +61,7 @@ export const alertSchema = faultSchema.extend({
   explainedBy: z.string().max(20).nullable(),
   /** `ALERT_FIRING` was recorded for it, and `ALERT_RESOLVED` not yet. */
   told: z.boolean(),
-  /** Id of its notification. Null where people need none, and from an older leader. */
+  /** Id of its notification. Null where people need none, and in an old saved view. */
   notification: z.string().max(20).nullable().default(null),
   ...resolutionFields,
   /** The `bootTag` of the node when the fault was last confirmed. */

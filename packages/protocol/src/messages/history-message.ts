@@ -48,7 +48,7 @@ export const historyMessageSchema = z.discriminatedUnion("type", [
   z.object({
     type: z.literal("have"),
     starts: z.array(knownStart).max(maxKnownStarts),
-    /** Requests `replica`, with the stored starts before this position. Versions up to 0.2.0 ignore both fields. */
+    /** Requests `replica`, with the stored starts before this position. */
     repair: z.object({ listBefore: count.optional() }).optional(),
     replica: historyState
       .extend({ starts: z.array(storedStart).max(maxKnownStarts), next: count.nullable() })

@@ -36,7 +36,7 @@ const schedulerEnd = z.object({
     .catch("other"),
   /** When the scheduler ended the job, which can be long after its ranks exited. */
   at: z.number().optional(),
-  /** Why Kubernetes evicted the pod. Servers of 0.2.0 ignore it. */
+  /** Why Kubernetes evicted the pod. */
   eviction: z
     .enum(["storage_limit", "memory_request", "node_pressure", "node_taint", "node_shutdown", "api", "other"])
     .optional()
@@ -109,7 +109,7 @@ export const jobOutcomeSchema = z.object({
   /** With `down`: how the leader knows that the job did not survive. */
   confirmedLoss: z.enum(["rebooted", "gone"]).optional().catch(undefined),
   faults: z.array(linkedFault).max(maxLinkedFaults),
-  /** Older faults of the whole node. They are separate because 0.2.0 servers would treat them as new. */
+  /** Older faults of the whole node. */
   standingFaults: z.array(linkedFault).max(maxLinkedFaults).optional(),
   output: outputStatus.catch("missed"),
   /** One list per file. */

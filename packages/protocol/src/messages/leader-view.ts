@@ -57,7 +57,6 @@ export const nodeCountsSchema = z.object({
   /** GPUs of all these nodes, and the healthy ones of those that take work. */
   gpus: count,
   usableGpus: count,
-  /** Leaders up to 0.2.0 omit them from the other counts. */
   justLeft: count.optional().describe("Agents that shut down gracefully in the last 5 minutes."),
 });
 /** All agents that are not retired. */
@@ -85,20 +84,20 @@ export interface LeaderView {
   readonly alerts: readonly Alert[];
   /** The messages to people about them. */
   readonly notifications: readonly Notification[];
-  /** Drained nodes. Undefined from an older leader. */
+  /** Drained nodes. Undefined in an old saved view. */
   readonly recovery?: RecoveryMemory | undefined;
   /** Nodes that took no work in the last 24 hours and work again: seconds since they stopped. */
   readonly returned?: readonly (readonly [id: string, seconds: number])[] | undefined;
-  /** @internal Undefined from an older leader, and until an owner receiver is added. */
+  /** @internal Undefined in an old saved view, and until an owner receiver is added. */
   readonly owners?: OwnerState | undefined;
   /** @internal Only if there are any. */
   readonly slowdowns?: readonly JobSlowdown[] | undefined;
-  /** @internal Undefined from an older leader. */
+  /** @internal Undefined in an old saved view. */
   readonly topology?: readonly TopologyGroup[] | undefined;
   /** Nodes that are missing from `nodes`: unreadable ones, and those that a packed view omitted. */
   readonly omitted: number;
   /** False while agents may still be connecting for the first time since the leader started. */
   readonly isSettled: boolean;
-  /** The revision of the leader's node list. Undefined from an older leader. */
+  /** The revision of the leader's node list. Undefined in an old saved view. */
   readonly nodeListRevision?: number | undefined;
 }

@@ -44,10 +44,9 @@ export const maintenanceOrderSchema = z.discriminatedUnion("type", [
   z.object({
     type: z.literal("validate"),
     request: validationRequestSchema,
-    /** The faults that only servers know. Older agents ignore them. */
+    /** The faults that only servers know. */
     clusterFaults: z.array(faultSchema).max(validationLimits.notes).optional(),
   }),
-  /** Its own type, so that agents up to 0.3.0 respond that they are too old. */
   z.object({ type: z.literal("validate_fabric"), request: validationRequestSchema, run: fabricRunSchema }),
   /** Also extends the lease. */
   z.object({
@@ -63,7 +62,7 @@ export const maintenanceOrderSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("save_evidence"), alert }),
   z.object({
     type: z.literal("approve_reboot"),
-    /** The node ID differs from its scheduler name, so that name could be another host's. Older agents ignore it. */
+    /** The node ID differs from its scheduler name, so that name could be another host's. */
     isNameInferred: z.boolean().optional(),
     alert,
     bootId: id,
@@ -71,9 +70,9 @@ export const maintenanceOrderSchema = z.discriminatedUnion("type", [
   }),
   /** Runs the node's reboot command. Valid once, and only just after the approval. */
   z.object({ type: z.literal("reboot"), alert }),
-  /** Returns an unused approval, so that the repair can request another. Agents up to 0.2.0 respond that they are too old. */
+  /** Returns an unused approval, so that the repair can request another. */
   z.object({ type: z.literal("cancel_reboot"), alert }),
-  /** Changes nothing. Agents up to 0.2.0 respond that they are too old. */
+  /** Changes nothing. */
   z.object({ type: z.literal("list_slurm_jobs") }),
 ]);
 export type MaintenanceOrder = Shape<typeof maintenanceOrderSchema>;

@@ -188,7 +188,7 @@ export const nodeFactsSchema = z.object({
   endedJobs: z.array(endedJobSchema).max(maxEndedJobs),
   /** The training runs on the node, rank by rank. */
   runs: z.array(nodeRunSchema).max(maxRunsPerNode),
-  /** Ranks that have ended here, and for which others may wait. Older versions do not say it. */
+  /** Ranks that have ended here, and for which others may wait. */
   endedRuns: z.array(nodeRunSchema).max(maxRunsPerNode).optional(),
   resources: resources.nullable(),
   daemons: z.array(daemonHealthSchema).max(500),
@@ -208,11 +208,11 @@ export const nodeFactsSchema = z.object({
   endpoint: nodeEndpoint.nullable(),
   /** The last order of an operator that it carried out: to take the parts that it sees as right. */
   acceptedOrder: short.nullable(),
-  /** Whether a trainer asked its gate in the last 10 minutes. Older versions do not say it. */
+  /** Whether a trainer asked its gate in the last 10 minutes. */
   gateAsked: z.boolean().optional(),
   /** True if a clean shutdown means that the node has left permanently. */
   ephemeral: z.boolean().optional(),
-  bootId: z.string().max(60).optional().describe("The kernel's boot ID. Older versions omit it."),
+  bootId: z.string().max(60).optional().describe("The kernel's boot ID."),
   maintenance: maintenanceSchema.optional(),
 });
 /** All that a node reports of itself besides its checks. */
@@ -268,7 +268,7 @@ export const nodeReportSchema = someFacts.extend({
   version: short,
   startedAt: z.number(),
   checks: z.array(checkReportSchema).max(maxChecksPerReport),
-  /** Only between servers. Versions up to 0.2.0 omit and ignore it. */
+  /** Only between servers. */
   storage: storageReport.optional(),
 });
 /** Complete on connect (`full`); later only facts that changed and checks that ran again. */

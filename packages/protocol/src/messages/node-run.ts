@@ -52,7 +52,7 @@ const rankProgress = z.object({
   /** Since when the loss is no number; null for one that is. */
   invalidLossSince: time.nullable(),
   checkpoint: savedStep.nullable(),
-  /** While the loss is invalid: the last checkpoint that a finite loss covers. Older agents and clients omit it. */
+  /** While the loss is invalid: the last checkpoint that a finite loss covers. Older clients omit it. */
   validCheckpoint: savedStep.nullable().optional(),
 });
 /** How far a rank is, by what it says itself. */
@@ -171,7 +171,6 @@ const nodeRank = z.object({
   thread: z.enum(threadWorks).catch("waiting").optional(),
   /** Null for a rank that says nothing of itself. */
   progress: rankProgress.nullable(),
-  // An older server ignores the rest, so it takes none of it for a hang. An older agent sends none of it.
   startedAt: time.optional(),
   /** Its pod without the namespace, where the job is one of pods. */
   pod: text.optional(),
@@ -213,7 +212,7 @@ export const nodeRunSchema = jobOwnerSchema.extend({
   world: z.int().min(1).nullable(),
   /** Where its ranks meet: `MASTER_ADDR:MASTER_PORT`. */
   meeting: text.optional(),
-  /** For a Slurm job. Missing if unknown, and from older agents. */
+  /** For a Slurm job. Missing if unknown. */
   requeue: z
     .object({
       /** The argument of `scontrol requeue` that addresses only this job or array task; null if Slurm would refuse. */

@@ -22,9 +22,9 @@ const delivery = z.object({
   severity: z.enum(faultSeverities),
   /** Age of the notification when this state began. */
   at: seconds,
-  /** Which message to this receiver it is, from 1 on. Older versions leave it out. */
+  /** Which message to this receiver it is, from 1 on. Absent in an old saved view. */
   number: count.optional(),
-  /** A short hash of the receiver's target. Older versions leave it out. */
+  /** A short hash of the receiver's target. Absent in an old saved view. */
   targetTag: z.string().max(20).optional(),
 });
 /** What one receiver got. */
@@ -83,7 +83,7 @@ export const notificationFields = z.object({
 });
 export const notificationSchema = faultSchema.extend({
   ...notificationFields.shape,
-  /** The notification log. Versions up to 0.2.0 drop it, and the next leader reconstructs it. */
+  /** The notification log. The leader reconstructs it for a view that 0.2.0 or earlier saved. */
   members: z.array(groupMember).optional().catch(undefined),
   /** How many resolved members were dropped to bound the log. */
   droppedMembers: count.optional(),

@@ -14,7 +14,7 @@ const causeTexts = {
 } as const;
 type CauseType = keyof typeof causeTexts;
 
-/** The `bmc` check reports it as `details.rebootCause`, which older servers ignore. */
+/** The `bmc` check reports it as `details.rebootCause`. */
 export const rebootCauseSchema = z.object({
   /** The boot that ended. */
   bootId: z.string().max(60),

@@ -20,7 +20,7 @@ export type BlockVersion = Shape<typeof blockVersionSchema>;
 
 export const usageMessageSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("blocks"), blocks: z.array(blockVersionSchema).max(maxListedBlocks) }),
-  /** `base` is the sender's own copy, and allows a response with only the changed rows. Servers of 0.2.0 ignore it. */
+  /** `base` is the sender's own copy, and allows a response with only the changed rows. */
   z.object({ kind: z.literal("pull"), id: count, offset: count, base: blockVersionSchema.optional() }),
   /** `data` is a slice of the block as deflated JSON in Base64, or empty if the block no longer exists. */
   z.object({

@@ -28,7 +28,7 @@ export function maskJobError(text: string, detail: JobErrorDetail = "masked"): s
   return endOrder(text) === 2 && endOrder(kept) !== 2 ? kept + peerHint : kept;
 }
 
-/** Masks the job errors in a node's report. Older agents send them unmasked. */
+/** Masks the job errors in a node's report. The agent's setting may be less strict than the server's. */
 export function maskReport<Report extends SomeFacts>(report: Report, detail?: JobErrorDetail): Report {
   const { runs, endedRuns, stages, faults } = report;
   return {
@@ -49,7 +49,7 @@ export function maskReport<Report extends SomeFacts>(report: Report, detail?: Jo
   };
 }
 
-/** Masks the job errors in a view that an older version shared or stored. */
+/** Masks the job errors in a view from the leader or from disk. */
 export function maskView(view: LeaderView, detail?: JobErrorDetail): LeaderView {
   const masked = <Item extends FaultText>(items: readonly Item[]): Item[] =>
     items.map((item) => maskFault(item, detail));

@@ -1,6 +1,6 @@
 import type { Silence } from "../api/alerts.ts";
 
-/** Most characters of the nodes that one silence names: older servers write them into an event. */
+/** Most characters of the nodes that one silence names: servers write them into an event. */
 export const maxSilencedLength = 700;
 const mostNamed = 3;
 
@@ -24,7 +24,7 @@ function nodesText(node = "*"): string {
   return more <= 1 ? names.join(", ") : `${names.slice(0, mostNamed).join(", ")} and ${more} more`;
 }
 
-/** The mark is part of the ID, because older servers replicate no other field. */
+/** The mark is stored as part of the ID. */
 export const drainSilencePrefix = "dr";
 const drainSilenceId = new RegExp(`^${drainSilencePrefix}[\\da-f]{8}$`);
 

@@ -10,7 +10,7 @@ export interface PodDisruption extends Explanation {
   readonly conditions: readonly (Explanation & { readonly type: string; readonly status: string })[];
 }
 
-/** The kubelet uses one reason for different causes. Servers of 0.2.0 see only the state. */
+/** The kubelet uses one reason for different causes. */
 const kubeletMessages: readonly (readonly [RegExp, SchedulerEnd])[] = [
   [
     /^(?:Pod ephemeral local storage|Usage of EmptyDir volume|Container \S+ exceeded its local ephemeral)/,

@@ -46,7 +46,8 @@ it("no manual drain is read as automatic, or as Slurm's", async () => {
 });
 
 it.each([
-  ["Not responding since Monday", "Manual drain: Not responding since Monday"],
+  ["Not responding since Monday", "Not responding since Monday"],
+  ["Not responding", "Manual drain: Not responding"],
   ["reboot for the new kernel", "reboot for the new kernel"],
 ])("stores the manual reason %j as %j", (reason, stored) => {
   expect(manualReason(reason)).toBe(stored);

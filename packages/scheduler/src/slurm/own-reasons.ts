@@ -19,7 +19,6 @@ const fixedReasons = [
   "SlurmdSpoolDir is full",
 ];
 const fixedReason = new RegExp(`^(?:${fixedReasons.join("|")})(?: \\([^()]*[=<][^()]*\\))?$`);
-const similarReason = new RegExp(`^(?:gres/|(?:${fixedReasons.join("|")})\\b)`);
 const routineReason = /^(?:none|[Rr]eboot (?:ASAP|requested|issued|complete))$/;
 /** These continue with text that varies. */
 const openReason =
@@ -47,9 +46,4 @@ export function withoutSlurmText(reason: string): string {
 /** Whether Slurm wrote this reason because of a failure, as opposed to a requested reboot or no reason at all. */
 export function isSlurmFailure(reason: string): boolean {
   return isSlurmReason(reason) && !reason.split(/ : |, /).every((part) => routineReason.test(part));
-}
-
-/** Leaders of version 0.3.0 compare only the first words. */
-export function resemblesSlurmReason(reason: string): boolean {
-  return similarReason.test(reason) || isSlurmReason(reason);
 }
