@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { lossIn, parseTrainerReport, placeIn, readReportText } from "./trainer-report.ts";
+import { lossIn, placeIn, readReportText, trainerReportSchema } from "./trainer-report.ts";
 
-const read = (text: string) => parseTrainerReport(readReportText(text));
+const read = (text: string) => trainerReportSchema.parse(readReportText(text));
 
 describe("a trainer's report", () => {
   it.each([
@@ -36,11 +36,9 @@ describe("a trainer's report", () => {
     ["success", { success: "yes" }],
     ["newestDataAt", { newestDataAt: "2026-01-01" }],
     ["details", { details: Object.fromEntries(Array.from({ length: 51 }, (_, index) => [`k${index}`, 1])) }],
-    ["report body", {}],
-    ["report body", null],
-  ])("is refused naming %s", (field, value) => {
-    expect(() => parseTrainerReport(value)).toThrow(
-      expect.objectContaining({ code: "STAGE_REPORT_INVALID", message: expect.stringContaining(field) }),
-    );
+    ["", {}],
+    ["", null],
+  ])("is invalid at the path %j", (field, value) => {
+    expect(trainerReportSchema.safeParse(value).error?.issues[0]?.path.join(".")).toBe(field);
   });
 });

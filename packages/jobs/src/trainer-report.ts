@@ -32,17 +32,6 @@ export const trainerReportSchema = z
 /** What a trainer reports about its stage. */
 export interface TrainerReport extends Shape<typeof trainerReportSchema> {}
 
-/**
- * A trainer's report as it came over HTTP, the command line or from a file.
- * @throws RingRiftError `STAGE_REPORT_INVALID` naming the field.
- */
-export function parseTrainerReport(value: unknown): TrainerReport {
-  const parsed = trainerReportSchema.safeParse(value);
-  if (parsed.success) return parsed.data;
-  const issue = parsed.error.issues[0];
-  throw invalidReport(issue?.path.join(".") || "report body", issue?.message ?? "invalid");
-}
-
 export function invalidReport(field: string, why: string): RingRiftError {
   return new RingRiftError(`Invalid stage report (${field}): ${why}.`, {
     code: "STAGE_REPORT_INVALID",

@@ -1,7 +1,7 @@
 import { Counter, Gauge, Histogram, Registry, Summary } from "prom-client";
 import { describe, expect, it } from "vitest";
 import { writeExposition } from "./exposition.ts";
-import { familiesFromRegistry, RegistryReader } from "./from-registry.ts";
+import { familiesFromRegistry } from "./from-registry.ts";
 
 function filledRegistry(): Registry {
   const registry = new Registry();
@@ -33,14 +33,5 @@ describe("familiesFromRegistry", () => {
     writeExposition(await familiesFromRegistry(registry), "text");
     const text = writeExposition(await familiesFromRegistry(registry), "openmetrics");
     expect(text).toContain('# TYPE app_calls counter\napp_calls_total{to="a"} 2\n');
-  });
-});
-
-describe("RegistryReader", () => {
-  it("has the families of its last refresh", async () => {
-    const reader = new RegistryReader(filledRegistry());
-    expect(reader.families()).toEqual([]);
-    await reader.refresh();
-    expect(reader.families().map(({ name }) => name)).toContain("app_calls_total");
   });
 });

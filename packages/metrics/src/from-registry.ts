@@ -14,27 +14,6 @@ export async function familiesFromRegistry(
   }));
 }
 
-/**
- * Keeps the families of a registry at hand, for handlers that must not wait. prom-client reads asynchronously: call
- * `refresh` on the program's tick, and the page shows the last one.
- */
-export class RegistryReader {
-  readonly #registry: Pick<Registry, "getMetricsAsJSON">;
-  #families: readonly MetricFamily[] = [];
-
-  constructor(registry: Pick<Registry, "getMetricsAsJSON">) {
-    this.#registry = registry;
-  }
-
-  async refresh(): Promise<void> {
-    this.#families = await familiesFromRegistry(this.#registry);
-  }
-
-  families(): readonly MetricFamily[] {
-    return this.#families;
-  }
-}
-
 interface RegistryValue {
   readonly value: number;
   readonly labels: Partial<Record<string, string | number>>;

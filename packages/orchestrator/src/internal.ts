@@ -12,7 +12,7 @@ export { operatorSchema, reasonSchema } from "./decisions/operator-text.ts";
 export { applyProposal, type Proposal, proposalText } from "./decisions/proposal.ts";
 export { assertAddable } from "./decisions/receivers.ts";
 export { tidyProposal } from "./decisions/tidying.ts";
-export { acknowledgements, openAccepts, readDecisions, receivers, retiredNodes } from "./decisions/value.ts";
+export { acknowledgements, readDecisions, receivers } from "./decisions/value.ts";
 export {
   conditionTimes,
   NodeCondition,

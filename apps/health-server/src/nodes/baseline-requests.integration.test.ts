@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { type Listening, listen } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
 import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
-import { applyProposal, openAccepts } from "@ringrift/orchestrator/internal";
+import { applyProposal, readDecisions } from "@ringrift/orchestrator/internal";
 import { afterEach, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { leadWith } from "../leader/leadership.test.kit.ts";
@@ -44,7 +44,7 @@ async function startServer(isConnected: boolean) {
     overview: {
       orchestrator,
       isSettled: () => true,
-      onMeshEvent: () => requests.setPending(openAccepts(value)),
+      onMeshEvent: () => requests.setPending(readDecisions(value).accepts),
     },
   });
   const app = createApp();

@@ -1,7 +1,7 @@
 import { type Listening, listen } from "@ringrift/endpoints";
 import { type AgreedView, type Mesh, MeshError } from "@ringrift/mesh";
 import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
-import { applyProposal, retiredNodes } from "@ringrift/orchestrator/internal";
+import { applyProposal, readDecisions } from "@ringrift/orchestrator/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addRetireRoutes } from "./retire-routes.ts";
@@ -43,7 +43,7 @@ async function startServer({
   const overview = {
     orchestrator,
     onMeshEvent: (event: { type: string; agreed?: AgreedView }) =>
-      orchestrator.setRetired(retiredNodes(event.agreed?.value ?? ""), null),
+      orchestrator.setRetired(readDecisions(event.agreed?.value ?? "").retired, null),
   };
   addRetireRoutes(app, { mesh, overview, wallSeconds: () => 7 });
   listening = await listen({ app, host: "127.0.0.1", port: 0 });

@@ -6,7 +6,7 @@ import { maxAcknowledged } from "./acknowledgements.ts";
 import { applyProposal, type Proposal, proposalText } from "./proposal.ts";
 import { maxSilences } from "./silences.ts";
 import { tidyProposal } from "./tidying.ts";
-import { acknowledgements, retiredNodes, silences } from "./value.ts";
+import { acknowledgements, readDecisions, silences } from "./value.ts";
 
 const now = 1_800_000_000;
 const ids = Array.from({ length: maxAcknowledged + 1 }, (_, index) => createAlertId("test", index));
@@ -182,6 +182,6 @@ describe("the value that the servers agree on", () => {
       ...future,
       acks: [{ new: 1 }, ["anna", "", now, second, "phone"], ["ben", "", now, third]],
     });
-    expect(retiredNodes(after).size).toBe(0);
+    expect(readDecisions(after).retired.size).toBe(0);
   });
 });

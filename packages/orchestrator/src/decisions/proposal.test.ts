@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { applyProposal, type Proposal, proposalText } from "./proposal.ts";
 import { maxRetired } from "./retirements.ts";
-import { openAccepts, retiredNodes } from "./value.ts";
+import { readDecisions } from "./value.ts";
 
 const retire = (node: string, reason = "", at = 100): Proposal => ({ type: "retire", node, reason, at });
 const unretire = (node: string): Proposal => ({ type: "unretire", node });
@@ -12,16 +12,16 @@ const withCode = (code: string, message = /./) =>
 
 describe("what operators decide", () => {
   it("begins with no node retired", () => {
-    expect([...retiredNodes("")]).toEqual([]);
+    expect([...readDecisions("").retired]).toEqual([]);
   });
 
   it("holds who was retired, why and when, until it is taken back", () => {
     const value = applied("", retire("gpu-1", "sent back", 7), retire("gpu-2"));
-    expect(Object.fromEntries(retiredNodes(value))).toEqual({
+    expect(Object.fromEntries(readDecisions(value).retired)).toEqual({
       "gpu-1": { reason: "sent back", at: 7 },
       "gpu-2": { reason: "", at: 100 },
     });
-    expect([...retiredNodes(applied(value, unretire("gpu-1"))).keys()]).toEqual(["gpu-2"]);
+    expect([...readDecisions(applied(value, unretire("gpu-1"))).retired.keys()]).toEqual(["gpu-2"]);
   });
 
   it("stays the same, to the letter, when it is so already", () => {
@@ -66,7 +66,7 @@ describe("what operators decide", () => {
   it.each(["[]", "{", '{"retired":{"a":{}}}', '{"retired":[]}'])(
     "refuses to guess what %s means",
     (value) => {
-      expect(() => retiredNodes(value)).toThrow(withCode("DECISIONS_UNREADABLE"));
+      expect(() => readDecisions(value).retired).toThrow(withCode("DECISIONS_UNREADABLE"));
       expect(() => applyProposal(value, proposalText(retire("a")))).toThrow(withCode("DECISIONS_UNREADABLE"));
     },
   );
@@ -80,11 +80,11 @@ describe("orders to accept parts", () => {
     const retired = applyProposal("", proposalText({ type: "retire", node: "gpu-9", reason: "", at: 7 }));
     const first = applyProposal(retired, accept("accept", "gpu-1", "a"));
     const second = applyProposal(first, accept("accept", "gpu-1", "b"));
-    expect([...openAccepts(second)]).toEqual([["gpu-1", "b"]]);
+    expect([...readDecisions(second).accepts]).toEqual([["gpu-1", "b"]]);
     expect(applyProposal(second, accept("accepted", "gpu-1", "a"))).toBe(second);
     const closed = applyProposal(second, accept("accepted", "gpu-1", "b"));
-    expect([...openAccepts(closed)]).toEqual([]);
-    expect([...retiredNodes(closed).keys()]).toEqual(["gpu-9"]);
+    expect([...readDecisions(closed).accepts]).toEqual([]);
+    expect([...readDecisions(closed).retired.keys()]).toEqual(["gpu-9"]);
   });
 
   it("are refused past 64 open ones", () => {
@@ -92,6 +92,8 @@ describe("orders to accept parts", () => {
     for (let node = 1; node <= 64; node += 1)
       value = applyProposal(value, accept("accept", `gpu-${node}`, "a"));
     expect(() => applyProposal(value, accept("accept", "gpu-65", "a"))).toThrow(/limit of 64 pending/);
-    expect(openAccepts(applyProposal(value, accept("accept", "gpu-64", "b"))).get("gpu-64")).toBe("b");
+    expect(readDecisions(applyProposal(value, accept("accept", "gpu-64", "b"))).accepts.get("gpu-64")).toBe(
+      "b",
+    );
   });
 });

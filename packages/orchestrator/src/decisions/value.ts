@@ -55,8 +55,6 @@ export function readDecisions(value: OperatorDecisions | string): OperatorDecisi
 }
 
 // One part of the text, for programs that keep the text.
-export const retiredNodes = (value: string): OperatorDecisions["retired"] => readDecisions(value).retired;
-export const openAccepts = (value: string): OperatorDecisions["accepts"] => readDecisions(value).accepts;
 export const acknowledgements = (value: string): OperatorDecisions["acknowledged"] =>
   readDecisions(value).acknowledged;
 export const silences = (value: string): OperatorDecisions["silences"] => readDecisions(value).silences;

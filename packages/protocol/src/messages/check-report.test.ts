@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type CheckReport, checkReportSchema, toHealthCheckResult, worstSignal } from "./check-report.ts";
+import { type CheckReport, checkReportSchema, worstSignal } from "./check-report.ts";
 
 const report: CheckReport = {
   check: "disk",
@@ -21,21 +21,6 @@ describe("the worst of several signals", () => {
 });
 
 describe("a check's report", () => {
-  it("of an unknown signal is unhealthy with a check error, never healthy", () => {
-    const result = toHealthCheckResult({ ...report, state: "unknown", reason: "timed out" });
-    expect(result).toMatchObject({
-      status: "unhealthy",
-      details: { checkError: "timed out" },
-      timestamp: 10,
-    });
-  });
-
-  it("of a thing that does not exist here says so in the details", () => {
-    expect(toHealthCheckResult({ ...report, state: "not_applicable" }).details).toEqual({
-      notApplicable: true,
-    });
-  });
-
   it("is refused with a value that is not a number or a name that is no metric's", () => {
     const reading = { name: "disk_free_bytes", labels: {}, source: "statfs", observedAt: 1, value: 3 };
     const parse = (change: object) =>

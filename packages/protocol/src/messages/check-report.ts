@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { HealthCheckResult } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
 
 export const signalStates = ["healthy", "degraded", "unhealthy", "unknown", "not_applicable"] as const;
@@ -60,25 +59,4 @@ export function worstSignal(states: readonly SignalState[]): SignalState {
     if (worst === null || rank[state] > rank[worst]) worst = state;
   }
   return worst ?? "unknown";
-}
-
-/** An unknown signal is unhealthy with `checkError`. */
-export function toHealthCheckResult(report: CheckReport): HealthCheckResult {
-  const base = { message: report.reason, timestamp: report.observedAt };
-  switch (report.state) {
-    case "unknown":
-      return new HealthCheckResult({
-        ...base,
-        status: "unhealthy",
-        details: { ...report.details, checkError: report.reason },
-      });
-    case "not_applicable":
-      return new HealthCheckResult({
-        ...base,
-        status: "healthy",
-        details: { ...report.details, notApplicable: true },
-      });
-    default:
-      return new HealthCheckResult({ ...base, status: report.state, details: report.details });
-  }
 }
