@@ -4,10 +4,10 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { agreedLeader } from "../harness/cluster/agreement.ts";
 import { type Cluster, startCluster } from "../harness/cluster/cluster.ts";
 import { startProgram, todaysPrograms } from "../harness/cluster/program.ts";
-import { releases, unpackRelease } from "../harness/releases/released.ts";
+import { unpackRelease } from "../harness/releases/released.ts";
 
 const root = join(todaysPrograms, "..");
-const unpacked = releases.map(unpackRelease);
+const unpacked = [unpackRelease("fc3c574d")];
 const clusters: Cluster[] = [];
 let server = "";
 let releasedServers: readonly string[] = [];
@@ -56,24 +56,12 @@ it("no text names a file of the repository, which an installed host does not hav
 it("each `ringrift manual PAGE` of this version or a release prints that page", async () => {
   const packages = [root, ...unpacked.map(({ directory }) => join(directory, "package"))];
   const names = packages.flatMap((directory) =>
-    found(directory, `{${texts},CHANGELOG.md}`, /(?<=ringrift manual )[a-z][\w./#-]*\w(?=\\?`)/g),
+    found(directory, `{${texts},CHANGELOG.md}`, /(?<=ringrift manual )[a-z][\w./#-]*\w(?=\\?[`"])/g),
   );
-  expect(names).toContain("rules");
-  for (const name of new Set(names)) await expectInManual(name);
-});
-
-it("each file that a message of a release names is found by the command and by a server", async () => {
-  const named = /(?<![\w/])(?:docs|deploy)\/[\w/-]+(?:\.md|\.yaml)?(?![\w/-]|\.mjs)/g;
-  // Later releases name manual pages instead of files.
-  const paths = new Set(
-    unpacked.slice(0, 2).flatMap(({ directory }) => found(directory, `*/${texts}`, named)),
-  );
-  expect([...paths]).toEqual(
-    expect.arrayContaining(["docs/runbooks", "deploy/kubernetes/recovery-role.yaml"]),
-  );
-  for (const path of paths) {
-    await expectInManual(path);
-    expect((await fetch(`${server}/manual/${path}`)).status, path).toBe(200);
+  expect(names).toEqual(expect.arrayContaining(["rules", "mutual-tls", "stacks"]));
+  for (const name of new Set(names)) {
+    await expectInManual(name);
+    expect((await fetch(`${server}/manual/${name}`)).status, name).toBe(200);
   }
 });
 
@@ -83,7 +71,7 @@ it("every released manual page still resolves in the CLI and on a server", async
     // The table of contents is not a page.
     .filter((file) => file !== "README.md")
     .map((file) => file.replace(/(?:\/README)?\.md$/, ""));
-  expect(names).toEqual(expect.arrayContaining(["operating", "page", "decisions/0018-whose-work"]));
+  expect(names).toEqual(expect.arrayContaining(["operators/upgrades"]));
   for (const name of new Set(names)) await expectInManual(name);
   const paths = unpacked
     .flatMap(({ programs }) => globSync(join(programs, "manual.json")))
@@ -91,26 +79,6 @@ it("every released manual page still resolves in the CLI and on a server", async
     .flatMap(({ pages, files }) => Object.keys({ ...pages, ...files }));
   expect(paths).toContain("/manual/packages/mesh");
   for (const path of paths) expect.soft((await fetch(server + path)).status, path).toBe(200);
-});
-
-it("every section anchor of the last release still resolves in the CLI and on a server", async () => {
-  const { pages } = JSON.parse(readFileSync(join(unpacked.at(-1)?.programs ?? "", "manual.json"), "utf8"));
-  const redirects = JSON.parse(readFileSync(join(root, "docs/redirects.json"), "utf8"));
-  const guides = Object.entries<{ html: string }>(pages).filter(([path]) =>
-    /^\/(?:runbooks|manual\/(?!about|changelog)[\w-]+)$/.test(path),
-  );
-  expect(guides.length).toBeGreaterThan(50);
-  for (const [path, { html }] of guides) {
-    const response = await fetch(server + path);
-    const current = await response.text();
-    const name = path.replace(/.*\//, "");
-    for (const [, id] of html.matchAll(/<h[2-6] id="([^"]+)"/g)) {
-      // A page that became one section redirects to it. Any other redirect keeps the fragment.
-      if (!redirects[name]?.includes("#"))
-        expect.soft(current.includes(` id="${id}"`), `${path}#${id}`).toBe(true);
-      if (response.redirected || `${name}#${id}` in redirects) await expectInManual(`${name}#${id}`);
-    }
-  }
 });
 
 it("each runbook that a server or a rule of a release links to has its page", async () => {

@@ -57,19 +57,6 @@ it("opens another page from the list beside the text", async () => {
   await page.waitForURL(`${url}/manual/job-failures`);
 });
 
-it("shows where a section has moved only to a reader who asks for it", async () => {
-  const { page } = await openPage(browser, `${url}/manual/kubernetes`, phone);
-  const note = page.getByText("This section has moved").filter({ visible: true });
-  expect(await note.count()).toBe(0);
-  await page.goto(`${url}/manual/kubernetes#secure-mode`);
-  await note.getByRole("link").click();
-  await page.waitForURL(`${url}/manual/kubernetes-operations#secure-mode`);
-  // The page itself was merged into another.
-  await page.goto(`${url}/manual/repair#steps`);
-  await note.getByRole("link").click();
-  await page.waitForURL(`${url}/manual/automation#repair-steps-and-timeouts`);
-});
-
 it("leads on a phone from a runbook to the manual, its picture and the live page, without internet", async () => {
   const { page, complaints, origins } = await openPage(browser, `${url}/runbooks/gpu_lost`, phone);
   const advice = await page.getByRole("heading", { name: "Recommended action" }).boundingBox();

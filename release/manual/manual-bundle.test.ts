@@ -10,7 +10,6 @@ function manualWith(page: string, others: Readonly<Record<string, string>> = {})
   onTestFinished(() => rmSync(root, { recursive: true }));
   for (const [name, text] of Object.entries({
     "docs/README.md": "# Manual",
-    "docs/redirects.json": "{}",
     "docs/operators/a.md": page,
     ...others,
   })) {
@@ -24,29 +23,6 @@ function manualWith(page: string, others: Readonly<Record<string, string>> = {})
 it("serves the index at /manual, and each page without its directory", () => {
   const { pages } = manualWith("# A", { "docs/README.md": "# Manual\n[First](operators/a.md)" });
   expect(pages["/manual"].html).toContain('<a href="/manual/a">First</a>');
-});
-
-it("keeps the anchor of a moved section, with a link to its new page", () => {
-  const { html } = manualWith("# A", {
-    "docs/security/b.md": "# B",
-    "docs/redirects.json": '{"a#old":"b#new"}',
-  });
-  expect(html).toContain('id="old">This section has moved to <a href="/manual/b#new">B</a>');
-});
-
-it("keeps the anchors of a merged page on the page that replaces it", () => {
-  const { html } = manualWith("# A\n## Kept\n## New", {
-    "docs/security/b.md": "# B",
-    "docs/redirects.json": JSON.stringify({
-      old: "a",
-      "old#kept": "a#kept",
-      "old#renamed": "a#new",
-      "old#elsewhere": "b",
-    }),
-  });
-  expect(html.match(/ id="kept"/g)).toHaveLength(1);
-  expect(html).toContain('<span id="renamed"></span><h2 id="new">');
-  expect(html).toContain('id="elsewhere">This section has moved to <a href="/manual/b">B</a>');
 });
 
 it("groups the pages as the index does", () => {

@@ -7,7 +7,6 @@ import type {
   PageGroup,
 } from "../../apps/health-server/src/manual/manual.ts";
 import { markdownPage } from "./markdown-page.ts";
-import { keepMovedAnchors } from "./moved-anchors.ts";
 import { type Place, pictureTypes, placeOf } from "./places.ts";
 
 /** The manual of a repository as its servers show it: all pages of `docs/`, and what their links lead to. */
@@ -45,14 +44,11 @@ export function bundleManual(root: string = join(import.meta.dirname, "../..")):
     if (form === "file")
       files[path] = { source, type: pictureTypes[extname(source)] ?? "text/plain; charset=UTF-8" };
   }
-  const redirects: Manual["redirects"] = JSON.parse(read("docs/redirects.json"));
-  keepMovedAnchors(pages, redirects);
   // `docs/` contains the index and the runbooks.
   return {
     pages: pages as Manual["pages"],
     groups: groupsOf(pages["/manual"]?.html ?? ""),
     files,
-    redirects,
   };
 }
 

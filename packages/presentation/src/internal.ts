@@ -32,7 +32,7 @@ export {
   recentTimelineEntries,
   timelineEntries,
 } from "./jobs/timeline-entries.ts";
-export { manualName } from "./manual/page-name.ts";
+export { manualName, namedSections } from "./manual/page-name.ts";
 export { createTextSearch, type SearchSection } from "./manual/text-search.ts";
 export {
   automationWarnings,

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import { createTextSearch, manualName } from "@ringrift/presentation/internal";
+import { createTextSearch, manualName, namedSections } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import { nearestName } from "@ringrift/protocol/internal";
 import { wrap } from "../screens/table.ts";
@@ -18,8 +18,6 @@ export class InstalledManual {
   readonly #pages: ReadonlyMap<string, string>;
   /** Paths in the package. */
   readonly #files: readonly string[];
-  /** The current `PAGE` or `PAGE#SECTION` of each one that was renamed or moved. */
-  readonly #redirects: ReadonlyMap<string, string>;
 
   /** @throws RingRiftError where the manual is missing */
   constructor(root: string) {
@@ -37,7 +35,6 @@ export class InstalledManual {
     this.#root = root;
     this.#pages = new Map(pages.map((path) => [nameOf(path), path]));
     this.#files = filesIn("deploy");
-    this.#redirects = new Map(Object.entries(JSON.parse(this.#read(join("docs", "redirects.json")))));
   }
 
   /** The pages in the order of the index, and where they are on this host. */
@@ -64,7 +61,7 @@ export class InstalledManual {
   /**
    * A page or a section for a terminal, a file as it is, or what a folder has.
    *
-   * @param typed A name, or a path as messages of released versions and links write it.
+   * @param typed A name, or a path as in a link.
    * @throws RingRiftError for a name that the manual does not have
    */
   text(typed: string): string {
@@ -105,13 +102,11 @@ export class InstalledManual {
     });
   }
 
-  /** Follows the redirects of moved sections and renamed pages. */
   #resolve(typed: string): readonly [name: string, anchor: string | undefined] {
     const [path = "", anchor] = typed.split("#");
     const name = path.startsWith("custom:") ? "custom-checks" : nameOf(path);
-    const moved = this.#redirects.get(`${name}#${anchor}`);
-    const [page = "", section] = (moved ?? this.#redirects.get(name) ?? name).split("#");
-    return [page, moved === undefined ? (anchor ?? section) : section];
+    const [page = "", section] = (namedSections.get(name) ?? name).split("#");
+    return [page, anchor ?? section];
   }
 
   #pageText(name: string, anchor: string | undefined): string {

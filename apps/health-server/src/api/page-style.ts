@@ -11,7 +11,6 @@ a{color:inherit;text-underline-offset:3px;text-decoration-color:color-mix(in srg
 a:hover{text-decoration-color:currentcolor}
 :focus-visible{outline:2px solid var(--pen);outline-offset:2px}
 b,strong{font-weight:600}
-.moved{padding:12px 16px;background:var(--warn-soft);border-radius:8px}.moved:not(:target){display:none}
 .dim,.crumb,.s4,.s5{color:var(--dim)}.get,.s2{color:var(--ok)}.post{color:var(--warning)}.delete{color:var(--critical)}
 
 .top{display:flex;gap:16px;height:56px;padding:0 24px;background:var(--card);border-bottom:1px solid var(--line)}

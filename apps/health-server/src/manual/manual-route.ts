@@ -1,5 +1,5 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import { createTextSearch, manualName } from "@ringrift/presentation/internal";
+import { createTextSearch, manualName, namedSections } from "@ringrift/presentation/internal";
 import type { Context } from "hono";
 import { etag } from "hono/etag";
 import { notice } from "../api/plain-page.ts";
@@ -33,26 +33,26 @@ export function addManualRoutes(app: EndpointsApp): void {
         meaning: "Static HTML page, deployment file or image.",
         texts: ["text/html", "text/plain", "image/*"],
       },
-      302: { meaning: "Redirect to a renamed page or a section, such as from `checks/gpu` to `checks#gpu`." },
+      302: { meaning: "Redirect to a section, such as from `checks/gpu` to `checks#gpu`." },
       404: { meaning: "Page not found. The response contains the manual index.", texts: ["text/html"] },
     },
     handle: ({ page = "" }, context) => sendManual(context, pathOf(page)),
   });
 }
 
-/** Messages of released versions name a page by its file, such as `docs/runbooks/README.md`. */
+/** A page can also be named by its file, such as `docs/operators/rules.md`. */
 function pathOf(page: string): string {
   const name = manualName(page);
   return name === "index" ? "/manual" : `/manual/${name}`;
 }
 
-/** Where the text stands that is no page of the manual: a renamed page, a runbook, or a section. */
-function addressOf({ pages, redirects }: Manual, path: string): string | null {
-  const name = path.replace("/manual/", "");
-  if (Object.hasOwn(redirects, name)) return `/manual/${redirects[name]}`;
+/** The address of a runbook or section that was requested like a page. */
+function addressOf({ pages }: Manual, path: string): string | null {
+  const section = namedSections.get(path.replace("/manual/", ""));
+  if (section !== undefined) return `/manual/${section}`;
   if (/^\/manual\/runbooks(?:\/[\w:-]+)?$/.test(path)) return path.replace("/manual", "");
   const [, above = "", id] = /^(.*)\/(.*)$/.exec(path) ?? [];
-  return pages[above]?.sections.some((section) => section.id === id) === true ? `${above}#${id}` : null;
+  return pages[above]?.sections.some((each) => each.id === id) === true ? `${above}#${id}` : null;
 }
 
 async function sendManual(context: Context, path: string): Promise<Response> {

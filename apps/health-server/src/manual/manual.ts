@@ -28,8 +28,6 @@ export interface Manual {
   readonly pages: Readonly<Record<string, ManualPage> & Record<"/manual" | "/runbooks", ManualPage>>;
   readonly groups: readonly PageGroup[];
   readonly files: Readonly<Record<string, ManualFile>>;
-  /** The current `PAGE` or `PAGE#SECTION` of each one that was renamed or moved. */
-  readonly redirects: Readonly<Record<string, string>>;
 }
 
 const isSource = import.meta.url.endsWith(".ts");

@@ -4,7 +4,7 @@
 const directory = /^(?:getting-started|job-owners|operators|security|reference|internals|images)\/(?=.)/;
 
 /**
- * The name of a manual page or image, from its name or its path in any release.
+ * The name of a manual page or image, from its name or its path.
  *
  * @example
  * manualName("docs/operators/rules.md"); // "rules"
@@ -17,3 +17,9 @@ export function manualName(path: string): string {
     .replace(/^CHANGELOG$/, "changelog")
     .replace(/^$/, "index");
 }
+
+/** The sections that messages name like a page, as `PAGE#SECTION`. */
+export const namedSections: ReadonlyMap<string, string> = new Map([
+  ["mutual-tls", "tls#mutual-tls"],
+  ["stacks", "hangs#stack-traces"],
+]);
