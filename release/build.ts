@@ -6,7 +6,7 @@ import { bundleManual } from "./manual/manual-bundle.ts";
 import { notices } from "./notices.ts";
 import { bundlePage } from "./page-bundle.ts";
 import { bundleAgent, bundleApps, bundleProgram } from "./program-bundle.ts";
-import { launcher, programs } from "./programs.ts";
+import { programs } from "./programs.ts";
 import { writeFolder } from "./write-folder.ts";
 
 /**
@@ -45,6 +45,4 @@ const content = [
 ];
 files.set("build-id", hash("sha256", JSON.stringify(content)).slice(0, 16));
 writeFolder(join(root, "dist"), files);
-for (const [name, app] of Object.entries(programs))
-  writeFolder(join(root, "apps", app, "dist"), new Map([["main.js", launcher(`../../../dist/${name}.js`)]]));
 recordBuild(sourcesBefore);

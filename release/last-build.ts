@@ -16,7 +16,7 @@ const sources = [
   "tsconfig.base.json",
   ...manual,
 ];
-const results = ["dist", "apps/cli/dist", "apps/health-server/dist", "apps/node-agent/dist"];
+const results = ["dist"];
 /** Names that do not reach the programs. */
 const noSource = /^(?:\..*|node_modules|dist|testdata)$|\.test\.(?!yml$)/;
 
