@@ -40,7 +40,7 @@ _VALID, _VALID_AT = struct.Struct("<2d"), slice(192, 208)  # step and time of th
 _LOADER, _LOADER_AT = struct.Struct("<2d"), slice(208, 224)  # cumulative loader seconds, and the time of their step
 _PLACE_AT, _STATE_AT, _FLAGS_AT, _TEXT_AT, _SIZE = 16, 32, 184, 256, 512
 _NO_LOOP, _INTERACTIVE, _OF_LIBRARY, _IN_GROUP, _OPENS_LOADER = 1, 2, 4, 8, 16  # the flags
-_START = ".start"  # ends the name of the file before the first loop: older agents would take a long start for a hang
+_START = ".start"  # the file's suffix before the first loop, when a long wait is not a hang
 _STARTING, _DATA, _STEP, _CHECKPOINT, _EVALUATION, _DONE = range(6)
 _NONE = float("nan")
 _RECENT = 100  # steps
@@ -529,7 +529,7 @@ def _safe(function):
 
 @_safe
 def _opens_loader(opens):
-    """A loader may hang while it starts its workers. That is no phase: older agents would give it only a minute."""
+    """A loader may hang while it starts its workers. This flag leaves the phase unchanged."""
     if _rank and _rank.map is not None and _rank.loop is None:
         _rank.map[_FLAGS_AT] = _rank.map[_FLAGS_AT] & ~_OPENS_LOADER | _OPENS_LOADER * opens
 

@@ -77,7 +77,7 @@ affinity:
 {{- define "ringrift.serverRules" -}}
 {{- $servers := .Values.servers }}
 {{- $rules := dict }}
-{{- /* With `helm upgrade --reuse-values` from an older chart, readNodes and readPods are missing. */}}
+{{- /* `helm upgrade --reuse-values` keeps the stored values of the first installation, which can lack readNodes and readPods. */}}
 {{- if or (dig "readNodes" true $servers) $servers.nodeConditions }}
 {{- $_ := set $rules "nodes" (list "get" "list" "watch") }}
 {{- end }}
@@ -94,7 +94,7 @@ affinity:
 {{- toJson $rules }}
 {{- end }}
 
-{{- /* The etcd values as JSON, with comma-separated endpoints. Empty without endpoints, as with `--reuse-values` from an older chart. */}}
+{{- /* The etcd values as JSON, with comma-separated endpoints. Empty without endpoints. */}}
 {{- define "ringrift.etcd" -}}
 {{- $etcd := .Values.etcd | default dict }}
 {{- if not (kindIs "map" $etcd) }}
@@ -104,7 +104,7 @@ affinity:
 {{- ternary (dict) (merge (dict "endpoints" $endpoints) $etcd) (empty $endpoints) | toJson }}
 {{- end }}
 
-{{- /* The maintenance values as JSON. Empty unless enabled, as with `--reuse-values` from an older chart. */}}
+{{- /* The maintenance values as JSON. Empty unless enabled. */}}
 {{- define "ringrift.maintenance" -}}
 {{- $values := .Values.maintenance | default dict }}
 {{- if not (kindIs "map" $values) }}

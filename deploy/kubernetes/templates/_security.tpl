@@ -1,4 +1,4 @@
-{{- /* With `--reuse-values` from an older chart, `secure`, `tls` and `networkPolicy` are missing. */}}
+{{- /* The stored values that `--reuse-values` keeps can lack `secure`, `tls` and `networkPolicy`. */}}
 
 {{- /* Secure mode uses a new Secret: the kubelet would deliver changes of the previous one to the agents that still mount it. */}}
 {{- define "ringrift.secret" -}}
@@ -28,7 +28,7 @@
 {{- if or .Values.secure (has (.Values.settings.RINGRIFT_TOKEN_TO_READ | toString | lower) (list "true" "yes" "on")) }}true{{ end }}
 {{- end }}
 
-{{- /* The Secret key of the token that readers use; empty if they need none. Older releases have no viewer token. */}}
+{{- /* The Secret key of the token that readers use; empty if they need none. A Secret that 0.1.0 created has no viewer token. */}}
 {{- define "ringrift.readToken" -}}
 {{- if include "ringrift.tokenToRead" . }}
 {{- $data := include "ringrift.secretData" (list . (include "ringrift.secret" .)) | fromJson }}

@@ -117,7 +117,7 @@ function prepareUnits(
     const [, command] = /\bpath=(\S+)/.exec(propertiesOf(name, "ExecStart").ExecStart ?? "") ?? [];
     if (command !== undefined) keepCommand(command, installDir, changes);
   }
-  // The agent's unit starts them too, but not while a reload is deferred. A timer that outlived a rollback has saved nothing since.
+  // The agent's unit starts them too, but not while a reload is deferred. A restart applies a new build at once.
   const hasChanges = changes.made.length > 0;
   for (const [{ name, isActive }] of helpers)
     if (!isActive || hasChanges)
