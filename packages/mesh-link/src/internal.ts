@@ -31,7 +31,7 @@ export {
 } from "./handshake/auth.ts";
 export type { HandshakeClock } from "./handshake/handshake.ts";
 export { isRevoked, keyringOf, peerKeyOf, trustedCa } from "./handshake/link-trust.ts";
-export { isOutdated, oldestRelease } from "./handshake/outdated-peer.ts";
+export { isOutdated } from "./handshake/outdated-peer.ts";
 export { timingWarning, warningsOf } from "./handshake/peer-timing.ts";
 export { Refusals } from "./handshake/refusals.ts";
 export { joinToken } from "./joining/join-token.ts";

@@ -1,11 +1,12 @@
 import type { PeerIdentity } from "@ringrift/protocol/internal";
+import { baselineVersion } from "@ringrift/protocol/internal";
 import { Counts } from "../counts.ts";
 import { BoundedLog } from "../limits/bounded-log.ts";
 import { limits } from "../limits.ts";
 import type { RefusedPeer } from "../link-status.ts";
 import type { MeshLog } from "../mesh-log.ts";
 import type { RefusalReason } from "./auth.ts";
-import { isOutdated, oldestRelease } from "./outdated-peer.ts";
+import { isOutdated } from "./outdated-peer.ts";
 
 interface Refusal {
   readonly reason: RefusalReason;
@@ -45,7 +46,7 @@ export class Refusals {
       ...(reason === "version" &&
         peer !== null &&
         isOutdated(peer) && {
-          nextStep: `${nodeId} runs version ${peer.programVersion}, which is no longer supported. Upgrade it to ${oldestRelease} first.`,
+          nextStep: `${nodeId} runs version ${peer.programVersion}, which is no longer supported. Upgrade it to ${baselineVersion} first.`,
         }),
     });
   }

@@ -1,9 +1,9 @@
 // core: pure
 import { majority, maxServers, names, startList, votersOf } from "@ringrift/consensus/internal";
 import type { ServerAddress } from "@ringrift/mesh-link";
-import { isLoopbackUrl, oldestRelease } from "@ringrift/mesh-link/internal";
+import { isLoopbackUrl } from "@ringrift/mesh-link/internal";
 import type { ServerList } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { baselineVersion, shellWord } from "@ringrift/protocol/internal";
 import {
   type ClusterState,
   eraOf,
@@ -183,6 +183,6 @@ function waitForEmptyEtcd({ content: { prefix }, self, nameOf }: EtcdFacts): Hol
 function waitForAcceptance({ rejecting, self, nameOf }: EtcdFacts): Hold {
   return wait(
     `${nameOf(self)} cannot register in etcd because it is rejected by ${rejecting.join(", ")}`,
-    `Check that all servers run ${oldestRelease} or later and have the same cluster key. Separate clusters that share an etcd need different values of RINGRIFT_CLUSTER_ID.`,
+    `Check that all servers run ${baselineVersion} or later and have the same cluster key. Separate clusters that share an etcd need different values of RINGRIFT_CLUSTER_ID.`,
   );
 }

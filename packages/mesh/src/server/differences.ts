@@ -1,9 +1,9 @@
 // core: pure
 
 import { isLed, votersOf } from "@ringrift/consensus/internal";
-import { hostOfVoter, isOutdated, oldestRelease, type RefusalReason } from "@ringrift/mesh-link/internal";
+import { hostOfVoter, isOutdated, type RefusalReason } from "@ringrift/mesh-link/internal";
 import type { ServerList } from "@ringrift/protocol";
-import { type PeerIdentity, shellWord } from "@ringrift/protocol/internal";
+import { baselineVersion, type PeerIdentity, shellWord } from "@ringrift/protocol/internal";
 
 /** One server's part of a difference. */
 interface Side {
@@ -103,7 +103,7 @@ export function refusalDifference(
         return {
           ...unknown(
             `unsupported version ${plain(other.peer.programVersion)}`,
-            `Upgrade NAME to ${oldestRelease} first.`,
+            `Upgrade NAME to ${baselineVersion} first.`,
           ),
           isOutdated: true,
         };

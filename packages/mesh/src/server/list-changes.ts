@@ -9,8 +9,8 @@ import {
   votersOf,
 } from "@ringrift/consensus/internal";
 import { MeshError, type ServerAddress } from "@ringrift/mesh-link";
-import { isLoopbackUrl, isOutdated, limits, oldestRelease, peerKey } from "@ringrift/mesh-link/internal";
-import { type PeerIdentity, shellWord } from "@ringrift/protocol/internal";
+import { isLoopbackUrl, isOutdated, limits, peerKey } from "@ringrift/mesh-link/internal";
+import { baselineVersion, type PeerIdentity, shellWord } from "@ringrift/protocol/internal";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import { problemOfOther } from "./differences.ts";
 import { successors } from "./misplaced.ts";
@@ -149,7 +149,7 @@ export class ListChanges {
       throw refusal(
         "SERVER_NOT_READY",
         `The server at ${url} runs an unsupported version`,
-        `Upgrade it to ${oldestRelease} first.`,
+        `Upgrade it to ${baselineVersion} first.`,
       );
     if ("refusal" in outcome)
       throw refusal(

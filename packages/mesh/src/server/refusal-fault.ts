@@ -1,8 +1,8 @@
 // core: pure
 
-import { isOutdated, oldestRelease, type RefusalReason } from "@ringrift/mesh-link/internal";
+import { isOutdated, type RefusalReason } from "@ringrift/mesh-link/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { advise, type PeerIdentity } from "@ringrift/protocol/internal";
+import { advise, baselineVersion, type PeerIdentity } from "@ringrift/protocol/internal";
 import { plain } from "./differences.ts";
 
 /** What the refusing server has. */
@@ -63,7 +63,7 @@ function causeOf(reason: RefusalReason, peer: PeerIdentity, own: OwnSettings): C
       return [
         `version ${plain(peer.programVersion)} is incompatible with the servers`,
         isOutdated(peer)
-          ? `Upgrade the node's agent to ${oldestRelease} first.`
+          ? `Upgrade the node's agent to ${baselineVersion} first.`
           : "Install the same version on the node as on the servers.",
       ];
     case "certificate":
