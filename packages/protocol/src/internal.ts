@@ -223,7 +223,7 @@ export {
   validationAnswerSchema,
   validationListSchema,
 } from "./api/validations.ts";
-export { drainAdviceOf, parseJobStep } from "./faults/action-text.ts";
+export { drainAdviceOf } from "./faults/action-text.ts";
 export type { JobEffect } from "./faults/cataloged-fault.ts";
 export {
   asksForDrain,

@@ -1,7 +1,3 @@
-// core: pure
-// Reads the free-text actions of user rules and custom checks.
-import type { AdviceStep } from "../api/advice.ts";
-import type { JobRank } from "../api/job-detail.ts";
 import type { Fault } from "./fault.ts";
 import { advise, type Remedy, type RemedyStep } from "./remedy-step.ts";
 
@@ -51,17 +47,4 @@ function parseStep(text: string, isAfterDrain: boolean): RemedyStep {
   if (command === undefined || unsafe.test(text) || command.startsWith("ringrift validate "))
     return advise.task(text);
   return advise.task(text.replace(/^([^`]*): `[^`]+`\.?$/, "$1:"), command);
-}
-
-/** Adds the type to a step of job advice from a server up to 0.3.0, whose cordon step includes a restart. */
-export function parseJobStep(step: AdviceStep): AdviceStep {
-  const { text, command } = step;
-  if (/^(?:Restart|Resubmit|Cordon)\b/.test(text) || command?.startsWith("scontrol requeue "))
-    return { ...step, type: "restart_job" };
-  return { ...step, type: command?.startsWith("ringrift node ") ? "task" : "inspect_job" };
-}
-
-/** Servers up to 0.2.0 send no `isBusy`. */
-export function isRankBusy({ isBusy, doing }: Pick<JobRank, "isBusy" | "doing">): boolean {
-  return isBusy ?? doing.startsWith("at work");
 }

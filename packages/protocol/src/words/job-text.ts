@@ -85,7 +85,7 @@ export function jobState(job: JobRow): { readonly tone: StateTone; readonly text
   return { tone, text: problemText(job) ?? (tone === "critical" ? "at risk" : activityText(progress)) };
 }
 
-/** The display name of an ended attempt's state. Older servers report only whether it failed. */
+/** The display name of an ended attempt's state. Without an outcome, only `failed` is known. */
 export function endedJobState({
   failed,
   outcome,

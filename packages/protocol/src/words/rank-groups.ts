@@ -1,6 +1,5 @@
 // core: pure
 import type { JobRank } from "../api/job-detail.ts";
-import { isRankBusy } from "../faults/action-text.ts";
 import { durationText } from "./duration.ts";
 import { rankText } from "./progress-text.ts";
 import type { StateTone } from "./state-text.ts";
@@ -27,7 +26,7 @@ const mostNamed = 3;
 /** The ranks that stand out or work while others wait, in their order, then all others as one group. */
 export function groupRanks(ranks: readonly JobRank[]): readonly RankGroup[] {
   const groups = Map.groupBy(ranks, (rank) =>
-    rank.tone === "ok" && !isRankBusy(rank) ? "" : JSON.stringify([rank.tone, rank.doing, rank.process]),
+    rank.tone === "ok" && rank.isBusy !== true ? "" : JSON.stringify([rank.tone, rank.doing, rank.process]),
   );
   const others = groups.get("") ?? [];
   groups.delete("");
