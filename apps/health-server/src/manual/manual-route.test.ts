@@ -107,10 +107,9 @@ it.each([
 it.each([
   ["checks/gpu", "manual/checks#gpu"],
   ["docs/checks/kernel-log.md", "manual/checks#kernel-log"],
-  ["page", "manual/dashboard"],
-  ["operating", "manual/index"],
+  ["mutual-tls", "manual/tls#mutual-tls"],
+  ["stacks", "manual/hangs#stack-traces"],
   ["operators", "manual#operators"],
-  ["docs/comparing.md", "manual/inventory"],
   ["runbooks", "runbooks"],
   ["runbooks/", "runbooks"],
   ["runbooks/gpu_lost", "runbooks/gpu_lost"],
