@@ -42,7 +42,7 @@ const words: Partial<Readonly<Record<RefusalReason, Words>>> = {
   },
   version: {
     text: "has no protocol version in common with this agent",
-    nextStep: "Run the same RingRift version on all nodes.",
+    nextStep: "Upgrade servers before 0.4.0 to 0.4.0 first, then run the same RingRift version on all nodes.",
   },
   duplicate_node: {
     text: "has the same node ID as this agent",
