@@ -128,7 +128,7 @@ export function createProgram(args: readonly string[] = process.argv): Command {
       writeOut: (text) => process.stdout.write(typed(text)),
       writeErr: (text) => process.stderr.write(typed(text)),
     })
-    .showHelpAfterError("See ringrift help COMMAND, or ringrift help --all.")
+    .showHelpAfterError("See `ringrift help COMMAND`, or `ringrift help --all`.")
     .hook("preAction", checkGlobalOptions)
     .exitOverride();
   const line = new CommandLine(program);

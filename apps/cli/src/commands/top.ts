@@ -13,7 +13,7 @@ export function addTop(program: Command, line: CommandLine): void {
         throw new CommanderError(
           exitCodes.usage,
           "terminal",
-          "ringrift top requires a terminal. Use ringrift status, or ringrift nodes --json in scripts.",
+          "ringrift top requires a terminal. Use `ringrift status`, or `ringrift nodes --json` in scripts.",
         );
       const { runTop } = await import("../top/top.ts");
       await runTop(line.servers());

@@ -68,6 +68,6 @@ it("ringrift top names the commands to use where there is no terminal", async ()
   const { code, stderr } = await ringrift([server.url], "top");
   expect(code).toBe(64);
   expect(stderr).toBe(
-    "ringrift top requires a terminal. Use ringrift status, or ringrift nodes --json in scripts.\n",
+    "ringrift top requires a terminal. Use `ringrift status`, or `ringrift nodes --json` in scripts.\n",
   );
 });

@@ -37,6 +37,6 @@ export function refusedNote(
   const named = [...claims.values()].sort().slice(0, maxNamed).join(", ");
   return {
     title: claims.size === 1 ? "A new node was rejected" : "New nodes were rejected",
-    text: `${named}${claims.size > maxNamed ? " and others" : ""}. Names are unverified. If you expect a node to join, run ringrift doctor on it.`,
+    text: `${named}${claims.size > maxNamed ? " and others" : ""}. Names are unverified. If you expect a node to join, run \`ringrift doctor\` on it.`,
   };
 }

@@ -16,8 +16,8 @@ describe("commands in texts", () => {
   it.each([
     ["run `ringrift accept gpu-7`.", "run `/home/ada/health/bin/ringrift accept gpu-7`."],
     [
-      "Usage: ringrift [options]\nSee ringrift --help.",
-      "Usage: /home/ada/health/bin/ringrift [options]\nSee /home/ada/health/bin/ringrift --help.",
+      "Usage: ringrift [options]\nSee `ringrift --help`.",
+      "Usage: /home/ada/health/bin/ringrift [options]\nSee `/home/ada/health/bin/ringrift --help`.",
     ],
     ["sudo -u ringrift ringrift doctor", "sudo -u ringrift /home/ada/health/bin/ringrift doctor"],
     ["Start `ringrift-node-agent` on each node", "Start `/home/ada/health/bin/ringrift agent` on each node"],
@@ -28,6 +28,15 @@ describe("commands in texts", () => {
   ])("are named as a checkout starts them: %s", (text, typed) => {
     expect(withCommandName(text, inCheckout)).toBe(typed);
     expect(withCommandName(typed, inCheckout)).toBe(typed);
+  });
+
+  it.each([
+    "helm upgrade ringrift deploy/kubernetes --namespace ringrift --wait",
+    "`kubectl get pods -A -l app.kubernetes.io/name=ringrift --field-selector spec.nodeName=gpu-1`",
+    "kubectl exec -n ringrift AGENT_POD -- ringrift bundle -o -",
+    "Make the user a Slurm administrator: sacctmgr add user ringrift account=root",
+  ])("are not confused with the arguments of other commands: %s", (text) => {
+    expect(withCommandName(text, inCheckout)).toBe(text);
   });
 
   it("can be typed as they stand, whatever the folder is called", () => {

@@ -11,12 +11,17 @@ export function commandName(variables: Readonly<Record<string, string | undefine
   return shellWord(npm_package_json.replace(/package\.json$/, "bin/ringrift"));
 }
 
-/** A text for people with its commands under the name that starts them. Not for scripts. */
+/** At the start of a line, a quotation or a table cell, after a colon, prompt or pipe, or after `sudo`. */
+const commandPosition = String.raw`(?:^ *|[\x60"'(]|[:$|&;] +| {2}|sudo (?:-u \S+ )?)`;
+const command = new RegExp(
+  `(?<=${commandPosition})ringrift(?:-(node-agent|health-server)\\b|(?= [a-z[-]))`,
+  "gm",
+);
+
+/** Replaces `ringrift` where it is the command, and not where it is an argument, such as a namespace or a user. Not for scripts. */
 export function withCommandName(text: string, name: string): string {
   if (name === "ringrift") return text;
-  return text.replace(
-    /(?<![\w/])ringrift(?:-(node-agent|health-server)\b|(?= (?!ringrift )[a-z[-]))/g,
-    (_, program?: string) =>
-      program === undefined ? name : `${name} ${program === "node-agent" ? "agent" : "server"}`,
+  return text.replace(command, (_, program?: string) =>
+    program === undefined ? name : `${name} ${program === "node-agent" ? "agent" : "server"}`,
   );
 }
