@@ -78,6 +78,9 @@ catalogs:
     marked:
       specifier: ^18.4.5
       version: 18.4.5
+    minisearch:
+      specifier: ^7.3.1
+      version: 7.3.1
     modern-tar:
       specifier: ^0.8.7
       version: 0.8.7
@@ -108,6 +111,9 @@ catalogs:
     rolldown:
       specifier: ^1.6.0
       version: 1.6.0
+    stemmer:
+      specifier: ^2.0.1
+      version: 2.0.1
     systeminformation:
       specifier: ^6.8.2
       version: 6.8.2
@@ -178,6 +184,12 @@ importers:
       fast-string-width:
         specifier: 'catalog:'
         version: 3.0.2
+      github-slugger:
+        specifier: 'catalog:'
+        version: 2.0.0
+      marked:
+        specifier: 'catalog:'
+        version: 18.4.5
       systeminformation:
         specifier: 'catalog:'
         version: 6.8.2
@@ -962,6 +974,12 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
+      minisearch:
+        specifier: 'catalog:'
+        version: 7.3.1
+      stemmer:
+        specifier: 'catalog:'
+        version: 2.0.1
 
   packages/probe-kit:
     dependencies:
@@ -2497,6 +2515,9 @@ packages:
   minimist@1.2.8:
     resolution: {integrity: sha512-2yyAR8qBkN3YuheJanUpWC5U3bb5osDywNB8RzDVlDwDHbocAJveqqj1u8+SVD7jkWT4yvsHCpWqqWqAxb0zCA==}
 
+  minisearch@7.3.1:
+    resolution: {integrity: sha512-PHbUnQHWWtgycm0byUZIAODhn3cHUinXOsz6vbjUb4N6gdOy03H/F5ml6LWirhcsvEBAiq1Sd/7Ircy7wATENw==}
+
   modern-tar@0.8.7:
     resolution: {integrity: sha512-q17gyzLiCw2wf/Rcl5c3EA5ynB2hOHb5+qMpbaILOQBaTiBx9bumfXC5sMk0wQrVoLtlBhW77dJTnLArlczsGg==}
     engines: {node: '>=18.0.0'}
@@ -2684,6 +2705,10 @@ packages:
 
   std-env@4.3.0:
     resolution: {integrity: sha512-OtU/EgQ1kIm5KwqQpBC6ZEMXrZRui11w8zgfTWp8cdO9B8OaPsbA8bTHO2P+HNo1VlUTGMVBwPhydu6poeXiag==}
+
+  stemmer@2.0.1:
+    resolution: {integrity: sha512-bkWvSX2JR4nSZFfs113kd4C6X13bBBrg4fBKv2pVdzpdQI2LA5pZcWzTFNdkYsiUNl13E4EzymSRjZ0D55jBYg==}
+    hasBin: true
 
   strip-json-comments@5.1.0:
     resolution: {integrity: sha512-ErcwpJBYr8EfX/Br7JauOIGXoRE92w0hVtuS9j92UFgbATxA+WRSIZksSUDzEeItfWB/0QCEprTZT55RSINUHQ==}
@@ -3873,6 +3898,8 @@ snapshots:
 
   minimist@1.2.8: {}
 
+  minisearch@7.3.1: {}
+
   modern-tar@0.8.7: {}
 
   ms@2.1.3: {}
@@ -4101,6 +4128,8 @@ snapshots:
   split2@4.2.0: {}
 
   std-env@4.3.0: {}
+
+  stemmer@2.0.1: {}
 
   strip-json-comments@5.1.0: {}
 

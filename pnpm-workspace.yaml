@@ -69,6 +69,7 @@ catalog:
   prom-client: ^15.1.3
   reflect-metadata: ^0.2.2
   rolldown: ^1.6.0
+  stemmer: ^2.0.1
   systeminformation: ^6.8.2
   terser: ^5.51.4
   turbo: ^2.11.19

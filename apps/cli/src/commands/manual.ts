@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
+import { commandName } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { examples, typed } from "../command-line.ts";
-import { InstalledManual } from "../manual/installed-manual.ts";
 
 /** The folder of the package, in whose `dist` the programs lie, or the repository. */
 const root = resolve(import.meta.dirname, import.meta.url.endsWith(".ts") ? "../../../.." : "..");
@@ -24,11 +24,15 @@ export function addManual(program: Command): void {
         "ringrift manual recovery-role.yaml | kubectl apply -f -",
       ),
     )
-    .action((words: readonly string[], { search = false }: { readonly search?: boolean }) => {
+    .action(async (words: readonly string[], { search = false }: { readonly search?: boolean }) => {
+      // Other commands start without the Markdown parser and the search index.
+      const { InstalledManual } = await import("../manual/installed-manual.ts");
       const manual = new InstalledManual(root);
       const text = (): string => {
         if (words.length === 0) return typed(manual.contents());
-        return search ? typed(manual.search(words.join(" "))) : manual.text(words.join("-"));
+        return search
+          ? manual.search(words.join(" "), commandName(process.env))
+          : manual.text(words.join("-"));
       };
       process.stdout.write(`${text()}\n`);
     });

@@ -2,7 +2,7 @@ import { globSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { faultCatalog } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { ringrift } from "../cli.test.kit.ts";
+import { ringrift, StartedCli } from "../cli.test.kit.ts";
 import { InstalledManual } from "./installed-manual.ts";
 
 const root = resolve(import.meta.dirname, "../../../..");
@@ -81,16 +81,39 @@ it.each([
   ["firewall", "requirements#ports-and-firewall"],
   ["stragglers", "inventory#slow-gpus-stragglers"],
   ["Xid 48", "xid#xid-codes"],
+  ["xid79", "xid"],
 ])("a search for %s finds %s first, and every result can be printed", (query, first) => {
   const addresses = manual.search(query).match(/(?<=^ringrift manual )\S+/gm) ?? [];
   expect(addresses[0]).toBe(first);
   for (const address of addresses) expect(manual.text(address)).not.toBe("");
 });
 
+it.each(["set up Slack", "configure Slack", "how do I get alerts in slack?"])(
+  "a search for %s leads to the setup",
+  (query) => {
+    const addresses = manual.search(query).match(/(?<=^ringrift manual )\S+/gm) ?? [];
+    expect(
+      addresses
+        .slice(0, 3)
+        .map((address) => manual.text(address))
+        .join(),
+    ).toContain("ringrift notify add slack");
+  },
+);
+
+it("in a checkout, only the command of each search result has the checkout's path", async () => {
+  const env = { npm_package_name: "ringrift", npm_package_json: "/src/health/package.json" };
+  const { stdout } = await new StartedCli(["manual", "--search", "helm upgrade namespace"], noServer, env)
+    .ended;
+  expect(stdout).toMatch(/^\/src\/health\/bin\/ringrift manual /);
+  expect(stdout).toContain("helm upgrade ringrift deploy/kubernetes --namespace ringrift");
+  expect(stdout).not.toMatch(/.\/src\/health/);
+});
+
 it("searches for several words, and exits with 1 without a result", async () => {
   expect((await ringrift(noServer, "manual", "--search", "split", "brain")).stdout).toContain("#quorum-loss");
-  const { code, stderr } = await ringrift(noServer, "manual", "--search", "split", "zebra");
-  expect([code, stderr]).toEqual([1, expect.stringContaining('No results for "split zebra"')]);
+  const { code, stderr } = await ringrift(noServer, "manual", "--search", "okapi", "zebra");
+  expect([code, stderr]).toEqual([1, expect.stringContaining('No results for "okapi zebra"')]);
 });
 
 it("says so where the manual is not installed", () => {

@@ -4,7 +4,7 @@ import { createTextSearch, manualName, namedSections } from "@ringrift/presentat
 import { RingRiftError } from "@ringrift/protocol";
 import { nearestName } from "@ringrift/protocol/internal";
 import { wrap } from "../screens/table.ts";
-import { anchorsOf, type Block, blocksOf, sectionOf } from "./markdown.ts";
+import { linksIn, type Section, sectionsOf, withSubsections } from "./markdown.ts";
 import { pageScreen } from "./page-screen.ts";
 import { searchScreen, searchSections } from "./search.ts";
 
@@ -39,15 +39,11 @@ export class InstalledManual {
 
   /** The pages in the order of the index, and where they are on this host. */
   contents(): string {
-    const index = this.#blocksOf("index");
-    const groups = anchorsOf(index, 2).map((anchor) => {
-      const [title = "", ...items] = sectionOf(index, anchor).map((block) =>
-        "text" in block ? block.text : "",
-      );
-      const lines = linksIn(items.join(" "))
+    const groups = ofDepth(this.#sectionsOf("index"), 2).map((group) => {
+      const lines = linksIn(group)
         .map((target) => nameOf(join("docs", target)))
         .map((name) => `  ${name.padEnd(22)} ${this.#titleOf(name)}`);
-      return `${title}:\n${lines.join("\n")}\n`;
+      return `${group.title}:\n${lines.join("\n")}\n`;
     });
     const places = [
       ["Markdown sources", "docs"],
@@ -89,16 +85,21 @@ export class InstalledManual {
     });
   }
 
-  /** The sections that best match a query. @throws RingRiftError if there are none */
-  search(query: string): string {
+  /**
+   * The sections that best match a query. Excerpts are verbatim.
+   *
+   * @param command How to run `ringrift` on this host.
+   * @throws RingRiftError if there are none
+   */
+  search(query: string, command = "ringrift"): string {
     const sections = [...this.#pages.keys()]
       .filter((name) => name !== "index")
-      .flatMap((name) => searchSections(name, this.#blocksOf(name)));
+      .flatMap((name) => searchSections(name, this.#sectionsOf(name)));
     const results = createTextSearch(sections)(query);
-    if (results.length > 0) return searchScreen(results);
+    if (results.length > 0) return searchScreen(results, command);
     throw new RingRiftError(`No results for "${query.slice(0, 100)}".`, {
       code: "NO_SUCH_PAGE",
-      nextStep: "Try fewer words, or run `ringrift manual` to list the pages.",
+      nextStep: "Try other words, or run `ringrift manual` to list the pages.",
     });
   }
 
@@ -110,19 +111,20 @@ export class InstalledManual {
   }
 
   #pageText(name: string, anchor: string | undefined): string {
-    const all = this.#blocksOf(name);
-    const blocks = anchor === undefined ? all : sectionOf(all, anchor);
-    if (blocks.length === 0)
+    const all = this.#sectionsOf(name);
+    const sections = anchor === undefined ? all : withSubsections(all, anchor);
+    if (sections.length === 0)
       throw new RingRiftError(`Section "${anchor?.slice(0, 100)}" not found on page ${name}.`, {
         code: "NO_SUCH_PAGE",
-        nextStep: `Available sections: ${anchorsOf(all, 2).join(", ")}.`,
+        nextStep: `Available sections: ${ofDepth(all, 2)
+          .map((section) => section.anchor)
+          .join(", ")}.`,
       });
     // A single runbook includes its shared procedures, so that it is complete during an incident.
-    const links = blocks.flatMap((block) => (block.form === "paragraph" ? linksIn(block.text) : []));
-    const isRunbook = name === "runbooks" && anchorsOf(blocks).length === 1;
-    const shared = isRunbook ? links.filter((link) => /^#.*-procedure$/.test(link)) : [];
-    const procedures = shared.flatMap((link) => sectionOf(all, link.slice(1)));
-    return pageScreen([...blocks, ...procedures], (target) =>
+    const isRunbook = name === "runbooks" && sections.length === 1;
+    const shared = isRunbook ? sections.flatMap(linksIn).filter((link) => /^#.*-procedure$/.test(link)) : [];
+    const procedures = shared.flatMap((link) => withSubsections(all, link.slice(1)));
+    return pageScreen([...sections, ...procedures], (target) =>
       shared.includes(target) ? null : this.#wayTo(name, target),
     );
   }
@@ -142,18 +144,22 @@ export class InstalledManual {
 
   #entries(): readonly { readonly page: string; readonly id: string }[] {
     return Object.entries(catalogs).flatMap(([page, depth]) =>
-      anchorsOf(this.#blocksOf(page), depth).map((id) => ({ page, id })),
+      ofDepth(this.#sectionsOf(page), depth).map(({ anchor }) => ({ page, id: anchor })),
     );
   }
 
   #titleOf(name: string): string {
-    const title = this.#blocksOf(name).find((block) => block.form === "heading");
-    return title?.text ?? name.charAt(0).toUpperCase() + name.slice(1);
+    const [heading = ""] = /^# .*/m.exec(this.#source(name)) ?? [];
+    return sectionsOf(heading)[0]?.title ?? name.charAt(0).toUpperCase() + name.slice(1);
   }
 
-  #blocksOf(name: string): readonly Block[] {
+  #sectionsOf(name: string): readonly Section[] {
+    return sectionsOf(this.#source(name));
+  }
+
+  #source(name: string): string {
     const path = this.#pages.get(name);
-    return path === undefined ? [] : blocksOf(this.#read(path));
+    return path === undefined ? "" : this.#read(path);
   }
 
   #read(path: string): string {
@@ -166,6 +172,6 @@ function nameOf(path: string): string {
   return manualName(path.toLowerCase().replace(/^\/?(?:manual\/)?|\.$/g, ""));
 }
 
-function linksIn(markdown: string): string[] {
-  return markdown.match(/(?<=\]\()[^)]*/g) ?? [];
+function ofDepth(sections: readonly Section[], depth: number): readonly Section[] {
+  return sections.filter((section) => section.depth === depth);
 }

@@ -1,10 +1,12 @@
 import { beforeEach, expect, it, vi } from "vitest";
-import { blocksOf, sectionOf } from "./markdown.ts";
+import { sectionsOf, withSubsections } from "./markdown.ts";
 import { pageScreen } from "./page-screen.ts";
 
 beforeEach(() => void vi.stubEnv("COLUMNS", "40"));
 const screen = (markdown: string): string =>
-  pageScreen(blocksOf(markdown), (target) => (target.startsWith("#") ? null : `see ${target}`));
+  pageScreen(sectionsOf(`#### T\n${markdown}`), (target) =>
+    target.startsWith("#") ? null : `see ${target}`,
+  ).replace("T:\n\n", "");
 
 it.each([
   ["leaves out comments", "<!-- a\n\nb -->\nText\n<!-- c -->", "Text"],
@@ -13,6 +15,7 @@ it.each([
   ["says where a link leads", "[`a[0]`](b.md), [c](#d), ![e](f)", "`a[0]` (see b.md), c, Image: e (see f)"],
   ["names a fault once", "[`gpu_lost`](faults.md#gpu_lost)", "`gpu_lost`"],
   ["drops marks of emphasis", "**A `b`** *c:* 2 * 3 <http://d/>", "A `b` c: 2 * 3 http://d/"],
+  ["keeps a wildcard", "gpu-* (* is a wildcard)", "gpu-* (* is a wildcard)"],
   ["keeps a star in a command", "`ls *.prom` and `a*`", "`ls *.prom` and `a*`"],
   [
     "breaks lines anew, and not within a command",
@@ -33,7 +36,9 @@ it.each([
 });
 
 it("ends a section at the next heading of its depth, and takes no comment of a shell for one", () => {
-  const blocks = blocksOf("# A\n## Who's `b`?\n```\n## no\n```\n#### C\n## D");
-  expect(pageScreen(sectionOf(blocks, "whos-b"), () => null)).toBe("Who's b?\n--------\n\n    ## no\n\nC:");
-  expect(sectionOf(blocks, "no")).toEqual([]);
+  const sections = sectionsOf("# A\n## Who's `b`?\n```\n## no\n```\n#### C\n## D");
+  expect(pageScreen(withSubsections(sections, "whos-b"), () => null)).toBe(
+    "Who's b?\n--------\n\n    ## no\n\nC:",
+  );
+  expect(withSubsections(sections, "no")).toEqual([]);
 });

@@ -1,60 +1,55 @@
 import { styleText } from "node:util";
+import type { MarkedToken, Token, Tokens } from "marked";
 import { screenWidth, table, wrap } from "../screens/table.ts";
-import type { Block } from "./markdown.ts";
+import { inlineText, type Section } from "./markdown.ts";
 
 /** Longer lines are hard to read. A pager gets these too. */
 const widest = 100;
-const code = /(`[^`]+`)/;
 /** Stands for the blanks of a command while lines are broken, so that the command stays on one line. */
 const glue = "\u00a0";
-const link = /(!?)\[((?:`[^`]+`|[^[\]`])*)\]\(([^)\s]+)\)/g;
 
 /**
  * A page of the manual for a terminal. Commands stay as they are, so that people can copy them.
  *
  * @param wayTo What to type or to open for the target of a link; null where only its text is to stay.
  */
-export function pageScreen(blocks: readonly Block[], wayTo: (target: string) => string | null): string {
+export function pageScreen(sections: readonly Section[], wayTo: (target: string) => string | null): string {
   const width = Math.min(screenWidth(), widest);
-  const plain = (text: string): string =>
-    withoutMarks(
-      text.replace(link, (_, picture: string, words: string, target: string) => {
-        // The name of a fault or of a check is the way to it.
-        const way = words === `\`${target.split("#")[1]}\`` ? null : wayTo(target);
-        return `${picture === "" ? "" : "Image: "}${words}${way === null ? "" : ` (${way})`}`;
-      }),
-    ).replace(/`[^`]+`/g, (command) =>
+  const linkText = (text: string, { type, href }: Tokens.Link | Tokens.Image): string => {
+    // A URL, and the name of a fault or a check, already say where they lead.
+    const way = text === href || text === `\`${href.split("#")[1]}\`` ? null : wayTo(href);
+    return `${type === "image" ? "Image: " : ""}${text}${way === null ? "" : ` (${way})`}`;
+  };
+  const plain = (tokens: readonly Token[]): string =>
+    inlineText(tokens, linkText).replace(/`[^`]+`/g, (command) =>
       command.length > width - 10 ? command : command.replaceAll(" ", glue),
     );
-  const textOf = (block: Block): string => {
-    if (block.form === "code") return codeText(block.lines.join("\n"));
-    if (block.form === "table")
+  const itemText = ({ tokens }: Tokens.ListItem, marker: string): string => {
+    const blocks = tokens.filter(({ type }) => type !== "space");
+    const texts = blocks.map((block) => blockText(block, marker.length));
+    const separator = blocks.every(({ type }) => type === "text" || type === "list") ? "\n" : "\n\n";
+    return marker + texts.join(separator).trimStart();
+  };
+  const blockText = (token: Token, indent: number): string => {
+    const block = token as MarkedToken;
+    if (block.type === "code") return codeText(block.text);
+    if (block.type === "table")
       return tableText(
-        block.rows.map((row) => row.map(plain)),
+        [block.header, ...block.rows].map((row) => row.map(({ tokens }) => plain(tokens))),
         width,
       );
-    if (block.form === "heading") return headingText(plain(block.text).replaceAll("`", ""), block.depth);
-    const start = " ".repeat(block.indent) + block.mark;
-    return start + wrap(plain(block.text), start.length, width).trimStart();
+    if (block.type !== "list") return wrap(plain([block]), indent, width);
+    const markerOf = (at: number): string => (block.ordered ? `${Number(block.start) + at}. ` : "- ");
+    const items = block.items.map((item, at) => itemText(item, " ".repeat(indent) + markerOf(at)));
+    return items.join(items.some((item) => item.includes("\n\n")) ? "\n\n" : "\n");
   };
-  const isItem = (block: Block | undefined): boolean => block?.form === "paragraph" && block.mark !== "";
-  return blocks
-    .map((block, at) => textOf(block) + (isItem(block) && isItem(blocks[at + 1]) ? "\n" : "\n\n"))
-    .join("")
-    .replaceAll(glue, " ")
-    .trimEnd();
-}
-
-/** Backquotes stay, as in messages: they say where a command ends. */
-function withoutMarks(text: string): string {
-  const outside = (part: string): string =>
-    part
-      .replace(/(?<![\\\s*])\*+|(?<![\\*])\*+(?![\s*])/g, "")
-      .replace(/<(https?:[^>]+)>|\\([*_<[#])/g, "$1$2");
-  return text
-    .split(code)
-    .map((part, at) => (at % 2 === 0 ? outside(`x${part}x`).slice(1, -1) : part))
-    .join("");
+  return sections
+    .flatMap(({ title, depth, blocks }) => [
+      headingText(title, depth),
+      ...blocks.map((block) => blockText(block, 0)),
+    ])
+    .join("\n\n")
+    .replaceAll(glue, " ");
 }
 
 /** A shell does not find the end of a here-document behind blanks. */

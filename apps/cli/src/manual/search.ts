@@ -1,30 +1,30 @@
 import type { SearchSection } from "@ringrift/presentation/internal";
+import type { MarkedToken, Token } from "marked";
 import { wrap } from "../screens/table.ts";
-import { anchorsOf, type Block } from "./markdown.ts";
+import { inlineText, type Section } from "./markdown.ts";
 
-/** Splits a page at its headings. */
-export function searchSections(name: string, blocks: readonly Block[]): SearchSection[] {
-  const starts = blocks.flatMap((block, at) => (block.form === "heading" ? [at] : []));
-  const texts = blocks.map(textOf);
-  const anchors = anchorsOf(blocks);
-  return starts.map((start, at) => ({
-    // A repeated heading has no anchor of its own.
-    address: at === 0 || anchors.indexOf(anchors[at] ?? "") < at ? name : `${name}#${anchors[at]}`,
-    page: texts[0] ?? name,
-    heading: texts[start] ?? "",
-    text: texts.slice(start + 1, starts[at + 1]).join("\n"),
+export function searchSections(name: string, sections: readonly Section[]): SearchSection[] {
+  return sections.map(({ anchor, title, blocks }, at) => ({
+    address: at === 0 ? name : `${name}#${anchor}`,
+    page: sections[0]?.title ?? name,
+    heading: title,
+    text: plainText(blocks).replaceAll("`", ""),
   }));
 }
 
 /** Each result is the command that prints the section, followed by an excerpt. */
-export function searchScreen(results: readonly SearchSection[]): string {
+export function searchScreen(results: readonly SearchSection[], command: string): string {
   return results
-    .map(({ address, heading, text }) => `ringrift manual ${address}\n${wrap(text || heading, 4)}`)
+    .map(({ address, heading, text }) => `${command} manual ${address}\n${wrap(text || heading, 4)}`)
     .join("\n\n");
 }
 
-function textOf(block: Block): string {
-  if (block.form === "code") return block.lines.join("\n");
-  const lines = block.form === "table" ? block.rows.slice(1).map((row) => row.join(" · ")) : [block.text];
-  return lines.join("\n").replace(/!?\[([^\]]*)\]\([^)]*\)|\*\*|`/g, "$1");
+function plainText(blocks: readonly Token[]): string {
+  const linesOf = (block: MarkedToken): readonly string[] => {
+    if (block.type === "code") return [block.text];
+    if (block.type === "list") return block.items.map(({ tokens }) => plainText(tokens));
+    if (block.type !== "table") return [inlineText([block])];
+    return block.rows.map((row) => row.map(({ tokens }) => inlineText(tokens)).join(" · "));
+  };
+  return (blocks as readonly MarkedToken[]).flatMap(linesOf).join("\n");
 }

@@ -14,7 +14,7 @@ export function searchPage(query: string, results: readonly SearchSection[]): Pl
     const title = heading === page ? page : `${page} › ${heading}`;
     return `<p><a href="${address}"><b>${escapeHtml(title)}</b></a><br>${escapeHtml(text)}</p>`;
   });
-  const empty = '<p>No results. Try fewer words, or browse the <a href="/manual">index</a>.</p>';
+  const empty = '<p>No results. Try other words, or browse the <a href="/manual">index</a>.</p>';
   return {
     title: "Search results",
     main: `${searchForm(query)}<h1>Search results</h1>${items.join("\n") || empty}`,

@@ -22,7 +22,10 @@ it.each([
   ["gap", ["install"]],
   ["mig", ["long"]],
   ["79", []],
-  ["drain zebra", []],
+  ["set up MIG", ["long"]],
+  ["node790", ["drain", "install"]],
+  ["instaall", ["install"]],
+  ["zebra", []],
   ["", []],
   ["(.*[\\", []],
 ])("ranks the results for %j", (query, addresses) => {

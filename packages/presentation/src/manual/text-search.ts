@@ -1,4 +1,6 @@
 // core: pure
+import MiniSearch from "minisearch";
+import { stemmer } from "stemmer";
 
 /** A searchable part of a document, as plain text. */
 export interface SearchSection {
@@ -17,66 +19,41 @@ const stopWords: ReadonlySet<string> = new Set(
   `a about an and are be between can did do does for from get happen happens how i if in is it many me mean much my need of on
   our should that the there to was we what when where which who why will with`.split(/\s+/),
 );
+/** They say what a reader wants to do with the subject, and rarely appear beside it. */
+const intentTerms: ReadonlySet<string> = new Set(termsOf("set up setup configure enable use"));
 
-/**
- * Indexes the sections. The returned function ranks them for a query, with `text` reduced to an excerpt. A section must
- * contain every word of a short query, and half the words of a question. Case, punctuation and common English endings are ignored.
- */
+/** Indexes the sections. The returned function ranks them for a query, with `text` reduced to an excerpt. */
 export function createTextSearch(sections: readonly SearchSection[]): (query: string) => SearchSection[] {
-  const index = sections.map((section) => ({
-    section,
-    heading: normalized(section.heading),
-    page: normalized(section.page),
-    all: normalized(`${section.page} ${section.heading} ${section.text}`),
-  }));
-  const meanLength = index.reduce((sum, { all }) => sum + all.length, 0) / index.length;
+  const index = new MiniSearch<SearchSection & { readonly id: number }>({
+    fields: ["page", "heading", "text"],
+    storeFields: ["address", "page", "heading", "text"],
+    tokenize: termsOf,
+    searchOptions: {
+      boost: { heading: 2 },
+      boostTerm: (term) => (intentTerms.has(term) ? 0.1 : 1),
+      boostDocument: (_id, _term, section) => weightOf(String(section?.address)),
+      // Short words and numbers must match exactly: "MIG" is not "migration".
+      prefix: (term) => term.length > 4,
+      fuzzy: (term) => (term.length > 6 ? 1 : false),
+    },
+  });
+  index.addAll(sections.map((section, id) => ({ ...section, id })));
   return (query) => {
     const typed = query.slice(0, maxQueryLength);
-    const words = wordsOf(typed);
-    const terms = words
-      .filter((word) => !stopWords.has(word))
-      .map(stem)
-      // Short words and numbers must match exactly: "MIG" is not "migration".
-      .map((word) => (word.length <= 4 ? ` ${word} ` : ` ${word}`));
-    if (terms.length === 0) return [];
-    const required = words.length <= 2 ? terms.length : Math.ceil(terms.length / 2);
-    const rarities = terms.map((term) =>
-      Math.log(1 + index.length / (1 + index.filter(({ all }) => all.includes(term)).length)),
-    );
-    const total = rarities.reduce((sum, rarity) => sum + rarity, 0);
-    /** The mean over the terms, in which rare ones count more. */
-    const mean = (measure: (term: string) => number): number =>
-      terms.reduce((sum, term, at) => sum + measure(term) * (rarities[at] ?? 0), 0) / total;
-    const coverage = (text: string): number => mean((term) => Number(text.includes(term)));
-    const phrase = normalized(typed);
-    const relevance = (text: string): number => coverage(text) + (text.includes(phrase) ? 1 : 0);
-    // As in BM25, repetitions saturate, and count less in a long section.
-    const frequency = (text: string): number =>
-      mean((term) => {
-        const count = text.split(term).length - 1;
-        return count / (count + 0.5 + text.length / meanLength);
-      });
     return index
-      .filter(({ all }) => terms.filter((term) => all.includes(term)).length >= required)
-      .map(({ section, heading, page, all }) => ({
-        section,
-        score:
-          (relevance(heading) + coverage(page) / 2 + relevance(all) / 2 + 2 * frequency(all)) *
-          coverage(all) *
-          weightOf(section),
-      }))
-      .sort((a, b) => b.score - a.score)
+      .search(typed)
       .slice(0, maxResults)
-      .map(({ section }) => {
-        const lines = section.text.split("\n").filter((line) => line.trim() !== "");
-        const scores = lines.map((line) => relevance(normalized(line)));
-        return { ...section, text: excerpt(lines[scores.indexOf(Math.max(...scores))] ?? "", terms) };
-      });
+      .map(({ address, page, heading, text, terms }) => ({
+        address,
+        page,
+        heading,
+        text: excerpt(text, terms),
+      }));
   };
 }
 
 /** Background material ranks below the guides and the reference. */
-function weightOf({ address }: SearchSection): number {
+function weightOf(address: string): number {
   return /\b(?:changelog|compatibility|decisions|algorithms|benchmark-methods|packages|apps|deploy)\b/.test(
     address,
   )
@@ -84,25 +61,21 @@ function weightOf({ address }: SearchSection): number {
     : 1;
 }
 
-function excerpt(line: string, terms: readonly string[]): string {
+/** The line with the most matching terms, shortened around the first. */
+function excerpt(text: string, terms: readonly string[]): string {
+  const matchesIn = (part: string): number =>
+    new Set(termsOf(part).filter((term) => terms.includes(term) && !intentTerms.has(term))).size;
+  const lines = text.split("\n").filter((line) => line.trim() !== "");
+  const counts = lines.map(matchesIn);
+  const line = lines[counts.indexOf(Math.max(...counts))] ?? "";
   const words = line.trim().split(/\s+/);
-  const match = words.findIndex((word) => terms.some((term) => normalized(word).includes(term)));
-  const start = line.length <= excerptLength ? 0 : Math.max(0, match - 8);
-  const text = (start > 0 ? "… " : "") + words.slice(start).join(" ");
-  return text.length <= excerptLength ? text : `${text.slice(0, excerptLength).replace(/ \S*$/, "")} …`;
+  const start = line.length <= excerptLength ? 0 : Math.max(0, words.findIndex(matchesIn) - 8);
+  const shown = (start > 0 ? "… " : "") + words.slice(start).join(" ");
+  return shown.length <= excerptLength ? shown : `${shown.slice(0, excerptLength).replace(/ \S*$/, "")} …`;
 }
 
-function normalized(text: string): string {
-  return ` ${wordsOf(text).map(stem).join(" ")} `;
-}
-
-function wordsOf(text: string): string[] {
-  return text.toLowerCase().match(/[\p{L}\d]+/gu) ?? [];
-}
-
-function stem(word: string): string {
-  return word
-    .replace(/(?<=..[^s])s$/, "")
-    .replace(/(?<=...)(?:ing|ed|e)$/, "")
-    .replace(/(?<=..)([a-z])\1$/, "$1");
+/** Letters and digits are separate terms, so that "xid79" finds "Xid 79". */
+function termsOf(text: string): string[] {
+  const words = text.toLowerCase().match(/\p{L}+|\d+/gu) ?? [];
+  return words.filter((word) => !stopWords.has(word)).map(stemmer);
 }
