@@ -27,10 +27,12 @@ afterEach(() => {
 });
 
 /** A service that lists these members to a client with the token. @returns its port */
-async function listing(members: unknown, acceptedToken = token): Promise<number> {
+async function listing(members: unknown, acceptedToken = token, links = [{}]): Promise<number> {
   const server = createServer(({ url, headers }, response) => {
     const isAllowed = url === "/v1/members" && headers.authorization === `Bearer ${acceptedToken}`;
-    response.writeHead(isAllowed ? 200 : 401).end(JSON.stringify(isAllowed ? { members } : {}));
+    response
+      .writeHead(isAllowed ? 200 : 401)
+      .end(JSON.stringify(isAllowed ? { members, mesh: { links } } : {}));
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
   servers.push(server);
@@ -128,6 +130,12 @@ it("refuses to upgrade a node only for older servers", async () => {
   };
   await expect(preflightUpgrade(await beside("0.3.0"), upgrade)).rejects.toThrow(": server-1 (0.3.0).");
   expect(await preflightUpgrade(await beside("0.4.0"), upgrade)).toEqual([]);
+});
+
+it("ignores the outdated list of a disconnected agent", async () => {
+  const agent = await listing([member("server-1", "0.3.0", "server")], token, []);
+  const server = await listing([member("server-1", "0.4.0", "server")]);
+  expect(await preflightUpgrade(await hostWith("node", agent, server), upgrade)).toEqual([]);
 });
 
 it("checks the cluster that a node joins, not the one that it leaves", async () => {

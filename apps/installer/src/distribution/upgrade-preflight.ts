@@ -13,8 +13,10 @@ const maxNamedMembers = 10;
 /** Only fields that every release sends. */
 const memberList = z.object({
   members: z.array(z.object({ id: z.string(), role: z.string(), link: z.string(), version: z.string() })),
+  mesh: z.object({ links: z.array(z.unknown()) }),
 });
-type Member = z.output<typeof memberList>["members"][number];
+type MemberList = z.output<typeof memberList>;
+type Member = MemberList["members"][number];
 
 interface PreflightOptions {
   /** The server that a node joins, which may belong to another cluster than its running agent. */
@@ -57,14 +59,16 @@ export async function preflightUpgrade(plan: Plan, options: PreflightOptions): P
   );
 }
 
-/** The members according to this host's service; null if it is stopped. */
+/** The members according to this host's service; null if it is stopped or disconnected. */
 async function localMembers(
   config: ServiceConfig,
   { join, mayBeUnreadable }: PreflightOptions,
 ): Promise<readonly Member[] | null> {
   if (join !== undefined) return null;
   try {
-    return await readMembers(config, serviceUrl(config));
+    const { members, mesh } = await readMembers(config, serviceUrl(config));
+    // A disconnected agent keeps its last list, although the servers may have been upgraded since.
+    return config.program === "node-agent" && mesh.links.length === 0 ? null : members;
   } catch (cause) {
     const { fault, reason } = connectionFault(cause);
     if (fault === "refused" || mayBeUnreadable || config.program === "node-agent") return null;
@@ -84,12 +88,13 @@ async function remoteMembers(config: ServiceConfig): Promise<readonly Member[] |
   const origins = learntServers(config).map(
     (entry) => serverUrl(config.meshTlsCaFile === null ? entry : withScheme(entry, "wss")).href,
   );
-  return await Promise.any(origins.map((origin) => readMembers(config, origin))).catch(() => null);
+  const list = await Promise.any(origins.map((origin) => readMembers(config, origin))).catch(() => null);
+  return list?.members ?? null;
 }
 
-async function readMembers(config: ServiceConfig, base: string): Promise<readonly Member[]> {
+async function readMembers(config: ServiceConfig, base: string): Promise<MemberList> {
   const list = memberList.safeParse(await readJson(config, new URL("v1/members", base)));
-  if (list.success) return list.data.members;
+  if (list.success) return list.data;
   throw new RingRiftError("the response is not a member list", { code: "SERVER_ANSWER_BAD" });
 }
 
