@@ -131,7 +131,8 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     const { refused } = mesh.status();
     const urls = mesh.servers().map(({ url }) => url);
     // The mesh has logged the cause.
-    if (refused.certificate !== undefined && config.meshTls === null) return;
+    if (refused.version !== undefined || (refused.certificate !== undefined && config.meshTls === null))
+      return;
     if (refused.refused_by_peer === undefined && refused.key === undefined)
       log.warn(`No server has responded yet: ${urls.join(", ")}. Check the address and port.`);
     else

@@ -42,7 +42,6 @@ function startCluster() {
       onEvent: (listener: (event: object) => void) => listeners.set(id, listener),
       sendUsage: (message: UsageMessage) =>
         state.lost.includes(message.kind) || listeners.get(peer)?.({ type: "usage", nodeId: id, message }),
-      assertUpgraded: () => {},
     };
     const overview = {
       ...clock,

@@ -118,6 +118,6 @@ export function diskLeaderlessFault(
 /** A rejected agent retries within 30 s. */
 function isRefused({ refusedPeers = [] }: OwnFacts["mesh"]): boolean {
   return refusedPeers.some(
-    ({ reason, ageSeconds }) => ["refused_by_peer", "key"].includes(reason) && ageSeconds < 40,
+    ({ reason, ageSeconds }) => ["refused_by_peer", "key", "version"].includes(reason) && ageSeconds < 40,
   );
 }
