@@ -34,6 +34,7 @@ nodeVersion: 26.15.1
 catalog:
   "@biomejs/biome": ^2.6.12
   "@changesets/cli": ^3.2.0
+  "@exodus/bytes": ^1.16.0
   "@hono/node-server": ^2.2.0
   "@peculiar/x509": ^3.1.1
   "@preact/signals": ^2.12.0

@@ -2,6 +2,7 @@ import { readSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { pipeline, Readable } from "node:stream";
 import { constants, createGunzip } from "node:zlib";
+import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
 import { RingRiftError } from "@ringrift/protocol";
 import { errorText } from "@ringrift/protocol/internal";
 
@@ -78,12 +79,6 @@ async function* toUtf8(source: Chunks, encoding: string): Chunks {
   for await (const chunk of source) yield Buffer.from(decoder.decode(chunk, { stream: true }));
 }
 
-function utf16Encoding(head: Buffer): string | null {
-  const hex = head.toString("hex", 0, headBytes);
-  if (/^fffe|^(?:(?!00)..00){4}/.test(hex)) return "utf-16le";
-  return /^feff|^(?:00(?!00)..){4}/.test(hex) ? "utf-16be" : null;
-}
-
 /** In a log without line feeds, carriage returns end the lines. */
 async function* withLineFeeds(source: Chunks): Chunks {
   const convert = (bytes: Buffer): Buffer =>
@@ -112,7 +107,7 @@ async function decode(source: Chunks): Promise<Chunks> {
   if (tool !== undefined)
     throw new Error(`unsupported compression; use "${tool} FILE | ringrift diagnose -"`);
   const { head, chunks } = hex.startsWith("1f8b08") ? await peek(gunzip(raw.chunks)) : raw;
-  const encoding = utf16Encoding(head);
+  const encoding = getBOMEncoding(head);
   return withLineFeeds(encoding === null ? chunks : toUtf8(chunks, encoding));
 }
 

@@ -1,4 +1,5 @@
 import { closeSync, createReadStream, openSync, readSync } from "node:fs";
+import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
 
 const maxBytes = 1024 * 1024;
 
@@ -14,8 +15,7 @@ export async function loadYamlText(path: string): Promise<string> {
 
 function decode(bytes: Buffer): string {
   if (bytes.length > maxBytes) throw new RangeError("file is larger than 1 MiB");
-  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
-  return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n");
+  return new TextDecoder(getBOMEncoding(bytes) ?? "utf-8").decode(bytes).replace(/\r\n?/g, "\n");
 }
 
 /** Pipes and devices report no size, so the read itself is bounded. */
