@@ -12,6 +12,9 @@ catalogs:
     '@changesets/cli':
       specifier: ^3.2.0
       version: 3.2.0
+    '@exodus/bytes':
+      specifier: ^1.16.0
+      version: 1.16.0
     '@hono/node-server':
       specifier: ^2.2.0
       version: 2.2.0
@@ -145,6 +148,9 @@ importers:
 
   apps/cli:
     dependencies:
+      '@exodus/bytes':
+        specifier: 'catalog:'
+        version: 1.16.0
       '@ringrift/config':
         specifier: workspace:*
         version: link:../../packages/config
@@ -650,6 +656,9 @@ importers:
 
   packages/elector-etcd:
     dependencies:
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/http-client':
         specifier: workspace:*
         version: link:../http-client
@@ -733,6 +742,9 @@ importers:
       '@ringrift/diagnosis':
         specifier: workspace:*
         version: link:../diagnosis
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit
@@ -1083,6 +1095,9 @@ importers:
 
   packages/protocol:
     dependencies:
+      '@exodus/bytes':
+        specifier: 'catalog:'
+        version: 1.16.0
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
@@ -1400,6 +1415,15 @@ packages:
 
   '@emnapi/wasi-threads@2.2.0':
     resolution: {integrity: sha512-JP7OYH38Q7+pyTAe14raZHLQIK7BDKbdwji+Xi3pcd/6QkJYQH3SX4wu6EplGrGJWRepoNzedfm0G3B9Z4e9Rw==}
+
+  '@exodus/bytes@1.16.0':
+    resolution: {integrity: sha512-IcpW84uEn3N7ETtNZMlxKhfl6Pec8rUNGOTBtWbK1FKhJxIFAptZyVrvVRVBimAJxJCgc3PxepxkdWWG4DVzfA==}
+    engines: {node: ^20.19.0 || ^22.12.0 || >=24.0.0}
+    peerDependencies:
+      '@noble/hashes': ^1.8.0 || ^2.0.0
+    peerDependenciesMeta:
+      '@noble/hashes':
+        optional: true
 
   '@hono/node-server@2.2.0':
     resolution: {integrity: sha512-eRiJ2DMgLE5RPSUmU/MApJpXf5TqK3RnGdqXldPExzX/90FdXN4o92r4TDSXowMSEJ6HSNJB6XfBiuiGsqdP4g==}
@@ -3098,6 +3122,8 @@ snapshots:
     dependencies:
       tslib: 2.9.1
     optional: true
+
+  '@exodus/bytes@1.16.0': {}
 
   '@hono/node-server@2.2.0(hono@5.0.8)':
     dependencies:

@@ -1,3 +1,4 @@
+import { LineSplitter } from "@ringrift/files/internal";
 import { EtcdError } from "./elector-error.ts";
 
 /** Reads a stream as lines of text. @throws EtcdError `ETCD_ANSWER_TOO_LONG` on a line beyond `maxBytes` */
@@ -6,19 +7,12 @@ export async function readLines(
   maxBytes: number,
   onLine: (line: string) => void,
 ): Promise<void> {
-  const decoder = new TextDecoder();
-  let rest = "";
-  for await (const chunk of stream) {
-    const [first = "", ...others] = (rest + decoder.decode(chunk, { stream: true })).split("\n");
-    const lines = [first, ...others];
-    rest = lines.pop() ?? "";
-    if (rest.length > maxBytes)
-      throw new EtcdError(`The etcd response exceeds ${maxBytes} bytes.`, {
-        code: "ETCD_ANSWER_TOO_LONG",
-      });
-    for (const line of lines) {
-      if (line.trim() !== "") onLine(line);
+  const lines = new LineSplitter(maxBytes);
+  for await (const chunk of stream)
+    for (const { text, isTruncated } of lines.push(chunk)) {
+      if (isTruncated)
+        throw new EtcdError(`The etcd response exceeds ${maxBytes} bytes.`, { code: "ETCD_ANSWER_TOO_LONG" });
+      if (text.trim() !== "") onLine(text);
     }
-  }
-  if (rest.trim() !== "") onLine(rest);
+  for (const { text } of lines.end()) if (text.trim() !== "") onLine(text);
 }

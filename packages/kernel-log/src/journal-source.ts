@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { LineSplitter } from "@ringrift/files/internal";
 import { errorText } from "@ringrift/protocol/internal";
 import { parseJournalEntry } from "./core/journal-entry.ts";
 import type { KernelLine } from "./core/kernel-line.ts";
@@ -47,7 +48,7 @@ export function createJournalSource(
       stdio: ["ignore", "pipe", "pipe"],
     });
     child = started;
-    let partial = "";
+    const lines = new LineSplitter(maxLineLength);
     let complaint = "";
     const end = (why: string | null): void => {
       if (child !== started) return;
@@ -57,15 +58,10 @@ export function createJournalSource(
     started.on("error", (error) => end(errorText(error)));
     // Not started, and without file descriptors it has no pipes either; its error event follows.
     if (started.pid === undefined) return;
-    started.stdout.setEncoding("utf8");
-    started.stdout.on("data", (chunk: string) => {
-      const parts = (partial + chunk).split("\n");
-      partial = parts.pop() ?? "";
-      for (const part of parts) onLine(part);
-      if (partial.length > maxLineLength) {
-        partial = "";
-        lost += 1;
-      }
+    started.stdout.on("data", (chunk: Buffer) => {
+      for (const { text, isTruncated } of lines.push(chunk))
+        if (isTruncated) lost += 1;
+        else onLine(text);
       if (waiting.length < maxWaitingLines) return;
       // The rest waits in the pipe, and journalctl with it.
       started.stdout.pause();

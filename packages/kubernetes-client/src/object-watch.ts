@@ -1,3 +1,4 @@
+import { LineSplitter } from "@ringrift/files/internal";
 import type { HttpAnswer } from "@ringrift/http-client";
 import { SchedulerError } from "@ringrift/protocol/internal";
 import { z } from "zod";
@@ -80,20 +81,15 @@ export async function watchObjects<T>(
 }
 
 async function* linesOf(server: string, { body }: HttpAnswer, signal: AbortSignal): AsyncGenerator<string> {
-  const decoder = new TextDecoder();
-  let line = "";
+  const lines = new LineSplitter(maxLineLength);
   try {
-    for await (const chunk of body) {
-      const [first, ...others] = decoder.decode(chunk, { stream: true }).split("\n");
-      line += first;
-      if (line.length > maxLineLength) throw apiError(server, "sent a watch event larger than 8 MiB");
-      for (const next of others) {
-        if (line !== "") yield line;
-        line = next;
+    for await (const chunk of body)
+      for (const { text, isTruncated } of lines.push(chunk)) {
+        if (isTruncated) throw apiError(server, "sent a watch event larger than 8 MiB");
+        if (text !== "") yield text;
       }
-    }
   } catch (error) {
     throw connectionError(server, error, signal);
   }
-  if (line !== "") yield line;
+  for (const { text } of lines.end()) yield text;
 }

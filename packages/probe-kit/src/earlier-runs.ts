@@ -1,6 +1,7 @@
 import { uptime } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isOver, kill, listPids, type ProcessEntry, processEntry, runOf } from "./marked-process.ts";
+import type { ProcessState } from "@ringrift/files/internal";
+import { isOver, kill, listPids, processEntry, runOf } from "./marked-process.ts";
 
 /** Linux counts the times of processes in hundredths of a second. */
 const ticksPerSecond = 100;
@@ -9,7 +10,7 @@ const kernelThreadsPid = 2;
 const killGraceMs = 1000;
 const pauseMs = 20;
 
-let survivors: Promise<readonly ProcessEntry[]> | null = null;
+let survivors: Promise<readonly ProcessState[]> | null = null;
 
 /**
  * For how many seconds a run of the program lives that an earlier agent started and that cannot be killed; null when there is
@@ -21,13 +22,13 @@ export async function earlierRunHangs(program: string): Promise<number | null> {
 }
 
 /** All runs of the program that an earlier agent started and that cannot be killed. */
-export async function earlierRunsLeft(program: string): Promise<readonly ProcessEntry[]> {
+export async function earlierRunsLeft(program: string): Promise<readonly ProcessState[]> {
   survivors ??= killEarlierRuns();
   const name = (program.split("/").at(-1) ?? program).slice(0, 15);
   return (await survivors).filter((one) => one.name === name && remains(one));
 }
 
-async function killEarlierRuns(): Promise<readonly ProcessEntry[]> {
+async function killEarlierRuns(): Promise<readonly ProcessState[]> {
   let left = listPids().flatMap((pid) => {
     const entry = processEntry(pid);
     return entry !== null && entry.parent !== kernelThreadsPid && remains(entry, entry) ? [entry] : [];
@@ -41,10 +42,10 @@ async function killEarlierRuns(): Promise<readonly ProcessEntry[]> {
 }
 
 /** Kills a run of an earlier agent. True while it is there, or while it hangs in the kernel and may be one. */
-function remains({ pid, startTicks }: ProcessEntry, now = processEntry(pid)): boolean {
+function remains({ pid, startTicks }: ProcessState, now = processEntry(pid)): boolean {
   if (now === null || now.startTicks !== startTicks || now.isOver) return false;
   // Nobody can tell whose it is. Each run of a check leads a session of its own.
-  if (now.state === "D") return now.session === pid;
+  if (now.letter === "D") return now.session === pid;
   const owner = runOf(now)?.split(".")[0];
   if (owner === undefined || !isOver(owner)) return false;
   kill(pid);

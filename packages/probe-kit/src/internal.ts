@@ -31,14 +31,13 @@ export {
   readWaitingRecord,
   requireKernelFile,
 } from "./kernel-file.ts";
-export { type ProcessEntry, processEntry, runOf, runVariable } from "./marked-process.ts";
+export { processEntry, runOf, runVariable } from "./marked-process.ts";
 export { fieldsOf, parseCount, parseDecimal } from "./number-text.ts";
 export type { OomKill } from "./oom-kill.ts";
 export { type PartsMemory, partsMemorySchema } from "./parts/host-parts.ts";
 export type { KnownPart, Part, ShortPart } from "./parts/known-parts.ts";
 export { joinPartFaults } from "./parts/part-faults.ts";
 export { badInput } from "./probe-error.ts";
-export { type ProcessState, parseProcessState } from "./process-state.ts";
 export { createProgramRunner, type ProgramRun, type ProgramRunnerOptions } from "./program-run.ts";
 export { guardGroup, releaseGroup } from "./run-guard.ts";
 export {

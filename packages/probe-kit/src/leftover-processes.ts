@@ -45,7 +45,7 @@ function bornSince(from: number): number[] {
 
 function kindOf(pid: number, mark: string): "stray" | "between" | "other" {
   // To read the environment of a process that hangs in the kernel may hang too.
-  if (processEntry(pid)?.state === "D") return "between";
+  if (processEntry(pid)?.letter === "D") return "between";
   try {
     const environment = readFileSync(`${procRoot}/${pid}/environ`, "latin1");
     if (environment === "") return isProgram(pid) ? "between" : "other";
@@ -58,6 +58,6 @@ function kindOf(pid: number, mark: string): "stray" | "between" | "other" {
 
 /** Threads of the kernel (children of 2) and zombies have no environment for good. */
 function isProgram(pid: number): boolean {
-  const [, state, parent] = /\) (\S) (\d+)/.exec(readFileSync(`${procRoot}/${pid}/stat`, "latin1")) ?? [];
-  return state !== "Z" && state !== "X" && parent !== "2" && parent !== "0";
+  const entry = processEntry(pid);
+  return entry !== null && !entry.isOver && entry.parent !== 2 && entry.parent !== 0;
 }

@@ -1,24 +1,10 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { type ProcessState, parseProcessState } from "@ringrift/files/internal";
 
 /** Environment variable by which all that a run started is known, whatever group or session it went to. */
 export const runVariable = "RINGRIFT_PROGRAM_RUN";
 
 const procRoot = "/proc";
-
-/** One process as the kernel lists it. */
-export interface ProcessEntry {
-  readonly pid: number;
-  /** The first 15 characters of its program's name. */
-  readonly name: string;
-  readonly state: string;
-  /** It has ended, and only its entry is left. */
-  readonly isOver: boolean;
-  readonly parent: number;
-  readonly group: number;
-  readonly session: number;
-  /** Clock ticks from the host's start to its own: with the pid it names one process for ever. */
-  readonly startTicks: number;
-}
 
 export function kill(pid: number): void {
   try {
@@ -38,22 +24,9 @@ export function listPids(): number[] {
 }
 
 /** Null when there is none. It answers also for a process that hangs in the kernel, unlike all other files of one. */
-export function processEntry(pid: number | "self", root: string = procRoot): ProcessEntry | null {
+export function processEntry(pid: number | "self", root: string = procRoot): ProcessState | null {
   try {
-    const text = readFileSync(`${root}/${pid}/stat`, "latin1");
-    // A name may hold spaces and brackets.
-    const end = text.lastIndexOf(")");
-    const fields = text.slice(end + 2).split(" ");
-    return {
-      pid: Number.parseInt(text, 10),
-      name: text.slice(text.indexOf("(") + 1, end),
-      state: fields[0] ?? "",
-      isOver: fields[0] === "Z" || fields[0] === "X",
-      parent: Number(fields[1]),
-      group: Number(fields[2]),
-      session: Number(fields[3]),
-      startTicks: Number(fields[19]),
-    };
+    return parseProcessState(readFileSync(`${root}/${pid}/stat`, "latin1"));
   } catch {
     return null;
   }
@@ -63,8 +36,8 @@ export function processEntry(pid: number | "self", root: string = procRoot): Pro
  * The run that started a process; null for others, and for one that has just begun or ended. Also null for one that hangs in the
  * kernel: to read its environment may hang too.
  */
-export function runOf({ pid, state }: ProcessEntry): string | null {
-  if (state === "D") return null;
+export function runOf({ pid, letter }: ProcessState): string | null {
+  if (letter === "D") return null;
   try {
     const environment = `\0${readFileSync(`${procRoot}/${pid}/environ`, "latin1")}`;
     return environment.split(`\0${runVariable}=`)[1]?.split("\0")[0] ?? null;

@@ -1,14 +1,15 @@
 import { lstatSync, readdirSync, type Stats } from "node:fs";
 import { join } from "node:path";
+import type { ProcessState } from "@ringrift/files/internal";
 import type { HostTrees } from "./host-root.ts";
 import { readKernelRecord } from "./kernel-file.ts";
-import { type ProcessEntry, processEntry } from "./marked-process.ts";
+import { processEntry } from "./marked-process.ts";
 
 // A process that validates the host announces itself with an empty file in a directory that only root can write to.
 // The file's name identifies the process, so a claim expires with it and is never stale.
 
 type Trees = Pick<HostTrees, "procRoot" | "runRoot" | "ownPid">;
-type Claimant = Pick<ProcessEntry, "pid" | "startTicks">;
+type Claimant = Pick<ProcessState, "pid" | "startTicks">;
 
 const maxAncestors = 64;
 
@@ -21,7 +22,7 @@ export function claimName({ pid, startTicks }: Claimant): string {
 }
 
 /** Processes do not appear in the /proc of a simulated host. */
-export function claimantOf({ procRoot, ownPid }: Trees, pid: number | "self"): ProcessEntry | null {
+export function claimantOf({ procRoot, ownPid }: Trees, pid: number | "self"): ProcessState | null {
   return processEntry(pid, ownPid === null ? "/proc" : procRoot);
 }
 
@@ -69,7 +70,7 @@ export function isTestProcess(procRoot: string, pid: number, claimants: readonly
 }
 
 /** dcgmi only requests a diagnostic. DCGM's daemon runs it, in a child named nvvs. */
-export function isDcgmRunner(procRoot: string, { name, parent }: ProcessEntry): boolean {
+export function isDcgmRunner(procRoot: string, { name, parent }: ProcessState): boolean {
   return (
     name === "nvvs" &&
     processEntry(parent, procRoot)?.name === "nv-hostengine" &&
@@ -82,8 +83,8 @@ export function realUid(procRoot: string, pid: number): number | null {
   return uid === undefined ? null : Number(uid);
 }
 
-function lineageOf(procRoot: string, pid: number): readonly ProcessEntry[] {
-  const lineage: ProcessEntry[] = [];
+function lineageOf(procRoot: string, pid: number): readonly ProcessState[] {
+  const lineage: ProcessState[] = [];
   let entry = processEntry(pid, procRoot);
   while (entry !== null && lineage.length < maxAncestors) {
     lineage.push(entry);

@@ -1,4 +1,5 @@
 import { readdirSync } from "node:fs";
+import { parseProcessState } from "@ringrift/files/internal";
 import { readProcFile } from "./proc-file.ts";
 
 /** Members of a process group that still run; zombies hold nothing and do not count. */
@@ -18,10 +19,8 @@ export function groupMembers(groupId: number): number[] {
 
 function isMember(pid: number, groupId: number): boolean {
   try {
-    const stat = readProcFile(`/proc/${pid}/stat`);
-    // The program's name is in parentheses and may itself hold spaces and parentheses.
-    const [state, , group] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-    return Number(group) === groupId && state !== "Z" && state !== "X";
+    const state = parseProcessState(readProcFile(`/proc/${pid}/stat`));
+    return state?.group === groupId && !state.isOver;
   } catch {
     return false;
   }

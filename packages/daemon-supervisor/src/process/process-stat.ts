@@ -1,5 +1,5 @@
 import { readdirSync } from "node:fs";
-import { isPresent } from "@ringrift/files/internal";
+import { isPresent, parseProcessState } from "@ringrift/files/internal";
 import { readProcFile } from "./proc-file.ts";
 
 /** One process. Its pid may be given out again; pid and start name it until the host reboots. */
@@ -42,7 +42,7 @@ function isShortage(error: unknown): boolean {
  */
 export function lookUp(pid: number): ProcessStat | null {
   try {
-    return parseStat(pid, readProcFile(`/proc/${pid}/stat`));
+    return parseStat(readProcFile(`/proc/${pid}/stat`));
   } catch (error) {
     if (isShortage(error)) throw error;
     return null;
@@ -83,18 +83,12 @@ export function signalProcess(
 /** Flag of a process that has begun to exit. */
 const exiting = 0x4;
 
-function parseStat(pid: number, text: string): ProcessStat | null {
-  // The program's name in parentheses may hold parentheses itself. Fields: proc(5).
-  const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
-  const [parent, group, session] = fields.slice(1, 4).map(Number);
-  const startTicks = Number(fields[19]);
-  const cpuTicks = Number(fields[11]) + Number(fields[12]);
-  const residentPages = Number(fields[21]);
-  // A leader that ended before its other threads reads as a zombie too.
-  const isDead = fields[0] === "X" || (fields[0] === "Z" && Number(fields[17]) <= 1);
-  if (isDead || parent === undefined || group === undefined || session === undefined) return null;
-  const isEnding = fields[0] === "Z" || (Number(fields[6]) & exiting) !== 0;
-  const isBare = isEnding || (fields[47] === fields[48] && fields[48] !== "0");
+function parseStat(text: string): ProcessStat | null {
+  const state = parseProcessState(text);
+  // A leader that exited before its other threads reads as a zombie too.
+  if (state === null || state.letter === "X" || (state.isOver && state.threads <= 1)) return null;
+  const { pid, parent, group, session, startTicks, cpuTicks, residentPages } = state;
+  const isBare = state.isOver || (state.flags & exiting) !== 0 || state.hasEmptyEnvironment;
   return { pid, parent, group, session, startTicks, cpuTicks, residentPages, isBare };
 }
 

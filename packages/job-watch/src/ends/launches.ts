@@ -1,10 +1,5 @@
-import {
-  hostTrees,
-  type JobOfPod,
-  type ProcessState,
-  parseProcessState,
-  withoutTestProcesses,
-} from "@ringrift/probe-kit/internal";
+import { type ProcessState, parseProcessState } from "@ringrift/files/internal";
+import { hostTrees, type JobOfPod, withoutTestProcesses } from "@ringrift/probe-kit/internal";
 import { createCheckedOwners } from "../output-mode/checked-owners.ts";
 import type { OwnedProcess } from "../owners/process-owner.ts";
 import { readRecord } from "../owners/process-owners.ts";

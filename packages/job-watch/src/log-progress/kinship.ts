@@ -1,5 +1,5 @@
 import { readdirSync } from "node:fs";
-import { parseProcessState } from "@ringrift/probe-kit/internal";
+import { parseProcessState } from "@ringrift/files/internal";
 import { readRecord } from "../owners/process-owners.ts";
 import type { Kinship } from "./printing-ranks.ts";
 

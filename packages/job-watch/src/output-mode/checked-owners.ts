@@ -1,4 +1,4 @@
-import type { ProcessState } from "@ringrift/probe-kit/internal";
+import type { ProcessState } from "@ringrift/files/internal";
 import { descriptorsIn } from "../output/descriptors.ts";
 import { createFileReader } from "../output/file-reader.ts";
 import { holdFile } from "../output/held-file.ts";

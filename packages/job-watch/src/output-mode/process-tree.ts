@@ -1,4 +1,4 @@
-import { type ProcessState, parseProcessState } from "@ringrift/probe-kit/internal";
+import { type ProcessState, parseProcessState } from "@ringrift/files/internal";
 import { readRecord } from "../owners/process-owners.ts";
 import { listProcesses } from "../ranks/status-files.ts";
 

@@ -1,5 +1,5 @@
 import { constants } from "node:fs";
-import type { ProcessState } from "@ringrift/probe-kit/internal";
+import type { ProcessState } from "@ringrift/files/internal";
 import type { Descriptors } from "../output/descriptors.ts";
 
 /** Temporary files, and the logs of torchrun and Ray, which create a directory for each launch. */

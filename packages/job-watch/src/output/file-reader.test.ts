@@ -1,3 +1,4 @@
+import type { ProcessState } from "@ringrift/files/internal";
 import * as probeKit from "@ringrift/probe-kit/internal";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { createFileReader } from "./file-reader.ts";
@@ -7,7 +8,7 @@ import type { FilePart } from "./reader-process.ts";
 
 beforeEach(() => {
   vi.useFakeTimers();
-  vi.spyOn(probeKit, "earlierRunsLeft").mockResolvedValue([{ pid: 7 } as probeKit.ProcessEntry]);
+  vi.spyOn(probeKit, "earlierRunsLeft").mockResolvedValue([{ pid: 7 } as ProcessState]);
 });
 afterEach(() => {
   vi.useRealTimers();

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseProcessState } from "@ringrift/probe-kit/internal";
+import { parseProcessState } from "@ringrift/files/internal";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { createTrainerCheck } from "../log-progress/trainer-script.ts";
 import { seenRank } from "../ranks/known-rank.ts";

@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseProcessState } from "@ringrift/probe-kit/internal";
+import { parseProcessState } from "@ringrift/files/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import type { RunOutput } from "../ends/job-outcome.ts";
 import { endedRank, type KnownRank, seenRank } from "../ranks/known-rank.ts";

@@ -1,4 +1,4 @@
-import { parseProcessState } from "@ringrift/probe-kit/internal";
+import { parseProcessState } from "@ringrift/files/internal";
 import { readRecord } from "../owners/process-owners.ts";
 
 /** The identity whose file permissions apply to a read, with the IDs of the host. */

@@ -1,6 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { followLinks, hostTrees, type ProcessState, parseProcessState } from "@ringrift/probe-kit/internal";
+import { type ProcessState, parseProcessState } from "@ringrift/files/internal";
+import { followLinks, hostTrees } from "@ringrift/probe-kit/internal";
 import { trainerName } from "../ends/launches.ts";
 import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
 import { isSameRun, type KnownRank } from "../ranks/known-rank.ts";

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
+import { LineSplitter } from "@ringrift/files/internal";
 import { guardGroup, releaseGroup } from "@ringrift/probe-kit/internal";
 import type { JobUser } from "./job-user.ts";
 import { readerName, readerProgram } from "./reader-program.ts";
@@ -63,13 +64,10 @@ export function startReaderProcess(
   });
   child.unref();
   for (const pipe of [stdin, stdout]) (pipe as Socket).unref().on("error", () => undefined);
-  let rest = "";
+  const lines = new LineSplitter();
   stdout.on("data", (chunk: Buffer) => {
-    const lines = chunk.toString("latin1").split("\n");
-    lines[0] = rest + lines[0];
-    rest = lines.pop() ?? "";
-    for (const line of lines) {
-      const part: (Omit<FilePart, "data"> & { data: string }) | null = JSON.parse(line);
+    for (const { text } of lines.push(chunk)) {
+      const part: (Omit<FilePart, "data"> & { data: string }) | null = JSON.parse(text);
       onPart(part && { ...part, data: Buffer.from(part.data, "base64") });
     }
   });

@@ -1,13 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import {
-  followLinks,
-  type JobOfPod,
-  type ProcessState,
-  parseProcessState,
-  readKernelFile,
-  readKernelRecord,
-} from "@ringrift/probe-kit/internal";
+import { type ProcessState, parseProcessState } from "@ringrift/files/internal";
+import { followLinks, type JobOfPod, readKernelFile, readKernelRecord } from "@ringrift/probe-kit/internal";
 import { plainText } from "@ringrift/protocol/internal";
 import { containerClaimant, containerIdOfCgroup, seesHostFromContainer } from "./cgroup-owner.ts";
 import { commandName, isNotebook } from "./command-name.ts";

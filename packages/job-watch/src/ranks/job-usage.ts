@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { parseProcessState } from "@ringrift/probe-kit/internal";
+import { parseProcessState } from "@ringrift/files/internal";
 import type { JobOwner } from "@ringrift/protocol";
 import { createProcessOwners, type ProcessOwnersOptions, readRecord } from "../owners/process-owners.ts";
 import type { Usage, Used } from "./rank-work.ts";
@@ -156,15 +156,9 @@ function keyOf(owner: JobOwner | null): string {
 
 /** Undefined for a process that is gone. Its bytes are 0 where this user may not read them. */
 function readCounters(folder: string): Counters | undefined {
-  const stat = readRecord(`${folder}/stat`);
-  const nameEnd = stat.lastIndexOf(")");
-  if (nameEnd === -1) return undefined;
-  if (onlookers.test(stat.slice(stat.indexOf("(") + 1, nameEnd))) return nothing;
-  const [user = 0, system = 0, endedUser = 0, endedSystem = 0] = stat
-    .slice(nameEnd + 2)
-    .split(" ", 15)
-    .slice(11)
-    .map(Number);
+  const state = parseProcessState(readRecord(`${folder}/stat`));
+  if (state === null) return undefined;
+  if (onlookers.test(state.name)) return nothing;
   const io = readRecord(`${folder}/io`);
   // A file that is mapped into memory is read without any call.
   const bytes = [...io.matchAll(/^(?:rchar|wchar|read_bytes|write_bytes): (\d+)/gm)].map(([, count]) =>
@@ -172,8 +166,8 @@ function readCounters(folder: string): Counters | undefined {
   );
   const [read = 0, written = 0, fromDisk = 0, toDisk = 0] = bytes;
   return {
-    cpuSeconds: (user + system) / ticksPerSecond,
-    endedCpuSeconds: (endedUser + endedSystem) / ticksPerSecond,
+    cpuSeconds: state.cpuTicks / ticksPerSecond,
+    endedCpuSeconds: state.childCpuTicks / ticksPerSecond,
     bytes: Math.max(read, fromDisk) + Math.max(written, toDisk),
   };
 }

@@ -11,7 +11,7 @@ import {
   unlinkSync,
 } from "node:fs";
 import { join } from "node:path";
-import { parseProcessState } from "@ringrift/probe-kit/internal";
+import { parseProcessState } from "@ringrift/files/internal";
 import { fairShare } from "@ringrift/protocol/internal";
 import { readRecord } from "../owners/process-owners.ts";
 import { hasOwnNumber, writerOf } from "./file-process.ts";

@@ -1,4 +1,5 @@
-import { createProgramRunner, parseProcessState } from "@ringrift/probe-kit/internal";
+import { parseProcessState } from "@ringrift/files/internal";
+import { createProgramRunner } from "@ringrift/probe-kit/internal";
 import { createFileReader } from "../output/file-reader.ts";
 import { readNamedFile } from "../output/named-file.ts";
 import { sizeOnly } from "../output/rank-file.ts";

@@ -1,5 +1,5 @@
 import { readdir, readFile } from "node:fs/promises";
-import { parseProcessState } from "@ringrift/probe-kit/internal";
+import { parseProcessState } from "@ringrift/files/internal";
 import type { StackProcess } from "@ringrift/protocol/internal";
 
 /** The descendants of the ranks, nearest first. With a fork server, loader workers are grandchildren. */

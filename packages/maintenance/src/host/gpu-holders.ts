@@ -1,6 +1,7 @@
 import { readdirSync, readlinkSync } from "node:fs";
 import { isAbsolute } from "node:path";
-import { type HostTrees, type ProcessEntry, readKernelRecord, realUid } from "@ringrift/probe-kit/internal";
+import type { ProcessState } from "@ringrift/files/internal";
+import { type HostTrees, readKernelRecord, realUid } from "@ringrift/probe-kit/internal";
 import { listProcesses } from "./host-processes.ts";
 import type { GpuHolder, GpuUsage } from "./occupancy.ts";
 
@@ -38,14 +39,14 @@ export function readGpuHolders(host: InspectedHost): Pick<GpuUsage, "holders" | 
   return { holders, seesAllFiles };
 }
 
-export function isGpuDaemon(procRoot: string, { pid, name }: ProcessEntry): boolean {
+export function isGpuDaemon(procRoot: string, { pid, name }: ProcessState): boolean {
   return gpuDaemons.some((daemon) => daemon.test(name)) && isOfSystemUser(procRoot, pid);
 }
 
 /** A user's job can have any name, so a name alone is not enough. */
 function isSiteMonitor(
   { procRoot, monitoringProcesses }: InspectedHost,
-  { pid, name }: ProcessEntry,
+  { pid, name }: ProcessState,
 ): boolean {
   return monitoringProcesses.some((monitor) =>
     isAbsolute(monitor)

@@ -1,5 +1,6 @@
 import { readdirSync } from "node:fs";
-import { type ProcessEntry, processEntry, readWaitingFile } from "@ringrift/probe-kit/internal";
+import type { ProcessState } from "@ringrift/files/internal";
+import { processEntry, readWaitingFile } from "@ringrift/probe-kit/internal";
 import type { Scheduler } from "@ringrift/protocol";
 import { withDeadline } from "./deadline.ts";
 
@@ -9,7 +10,7 @@ const schedulerDaemons: readonly (readonly [Scheduler, RegExp])[] = [
 ];
 
 /** @throws if /proc cannot be listed */
-export function listProcesses(procRoot: string): readonly ProcessEntry[] {
+export function listProcesses(procRoot: string): readonly ProcessState[] {
   return readdirSync(procRoot)
     .map(Number)
     .filter(Number.isInteger)
@@ -22,7 +23,7 @@ export function seesAllProcesses(procRoot: string): boolean {
   return processEntry(2, procRoot)?.name === "kthreadd";
 }
 
-export function schedulersAmong(processes: readonly ProcessEntry[]): readonly Scheduler[] {
+export function schedulersAmong(processes: readonly ProcessState[]): readonly Scheduler[] {
   return schedulerDaemons
     .filter(([, daemon]) => processes.some(({ name }) => daemon.test(name)))
     .map(([scheduler]) => scheduler);

@@ -1,5 +1,6 @@
 import { lookup } from "node:dns/promises";
-import { byteText, hostTrees, isDcgmRunner, type ProcessEntry } from "@ringrift/probe-kit/internal";
+import type { ProcessState } from "@ringrift/files/internal";
+import { byteText, hostTrees, isDcgmRunner } from "@ringrift/probe-kit/internal";
 import type { Fault } from "@ringrift/protocol";
 import { durationText, errorText, isNvlinkXid } from "@ringrift/protocol/internal";
 import type { DcgmConfig, MaintenanceConfig, NcclConfig, SiteTestConfig } from "../config/config-schema.ts";
@@ -110,7 +111,7 @@ function dcgmTest(config: DcgmConfig, gpus: readonly TestedGpu[], hostRoot: stri
   const { level, host, args, env, timeoutSeconds = dcgmTimeoutsSeconds[level - 1] ?? 0 } = config;
   // The test of a simulated host must not stop a diagnostic on the real machine.
   const isRealHost = hostTrees(hostRoot).ownPid !== null;
-  const isDelegate = (entry: ProcessEntry): boolean => isRealHost && isDcgmRunner("/proc", entry);
+  const isDelegate = (entry: ProcessState): boolean => isRealHost && isDcgmRunner("/proc", entry);
   return {
     name: "dcgm",
     coversGpus: true,

@@ -3,7 +3,8 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ProcessEntry, processEntry, runOf, runVariable } from "@ringrift/probe-kit/internal";
+import type { ProcessState } from "@ringrift/files/internal";
+import { processEntry, runOf, runVariable } from "@ringrift/probe-kit/internal";
 import { systemPath } from "../host/host-command.ts";
 import { listProcesses } from "../host/host-processes.ts";
 import type { ToolOutput } from "./core/verdict.ts";
@@ -13,7 +14,7 @@ export interface TestCommand {
   readonly env: Readonly<Record<string, string>>;
   readonly timeoutSeconds: number;
   /** Recognizes a process that a daemon started on the test's behalf. It is stopped if the test is interrupted. */
-  readonly isDelegate?: ((entry: ProcessEntry) => boolean) | undefined;
+  readonly isDelegate?: ((entry: ProcessState) => boolean) | undefined;
   /** Time between SIGTERM and SIGKILL. */
   readonly graceMs?: number;
 }
@@ -141,7 +142,7 @@ function startGuard(mark: string, test?: ChildProcess): ChildProcess {
 
 async function stopAll(
   group: number,
-  isOwn: (entry: ProcessEntry) => boolean,
+  isOwn: (entry: ProcessState) => boolean,
   graceMs: number,
 ): Promise<readonly number[]> {
   const startedAt = performance.now();

@@ -1,4 +1,5 @@
 import type { Readable, Writable } from "node:stream";
+import { LineSplitter } from "@ringrift/files/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import type { z } from "zod";
 import type { Request, Response } from "./messages.ts";
@@ -15,13 +16,12 @@ export async function* receive<Message>(
   input: Readable,
   schema: z.ZodType<Message>,
 ): AsyncGenerator<Message, void> {
-  let pending = "";
-  for await (const chunk of chunksOf(input)) {
-    const lines = (pending + chunk).split("\n");
-    pending = lines.pop() ?? "";
-    for (const line of lines) yield parse(line, schema);
-    if (pending.length > maxLineLength) throw invalidMessage();
-  }
+  const lines = new LineSplitter(maxLineLength);
+  for await (const chunk of chunksOf(input))
+    for (const { text, isTruncated } of lines.push(chunk)) {
+      if (isTruncated) throw invalidMessage();
+      yield parse(text, schema);
+    }
 }
 
 export function invalidMessage(): RingRiftError {

@@ -1,11 +1,6 @@
 import { join } from "node:path";
-import {
-  type Check,
-  gpuReading,
-  parseProcessState,
-  readIfPossible,
-  type Started,
-} from "@ringrift/probe-kit/internal";
+import { parseProcessState } from "@ringrift/files/internal";
+import { type Check, gpuReading, readIfPossible, type Started } from "@ringrift/probe-kit/internal";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { judgeGpuMemory, type ProcessView } from "./gpu-memory.ts";
 import type { GpuRoster } from "./gpu-roster.ts";

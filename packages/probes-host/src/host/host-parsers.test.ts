@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { parseProcessState } from "@ringrift/probe-kit/internal";
+import { parseProcessState } from "@ringrift/files/internal";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseCpuTimes } from "./cpu.ts";

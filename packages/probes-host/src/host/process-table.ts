@@ -1,8 +1,15 @@
 // core: pure
-import type { ProcessState } from "@ringrift/probe-kit/internal";
+import type { ProcessState } from "@ringrift/files/internal";
+
+/** What the table keeps of a process's state. */
+export interface ProcessSample
+  extends Pick<ProcessState, "pid" | "name" | "letter" | "parent" | "startTicks"> {
+  /** How often its first thread has gone to sleep. Read only while it is in uninterruptible sleep. */
+  readonly sleeps?: number | undefined;
+}
 
 /** One process as it was last read. */
-export interface KnownProcess extends ProcessState {
+export interface KnownProcess extends ProcessSample {
   /** Runs in a row that saw it in the same uninterruptible sleep. */
   readonly blockedRuns: number;
   /** Its command line; null when it could not be read. */
@@ -48,7 +55,7 @@ export function chooseProcesses(
 }
 
 /** What one read makes of what was known. A pid that is used again is another process. */
-export function nextKnown(before: KnownProcess | undefined, state: ProcessState): KnownProcess {
+export function nextKnown(before: KnownProcess | undefined, state: ProcessSample): KnownProcess {
   const same = before !== undefined && before.startTicks === state.startTicks;
   // A data loader waits for its disks at almost any moment, but each time for another read.
   const hasNotWoken = same && before.sleeps === state.sleeps;

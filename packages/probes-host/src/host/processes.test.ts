@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { parseProcessState } from "@ringrift/files/internal";
 import { runProbe } from "@ringrift/probe-kit";
-import { parseProcessState } from "@ringrift/probe-kit/internal";
 import { concluded, startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { watchedHost } from "./host-files.test.kit.ts";
@@ -29,7 +29,7 @@ describe("processes", () => {
   const table = (...processes: KnownProcess[]) => new Map(processes.map((each) => [each.pid, each]));
 
   it("reads names with blanks and brackets", () => {
-    expect(parseProcessState(text("2/stat"))).toEqual({
+    expect(parseProcessState(text("2/stat"))).toMatchObject({
       pid: 2,
       name: "train (rank 0) x",
       letter: "D",

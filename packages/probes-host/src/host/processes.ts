@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { parseProcessState } from "@ringrift/files/internal";
 import { ProbeError } from "@ringrift/probe-kit";
 import {
   type Check,
@@ -8,9 +9,7 @@ import {
   listKernelFolder,
   type Measure,
   noResult,
-  type ProcessState,
   parseCount,
-  parseProcessState,
   reading,
   readKernelRecord,
   readWaitingFile,
@@ -18,7 +17,13 @@ import {
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
 import { advise } from "@ringrift/protocol/internal";
-import { chooseProcesses, type KnownProcess, nextKnown, type ProcessTable } from "./process-table.ts";
+import {
+  chooseProcesses,
+  type KnownProcess,
+  nextKnown,
+  type ProcessSample,
+  type ProcessTable,
+} from "./process-table.ts";
 
 export const manyZombies = 50;
 const maxProcesses = 20_000;
@@ -199,13 +204,16 @@ function start({
   }
 
   /** Null for a process that has ended, and for a hidden one. */
-  function readState(pid: number): ProcessState | null {
+  function readState(pid: number): ProcessSample | null {
     try {
       const state = parseProcessState(readKernelRecord(`${procRoot}/${pid}/stat`) ?? "");
-      if (state?.letter !== "D") return state;
+      if (state === null) return null;
+      const { name, letter, parent, startTicks } = state;
+      const sample = { pid: state.pid, name, letter, parent, startTicks };
+      if (letter !== "D") return sample;
       const status = readKernelRecord(`${procRoot}/${pid}/status`) ?? "";
       return {
-        ...state,
+        ...sample,
         sleeps: parseCount(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(status)?.[1]) ?? undefined,
       };
     } catch {

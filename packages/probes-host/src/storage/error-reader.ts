@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { parseProcessState } from "@ringrift/files/internal";
 import {
   type Clock,
   counted,
@@ -99,9 +100,8 @@ function readTimes(
   const btime = parseCount(/^btime (\d+)$/m.exec(readAttribute(procRoot, "stat"))?.[1]);
   const bootedAt = btime ?? (uptime === null ? null : nowSeconds() - uptime);
   // The journal thread starts with the mount.
-  const ticks = parseCount(
-    /\(jbd2\/.*\) (?:\S+ ){19}(\d+)/.exec(readAttribute(procRoot, journal, "stat"))?.[1],
-  );
+  const thread = parseProcessState(readAttribute(procRoot, journal, "stat"));
+  const ticks = thread?.name.startsWith("jbd2/") ? thread.startTicks : null;
   return {
     lastErrorAt: parseCount(readAttribute(directory, "last_error_time")) || null,
     mountedAt: bootedAt === null || ticks === null ? null : bootedAt + ticks / ticksPerSecond,

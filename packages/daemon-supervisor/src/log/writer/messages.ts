@@ -1,5 +1,6 @@
 // core: pure
 // What a supervisor and its log writer send each other, as lines of JSON.
+import { LineSplitter } from "@ringrift/files/internal";
 import type { LogFileLimits } from "./log-file.ts";
 
 /** One daemon whose output is to be written. */
@@ -41,11 +42,9 @@ export interface LogUpdate {
 
 /** Cuts a stream of text into messages, one a line. */
 export class MessageReader<Message> {
-  #rest = "";
+  readonly #lines = new LineSplitter();
 
-  push(text: string): Message[] {
-    const lines = (this.#rest + text).split("\n");
-    this.#rest = lines.pop() ?? "";
-    return lines.map((line): Message => JSON.parse(line));
+  push(chunk: string): Message[] {
+    return this.#lines.push(chunk).map(({ text }): Message => JSON.parse(text));
   }
 }
