@@ -37,7 +37,6 @@ export { createTextSearch, type SearchSection } from "./manual/text-search.ts";
 export {
   automationWarnings,
   noAutomationText,
-  pauseAlternative,
   pauseText,
   policyTexts,
   repairAnswerText,

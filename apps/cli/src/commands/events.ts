@@ -105,8 +105,7 @@ async function show(reader: EventReader, options: Options, asLines: boolean, new
   let isCut = false;
   for await (const { events, truncated } of (asLines ? pagesOf : rowsOf)(reader, options, newest)) {
     count += events.length;
-    // Released servers do not say whether there are more.
-    isCut = truncated ?? count === newest;
+    isCut = truncated;
     print(events.map(toCloudEvent));
   }
   if (options.follow === true)

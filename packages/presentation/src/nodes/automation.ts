@@ -9,9 +9,6 @@ export const automationNames = {
   restart: "Automatic job restart",
 } as const;
 
-export const pauseAlternative =
-  "To stop automatic drains, repairs and job restarts now, set `requeue` and every `recovery` to `advise` in the rules file of each server, and reload them with SIGHUP.";
-
 export function pauseText(
   { by, reason, at }: AutomationPause,
   timeText: (seconds: number) => string,

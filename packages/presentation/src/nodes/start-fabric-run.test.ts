@@ -76,16 +76,13 @@ it("aborts only its own nodes if too few joined", async () => {
   ]);
 });
 
-it.each(["NOT_FOUND", "SERVER_TOO_OLD", ""])(
-  "gives up after one request with error code '%s'",
-  async (code) => {
-    expect(await start(40, () => refuse(code))).toMatchObject({
-      thrown: code,
-      errors: [],
-      posts: [{ node: "n0" }],
-    });
-  },
-);
+it.each(["NOT_FOUND", ""])("gives up after one request with error code '%s'", async (code) => {
+  expect(await start(40, () => refuse(code))).toMatchObject({
+    thrown: code,
+    errors: [],
+    posts: [{ node: "n0" }],
+  });
+});
 
 it("stops adding nodes when it is interrupted", async () => {
   expect(await start(40, () => false, AbortSignal.abort())).toMatchObject({

@@ -18,7 +18,7 @@ const workers = 16;
 const intervalMs = 500;
 const maxRetries = 10;
 const busyCodes = ["QUESTIONS_FULL", "AGENT_BUSY"];
-const fatalCodes = ["", "NOT_FOUND", "SERVER_TOO_OLD"];
+const fatalCodes = ["", "NOT_FOUND"];
 
 /**
  * Adds the nodes to a new fabric test, and aborts it if too few joined. A node that is already in one stays there.
