@@ -1,6 +1,13 @@
 // core: pure
+
 import type { FaultSeverity, Notification } from "@ringrift/protocol";
-import { durationText, type OwnerEvent, type OwnerEventGroup, singleLine } from "@ringrift/protocol/internal";
+import {
+  capitalized,
+  durationText,
+  type OwnerEvent,
+  type OwnerEventGroup,
+  singleLine,
+} from "@ringrift/protocol/internal";
 import { closingTitle, hasUnrecoveredJob } from "./closing-title.ts";
 import { inertText, withInertTexts } from "./inert-text.ts";
 import {
@@ -324,9 +331,4 @@ export function clockTime(seconds: number, now: number, timeZone: string | null)
     minute: "2-digit",
     timeZoneName: "short",
   }).format(seconds * 1000);
-}
-
-export function capitalized(text: string): string {
-  // A name such as mlx5_4 keeps its case.
-  return /^[a-z]+\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }

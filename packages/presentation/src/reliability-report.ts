@@ -1,5 +1,6 @@
 // core: pure
 import {
+  capitalized,
   durationText,
   minReliabilitySample,
   type Reliability,
@@ -196,7 +197,7 @@ export function reliabilityTable(by: ReliabilityGrouping, breakdown: Reliability
   ];
   const group = reliabilityGroupNames[by];
   return {
-    heading: [group.charAt(0).toUpperCase() + group.slice(1), ...columns.map(([heading]) => heading)],
+    heading: [capitalized(group), ...columns.map(([heading]) => heading)],
     rows: rows.map((row) => [row.name, ...columns.map(([, cell]) => cell(row) ?? "-")]),
     remarks: [
       ...(omittedRows > 0 ? [`${counted(omittedRows, "more row")} omitted.`] : []),

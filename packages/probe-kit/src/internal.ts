@@ -19,8 +19,7 @@ export type { Checked } from "./host-probe.ts";
 export { followLinks, gpuProcessRoot, type HostTrees, hostTrees, readFirstProcess } from "./host-root.ts";
 export { type Held, hold, nothingHeld } from "./hysteresis.ts";
 export type { JobOfPod } from "./job-discovery.ts";
-export type { SourceAccess } from "./judgement.ts";
-export { byteText, clip, counted, type Judgement, type Measure, percent } from "./judgement.ts";
+export { byteText, clip, type Judgement, type Measure, percent, type SourceAccess } from "./judgement.ts";
 export {
   listKernelFolder,
   orProblem,

@@ -161,11 +161,6 @@ export function clip(text: string, limit: number): string {
   return text.length <= limit ? text : `${text.slice(0, limit - 1)}…`;
 }
 
-/** "1 mount", "2 mounts". */
-export function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? "" : "s"}`;
-}
-
 /** A ratio as people read it: `0.913` is `91%`. */
 export function percent(ratio: number): string {
   const value = ratio * 100;

@@ -1,9 +1,9 @@
 // core: pure
 
 import type { HostParts } from "@ringrift/probe-kit";
-import { counted, type Part } from "@ringrift/probe-kit/internal";
+import type { Part } from "@ringrift/probe-kit/internal";
 import type { SmiReport } from "@ringrift/probes-gpu/internal";
-import { byVersion, type HostProfile } from "@ringrift/protocol/internal";
+import { byVersion, counted, type HostProfile } from "@ringrift/protocol/internal";
 
 /** What the firmware and the kernel say of a host. An empty text is unknown. */
 export interface HostIdentity {

@@ -599,6 +599,7 @@ export { durationText } from "./words/duration.ts";
 export { endOrder, rankEnds } from "./words/end-text.ts";
 export { eventTitle, occurrenceText } from "./words/event-text.ts";
 export { figureText } from "./words/figure-text.ts";
+export { capitalized, counted } from "./words/grammar.ts";
 export {
   gpuModelName,
   type InventoryAttribute,

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { createTextSearch, manualName, namedSections } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
-import { nearestName } from "@ringrift/protocol/internal";
+import { capitalized, nearestName } from "@ringrift/protocol/internal";
 import { wrap } from "../screens/table.ts";
 import { linksIn, type Section, sectionsOf, withSubsections } from "./markdown.ts";
 import { pageScreen } from "./page-screen.ts";
@@ -150,7 +150,7 @@ export class InstalledManual {
 
   #titleOf(name: string): string {
     const [heading = ""] = /^# .*/m.exec(this.#source(name)) ?? [];
-    return sectionsOf(heading)[0]?.title ?? name.charAt(0).toUpperCase() + name.slice(1);
+    return sectionsOf(heading)[0]?.title ?? capitalized(name);
   }
 
   #sectionsOf(name: string): readonly Section[] {

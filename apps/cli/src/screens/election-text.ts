@@ -1,4 +1,5 @@
 import type { ElectionStatus } from "@ringrift/protocol/internal";
+import { capitalized } from "@ringrift/protocol/internal";
 
 type Problem = NonNullable<ElectionStatus["problem"]>;
 
@@ -10,5 +11,5 @@ export function leaderText(leaderId: string | null, problem: Problem | null): st
 }
 
 export function problemText({ summary, impact, action }: Problem): string {
-  return `${summary.charAt(0).toUpperCase()}${summary.slice(1)}. ${impact} ${action}`;
+  return `${capitalized(summary)}. ${impact} ${action}`;
 }

@@ -1,5 +1,6 @@
 import type { JobDetail, JobOwner, JobRow } from "@ringrift/protocol";
 import {
+  counted,
   doingText,
   durationText,
   groupRanks,
@@ -57,10 +58,6 @@ export function adviceText(advice: readonly JobAdvice[], prompt: string, indent:
 
 export function nameText(job: JobOwner): string {
   return `${jobText(job)}${job.kind === "slurm" && job.name !== "" ? ` (${job.name})` : ""}`;
-}
-
-export function counted(count: number, one: string): string {
-  return `${count} ${one}${count === 1 ? "" : "s"}`;
 }
 
 function ownerText(job: JobRow, now: number): string {

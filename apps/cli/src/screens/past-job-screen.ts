@@ -1,6 +1,7 @@
 import { restartText } from "@ringrift/presentation/internal";
 import type { PastJob, PastJobList } from "@ringrift/protocol";
 import {
+  counted,
   durationText,
   endedJobState,
   figureText,
@@ -8,7 +9,7 @@ import {
   jobText,
   jobUser,
 } from "@ringrift/protocol/internal";
-import { adviceText, counted, nameText } from "./job-screen.ts";
+import { adviceText, nameText } from "./job-screen.ts";
 import { age, columnTable, dateTime, signed, wrap } from "./table.ts";
 
 /** The screen of `ringrift job ID` for a job that has ended. */

@@ -1,4 +1,4 @@
-import { type JobStacks, jobText } from "@ringrift/protocol/internal";
+import { counted, type JobStacks, jobText } from "@ringrift/protocol/internal";
 import { tint } from "./table.ts";
 
 type Group = JobStacks["groups"][number];
@@ -67,8 +67,4 @@ function ranges(numbers: readonly number[]): readonly string[] {
 function listText(items: readonly string[], limit: number): string {
   const more = items.length - limit;
   return items.slice(0, limit).join(", ") + (more > 0 ? ` and ${more} more` : "");
-}
-
-function counted(count: number, one: string, several: string): string {
-  return `${count} ${count === 1 ? one : several}`;
 }

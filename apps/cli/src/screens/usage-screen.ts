@@ -11,9 +11,9 @@ import {
   usageLabel,
   usageOrder,
 } from "@ringrift/presentation/internal";
-import type { Usage, UsageAmounts, UsageRow } from "@ringrift/protocol/internal";
+import { counted, type Usage, type UsageAmounts, type UsageRow } from "@ringrift/protocol/internal";
 import { arrayScreen } from "./array-screen.ts";
-import { counted, nameText } from "./job-screen.ts";
+import { nameText } from "./job-screen.ts";
 import { numberTable } from "./number-table.ts";
 import { tint, wrap } from "./table.ts";
 

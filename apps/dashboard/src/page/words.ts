@@ -54,11 +54,6 @@ export function dateTimeText(seconds: number, precision: "minute" | "second" = "
   return `${local.slice(0, precision === "minute" ? 16 : 19).replace("T", " ")} ${zoneText(seconds)}`;
 }
 
-export function capitalized(text: string): string {
-  // A name such as mlx5_4 keeps its case.
-  return /^[a-z]+\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
-}
-
 /** A number as it is shown, and its unit. */
 export type Figure = readonly [value: string, unit: string];
 

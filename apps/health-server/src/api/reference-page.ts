@@ -1,5 +1,5 @@
 // core: pure
-import { shellWord } from "@ringrift/protocol/internal";
+import { capitalized, shellWord } from "@ringrift/protocol/internal";
 import type { ApiDocument, ApiOperation, ApiResponse, JsonSchema } from "./openapi-document.ts";
 import { escapeHtml, inline, type PlainPage, prose } from "./plain-page.ts";
 import { type SchemaField, schemaFields, typeText } from "./schema-fields.ts";
@@ -142,5 +142,5 @@ function anchor(name: string): string {
 }
 
 function capital(name: string): string {
-  return escapeHtml(name.charAt(0).toUpperCase() + name.slice(1));
+  return escapeHtml(capitalized(name));
 }

@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   type CheckReport,
   createFault,
@@ -7,7 +8,7 @@ import {
   type StatusProof,
   type ThresholdValues,
 } from "@ringrift/protocol";
-import { statusOfFaults } from "@ringrift/protocol/internal";
+import { capitalized, statusOfFaults } from "@ringrift/protocol/internal";
 
 const daySeconds = 86_400;
 
@@ -45,7 +46,7 @@ export function credentialFaults(
     if (days > Math.max(thresholds.CREDENTIAL_WARNING_DAYS, thresholds.CREDENTIAL_CRITICAL_DAYS)) return [];
     const severity = days <= thresholds.CREDENTIAL_CRITICAL_DAYS ? "critical" : "warning";
     const text = expiryText(expiry, nowSeconds);
-    const summary = text.charAt(0).toUpperCase() + text.slice(1);
+    const summary = capitalized(text);
     return [createFault("credentials_expiring", `credentials:${expiry.part}`, summary, { severity })];
   });
 }

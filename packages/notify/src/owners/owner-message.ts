@@ -1,5 +1,6 @@
 // core: pure
 import {
+  capitalized,
   type OwnerEvent,
   type OwnerEventGroup,
   type OwnerQueue,
@@ -8,15 +9,7 @@ import {
   singleLine,
 } from "@ringrift/protocol/internal";
 import { inertText } from "../inert-text.ts";
-import {
-  capitalized,
-  checksum,
-  clockTime,
-  duplicateNote,
-  fitted,
-  type Message,
-  type MessageContext,
-} from "../message.ts";
+import { checksum, clockTime, duplicateNote, fitted, type Message, type MessageContext } from "../message.ts";
 import { sentence } from "../message-alerts.ts";
 import { isOwnAction, maxListedJobs } from "./batching.ts";
 

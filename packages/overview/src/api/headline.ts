@@ -1,9 +1,11 @@
 // core: pure
+
 import { briefAdvice, type ClusterState, planAdvice } from "@ringrift/presentation/internal";
 import type { AlertRow, Fault, JobOwner, LeaderView, OpenFault, ViewNode } from "@ringrift/protocol";
 import {
   type Cause,
   type Concern,
+  capitalized,
   durationText,
   jobOfSubject,
   jobText,
@@ -260,9 +262,4 @@ function moreText(causes: readonly Cause[]): string[] {
 
 function asSentence(text: string): string {
   return text.endsWith(".") ? text : `${text}.`;
-}
-
-function capitalized(text: string): string {
-  // A name such as mlx5_4 keeps its case.
-  return /^[a-z]+\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }

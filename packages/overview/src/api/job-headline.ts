@@ -1,8 +1,10 @@
 // core: pure
+
 import type { RunningJob } from "@ringrift/jobs";
 import { logSourceText, slowdownText } from "@ringrift/presentation/internal";
 import type { JobDetail, JobProgress, JobRow, NodeHealth } from "@ringrift/protocol";
 import {
+  capitalized,
   durationText,
   endedJobState,
   motionText,
@@ -83,7 +85,7 @@ function endHeadline(row: JobRow): JobDetail["headline"] {
   const hit = nodes.find(({ endedAt, fault }) => endedAt !== null && fault !== null);
   return {
     tone: hit?.fault?.severity === "critical" && row.outcome === undefined ? "critical" : tone,
-    title: endedAt === null ? "All ranks have exited" : text.charAt(0).toUpperCase() + text.slice(1),
+    title: endedAt === null ? "All ranks have exited" : capitalized(text),
     more: why ? [why] : hit === undefined ? [] : [`${hit.node}: ${hit.fault?.summary}`],
   };
 }
@@ -103,7 +105,7 @@ function motionHeadline(
   const step = [showsStep ? stepText(progress) : "", logSourceText(progress, "step", wallSeconds)];
   return {
     tone: tone === "ok" || motion === "stuck" ? motionTones[motion] : tone,
-    title: text.charAt(0).toUpperCase() + text.slice(1),
+    title: capitalized(text),
     more: [
       ...waitingText(progress, job),
       ...[isTraining ? "" : slowdown, speed?.cause?.evidence ?? "", step.filter(Boolean).join(", ")].filter(

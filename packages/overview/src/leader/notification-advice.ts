@@ -13,6 +13,7 @@ import {
 } from "@ringrift/presentation/internal";
 import type { Alert, GateDecision, NodeHealth, Notification, RecoveryMemory } from "@ringrift/protocol";
 import {
+  capitalized,
   type GroupMember,
   isSharedFault,
   noRecovery,
@@ -88,7 +89,7 @@ export function adviseOn(
         firing.filter(({ node, automation }) => automation ?? !nodeStateOf(node ?? "", recovery).repair),
       ),
       ...repairTexts(affected.some(({ id }) => explained.has(id)) ? [] : affected, recovery),
-      ...jobs.map((job) => `${job.charAt(0).toUpperCase()}${job.slice(1)}.`),
+      ...jobs.map((job) => `${capitalized(job)}.`),
       ...pause,
     ],
     // The effects report the repair.

@@ -1,7 +1,7 @@
 // core: pure
-import { counted, type Judgement, noResult } from "@ringrift/probe-kit/internal";
+import { type Judgement, noResult } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { advise } from "@ringrift/protocol/internal";
+import { advise, counted } from "@ringrift/protocol/internal";
 import type { Sensor } from "./sensors.ts";
 
 /**

@@ -1,8 +1,8 @@
 // core: pure
 
 import type { HostParts } from "@ringrift/probe-kit";
-import { counted } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { counted } from "@ringrift/protocol/internal";
 
 /** IDs of PCIe extended capabilities. Both have their control register at offset 6. */
 const capabilities = { acs: 0x0d, ats: 0x0f } as const;

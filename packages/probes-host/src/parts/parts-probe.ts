@@ -6,7 +6,6 @@ import {
   asLostDriveNote,
   byteText,
   type Check,
-  counted,
   createSharedStorage,
   joinPartFaults,
   type MountPlaces,
@@ -18,7 +17,7 @@ import {
   type Started,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { advise, shellWord } from "@ringrift/protocol/internal";
+import { advise, counted, shellWord } from "@ringrift/protocol/internal";
 import { acsFaults } from "./acs.ts";
 import { readRedirectingPorts } from "./acs-reader.ts";
 import { checkCards } from "./card-check.ts";

@@ -1,8 +1,8 @@
 // core: pure
 
-import { counted, percent } from "@ringrift/probe-kit/internal";
+import { percent } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { advise, withRemedy } from "@ringrift/protocol/internal";
+import { advise, counted, withRemedy } from "@ringrift/protocol/internal";
 
 /** What a drive says of itself; null for what it does not tell. */
 export interface DriveHealth {

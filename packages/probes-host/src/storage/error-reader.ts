@@ -2,7 +2,6 @@ import { join } from "node:path";
 import { parseProcessState } from "@ringrift/files/internal";
 import {
   type Clock,
-  counted,
   type FileSystemState,
   type HostTrees,
   type MountedDevice,
@@ -12,6 +11,7 @@ import {
   readAttribute,
   readKernelFile,
 } from "@ringrift/probe-kit/internal";
+import { counted } from "@ringrift/protocol/internal";
 import type { Mount } from "../host/mounts.ts";
 import { findBtrfs, readBtrfsCorruptions } from "./btrfs.ts";
 import {

@@ -1,4 +1,5 @@
 // core: pure
+import { capitalized } from "../words/grammar.ts";
 import { readingsOfChecks } from "./readings-of-checks.ts";
 
 /** One reading that a check brings; as a metric its name has `ringrift_` before it. */
@@ -17,7 +18,7 @@ export function meaningOf(name: string): string | undefined {
   sentences ??= new Map(
     Object.values(readingCatalog)
       .flat()
-      .map((one) => [one.name, `${one.meaning.charAt(0).toUpperCase()}${one.meaning.slice(1)}.`]),
+      .map((one) => [one.name, `${capitalized(one.meaning)}.`]),
   );
   return sentences.get(name);
 }

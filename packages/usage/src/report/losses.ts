@@ -2,6 +2,7 @@
 
 import { amountText } from "@ringrift/presentation/internal";
 import type { UsageLoss } from "@ringrift/protocol/internal";
+import { capitalized } from "@ringrift/protocol/internal";
 import { shownFaultName } from "../ledger/fault-names.ts";
 import { nodeOfRow, overflowKey, type Row, sumOf } from "../ledger/rows.ts";
 import { costOf, faultSeconds, nodeLink, type ReportContext, rowOf, toHours } from "./amounts.ts";
@@ -73,7 +74,7 @@ function nodeLoss(node: string, faults: readonly Row[], { hasNode }: ReportConte
 function jobLosses(row: Row, context: ReportContext): Loss[] {
   const { idle, idleElapsed, hung, hungElapsed, lost, failed, unmarked } = row;
   const { name, job, link } = rowOf("job", row, context);
-  const subject = name.charAt(0).toUpperCase() + name.slice(1);
+  const subject = capitalized(name);
   const owner =
     job?.kind === "slurm" || job?.kind === "container" ? [job.name, job.user && `user ${job.user}`] : [];
   const common = { detail: owner.filter(Boolean).join(", "), link: link ?? "/#/usage?by=job" };

@@ -1,5 +1,5 @@
 import type { LiveAlerts } from "@ringrift/protocol";
-import type { LiveNeed, ReceiverList } from "@ringrift/protocol/internal";
+import { capitalized, type LiveNeed, type ReceiverList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import { link, setQuery, view } from "../address.ts";
@@ -11,7 +11,7 @@ import { Age, AutomationTag, NeedBody, NodesButton, toneOf } from "../home/needs
 import { Untold } from "../home/untold.tsx";
 import { rowKey } from "../open-row.ts";
 import { Sign } from "../sign.tsx";
-import { capitalized, counted } from "../words.ts";
+import { counted } from "../words.ts";
 import { Over, Pending, Where } from "./lists.tsx";
 import { Silences } from "./silences.tsx";
 

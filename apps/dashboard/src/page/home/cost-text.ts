@@ -1,5 +1,5 @@
-import { jobText, jobUser, type LiveNeed } from "@ringrift/protocol/internal";
-import { capitalized, count, counted, jobName, span, timeText } from "../words.ts";
+import { capitalized, jobText, jobUser, type LiveNeed } from "@ringrift/protocol/internal";
+import { count, counted, jobName, span, timeText } from "../words.ts";
 
 type HitJob = LiveNeed["cost"]["jobs"][number];
 

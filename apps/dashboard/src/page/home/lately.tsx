@@ -1,6 +1,6 @@
 import { computed } from "@preact/signals";
 import { eventRows } from "@ringrift/presentation/internal";
-import type { EventList, LiveJob, StateTone } from "@ringrift/protocol/internal";
+import { capitalized, type EventList, type LiveJob, type StateTone } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { link, setQuery, view } from "../address.ts";
@@ -12,7 +12,7 @@ import { Incomplete } from "../incomplete.tsx";
 import { home, summary } from "../live.ts";
 import { EventMembers } from "../members.tsx";
 import { Sign } from "../sign.tsx";
-import { capitalized, count, counted, timeText } from "../words.ts";
+import { count, counted, timeText } from "../words.ts";
 
 /** What an operator asks about in the morning. */
 const names = [

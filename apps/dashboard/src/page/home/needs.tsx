@@ -1,5 +1,6 @@
 import { briefSteps, textBesideCommand } from "@ringrift/presentation/internal";
 import {
+  capitalized,
   jobOfSubject,
   type LiveNeed,
   recurrenceText,
@@ -16,7 +17,7 @@ import { openRow, rowKey } from "../open-row.ts";
 import { RespondButtons } from "../respond.tsx";
 import { Sign } from "../sign.tsx";
 import { StepButton } from "../step-button.tsx";
-import { capitalized, counted, span, timeText } from "../words.ts";
+import { counted, span, timeText } from "../words.ts";
 import { costText } from "./cost-text.ts";
 import { whyUntold } from "./untold.tsx";
 

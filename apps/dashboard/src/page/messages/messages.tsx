@@ -1,5 +1,5 @@
 import type { ReceiverKind, ReceiverRow } from "@ringrift/protocol";
-import { getsText, type ReceiverKinds, type ReceiverList } from "@ringrift/protocol/internal";
+import { capitalized, getsText, type ReceiverKinds, type ReceiverList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { Advice } from "../advice.tsx";
@@ -11,7 +11,7 @@ import { Hero } from "../hero.tsx";
 import { onServer } from "../live.ts";
 import { Sign } from "../sign.tsx";
 import { lacksRole, readSession, SignInForm, signInTitle } from "../sign-in.tsx";
-import { capitalized, counted, timeText } from "../words.ts";
+import { counted, timeText } from "../words.ts";
 import { ReceiverForm } from "./receiver-form.tsx";
 import { forgetTests, TestOutcome, test } from "./test.tsx";
 

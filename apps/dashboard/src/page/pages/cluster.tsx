@@ -1,12 +1,12 @@
 import type { StatusMember } from "@ringrift/protocol";
-import type { LeaderAnswer, MemberList } from "@ringrift/protocol/internal";
+import { capitalized, type LeaderAnswer, type MemberList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { Advice } from "../advice.tsx";
 import { useAnswer } from "../ask.ts";
 import { AutomationCard } from "../automation.tsx";
 import { State } from "../sign.tsx";
 import { type Column, Table } from "../table.tsx";
-import { capitalized, span } from "../words.ts";
+import { span } from "../words.ts";
 import { Page } from "./page.tsx";
 import { ScoreCard } from "./score.tsx";
 

@@ -11,6 +11,7 @@ import {
 import type { JobDetail, JobOwner, PastJob, PastJobList } from "@ringrift/protocol";
 import {
   arrayIdOf,
+  capitalized,
   doingText,
   endedJobState,
   groupRanks,
@@ -46,7 +47,7 @@ import { Sign } from "../sign.tsx";
 import { StepList } from "../step-list.tsx";
 import { type Column, Table } from "../table.tsx";
 import { JobUsage } from "../usage/job-usage.tsx";
-import { capitalized, counted, jobName, span } from "../words.ts";
+import { counted, jobName, span } from "../words.ts";
 import { Faults, PastJobsTable } from "./jobs.tsx";
 import { Page } from "./page.tsx";
 

@@ -1,9 +1,9 @@
 import { amountText, costText, lostWorkText, usageLabel, usageOrder } from "@ringrift/presentation/internal";
-import type { Usage, UsageRow } from "@ringrift/protocol/internal";
+import { capitalized, type Usage, type UsageRow } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { localLink } from "../address.ts";
 import { type Column, Table } from "../table.tsx";
-import { capitalized, count } from "../words.ts";
+import { count } from "../words.ts";
 
 /** GPU-hours per job, user, node or fault. */
 export function GroupTable({ usage, isPart = false }: { usage: Usage; isPart?: boolean }): JSX.Element {

@@ -9,7 +9,12 @@ import {
   type TextTable,
   tooLittleData,
 } from "@ringrift/presentation/internal";
-import { type Reliability, type ReliabilityPeriod, reliabilityGroupings } from "@ringrift/protocol/internal";
+import {
+  capitalized,
+  type Reliability,
+  type ReliabilityPeriod,
+  reliabilityGroupings,
+} from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { setQuery, view } from "../address.ts";
 import { Advice } from "../advice.tsx";
@@ -17,7 +22,6 @@ import { useAnswer } from "../ask.ts";
 import { Choices } from "../choices.tsx";
 import { useTitle } from "../frame/tab.ts";
 import { dataTime, summary } from "../live.ts";
-import { capitalized } from "../words.ts";
 import { readPeriod } from "./reliability-period.ts";
 import { ReportTabs } from "./report-tabs.tsx";
 import { TrendChart } from "./trend-chart.tsx";

@@ -6,9 +6,9 @@ import {
   usageHints,
   usageLabel,
 } from "@ringrift/presentation/internal";
-import type { Usage, UsageAmounts, UsageClass } from "@ringrift/protocol/internal";
+import { capitalized, type Usage, type UsageAmounts, type UsageClass } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
-import { capitalized, count } from "../words.ts";
+import { count } from "../words.ts";
 
 /** Also serves as the chart's legend. */
 export function ClassTotals(props: {

@@ -1,5 +1,5 @@
 import { amountText, costText, periodText, usageHints, usageOrder } from "@ringrift/presentation/internal";
-import { type Usage, type UsageAmounts, usageGroupings } from "@ringrift/protocol/internal";
+import { capitalized, type Usage, type UsageAmounts, usageGroupings } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { localLink, setQuery, view } from "../address.ts";
@@ -8,7 +8,6 @@ import { useAnswer } from "../ask.ts";
 import { Choices } from "../choices.tsx";
 import { CommandLine } from "../copy-button.tsx";
 import { useTitle } from "../frame/tab.ts";
-import { capitalized } from "../words.ts";
 import { UsageChart } from "./chart.tsx";
 import { CsvButton } from "./csv-button.tsx";
 import { GroupTable } from "./groups.tsx";

@@ -1,4 +1,4 @@
-import { counted } from "@ringrift/probe-kit/internal";
+import { counted } from "@ringrift/protocol/internal";
 import type { DcgmConfig } from "../../config/config-schema.ts";
 import { quotesHardwareError } from "./cuda-error.ts";
 import { assignBlame } from "./dcgm-blame.ts";

@@ -1,4 +1,5 @@
-import { byteText, counted } from "@ringrift/probe-kit/internal";
+import { byteText } from "@ringrift/probe-kit/internal";
+import { counted } from "@ringrift/protocol/internal";
 import { quotesHardwareError } from "./cuda-error.ts";
 import { type NcclReport, parseNcclReport } from "./nccl-report.ts";
 import { resultText, textLines } from "./result-text.ts";

@@ -1,5 +1,5 @@
-import { counted } from "@ringrift/probe-kit/internal";
 import {
+  counted,
   type GpuResult,
   gpuNumbers,
   type TestResult,

@@ -1,6 +1,5 @@
 // core: pure
-import { counted } from "@ringrift/probe-kit/internal";
-import type { PortResult } from "@ringrift/protocol/internal";
+import { counted, type PortResult } from "@ringrift/protocol/internal";
 import { failed, passed, untested, type Verdict } from "../core/verdict.ts";
 
 /** A node's result, from the leader's results for its ports. */

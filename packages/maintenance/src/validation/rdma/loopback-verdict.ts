@@ -1,7 +1,6 @@
 // core: pure
 import { gigabitText } from "@ringrift/presentation/internal";
-import { counted } from "@ringrift/probe-kit/internal";
-import { minPeerRatio, type PortMeasurement } from "@ringrift/protocol/internal";
+import { counted, minPeerRatio, type PortMeasurement } from "@ringrift/protocol/internal";
 import { referenceSpeed } from "../core/gpu-speed.ts";
 import { failed, passed, untested, type Verdict } from "../core/verdict.ts";
 

@@ -3,6 +3,7 @@
 import { unmonitoredSources } from "@ringrift/presentation/internal";
 import type { NodeHealth, SignalState } from "@ringrift/protocol";
 import type { NamedCheck } from "@ringrift/protocol/internal";
+import { capitalized } from "@ringrift/protocol/internal";
 
 /** Display names for checks whose ID is not descriptive enough. */
 const names: Readonly<Record<string, string>> = {
@@ -41,5 +42,5 @@ export function namedChecks({
 function nameOf(check: string): string {
   const words = check.replaceAll("-", " ");
   const name = Object.hasOwn(names, check) ? names[check] : undefined;
-  return name ?? words.charAt(0).toUpperCase() + words.slice(1);
+  return name ?? capitalized(words);
 }

@@ -54,10 +54,6 @@ export function isIdle({ use }: JobGpu): boolean {
   return use !== null && use <= idleUtilization;
 }
 
-export function counted(count: number, one: string): string {
-  return `${count} ${one}${count === 1 ? "" : "s"}`;
-}
-
 /** "GPU 5 of gpu-14", or "3 GPUs". */
 export function gpusText(gpus: readonly JobGpu[]): string {
   const [first] = gpus;

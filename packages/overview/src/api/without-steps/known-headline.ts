@@ -1,8 +1,8 @@
 // core: pure
 
 import type { JobDetail, JobRow } from "@ringrift/protocol";
-import { durationText, type StateTone, stateTone } from "@ringrift/protocol/internal";
-import { counted, gpusText, isIdle, type JobPart, nodesText, plural } from "./job-parts.ts";
+import { counted, durationText, type StateTone, stateTone } from "@ringrift/protocol/internal";
+import { gpusText, isIdle, type JobPart, nodesText, plural } from "./job-parts.ts";
 
 type Headline = Omit<JobDetail["headline"], "more">;
 

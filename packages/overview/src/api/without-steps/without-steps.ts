@@ -2,10 +2,10 @@
 import type { RunningJob } from "@ringrift/jobs";
 import { gpusShowHang } from "@ringrift/jobs/internal";
 import type { JobDetail, JobRow } from "@ringrift/protocol";
-import { jobFaultText, type LiveHost, stateText, stateTone } from "@ringrift/protocol/internal";
+import { counted, jobFaultText, type LiveHost, stateText, stateTone } from "@ringrift/protocol/internal";
 import { fetchModule, watchLines } from "../first-run/next-steps.ts";
 import { liveHost, modelText } from "../live/live-host.ts";
-import { counted, gpusText, isIdle, type JobGpu, type JobPart, plural } from "./job-parts.ts";
+import { gpusText, isIdle, type JobGpu, type JobPart, plural } from "./job-parts.ts";
 
 type WithoutSteps = NonNullable<JobDetail["withoutSteps"]>;
 type Known = WithoutSteps["known"];
