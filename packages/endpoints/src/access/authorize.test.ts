@@ -7,7 +7,8 @@ import { expect, it } from "vitest";
 import type { EndpointsApp } from "../endpoints-app.ts";
 import { listen } from "../listen.ts";
 import { callerIn } from "../socket-owner.ts";
-import { authorizeChanges } from "./authorize.ts";
+import { guard } from "./authorize.ts";
+import { singleTokenPolicy } from "./policy.ts";
 
 /** The answer to a change: `done`, or the code of the refusal. */
 async function change(
@@ -15,7 +16,9 @@ async function change(
   caller: { readonly address?: string; readonly headers?: Readonly<Record<string, string>> },
 ): Promise<string> {
   const app = new Hono<{ Bindings: HttpBindings }>();
-  app.post("/change", authorizeChanges(token), (context) => context.json({ code: "done" }));
+  app.post("/change", guard(singleTokenPolicy(token), { role: "admin" }), (context) =>
+    context.json({ code: "done" }),
+  );
   const env = { incoming: { socket: { remoteAddress: caller.address } } };
   const response = await app.request("/change", { method: "POST", headers: { ...caller.headers } }, env);
   const { code } = (await response.json()) as { code: string };
@@ -39,7 +42,9 @@ const hasIpv6 = Object.values(networkInterfaces()).some((addresses) =>
 /** Makes the change with curl, as the user with this id; null for the one that runs the test. */
 async function changeAs(user: number | null, host: string, byAnyUser: boolean = false): Promise<string> {
   const app: EndpointsApp = new Hono<{ Bindings: HttpBindings }>();
-  app.post("/change", authorizeChanges(null, byAnyUser), (context) => context.json({ code: "done" }));
+  app.post("/change", guard(singleTokenPolicy(null), { role: "admin", byAnyUser }), (context) =>
+    context.json({ code: "done" }),
+  );
   const { port, close } = await listen({ app, host: hasIpv6 ? "::" : "0.0.0.0", port: 0 });
   const options = user === null ? {} : { uid: user, gid: user };
   const url = `http://${host}:${port}/change`;

@@ -6,7 +6,7 @@ import { type Problem, problem } from "../problem.ts";
 import { type Auditor, auditorFor } from "./audit-record.ts";
 import { authenticate, bearerOf, isFromHere } from "./authenticate.ts";
 import { crossOrigin, insufficientRole, unauthenticated } from "./denials.ts";
-import { type AccessPolicy, policies, singleTokenPolicy } from "./policy.ts";
+import { type AccessPolicy, policies } from "./policy.ts";
 import { isFromProxy, proxySecretHeader } from "./trusted-proxy.ts";
 
 type Guard = MiddlewareHandler<{ Bindings: HttpBindings }>;
@@ -79,17 +79,6 @@ export function guard(policy: AccessPolicy, requirement: Requirement, route: str
       closeWhenDenied(context, actor, () => authorize(policy, requirement, context));
     return undefined;
   };
-}
-
-/**
- * Guards calls that change something or read a daemon's log. No page of another address may make them, also not with the
- * token. With a token configured, callers need it or a page that is signed in. Without one, only callers on this host may make
- * them, and of these root and the user of this program: others share a GPU host.
- *
- * @param byAnyUser For what every user of this host may do without the token, such as to report on a training run.
- */
-export function authorizeChanges(token: string | null, byAnyUser: boolean = false): Guard {
-  return guard(singleTokenPolicy(token), { role: "admin", byAnyUser });
 }
 
 /** The name to show for a change: the verified one, or the declared one if the credential is shared. */
