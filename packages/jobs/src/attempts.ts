@@ -7,7 +7,7 @@ import { jobKey } from "./job-key.ts";
 export interface AttemptPart extends JobOutcome {
   readonly seqs: readonly number[];
   readonly recordedAt: number;
-  /** Read from `JOB_ENDED`, which is all that released agents send. */
+  /** Read from `JOB_ENDED`, which is all that old history contains. */
   readonly isLegacy: boolean;
 }
 

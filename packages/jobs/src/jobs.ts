@@ -92,7 +92,7 @@ export function hitJobs(node: NodeHealth): readonly string[] {
   return [...new Set(texts)].slice(0, mostHitJobs);
 }
 
-/** Released agents send no count. */
+/** An old saved record has no count. */
 function lostRanksText(ranks = 0): string {
   return ranks === 0 ? "lost ranks" : `lost ${ranks} ${ranks === 1 ? "rank" : "ranks"}`;
 }

@@ -99,7 +99,7 @@ describe("a lost GPU", () => {
     expect(node.gpus?.[1]).toMatchObject({ ...noValues, state: "unknown" });
   });
 
-  it("has the number from its fault where an older agent sends none", () => {
+  it("has the number from its fault if the report has none", () => {
     const node = nodeAfter({ faults: [lost], gpus: [{ ...gpu(5, 1), index: null }] });
     expect(node.gpus).toMatchObject([{ index: null, formerIndex: 5 }]);
     expect(node.resources?.gpuUtilizationRatio).toBeNull();

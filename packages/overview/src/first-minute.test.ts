@@ -158,12 +158,9 @@ describe("a closed gate", () => {
     expect([host.overview.gate().state, host.overview.status().headline.severity]).toEqual(["paused", "ok"]);
   });
 
-  it.each([true, undefined])(
-    "is one where a trainer asked, or an older agent does not say it: %s",
-    (asked) => {
-      expect(brokenAt(createSingle(), 70, asked)).toBe("1 of 1 node needs attention, training is paused");
-    },
-  );
+  it.each([true, undefined])("is one where a trainer asked, or that is unknown: %s", (asked) => {
+    expect(brokenAt(createSingle(), 70, asked)).toBe("1 of 1 node needs attention, training is paused");
+  });
 
   it("holds up nobody on a node that has been silent for 10 minutes", () => {
     const host = createSingle();

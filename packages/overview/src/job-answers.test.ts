@@ -246,8 +246,8 @@ it.each<[string, Partial<NodeRun>, Partial<NodeRun>, string | null, boolean]>([
   ["a job that appends", requeue("4711", true), {}, "4711", false],
   ["an array task that only one node recognizes", requeue("4711"), requeue("4711_2", true), "4711_2", true],
   ["a job that Slurm refuses to requeue", requeue("4711_2"), requeue(null), null, true],
-  ["an array task on older agents", {}, { arrayId: "4711_2" }, "4711_2", true],
-  ["a possible array task on older agents", {}, {}, null, true],
+  ["an array task without a verified target", {}, { arrayId: "4711_2" }, "4711_2", true],
+  ["a possible array task without a verified target", {}, {}, null, true],
 ])("gives safe restart advice for %s", (_, a, b, target, warns) => {
   const host = createHost();
   const sent = { sentAt: start, full: true };

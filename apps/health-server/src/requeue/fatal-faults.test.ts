@@ -217,8 +217,14 @@ describe("a job whose ranks have all exited on the node that lost a GPU", () => 
     ["another node", second, safe, "released", elsewhere],
     ["its first node, where it truncates", first, { ...safe, appends: false }, "refused truncates", []],
     ["another node, where it truncates", second, { ...safe, appends: false }, "refused truncates", []],
-    ["its first node, with an older agent", first, undefined, "refused output_unchecked", []],
-    ["another node, with an older agent", second, undefined, "released", ["requeue", "postpone", "resume"]],
+    ["its first node, whose output is unknown", first, undefined, "refused output_unchecked", []],
+    [
+      "another node, whose output is unknown",
+      second,
+      undefined,
+      "released",
+      ["requeue", "postpone", "resume"],
+    ],
   ])("which is %s", async (_, nodes, requeue, decisions, commands) => {
     const scene = await RequeueScene.create();
     const at = now();

@@ -35,7 +35,7 @@ it.each<[string, Peers, Partial<HandoverFacts>]>([
   ["the election would reject the successor", { b: {}, c: full }, { eligible: ["c"] }],
   ["no majority can save a vote", { b: {}, c: { ...full, canVote: false } }, { canVote: false }],
   ["the successor misses the announcement", { b: { handover: null } }, {}],
-  ["an older server could take the etcd key", { b: {} }, etcd],
+  ["a server without a report could take the etcd key", { b: {} }, etcd],
   ["a full server could take the etcd key", { b: {}, c: { ...full, handover: null } }, etcd],
 ])("does nothing if %s", (_, reports, facts) => {
   expect(run(reports, facts)).toEqual([]);

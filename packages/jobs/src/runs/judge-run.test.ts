@@ -233,7 +233,7 @@ describe("a job whose agents look for work", () => {
     expect(told([{ stops }, still(900, "done")])).toMatch(/^step 400/);
   });
 
-  it("is stuck after 3.5 minutes where all ranks are done and stay, but not with an older agent", () => {
+  it("is stuck after 3.5 minutes where all ranks are done and stay, but not if their work is not monitored", () => {
     const done = (seconds: number) => told([still(seconds, "done"), still(seconds, "done")]);
     expect([done(210), done(211)]).toEqual(["idle", "stuck: no stalled rank identified"]);
     const old = { progress: stillFor(900, { phase: "done" }) };

@@ -38,7 +38,7 @@ export class VoterFiles {
   readonly firstList: ServerList;
   readonly #options: VoterFilesOptions;
   readonly #voteFile: VoteFile;
-  /** The voters once more, for the older versions, which read no list beside the vote. */
+  /** The voters that this server used last. They count until a leader has written a list. */
   readonly #votersFile: ChecksumFile<UsedVoters>;
   readonly #brought: BroughtValue;
   #vote: PersistedVote | null;

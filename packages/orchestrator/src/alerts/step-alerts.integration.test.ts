@@ -50,18 +50,6 @@ describe("an alert", () => {
     expect(seldom.told).toEqual([]);
   });
 
-  it("waits for a second look of an older agent, which does not say how long a fault must last", () => {
-    const { alertAfterSeconds: _, ...older } = fault("filesystem_damaged");
-    const time = timeline();
-    time.run(65, broken(older));
-    expect(time.told).toEqual([]);
-    time.run(1, broken(older));
-    expect(time.told).toHaveLength(1);
-    const outright = timeline();
-    outright.run(11, broken({ ...older, summary: "GPU 5 fell off the bus (Xid 79)" }));
-    expect(outright.told).toHaveLength(1);
-  });
-
   it("fires at once for a fault that is older than its delay when the first server starts", () => {
     const time = timeline();
     time.run(1, broken({ ...lost, ageSeconds: 3600 }));

@@ -79,7 +79,7 @@ function unusedReserves(decisions: StoredDecisions): number {
   );
 }
 
-/** Stores repeated retirement reasons once. Older versions keep these fields, but show the nodes without a reason. */
+/** Stores repeated retirement reasons once. */
 function withSharedReasons(decisions: StoredDecisions): StoredDecisions {
   const entries = Object.entries(decisions.retired);
   const reasons = [...Map.groupBy(entries, ([, { reason }]) => reason)].flatMap(([reason, { length }]) =>

@@ -1,10 +1,12 @@
-import type { Fault } from "./fault.ts";
 import { advise, type Remedy, type RemedyStep } from "./remedy-step.ts";
 
-type Advice = Pick<Fault, "action" | "drainAdvice">;
+interface Advice {
+  readonly action: string;
+  readonly drainAdvice?: "drain" | "keep_drained" | undefined;
+}
 
 /** Without the field, the documented convention applies: a sentence that starts with "Drain", or `ringrift accept`. */
-export function drainAdviceOf({ action, drainAdvice }: Advice): Fault["drainAdvice"] {
+export function drainAdviceOf({ action, drainAdvice }: Advice): Advice["drainAdvice"] {
   if (drainAdvice !== undefined) return drainAdvice;
   if (/^Drain\b|\. Drain\b/.test(action)) return "drain";
   return /\bringrift accept\b/.test(action) ? "keep_drained" : undefined;

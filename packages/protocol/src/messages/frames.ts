@@ -190,7 +190,7 @@ const copy = agreedCopy.optional();
 const vote = { ...listed, term: count, granted: z.boolean() };
 const heartbeat = { ...listed, term: count, sentAt: z.number() };
 
-export const electionMessageSchema = z.discriminatedUnion("type", [
+const electionMessageSchema = z.discriminatedUnion("type", [
   /** Would you vote for me in `term`? Changes nothing at the receiver. */
   z.object({ type: z.literal("pre_vote"), ...listed, term: count }),
   /** `voterTerm` and `copy` are the answering voter's own, for a voter that lost its disk. */

@@ -65,7 +65,7 @@ export const rememberedJobSchema = jobOwnerSchema.extend({
 
 export const endedJobSchema = rememberedJobSchema.extend({
   endedAt: z.number(),
-  // Released agents send neither.
+  // An old saved record has neither.
   ranks: z.int().min(0).optional(),
   failed: z.boolean().nullable().optional(),
   fault: faultSchema.pick({ kind: true, subject: true, severity: true, summary: true }),

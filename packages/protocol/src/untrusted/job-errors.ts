@@ -14,7 +14,7 @@ type FaultText = Pick<Fault, "kind" | "subject" | "summary" | "evidence">;
 const withheld = "error text withheld";
 /** Keeps {@link endOrder} from blaming a rank that only lost its peer. */
 const peerHint = " (possibly caused by a peer)";
-/** What released agents and clients send in the same field when there is no exception. */
+/** What agents and clients send in the same field when there is no exception. */
 const fixedText = new RegExp(`^(?:exit code -?\\d+|${Object.values(rankEnds).join("|")})(?=$|:)`);
 /** A name with a conventional suffix or in CamelCase. Text from `sys.exit` and HTTP reports may have no class. */
 const exceptionClass =

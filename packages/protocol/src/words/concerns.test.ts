@@ -74,7 +74,7 @@ describe("what a person should know of", () => {
     ]);
   });
 
-  it("names all lost GPUs where an older leader has an alert for each", () => {
+  it("names all lost GPUs if each has its own alert", () => {
     const lost = ["gpu:1", "gpu:2"].map((subject) => ({ ...fault("gpu_lost"), subject }));
     const rows = lost.map((one) => alert(one.subject, "a", { ...one, summary: "GPU 1 is lost" }));
     const [concern] = listConcerns({ nodes: [node("a", ...lost)], faults: [] }, rows);
