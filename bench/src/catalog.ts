@@ -49,12 +49,12 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       load: () => import("./agent/probes.ts"),
     },
     "agent-release": {
-      measures: "agent memory and CPU usage on idle and 8-GPU hosts, vs. 0.3.0",
-      minutes: 4,
+      measures: "CLI start time, and agent memory and CPU usage, vs. the last release",
+      minutes: 5,
       load: () => import("./agent/agent-release.ts"),
     },
     "log-progress": {
-      measures: "agent memory and CPU usage when idle and with 8 logging jobs, vs. 0.3.0",
+      measures: "agent memory and CPU usage when idle and with 8 logging jobs, vs. the last release",
       minutes: 4,
       load: () => import("./agent/log-progress.ts"),
     },
@@ -145,7 +145,7 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       }),
     },
     "gpu-fleet-release": {
-      measures: "leader resource usage with 2,048 eight-GPU nodes, vs. release 0.3.0",
+      measures: "leader resource usage with 2,048 eight-GPU nodes, vs. the last release",
       minutes: 5,
       load: async () => ({ run: (await import("./server/gpu-fleet.ts")).compareWithRelease }),
     },
@@ -172,7 +172,7 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
   },
   History: {
     history: {
-      measures: "disk usage, memory and query time for 1 month of 1,000 nodes, vs. 0.1.0",
+      measures: "disk usage, memory and query time for 1 month of 1,000 nodes, vs. the last release",
       minutes: 4,
       load: () => import("./history/history-month.ts"),
     },
@@ -233,7 +233,7 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       load: () => import("./usage/usage.ts"),
     },
     "slurm-traffic": {
-      measures: "traffic to Slurm with 50,000 queued jobs, vs. release 0.2.0",
+      measures: "traffic to Slurm with 50,000 queued jobs, vs. the last release",
       minutes: 5,
       needs: ["Slurm"],
       load: async () => ({
@@ -241,7 +241,7 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       }),
     },
     "kubernetes-traffic": {
-      measures: "traffic to Kubernetes with 2,000 pods, vs. release 0.2.0",
+      measures: "traffic to Kubernetes with 2,000 pods, vs. the last release",
       minutes: 5,
       needs: ["etcd"],
       load: async () => ({

@@ -1,4 +1,3 @@
-import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, it, onTestFinished } from "vitest";
 import { agreedLeader } from "../harness/cluster/agreement.ts";
@@ -121,9 +120,9 @@ it("a server that missed the removal catches up after all servers restart", asyn
   await staysListed(["agent-2", "agent-3"], [lagging, follower]);
 });
 
-it("is refused until every server is upgraded, and survives a rollback", async () => {
-  const release = unpackRelease("0a990735");
-  onTestFinished(() => rmSync(release.directory, { recursive: true }));
+it("works during a rolling upgrade, and survives a rollback", async () => {
+  const release = unpackRelease();
+  onTestFinished(release.remove);
   const {
     agents: [gone, retired],
   } = await start({ programs: () => release.programs });
@@ -141,13 +140,6 @@ it("is refused until every server is upgraded, and survives a rollback", async (
   expect(await runCli(first, "retire", retired.id)).toMatchObject({ code: 0 });
   await Promise.all([loses(first, gone), loses(first, retired)]);
   await switchTo(todaysPrograms, first, second);
-  expect(await runCli(first, "forget", gone.id)).toMatchObject({
-    code: 1,
-    output: expect.stringContaining("Upgrade server-3 first"),
-  });
-  expect((await runCli(last, "forget", gone.id)).output).toContain("Upgrade all servers");
-
-  await switchTo(todaysPrograms, last);
   expect(await runCli(first, "forget", "--offline", "--dry-run")).toMatchObject({
     code: 0,
     output: expect.stringContaining("Would forget 1 node: agent-1\n"),
@@ -171,7 +163,7 @@ it("is refused until every server is upgraded, and survives a rollback", async (
     output: "Forgot 1 node: agent-2\n",
   });
 
-  await switchTo(release.programs, first, second, last);
+  await switchTo(release.programs, first, second);
   await staysListed(["agent-3"]);
   expect(await nodeEvents(last, gone.id, "NODE_FORGOTTEN")).toHaveLength(1);
 });

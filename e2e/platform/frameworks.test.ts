@@ -9,6 +9,7 @@ import type { AlertList } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { freePort } from "../harness/cluster/cluster.ts";
 import { todaysPrograms } from "../harness/cluster/program.ts";
+import { releasedPackage } from "../harness/releases/released.ts";
 import { libraryCases } from "../harness/training/cases.ts";
 import { trainerModule } from "../harness/training/training.ts";
 import { type Watch, watchCases, withWatch } from "../harness/training/watch-cases.ts";
@@ -106,8 +107,14 @@ it.each(["trainer", "lightning", "accelerate", "dispatcher"])(
 it("a hang names the stalled rank, also with the released ringrift.py", async () => {
   const released = mkdtempSync(join(tmpdir(), "ringrift-client-"));
   onTestFinished(() => rmSync(released, { recursive: true }));
-  const archive = join(import.meta.dirname, "../released/ringrift-d2f7883d.tgz");
-  execFileSync("tar", ["-xzf", archive, "-C", released, "--strip-components=2", "package/dist/ringrift.py"]);
+  execFileSync("tar", [
+    "-xzf",
+    releasedPackage,
+    "-C",
+    released,
+    "--strip-components=2",
+    "package/dist/ringrift.py",
+  ]);
   const cases = libraryCases.filter(({ command }) => /-(?:data|step)-hangs$/.test(command));
   const older = cases
     .filter(({ command }) => command.endsWith("lightning-step-hangs"))

@@ -148,9 +148,9 @@ it("the no_leader notification names the disks that prevent an election", async 
   await agreedLeader(servers, servers);
 });
 
-it("version 0.3.0 opens a vote file that was written on a full disk", async () => {
+it("the last release opens a vote file that was written on a full disk", async () => {
   const { servers, leader, fill, free } = await start("built-in", 1);
-  const release = unpackRelease("44e840c1");
+  const release = unpackRelease();
   onTestFinished(release.remove);
   fill(servers, "with reserve");
   await eventually(async () => expect(await pause(leader, "before the rollback")).toMatch(/^200/));

@@ -31,7 +31,7 @@ describe("secure mode with several servers", { timeout: 300_000 }, () => {
     await expectConnected(7, "server-3");
   });
 
-  it("is disabled for a rollback to 0a990735", async () => {
+  it("is disabled, after which two hosts are rolled back", async () => {
     expect(await failure("gpu-1", "ringrift up --no-secure")).toContain("No server responds without TLS");
     for (const name of servers) await run(name, "ringrift up --no-secure --yes --quiet");
     await run("gpu-1", "ringrift up --no-secure");

@@ -115,15 +115,12 @@ describe("the installed maintenance worker", { timeout: 300_000 }, () => {
     );
   });
 
-  it("is harmless after a rollback, and works after the next upgrade", async () => {
+  it("works after a rollback, and after the next upgrade", async () => {
     hosts.host("server").copyIn(previous, "previous");
-    await onServer(`sh previous/install.sh; ${request({ type: "inspect" })} || true`);
-    await expect
-      .poll(() => onServer(`${workers}; systemctl --failed --no-legend list-units 'ringrift*'`))
-      .toBe("");
-    expect(
-      await onServer(`ringrift down --data; sh release/install.sh; ${request({ type: "inspect" })}`),
-    ).toContain("hostsServer");
+    for (const from of ["previous", "release"])
+      expect(await onServer(`sh ${from}/install.sh; ${request({ type: "inspect" })}`)).toContain(
+        "hostsServer",
+      );
   });
 
   it("leaves nothing behind", async () => {

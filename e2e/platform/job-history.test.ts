@@ -7,7 +7,7 @@ import { type Cluster, type Member, startCluster } from "../harness/cluster/clus
 import { startProgram, todaysPrograms } from "../harness/cluster/program.ts";
 import { unpackRelease } from "../harness/releases/released.ts";
 
-const { programs: released, remove } = unpackRelease("0a990735");
+const { programs: released, remove } = unpackRelease();
 const timeout =
   "RuntimeError: [Rank 0] Watchdog caught collective operation timeout: WorkNCCL(SeqNum=8, OpType=ALLREDUCE, Timeout(ms)=600000) ran for 600027 milliseconds before timing out.";
 const hosts = new Map<string, TrainingHost>();

@@ -13,7 +13,7 @@ import { type Kubernetes, startKubernetes } from "../harness/services/kubernetes
 const directory = mkdtempSync(join(tmpdir(), "ringrift-contract-"));
 const env = { KUBECONFIG: join(directory, "kubeconfig"), PATH: directory };
 const pods = "/api/v1/namespaces/ringrift/pods";
-const releasedRules = [
+const rulesWithoutWatch = [
   { apiGroups: [""], resources: ["nodes"], verbs: ["get", "list", "patch"] },
   { apiGroups: [""], resources: ["pods"], verbs: ["list"] },
 ];
@@ -35,7 +35,7 @@ afterAll(async () => {
 
 describe.each([
   ["the current role", {}],
-  ["the role of 0.2.0, which cannot watch", { rules: releasedRules }],
+  ["a role that cannot watch", { rules: rulesWithoutWatch }],
 ])("Kubernetes with %s", (_, patch) => {
   beforeAll(() =>
     kubernetes.ask("PATCH", "/apis/rbac.authorization.k8s.io/v1/clusterroles/ringrift-recovery", patch),

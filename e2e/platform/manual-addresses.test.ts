@@ -7,7 +7,7 @@ import { startProgram, todaysPrograms } from "../harness/cluster/program.ts";
 import { unpackRelease } from "../harness/releases/released.ts";
 
 const root = join(todaysPrograms, "..");
-const unpacked = [unpackRelease("fc3c574d")];
+const unpacked = [unpackRelease()];
 const clusters: Cluster[] = [];
 let server = "";
 let releasedServers: readonly string[] = [];

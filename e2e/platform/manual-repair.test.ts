@@ -5,7 +5,7 @@ import { hastyServer, killLeftovers } from "../harness/cluster/program.ts";
 import { output, type RepairCluster, startRepairCluster, until } from "../harness/recovery/repair-cluster.ts";
 import { unpackRelease } from "../harness/releases/released.ts";
 
-const released = unpackRelease("d2f7883d");
+const released = unpackRelease();
 let cluster: RepairCluster;
 
 beforeAll(async () => {
@@ -70,27 +70,16 @@ it("keeps a pause across a leader crash, and repairs nodes on request despite it
   expect(await cluster.firedKinds("agent-1")).toEqual([]);
 });
 
-it("refuses both with a 0.2.0 server; a rollback keeps the pause and cancels a manual repair", async () => {
+it("keeps the pause and a manual repair across a rollback and an upgrade", async () => {
   const { slurm, servers, timeline } = cluster;
   await slurm.startJob("train", "sleep 1000", "agent-2");
   await run("repair agent-2 --yes");
   await until(() => timeline("agent-2"), /wait running/);
-  await restart(servers.slice(2), released.programs);
-  expect(await run("automation pause", 1)).toMatch(/Upgrade server-3 first.*rules file/);
-  expect(await run("repair agent-1", 1)).toContain("requires all servers to be upgraded");
-  expect(await run("status")).toContain("ignores the pause");
-
-  await restart(servers.slice(0, 2), released.programs);
-  await run("silence --node agent-2 --for 1h");
-  expect(await run("automation pause", 1)).toContain("rules file");
-  expect(await run("repair agent-1", 1)).toContain("requires all servers to be upgraded");
-  await until(() => timeline("agent-2"), /wait skipped/);
-
-  await restart(servers, hastyServer);
-  expect(await run("automation")).toContain("paused by on-call");
-  await until(async () => String((await cluster.detail("agent-2")).drain?.manualRepair), /undefined/);
-  expect(await run("automation resume")).toMatch(
-    /is active. To pause: ringrift automation pause Automatic repair on all nodes: gpu_lost $/,
-  );
-  expect(await cluster.stateOf("agent-2")).toMatch(/^draining/);
+  for (const programs of [released.programs, hastyServer]) {
+    await restart(servers, programs);
+    await until(() => run("automation"), /paused by on-call/);
+    await until(() => timeline("agent-2"), /wait running/);
+    expect(await cluster.stateOf("agent-2")).toMatch(/^draining/);
+  }
+  expect(await run("automation resume")).toContain("is active. To pause: ringrift automation pause");
 });

@@ -9,10 +9,10 @@ import {
 import { todaysPrograms } from "../harness/cluster/program.ts";
 import { unpackRelease } from "../harness/releases/released.ts";
 
-const release = unpackRelease("0a990735");
+const release = unpackRelease();
 afterAll(release.remove);
 
-it("release 0a990735 on etcd is upgraded, rolled back and upgraded again, and can then leave etcd", async () => {
+it("the last release on etcd is upgraded, rolled back and upgraded again, and can then leave etcd", async () => {
   const { cluster, etcd } = await prepareMigration({ startsOnEtcd: true, programs: () => release.programs });
   for (const programs of [todaysPrograms, release.programs, todaysPrograms])
     for (const server of cluster.servers) {
@@ -25,7 +25,7 @@ it("release 0a990735 on etcd is upgraded, rolled back and upgraded again, and ca
   await expectNothingLostOrRepeated(cluster);
 });
 
-it("agents of release 0a990735 follow migrations, and servers can be rolled back after each", async () => {
+it("agents of the last release follow migrations, and servers can be rolled back after each", async () => {
   const { cluster, etcd } = await prepareMigration({
     programs: (id) => (id.startsWith("agent-") ? release.programs : todaysPrograms),
   });

@@ -7,7 +7,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { secureEtcd, withEndpoint } from "../harness/hosts/secure-etcd.ts";
 import { Images, image, useImage } from "../harness/pods/images.ts";
 import { PodCluster } from "../harness/pods/pod-cluster.ts";
-import { commandsOf, repository } from "../harness/releases/release.ts";
+import { commandsOf } from "../harness/releases/release.ts";
+import { releasedPackage } from "../harness/releases/released.ts";
 
 const manual = (heading: string, block = 0): string =>
   commandsOf("kubernetes*", heading)[block]?.trim() ?? "false";
@@ -31,7 +32,7 @@ beforeAll(async () => {
   await images.build();
   cluster = new PodCluster(join(folder, "cluster"), await images.save(image));
   await cluster.ready();
-  await run(`cd ${folder}; tar -xzf ${repository}/e2e/released/ringrift-0a990735.tgz; ${secureEtcd(url)}`);
+  await run(`cd ${folder}; tar -xzf ${releasedPackage}; ${secureEtcd(url)}`);
 }, timeout);
 
 afterAll(async () => {

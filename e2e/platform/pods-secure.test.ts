@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Images, image, useImage } from "../harness/pods/images.ts";
 import { PodCluster } from "../harness/pods/pod-cluster.ts";
-import { commandsOf, repository } from "../harness/releases/release.ts";
+import { commandsOf } from "../harness/releases/release.ts";
+import { releasedPackage } from "../harness/releases/released.ts";
 
 const manual = (heading: string, block = 0): string =>
   commandsOf("kubernetes*", heading)[block]?.trim() ?? "false";
@@ -34,7 +35,7 @@ beforeAll(async () => {
   await images.build();
   cluster = new PodCluster(join(folder, "cluster"), await images.save(image));
   await cluster.ready();
-  await run(`tar -C ${folder} -xzf ${repository}/e2e/released/ringrift-0a990735.tgz`);
+  await run(`tar -C ${folder} -xzf ${releasedPackage}`);
 }, timeout);
 
 afterAll(async () => {
@@ -55,14 +56,15 @@ async function expectCluster(): Promise<void> {
 }
 
 describe("the chart in secure mode", { timeout }, () => {
-  it("keeps the credentials of a release from an older chart", async () => {
+  it("keeps the credentials of an installation from the released chart", async () => {
     await run(
       `${install.replace("deploy/", `${folder}/package/deploy/`)} ${useImage} --set settings.RINGRIFT_TOKEN_TO_READ=true`,
     );
     await soon("ringrift silence gpu-1 --for 2h --reason 'new fans'").toContain("Silenced");
     const preview = await run(`${upgrade} --dry-run=server`);
-    expect(preview).toContain("agents hold the cluster key and the admin token");
-    expect(preview).not.toContain("viewer-token");
+    expect(preview).toContain("agents hold the cluster key");
+    for (const key of ["mesh.keys", "api-token", "viewer-token"])
+      expect(preview).toContain(`${key}: ${await run(`${secret("ringrift", key)} | base64 --wrap=0`)}`);
   });
 
   it("rejects a switch that would lose the state or keep an exposed key", async () => {

@@ -17,7 +17,7 @@ import { hungRuns } from "../harness/pods/pod-runs.ts";
 
 useChartCluster();
 
-describe("one server of release 1cf08fad", { timeout: long }, () => {
+describe("one server of the last release", { timeout: long }, () => {
   const mixtral = hungRuns.slice(0, 1);
   const secret = "kubectl --namespace ringrift get secret ringrift --output 'jsonpath={.data}'";
   let keys = "";
@@ -28,13 +28,13 @@ describe("one server of release 1cf08fad", { timeout: long }, () => {
     expect(await run(secret)).toBe(keys);
   }
 
-  it("is upgraded beside a run, whose pods are then one job", async () => {
+  it("is upgraded while a job runs", async () => {
     await run(`${install} --set servers.count=1 --set image.tag=released`);
     await soon("ringrift silence gpu-1 --for 2h --reason 'new fans'").toContain("Silenced");
     await run("ringrift notify add heartbeat http://10.85.1.1:9/alive");
     keys = await run(secret);
     await train(...mixtral);
-    await soon("ringrift jobs").toContain("pod ml/mixtral-");
+    await soon("ringrift jobs").toContain("ml/mixtral");
     await run(`${upgrade} --set image.tag=`);
     await waitUntilNamed(mixtral);
     await expectDecisions();

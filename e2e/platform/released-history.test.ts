@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import type { HistoryAnswer, NodeHour } from "@ringrift/protocol";
-import { afterAll, expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { type Member, startCluster } from "../harness/cluster/cluster.ts";
 import { todaysPrograms, waitFor } from "../harness/cluster/program.ts";
-import { releases, unpackRelease } from "../harness/releases/released.ts";
+import { unpackRelease } from "../harness/releases/released.ts";
 
 const originMs = Date.now();
 const thisHour = Math.floor(originMs / 3_600_000);
@@ -13,11 +13,6 @@ const serverEnv = {
   NODE_OPTIONS: `--import=${new URL("../harness/history/fast-history.ts", import.meta.url)}`,
   FAST_HISTORY_ORIGIN_MS: String(originMs),
 };
-// Stopping a cluster kills the processes of all concurrent tests, so cleanup waits for the last one.
-const cleanups: (() => unknown)[] = [];
-afterAll(async () => {
-  for (const cleanup of cleanups) await cleanup();
-});
 
 const historyOf = ({ dataDir, id }: Member): string => join(dataDir, "health-server", id, "history.db");
 
@@ -66,33 +61,28 @@ async function minuteIsWritten(server: Member, name: string): Promise<void> {
   );
 }
 
-it.concurrent.each(releases)(
-  "release %s and this version take turns with one history file, and no hour is lost",
-  async (commit) => {
-    const { programs: released, remove } = unpackRelease(commit);
-    const cluster = await startCluster({ servers: 1, agents: 1, programs: () => released, serverEnv });
-    cleanups.push(cluster.stop, remove);
-    const [server] = cluster.servers as [Member];
-    const monthAgo = (thisHour - 30 * 24) * 3600;
-    await waitFor("the history", () => curve(server, "old-1", "gpuPower", 0));
-    await change(server, todaysPrograms, (database) => addHour(database, 100, 500));
-    expect(new Set(await curve(server, "old-1", "gpuPower", monthAgo))).toEqual(new Set([500]));
-    await minuteIsWritten(server, "memoryUse");
-    // The agent is still that of the release.
-    const { host } = await ask<NodeHour>(server, "/v1/nodes/agent-1/hour");
-    expect(host.find(({ name }) => name === "memoryUse")?.values[0]).toBeGreaterThan(0);
+it("the last release and this version take turns with one history file, and no hour is lost", async () => {
+  const { programs: released, remove } = unpackRelease();
+  onTestFinished(remove);
+  const cluster = await startCluster({ servers: 1, agents: 1, programs: () => released, serverEnv });
+  onTestFinished(cluster.stop);
+  const [server] = cluster.servers as [Member];
+  const monthAgo = (thisHour - 30 * 24) * 3600;
+  await waitFor("the history", () => curve(server, "old-1", "gpuPower", 0));
+  await change(server, todaysPrograms, (database) => addHour(database, 100, 500));
+  expect(new Set(await curve(server, "old-1", "gpuPower", monthAgo))).toEqual(new Set([500]));
+  await minuteIsWritten(server, "memoryUse");
+  // The agent is still that of the release.
+  const { host } = await ask<NodeHour>(server, "/v1/nodes/agent-1/hour");
+  expect(host.find(({ name }) => name === "memoryUse")?.values[0]).toBeGreaterThan(0);
 
-    await change(server, released, (database) => {
-      expect(database.prepare("select count(diskRate) from nodeHour").all()).toHaveLength(1);
-      addHour(database, 50, 700);
-    });
-    expect(new Set(await curve(server, "old-1", "gpuPower", monthAgo))).toEqual(new Set([500, 700]));
-    await minuteIsWritten(server, "memoryUse");
+  await change(server, released, (database) => addHour(database, 50, 700));
+  expect(new Set(await curve(server, "old-1", "gpuPower", monthAgo))).toEqual(new Set([500, 700]));
+  await minuteIsWritten(server, "memoryUse");
 
-    await change(server, todaysPrograms, () => {});
-    await minuteIsWritten(server, "memoryUse");
-    await change(server, todaysPrograms, (database) => database.exec("delete from nodeMinute"));
-    expect((await curve(server, "old-1", "gpuPower", monthAgo)).slice(0, 2)).toEqual([500, 700]);
-    expect(existsSync(`${historyOf(server)}.bad`)).toBe(false);
-  },
-);
+  await change(server, todaysPrograms, () => {});
+  await minuteIsWritten(server, "memoryUse");
+  await change(server, todaysPrograms, (database) => database.exec("delete from nodeMinute"));
+  expect((await curve(server, "old-1", "gpuPower", monthAgo)).slice(0, 2)).toEqual([500, 700]);
+  expect(existsSync(`${historyOf(server)}.bad`)).toBe(false);
+});

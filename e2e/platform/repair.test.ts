@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Sink, startSink } from "../harness/alerts/sink.ts";
+import { agreedLeader } from "../harness/cluster/agreement.ts";
 import type { Member } from "../harness/cluster/cluster.ts";
 import { killLeftovers, waitFor } from "../harness/cluster/program.ts";
 import {
@@ -14,7 +15,7 @@ import {
 import { unpackRelease } from "../harness/releases/released.ts";
 
 const captures = process.env.CONFORMANCE_DATA;
-const released = unpackRelease("0a990735");
+const released = unpackRelease();
 let cluster: RepairCluster;
 let sink: Sink;
 
@@ -144,21 +145,15 @@ it("fails a node that is slower than its peers, until an operator accepts it", a
   await until(async () => (await detail("agent-3")).node.state, /^healthy/);
 });
 
-it("names a released agent or server that prevents a validation", async () => {
-  const { agent, cli, detail } = cluster;
-  for (const [member, node, refusal] of [
-    [agent("agent-3"), "agent-3", /Upgrade ringrift-node-agent/],
-    [cluster.servers[2] as Member, "agent-1", /Upgrade server-3/],
-  ] as const) {
-    const { version } = (await detail(member.id)).node;
+it("validates a released agent while one server is also a released one", async () => {
+  const { agent, host, cli, detail } = cluster;
+  for (const member of [agent("agent-3"), cluster.servers[2] as Member]) {
     await member.program.kill("SIGTERM");
     member.programs = released.programs;
-    member.start({ RINGRIFT_RULES_FILE: undefined, RINGRIFT_MAINTENANCE_FILE: undefined });
-    await until(async () => JSON.stringify((await member.status()).cluster.leaderId), /server/);
-    await waitFor(`a report of the released ${member.id}`, async () => {
-      const reported = (await detail(member.id)).node;
-      return reported.link === "alive" && reported.version !== version ? true : null;
-    });
-    expect(await output(cli("validate", node), 3)).toMatch(refusal);
+    member.start();
+    await agreedLeader([member, ...cluster.servers], cluster.servers);
   }
+  await until(async () => (await detail("agent-3")).node.state, /^healthy/);
+  host("agent-3").setTests(passingTests);
+  expect(await output(cli("validate", "agent-3"), 0)).toContain("Passed");
 });

@@ -1,6 +1,7 @@
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { waitFor } from "../harness/cluster/program.ts";
+import { todaysPrograms, waitFor } from "../harness/cluster/program.ts";
 import { DebianHosts } from "../harness/hosts/debian-hosts.ts";
 import { commandsOf, lineIn, previousRelease, release } from "../harness/releases/release.ts";
 
@@ -11,6 +12,8 @@ afterAll(() => rmSync(previous, { recursive: true }));
 const countReloads = "journalctl --sync; journalctl -b _PID=1 -o cat | grep -cE '^Reloading\\.+$' || true";
 const agentProcess = "/proc/$(systemctl show -P MainPID ringrift-agent)";
 const agentNode = `readlink ${agentProcess}/exe`;
+const installedBuild = "cat /usr/local/libexec/ringrift/dist/build-id";
+const currentBuild = readFileSync(join(todaysPrograms, "build-id"), "utf8").trim();
 const agentVariables = `cat ${agentProcess}/environ`;
 const dropIns = "/etc/systemd/system/ringrift-agent.service.d";
 const installDeb = "dpkg --install release/ringrift_*_$(dpkg --print-architecture).deb";
@@ -93,7 +96,7 @@ describe("a first installation", () => {
   });
 });
 
-describe("an upgrade from 0a990735", () => {
+describe("an upgrade from the last release", () => {
   const run = (commands: string): Promise<string> => hosts.host("old").run(commands);
   const withReloads = async (expected: number, commands: string): Promise<string> => {
     const before = Number(await run(countReloads));
@@ -109,16 +112,13 @@ describe("an upgrade from 0a990735", () => {
     expect(await withReloads(0, "sh release/install.sh --dry-run")).toContain("  reload systemd");
   });
 
-  it("defers the reload beside a GPU container, but migrates and runs the new version", async () => {
+  it("defers the reload beside a GPU container, but runs the new version", async () => {
     await run(startContainer);
     expect(await run("sh release/install.sh --dry-run")).toContain("reload would be deferred");
     expect(await withReloads(0, "sh release/install.sh --quiet")).toContain(
       "deferred: a container has GPU access",
     );
-    expect(await run(agentNode)).toBe("/usr/local/libexec/ringrift/bin/node");
-    expect(await run("readlink -e /usr/local/lib/ringrift/deploy")).toBe(
-      "/usr/local/libexec/ringrift/deploy",
-    );
+    expect(await run(installedBuild)).toBe(currentBuild);
     expect(await run("systemctl is-active ringrift-maintenance.socket")).toBe("active");
     await waitFor("the drive's fault", () => run("ringrift node old --json | grep 'Drive sda'"));
     expect(JSON.parse(await withReloads(0, "ringrift up --json"))).toMatchObject({
@@ -129,7 +129,7 @@ describe("an upgrade from 0a990735", () => {
 
   it("finishes once the container has exited", async () => {
     await withReloads(1, `${stopContainer}; ringrift up`);
-    expect(await run("systemctl show -P ExecStartPre ringrift-agent")).toContain("code=exited");
+    expect(await run("systemctl show -P NeedDaemonReload ringrift-agent")).toBe("no");
     expect(await withReloads(0, "ringrift up --quiet")).toBe("");
   });
 
@@ -144,12 +144,12 @@ describe("an upgrade from 0a990735", () => {
     expect(await run(agentVariables)).not.toContain("ADDED=1");
   });
 
-  it("has units under which the old agent starts", async () => {
+  it("has units under which the released agent starts", async () => {
     await run(`
       tar -xzf previous/*.tar.gz -C /opt
       ln -sf /opt/ringrift/bin/ringrift-node-agent /usr/local/bin/
       systemctl restart ringrift-agent`);
-    await waitFor("the old agent", () => run("curl -fsS http://127.0.0.1:8791/ready"));
+    await waitFor("the released agent", () => run("curl -fsS http://127.0.0.1:8791/ready"));
     expect(await run(agentNode)).toBe("/opt/ringrift/bin/node");
     await run("ringrift up; rm -r /opt/ringrift");
   });
@@ -158,11 +158,11 @@ describe("an upgrade from 0a990735", () => {
     const node = hosts.host("fresh");
     await node.run(`${lineIn(await run("ringrift up"))}\n${startContainer}`);
     await run("sh previous/install.sh; systemctl start ringrift-drive-health");
-    expect(await run(agentNode)).toBe("/usr/local/lib/ringrift/bin/node");
+    expect(await run(installedBuild)).not.toBe(currentBuild);
     expect(await node.run("ringrift up --quiet")).toContain("stays on its current version");
     expect(await node.run(countReloads)).toBe("0");
     await node.run(`${stopContainer}; ringrift up`);
-    expect(await node.run(agentNode)).toBe("/usr/local/lib/ringrift/bin/node");
+    expect(await node.run(installedBuild)).toBe(await run(installedBuild));
   });
 
   it("works again after the rollback, and survives down and up beside a GPU container", async () => {

@@ -16,7 +16,7 @@ import { startEtcd } from "../harness/services/etcd.ts";
 const k1: MeshKey = { kid: "k1", secret: Buffer.alloc(32, 1), notAfterMs: null };
 const k2: MeshKey = { kid: "k2", secret: Buffer.alloc(32, 2), notAfterMs: null };
 const directory = mkdtempSync(join(tmpdir(), "ringrift-revocation-"));
-const release = unpackRelease("0a990735");
+const release = unpackRelease();
 let cluster: Cluster;
 afterEach(() => cluster?.stop());
 afterAll(() => {
@@ -175,15 +175,4 @@ it("rotates the cluster key without a signal or an alert", async () => {
   await connected("agent-1", "agent-2");
   await agreedLeader(cluster.servers, cluster.servers);
   expect(await firedAlerts(server)).toEqual([]);
-});
-
-it("names a server that must be upgraded first, even while it is down", async () => {
-  const { server } = await start({
-    programs: (id) => (id === "server-3" ? release.programs : todaysPrograms),
-  });
-  const older = cluster.servers[2] as Member;
-  expect((await runCli(older, "revoke", "agent-1")).output).toContain("Upgrade all servers");
-  older.program.process.kill("SIGKILL");
-  await older.program.exited;
-  expect((await runCli(server, "revoke", "agent-1")).output).toContain("Upgrade server-3 first");
 });

@@ -5,14 +5,8 @@ import { afterAll, expect, it } from "vitest";
 import { waitFor } from "../harness/cluster/program.ts";
 import { DebianHosts } from "../harness/hosts/debian-hosts.ts";
 import { installNode, oldestNodeVersion } from "../harness/releases/installed-node.ts";
-import {
-  laterRelease,
-  laterVersion,
-  lineIn,
-  release,
-  repository,
-  version,
-} from "../harness/releases/release.ts";
+import { laterRelease, laterVersion, lineIn, release, version } from "../harness/releases/release.ts";
+import { releasedPackage, releasedVersion } from "../harness/releases/released.ts";
 
 /** The settings expect GPUs, which `cpu-1` lacks: its alert is open all the time. */
 const names = ["server-1", "gpu-1", "gpu-2", "cpu-1"];
@@ -25,7 +19,7 @@ afterAll(() => {
   for (const each of [folder, later]) rmSync(each, { recursive: true });
 });
 
-/** As the manual of the released version has it. */
+/** A manual installation from the npm package. */
 const byHand = `
   mkdir /etc/ringrift
   cat > /etc/ringrift/ringrift.yaml <<'END'
@@ -107,7 +101,7 @@ it("the released version runs by hand, with a trainer, a daemon and an alert", a
   const node = join(await installNode(folder, oldestNodeVersion()), "node");
   for (const host of names.map((name) => hosts.host(name))) {
     await host.addNodeAndNpm(node);
-    host.copyIn(join(repository, "e2e/released/ringrift-1cf08fad.tgz"), "released.tgz");
+    host.copyIn(releasedPackage, "released.tgz");
   }
   await hosts.run(names, byHand);
   await on("server-1", `systemctl enable --now ringrift-server; systemd-run python3 -c '${receiver}'`);
@@ -184,11 +178,10 @@ it("an upgrade stops at a daemons file that only the unit names, and changes not
 });
 
 it("they go back to the released version, and the Debian package takes them over", async () => {
-  const back =
-    "npm install --global --force --offline ./released.tgz; systemctl try-restart 'ringrift-*'; ! ringrift up 2>/dev/null";
+  const back = "npm install --global --force --offline ./released.tgz; systemctl try-restart 'ringrift-*'";
   await on("server-1", back);
   await hosts.run(agents, back);
-  await expectUnnoticed("0.1.0");
+  await expectUnnoticed(releasedVersion);
   expect(await on("server-1", "sh release/install.sh")).toContain("restart ringrift-server");
   hosts.host("gpu-2").copyIn(release, "release");
   const install = `dpkg --install release/ringrift_*_$(dpkg --print-architecture).deb`;

@@ -10,12 +10,12 @@ import { buildHastyPrograms } from "../harness/cluster/hasty-programs.ts";
 import { startProgram, todaysPrograms, waitFor } from "../harness/cluster/program.ts";
 import { unpackRelease } from "../harness/releases/released.ts";
 
-const { programs: released, remove } = unpackRelease("0a990735");
+const { programs: released, remove } = unpackRelease();
 const hasty = await buildHastyPrograms({
   "apps/health-server/src/usage/leader-usage.ts": { minIntervalSeconds: 3, delaySeconds: 5 },
 });
 /** Longer than the sum of those periods, which is the longest gap that a sample covers. */
-const rollbackSeconds = 10;
+const outageSeconds = 10;
 const hosts = new Map<string, TrainingHost>();
 let cluster: Cluster;
 
@@ -98,25 +98,27 @@ it("keeps the totals when the leader is killed and returns with a corrupt databa
   expectCapacity(before, await agreedUsage(), 16);
 });
 
-it("counts a rollback as unknown, and continues after a rolling upgrade", async () => {
+it("keeps the totals across a rollback and an upgrade", async () => {
+  for (const programs of [released, hasty.programs]) {
+    const before = await agreedUsage();
+    for (const server of cluster.servers) {
+      await server.program.kill("SIGTERM");
+      server.programs = programs;
+      server.start();
+      await agreedLeader(cluster.servers, cluster.servers);
+    }
+    expectCapacity(before, await agreedUsage(), 16);
+  }
+});
+
+it("counts an outage of all servers as unknown", async () => {
   const before = await agreedUsage();
-  const restart = async (server: Member, programs: string): Promise<void> => {
-    await server.program.kill("SIGTERM");
-    server.programs = programs;
-    server.start();
-  };
-  await Promise.all(cluster.servers.map((server) => restart(server, released)));
-  await agreedLeader(cluster.servers, cluster.servers);
-  await sleep(rollbackSeconds * 1000);
-  const [first, ...others] = cluster.servers as [Member, ...Member[]];
-  await restart(first, hasty.programs);
-  await expect
-    .poll(async () => (await usageOn(first)).notes.map(({ text }) => text).join(), { interval: 500 })
-    .toMatch(/Upgrade server-[23], server-[23]/);
-  for (const server of others) await restart(server, hasty.programs);
+  await Promise.all(cluster.servers.map(({ program }) => program.kill("SIGTERM")));
+  await sleep(outageSeconds * 1000);
+  for (const server of cluster.servers) server.start();
   const after = await agreedUsage();
   expectCapacity(before, after, 16);
-  expect(after.total?.hours.unknown).toBeGreaterThan((16 * rollbackSeconds) / 3600);
+  expect(after.total?.hours.unknown).toBeGreaterThan((16 * outageSeconds) / 3600);
 });
 
 it("charges a lost GPU and the failed job to the Xid", async () => {

@@ -6,7 +6,7 @@ import { type Cluster, type Member, startCluster } from "../harness/cluster/clus
 import { startCommand, todaysPrograms, waitFor } from "../harness/cluster/program.ts";
 import { unpackRelease } from "../harness/releases/released.ts";
 
-const { programs: released, remove } = unpackRelease("0a990735");
+const { programs: released, remove } = unpackRelease();
 const root = mkdtempSync(join(tmpdir(), "ringrift-secrets-"));
 // Stopping one cluster kills the processes of all, so none stops before the last test ends.
 const clusters: Cluster[] = [];
@@ -65,7 +65,7 @@ async function failOn(
   return { server, agent };
 }
 
-it.concurrent("an agent masks what an older ringrift.py reports, before it reaches a server", async () => {
+it.concurrent("an agent masks what the released ringrift.py reports, before it reaches a server", async () => {
   const { server, agent } = await failOn(todaysPrograms, {});
   for (const text of [await published(server), await published(agent)]) {
     expect(text).not.toContain("CANARY");
@@ -80,9 +80,9 @@ it.concurrent("an agent can publish only the exception class", async () => {
   expect((await published(server)) + (await published(agent))).not.toContain("shard");
 });
 
-it.concurrent("an upgraded server masks stored events and the reports of an older agent", async () => {
+it.concurrent("an upgraded server applies its setting to stored events and to a released agent's reports", async () => {
   const { server } = await failOn(released, {});
-  expect(await published(server)).toContain("CANARY");
+  expect(await published(server)).toContain(masked);
   server.programs = todaysPrograms;
   for (const detail of ["class", "masked"]) {
     await server.program.kill("SIGTERM");

@@ -14,12 +14,7 @@ import { type Sink, startSink } from "../harness/alerts/sink.ts";
 import { agreedLeader } from "../harness/cluster/agreement.ts";
 import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
 import { startProgram, todaysPrograms, waitFor } from "../harness/cluster/program.ts";
-import {
-  type ReleaseCommit,
-  releases,
-  type UnpackedRelease,
-  unpackRelease,
-} from "../harness/releases/released.ts";
+import { type UnpackedRelease, unpackRelease } from "../harness/releases/released.ts";
 
 let release: UnpackedRelease;
 let folder: string;
@@ -28,8 +23,8 @@ let cluster: Cluster;
 /** Has daemons and a training stage. */
 let worker: Member;
 
-async function startRelease(commit: ReleaseCommit): Promise<void> {
-  release = unpackRelease(commit);
+async function startRelease(): Promise<void> {
+  release = unpackRelease();
   folder = mkdtempSync(join(tmpdir(), "ringrift-kept-"));
   const crashed = join(folder, "crashed");
   const daemons = [
@@ -86,7 +81,7 @@ async function toldTo(server: Member): Promise<object> {
       .map(({ summary, action, evidence, ...alert }) => alert),
     silences: silences.map(({ alerts: count, ...silence }) => silence),
     receivers: receivers.map(({ state, answer, ...rest }) => rest),
-    // Ages go on, and older servers name no limit.
+    // Their ages keep growing.
     stages: stages.map(({ node, stage, state, reason }) => ({ node, stage, state, reason })),
     daemons: daemons.map(({ name, state, pid, restarts }) => ({ name, state, pid, restarts })),
   };
@@ -102,11 +97,11 @@ async function everyServerKnows(told: object): Promise<void> {
     await vi.waitFor(async () => expect(await toldTo(server)).toMatchObject(told));
 }
 
-it.each(releases)("the data directories of release %s survive an upgrade and a rollback", async (commit) => {
-  await startRelease(commit);
+it("the data directories of the last release survive an upgrade and a rollback", async () => {
+  await startRelease();
   const [server] = cluster.servers as [Member];
   const [, frozen, moved] = cluster.agents as [Member, Member, Member];
-  // Frozen, because later releases report a killed agent on a reachable host as agent_stopped.
+  // Frozen, because a killed agent on a reachable host is reported as agent_stopped.
   frozen.program.process.kill("SIGSTOP");
   await ringrift(server, "notify", "add", "webhook", receiver.url);
   await ringrift(server, "silence", "--node", "agent-*", "--for", "30d", "--reason", "new racks");

@@ -5,9 +5,8 @@ import { restart as migrate } from "../harness/backends/migration.ts";
 import { agreedLeader } from "../harness/cluster/agreement.ts";
 import { ApiClient, SecretFiles } from "../harness/cluster/api-client.ts";
 import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
-import { startProgram, todaysPrograms } from "../harness/cluster/program.ts";
-import { runCli } from "../harness/fleet/departures.ts";
-import { releases, unpackRelease } from "../harness/releases/released.ts";
+import { todaysPrograms } from "../harness/cluster/program.ts";
+import { unpackRelease } from "../harness/releases/released.ts";
 import { startEtcd } from "../harness/services/etcd.ts";
 
 type Three = [Member, Member, Member];
@@ -82,49 +81,30 @@ it.each(["mesh", "etcd"])(
   },
 );
 
-it("tokens wait for the last server's upgrade, and survive a rollback", async () => {
-  const unpacked = releases.map(unpackRelease);
-  onTestFinished(() => {
-    for (const { directory } of unpacked) rmSync(directory, { recursive: true });
-  });
-  // The last release without named tokens.
-  const old = unpacked[releases.indexOf("0a990735")]?.programs ?? "";
+it("tokens, sessions and the audit log survive an upgrade and a rollback", async () => {
+  const release = unpackRelease();
+  onTestFinished(release.remove);
   cluster = await startCluster({
     servers: 3,
     agents: 0,
     serverEnv,
-    programs: (id) => (id === "server-3" ? old : todaysPrograms),
+    programs: (id) => (id === "server-3" ? release.programs : todaysPrograms),
   });
   await agreedLeader(cluster.servers, cluster.servers);
   const [first, , last] = cluster.servers as Three;
   const admin = new ApiClient(first.url, apiToken.value);
-  const oldSession = await admin.at(last.url).signIn(apiToken.value);
-  const silence = (): Promise<number> =>
-    admin.status("POST /v1/silences", { kind: "swap_low", durationSeconds: 600 });
-  await expect.poll(silence).toBe(200);
-  const create = ["token", "create", "early", "--token-file", apiToken.file];
-  expect(await runCli(first, ...create)).toMatchObject({
-    code: 1,
-    output: expect.stringContaining("Upgrade server-3"),
-  });
-  expect((await runCli(last, ...create)).output).toContain("does not support named tokens");
-  expect((await admin.audit()).warnings).toEqual([expect.stringContaining("server-3")]);
+  const session = await admin.at(last.url).signIn(apiToken.value);
+  const viewer = new ApiClient(first.url, await admin.createToken("viewer", "viewer"));
+  await expectEverywhere(viewer, 200);
+  await expect.poll(async () => (await admin.audit()).warnings).toEqual([]);
   expect(last.program.output()).not.toContain("bad_frame");
 
   await restart(last, todaysPrograms);
-  await expectEverywhere(oldSession, 200);
-  await expect.poll(async () => (await admin.audit()).warnings).toEqual([]);
-  const viewer = new ApiClient(first.url, await admin.createToken("viewer", "viewer"));
-  for (const { programs } of unpacked) {
-    const cli = startProgram("cli", ["events", "--server", first.url], {}, programs);
-    expect(await cli.exited, cli.output()).toBe(0);
+  for (const programs of [release.programs, todaysPrograms]) {
+    for (const server of cluster.servers) await restart(server, programs);
+    for (const client of [viewer, session]) await expectEverywhere(client, 200);
+    expect((await viewer.audit("search=token+viewer")).total).toBe(1);
   }
-
-  for (const server of cluster.servers) await restart(server, old);
-  await expect.poll(silence).toBe(200);
-  for (const server of cluster.servers) await restart(server, todaysPrograms);
-  await expectEverywhere(viewer, 200);
-  expect((await viewer.audit("search=token+viewer")).total).toBe(1);
 });
 
 it("tokens, sign-outs and node revocations survive a migration to etcd and back", async () => {

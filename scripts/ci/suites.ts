@@ -77,6 +77,7 @@ export const suites: readonly Suite[] = [
   { name: "sso", tier: "ci", include: system("security-sso"), needs: ["nginx", "chromium", "openssl"] },
   { name: "package", tier: "ci", include: system("installed-package"), needs: [], pack: "pack:release" },
   { name: "released-data", tier: "ci", include: system("released-data job-secrets"), needs: ["python3"] },
+  { name: "stored-data", tier: "ci", include: system("stored-data"), needs: ["etcd"] },
   {
     name: "slurm-repair",
     tier: "ci",
@@ -109,7 +110,7 @@ export const suites: readonly Suite[] = [
   {
     name: "rollback",
     tier: "full",
-    include: platform("job-history older-upgrades released-history released-servers usage-servers"),
+    include: platform("job-history released-history released-servers usage-servers"),
     needs: ["python3"],
   },
   {

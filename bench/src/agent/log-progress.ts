@@ -7,8 +7,6 @@ import type { Figure } from "../figure.ts";
 import { compareAgents } from "./probes/compare-agents.ts";
 import { type Lab, withLab } from "./probes/lab.ts";
 
-/** 0.3.0. */
-const release = "44e840c1";
 const linesPerSecond = 10;
 const jobs = Array.from({ length: 8 }, (_, index) => ({ id: 100 + index, name: `job-${index}` }));
 
@@ -26,7 +24,7 @@ const formats: readonly ((step: number, loss: string) => string)[] = [
 
 /** The cost of following job output, beside the last release. */
 export function run(): Promise<Figure[]> {
-  const { programs, remove } = unpackRelease(release);
+  const { programs, remove } = unpackRelease();
   return withLab((lab) => measure(lab, programs)).finally(remove);
 }
 
@@ -44,7 +42,7 @@ async function measure(lab: Lab, programs: string): Promise<Figure[]> {
   }, 1000 / linesPerSecond);
   try {
     const hosts = { idle: {}, logging: host.environment() };
-    const figures = await compareAgents(lab, "log_progress", { release, programs }, hosts);
+    const figures = await compareAgents(lab, "log_progress", programs, hosts);
     const listed = jobListSchema.parse(await (await fetch(`${lab.server}/v1/jobs`)).json()).jobs;
     const followed = listed.filter(({ progress }) => (progress?.step ?? 0) > step - 30 * linesPerSecond);
     return [

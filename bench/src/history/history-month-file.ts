@@ -42,15 +42,14 @@ export async function writeMonth(path: string, nodes: readonly string[]): Promis
   copySample(samplePath, path);
 }
 
-/** Fills the tables and columns that the file at `path` has with copies of the sample of `writeMonth`, in the order of time. */
-export function copySample(samplePath: string, path: string): void {
+/** Fills the tables of the file at `path` with copies of the sample of `writeMonth`, in the order of time. */
+function copySample(samplePath: string, path: string): void {
   const database = new DatabaseSync(path);
   database.exec("pragma journal_mode = off; pragma synchronous = off");
   database.prepare("attach ? as sample").run(samplePath);
   const hour = Number(database.prepare("select hour from sample.averagedHour").get()?.hour);
   const copy = (table: string, key: "minute" | "hour", days: number): void => {
     const columns = database.prepare("select name from pragma_table_info(?, 'main')").all(table);
-    if (columns.length === 0) return;
     const perHour = key === "minute" ? 60 : 1;
     const list = columns.map(({ name }) => (name === key ? `${key} - ?` : name)).join(", ");
     const insert = database.prepare(

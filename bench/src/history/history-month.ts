@@ -1,17 +1,17 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, statSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { freePort } from "@ringrift/e2e/cluster";
 import { type Program, startCommand, startProgram, todaysPrograms, waitFor } from "@ringrift/e2e/program";
-import { unpackRelease } from "@ringrift/e2e/released";
+import { releasedVersion, unpackRelease } from "@ringrift/e2e/released";
 import type { HistoryAnswer } from "@ringrift/protocol";
 import { type Figure, median } from "../figure.ts";
 import { processCost } from "../process-cost.ts";
 import type { LastHourCost } from "./history-last-hour.ts";
-import { copySample, writeMonth } from "./history-month-file.ts";
+import { writeMonth } from "./history-month-file.ts";
 
 const nodes = Array.from({ length: 1000 }, (_, index) => `load-${index + 1}`);
 const settleMs = 30_000;
@@ -24,20 +24,19 @@ interface ServerCost {
   readonly monthMs: readonly number[];
 }
 
-/** Disk, memory and answers of a server with 30 days of 1,000 nodes, beside the released one with its 7 days. */
+/** Disk, memory and answers of a server with 30 days of 1,000 nodes, beside the last release. */
 export async function run(): Promise<Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
-  const released = unpackRelease("d648cda").directory;
+  const release = unpackRelease();
   try {
     const [ownData, releasedData] = [join(folder, "own"), join(folder, "released")];
     mkdirSync(dirname(fileIn(ownData)), { recursive: true });
     await writeMonth(fileIn(ownData), nodes);
-    // The released server makes its own tables.
-    await (await startServer(releasedData, released)).program.kill("SIGTERM");
-    copySample(`${fileIn(ownData)}.sample`, fileIn(releasedData));
-    return figuresOf(await measure(ownData, todaysPrograms), await measure(releasedData, released));
+    cpSync(ownData, releasedData, { recursive: true });
+    return figuresOf(await measure(ownData, todaysPrograms), await measure(releasedData, release.programs));
   } finally {
-    for (const each of [folder, released]) rmSync(each, { recursive: true, force: true });
+    release.remove();
+    rmSync(folder, { recursive: true, force: true });
   }
 }
 
@@ -51,12 +50,17 @@ function figuresOf(own: ServerCost, released: ServerCost): Figure[] {
     name,
     unit,
     value,
-    peer: { name: "ringrift", version: "0.1.0", value: other },
+    peer: { name: "ringrift", version: releasedVersion, value: other },
   });
   return [
-    beside("history_1000_nodes_disk_mb", "MB", own.fileBytes / 1e6, released.fileBytes / 1e6),
+    { name: "history_1000_nodes_disk_mb", unit: "MB", value: own.fileBytes / 1e6 },
     // The server has run for a minute only, so a whole last hour is added.
-    beside("history_1000_nodes_memory_mb", "MB", (own.rssBytes + hour.bytes) / 1e6, released.rssBytes / 1e6),
+    beside(
+      "history_1000_nodes_memory_mb",
+      "MB",
+      (own.rssBytes + hour.bytes) / 1e6,
+      (released.rssBytes + hour.bytes) / 1e6,
+    ),
     { name: "history_1000_nodes_last_hour_mb", unit: "MB", value: hour.bytes / 1e6 },
     { name: "history_1000_nodes_last_hour_cpu_percent", unit: "% of a core", value: hour.cpuSeconds / 36 },
     {

@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { releasedVersion, unpackRelease } from "@ringrift/e2e/released";
 import { startTraining, trainerModule } from "@ringrift/e2e/training";
 import { withWatch } from "@ringrift/e2e/training/watch-cases";
 import { type Figure, median } from "../figure.ts";
@@ -11,8 +11,6 @@ import { sleep } from "../timed.ts";
 
 const costSeconds = 60;
 const steps = 200_000;
-const root = fileURLToPath(new URL("../../..", import.meta.url));
-const released = "1cf08fad";
 
 /** What the watch costs a step of a training, and its agent. */
 export async function run(): Promise<Figure[]> {
@@ -24,13 +22,12 @@ export async function run(): Promise<Figure[]> {
 
 /** Beside the released copy, turn by turn. */
 function stepCostFigures(): Figure[] {
-  const earlier = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
+  const release = unpackRelease();
   try {
-    const text = execFileSync("git", ["show", `${released}:packages/probes/src/ranks/ringrift.py`], {
-      cwd: root,
-    });
-    writeFileSync(join(earlier, "ringrift.py"), text);
-    const pairs = Array.from({ length: 9 }, () => [stepCost(trainerModule), stepCost(earlier)] as const);
+    const pairs = Array.from(
+      { length: 9 },
+      () => [stepCost(trainerModule), stepCost(release.programs)] as const,
+    );
     const [costs, ratios] = [pairs.map(([cost]) => cost), pairs.map(([cost, before]) => cost / before)];
     return [
       { name: "watch_cost_a_step", unit: "us", value: median(costs), runs: costs },
@@ -39,11 +36,11 @@ function stepCostFigures(): Figure[] {
         unit: "times",
         value: median(ratios),
         runs: ratios,
-        note: released,
+        note: releasedVersion,
       },
     ];
   } finally {
-    rmSync(earlier, { recursive: true });
+    release.remove();
   }
 }
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { startEtcd } from "@ringrift/e2e/etcd";
 import type { Recording } from "@ringrift/e2e/gpu-load";
 import { todaysPrograms } from "@ringrift/e2e/program";
-import { unpackRelease } from "@ringrift/e2e/released";
+import { releasedVersion, unpackRelease } from "@ringrift/e2e/released";
 import { TrainingRun } from "@ringrift/local/training-run";
 import type { Figure } from "../figure.ts";
 import { type FleetCost, type FleetPlan, measureFleets, type Role } from "./fleet-cost.ts";
@@ -47,17 +47,17 @@ export async function runWithEtcd(role: Role, options: { readonly minutes?: numb
 /** Runs both versions at once, and for 2 minutes: one full garbage collection more or less is 3% of a minute's CPU time. */
 export async function compareWithRelease(): Promise<Figure[]> {
   const plan = await planFor("leader", usualNodes, 2);
-  const release = unpackRelease("44e840c1");
+  const release = unpackRelease();
   try {
     const { current, released } = await measureFleets(plan, {
       current: todaysPrograms,
       released: release.programs,
     });
-    console.error(`  this version: ${current.note}\n  0.3.0: ${released.note}`);
+    console.error(`  this version: ${current.note}\n  ${releasedVersion}: ${released.note}`);
     const peers = figuresOf("leader", plan.nodes, released);
     return figuresOf("leader", plan.nodes, current).map((figure, index) => ({
       ...figure,
-      peer: { name: "release", version: "0.3.0", value: peers[index]?.value ?? Number.NaN },
+      peer: { name: "release", version: releasedVersion, value: peers[index]?.value ?? Number.NaN },
     }));
   } finally {
     release.remove();

@@ -2,7 +2,7 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { freePort } from "@ringrift/e2e/cluster";
 import { killLeftovers, startProgram, todaysPrograms, waitFor } from "@ringrift/e2e/program";
-import { unpackRelease } from "@ringrift/e2e/released";
+import { releasedVersion, unpackRelease } from "@ringrift/e2e/released";
 import { type Figure, median } from "../figure.ts";
 
 const queries = [
@@ -12,9 +12,9 @@ const queries = [
   ["usage_csv_by_job_ms", "usage.csv?by=job", 3],
 ] as const;
 
-/** Queries this version and 0.2.0 alternately, each with a copy of the data of `server-0`. */
+/** Queries this version and the last release alternately, each with a copy of the data of `server-0`. */
 export async function timeQueries(directory: string): Promise<Figure[]> {
-  const release = unpackRelease("d2f7883d");
+  const release = unpackRelease();
   try {
     const current = await startServer(directory, "current", todaysPrograms);
     const released = await startServer(directory, "released", release.programs);
@@ -25,7 +25,7 @@ export async function timeQueries(directory: string): Promise<Figure[]> {
         runs.push(await timeRequest(`${current}/v1/${path}&from=0`));
         peerRuns.push(await timeRequest(`${released}/v1/${path}&from=0`));
       }
-      const peer = { name: "release", version: "0.2.0", value: median(peerRuns) };
+      const peer = { name: "release", version: releasedVersion, value: median(peerRuns) };
       figures.push({ name, unit: "ms", value: median(runs), runs, peer });
     }
     const runs: number[] = [];

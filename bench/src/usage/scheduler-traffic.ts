@@ -1,3 +1,4 @@
+import { releasedVersion } from "@ringrift/e2e/released";
 import { measureTraffic } from "@ringrift/e2e/scheduler-traffic";
 import { type Figure, mean } from "../figure.ts";
 
@@ -10,6 +11,6 @@ export async function runWith(scheduler: "slurm" | "kubernetes"): Promise<Figure
     name: `${scheduler}_traffic_per_10_seconds_${name}`,
     unit: "MB",
     value: summarize(current),
-    peer: { name: "RingRift Health", version: "0.2.0", value: summarize(released) },
+    peer: { name: "RingRift Health", version: releasedVersion, value: summarize(released) },
   }));
 }

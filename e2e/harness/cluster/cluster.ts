@@ -53,11 +53,13 @@ export interface ClusterPlan {
   readonly named?: boolean;
   /**
    * Creates the simulated host that an agent monitors. The default is a healthy one without GPUs, so that results do not depend on
-   * this machine's load. With null, agents monitor this machine; those of release d648cda always do.
+   * this machine's load. With null, agents monitor this machine.
    */
   readonly hostOf?: ((id: string, folder: string) => TrainingHost) | null;
   /** Lets every node dial every server through a proxy of its own, which can break that path. */
   readonly proxied?: boolean;
+  /** Servers, then agents, listen on consecutive ports from this one, instead of on free ports. */
+  readonly firstPort?: number;
 }
 
 export async function startCluster(plan: ClusterPlan): Promise<Cluster> {
@@ -65,8 +67,10 @@ export async function startCluster(plan: ClusterPlan): Promise<Cluster> {
   const proxies = new Map<string, FaultProxy>();
   const emptyLog = join(directory, "kernel.log");
   writeFileSync(emptyLog, "");
+  const portAt = async (offset: number): Promise<number> =>
+    plan.firstPort === undefined ? await freePort() : plan.firstPort + offset;
   const serverPorts: number[] = [];
-  for (let index = 0; index < plan.servers; index += 1) serverPorts.push(await freePort());
+  for (let index = 0; index < plan.servers; index += 1) serverPorts.push(await portAt(index));
   const serverId = (index: number): string => `server-${index + 1}`;
 
   const addresses = async (id: string): Promise<string> => {
@@ -108,10 +112,9 @@ export async function startCluster(plan: ClusterPlan): Promise<Cluster> {
   }, tickSeconds * 1000);
   for (let index = 1; index <= plan.agents; index += 1) {
     const id = `agent-${index}`;
-    const port = await freePort();
+    const port = await portAt(plan.servers + index - 1);
     const env = { ...(await environment(id)), RINGRIFT_AGENT_PORT: String(port) };
-    // The programs of d648cda, which have another layout, reject RINGRIFT_HOST_ROOT.
-    const { hostOf = programsOf(id).endsWith("/dist") ? hostWithoutGpus : null } = plan;
+    const { hostOf = hostWithoutGpus } = plan;
     const host = hostOf?.(id, join(directory, `${id}-host`));
     if (host !== undefined) hosts.push(host);
     const ownEnv = { ...env, ...host?.environment(), ...plan.agentEnv };

@@ -18,7 +18,7 @@ const running = new Set<Program>();
 
 type App = "health-server" | "node-agent" | "cli";
 
-/** The folder of the programs that people install; `unpackReleased` gives that of an earlier version. */
+/** The directory of this checkout's bundles. `unpackRelease` returns that of the last release. */
 export const todaysPrograms: string = fileURLToPath(new URL("../../../dist", import.meta.url));
 /** In place of that folder: a server whose timers a test can shorten. */
 export const hastyServer: string = fileURLToPath(new URL("hasty-server.ts", import.meta.url));
@@ -58,8 +58,7 @@ function apartFromThisMachine(env: Readonly<Record<string, string>>): Record<str
 
 /** The file that Node runs for a program: `programs` itself where that is no folder. */
 export function mainOf(app: App, programs: string = todaysPrograms): string {
-  if (programs.endsWith(".ts")) return programs;
-  return programs.endsWith("/dist") ? join(programs, files[app]) : join(programs, app, "dist/main.js");
+  return programs.endsWith(".ts") ? programs : join(programs, files[app]);
 }
 
 /** Starts any program found on PATH, with exactly these variables beside PATH and HOME. */

@@ -3,9 +3,10 @@ import { dirname, join } from "node:path";
 import { startCommand } from "../cluster/program.ts";
 import { debian, npmFolder } from "../hosts/debian.ts";
 import { commandsOf, release, repository, version } from "../releases/release.ts";
+import { releasedPackage } from "../releases/released.ts";
 
 export const image: string = `localhost/ringrift:${version}`;
-/** Makes an older chart use `image` instead of the image of its own version. */
+/** Makes the released chart use `image` instead of the image of its own version. */
 export const useImage: string = `--set image.tag=${version}`;
 const base = "docker.io/library/node:24-slim";
 
@@ -61,7 +62,7 @@ export class Images {
   async buildReleased(): Promise<void> {
     await this.#buildFrom(
       "localhost/ringrift:released",
-      "tar -xzf $OLDPWD/e2e/released/ringrift-1cf08fad.tgz && chmod +x package/dist/ringrift*.js",
+      `tar -xzf ${releasedPackage} && chmod +x package/dist/ringrift*.js`,
       `FROM ${image}\nUSER 0\nRUN rm -r /opt/ringrift\nCOPY package /opt/ringrift\nUSER 1000:1000`,
     );
   }

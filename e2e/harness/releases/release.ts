@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { archiveName, checksum, installScript, tarArguments, versionOf } from "@ringrift/installer/archive";
+import { releasedPackage } from "./released.ts";
 
 export const repository: string = fileURLToPath(new URL("../../..", import.meta.url));
 export const version: string = versionOf(repository);
@@ -54,13 +55,12 @@ export function laterRelease(): string {
   return repack(folder);
 }
 
-/** Makes a directory with the archive and `install.sh` of 0a990735, for this architecture. The caller removes it. */
+/** Makes a directory with the archive and `install.sh` of the last release, for this architecture. The caller removes it. */
 export function previousRelease(): string {
   const folder = unpackArchive(process.arch);
   const program = join(folder, "ringrift");
   for (const part of ["dist", "deploy", "docs"]) rmSync(join(program, part), { recursive: true });
-  const released = join(repository, "e2e/released/ringrift-0a990735.tgz");
-  execFileSync("tar", ["-xzf", released, "--strip-components=1", "-C", program]);
+  execFileSync("tar", ["-xzf", releasedPackage, "--strip-components=1", "-C", program]);
   return repack(folder);
 }
 

@@ -3,9 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** The oldest first. */
-export const releases = ["d648cda", "1cf08fad", "0a990735", "d2f7883d", "44e840c1", "fc3c574d"] as const;
-export type ReleaseCommit = (typeof releases)[number];
+/** The release from which upgrades start, and to which rollbacks return. */
+export const releasedVersion = "0.4.0";
+/** Its npm package. */
+export const releasedPackage: string = join(import.meta.dirname, "../../released/ringrift-fc3c574d.tgz");
 
 export interface UnpackedRelease {
   readonly directory: string;
@@ -14,15 +15,13 @@ export interface UnpackedRelease {
   remove(): void;
 }
 
-/** Unpacks a release into a temporary directory. */
-export function unpackRelease(commit: ReleaseCommit): UnpackedRelease {
-  const archive = `ringrift-${commit}.tgz`;
+/** Unpacks the release into a temporary directory. */
+export function unpackRelease(): UnpackedRelease {
   const directory = mkdtempSync(join(tmpdir(), "ringrift-released-"));
-  execFileSync("tar", ["-xzf", join(import.meta.dirname, "../../released", archive), "-C", directory]);
+  execFileSync("tar", ["-xzf", releasedPackage, "-C", directory]);
   return {
     directory,
-    // The first release had no npm package.
-    programs: commit === "d648cda" ? directory : join(directory, "package/dist"),
+    programs: join(directory, "package/dist"),
     remove: () => rmSync(directory, { recursive: true }),
   };
 }

@@ -24,10 +24,10 @@ interface Site {
   stop(): Promise<void>;
 }
 
-/** The bytes between a scheduler and 3 servers in successive 10 s windows, for this checkout and for 0.2.0. */
+/** The bytes between a scheduler and 3 servers in successive 10 s windows, for this checkout and for the last release. */
 export async function measureTraffic(scheduler: "slurm" | "kubernetes"): Promise<readonly number[][]> {
   const directory = mkdtempSync(join(tmpdir(), "ringrift-traffic-"));
-  const release = unpackRelease("d2f7883d");
+  const release = unpackRelease();
   const clusters: Cluster[] = [];
   let site: Site | undefined;
   try {

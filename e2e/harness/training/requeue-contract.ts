@@ -158,19 +158,17 @@ export function testRequeue(version: SlurmVersion): void {
     expect(requeued()).toEqual([job]);
     console.log(await cluster.cli("audit"), await cluster.cli("job", job));
 
-    // After a rollback, 0.2.0 must read the records, and block further restarts while it follows.
-    const released = unpackRelease("d2f7883d");
+    // After a rollback, the release must read the records.
+    const released = unpackRelease();
     onTestFinished(() => released.remove());
     const [first] = cluster.servers as [Member];
     await first.program.kill("SIGTERM");
-    await expect.poll(() => cluster.cli("automation", "resume"), patiently).toMatch(/restart/i);
     first.programs = released.programs;
-    first.start({ RINGRIFT_RULES_FILE: undefined });
+    first.start();
     await cluster.get("events");
     expect(await cluster.cli("audit")).toContain(`Requeue job ${job}`);
     expect((await first.status()).faults.map(({ kind }) => kind)).not.toContain("decisions_unreadable");
-    const policy = async (): Promise<string> =>
-      (await fetch(`${cluster.servers[1]?.url}/v1/automation`)).text();
-    await expect.poll(policy, patiently).toContain("Restarting jobs requires all servers to be upgraded");
+    const restarts = async (): Promise<string> => (await fetch(`${first.url}/v1/jobs/${job}/requeue`)).text();
+    await expect.poll(restarts, patiently).toContain('"state":"released"');
   });
 }

@@ -1,3 +1,4 @@
+import { releasedVersion as release } from "@ringrift/e2e/released";
 import { type Figure, mean, median } from "../../figure.ts";
 import { processTreeCost } from "../../process-cost.ts";
 import { sleep } from "../../timed.ts";
@@ -14,11 +15,11 @@ interface Agent {
   readonly pid: number;
 }
 
-/** Runs this checkout's agents and a release's at the same time on each host. Costs include child processes. */
+/** Runs this checkout's agents and the last release's at the same time on each host. Costs include child processes. */
 export async function compareAgents(
   { startAgent }: Lab,
   name: string,
-  { release, programs }: { readonly release: string; readonly programs: string },
+  programs: string,
   hosts: Readonly<Record<string, Env>>,
 ): Promise<Figure[]> {
   const agents: Agent[] = [];
