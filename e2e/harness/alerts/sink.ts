@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
@@ -16,7 +17,8 @@ export interface Sink {
   close(): void;
 }
 
-export async function startSink(): Promise<Sink> {
+/** @throws if the port is in use */
+export async function startSink(wantedPort = 0): Promise<Sink> {
   const calls: Call[] = [];
   const server = createServer((request, response) => {
     let text = "";
@@ -29,7 +31,7 @@ export async function startSink(): Promise<Sink> {
       response.end(response.statusCode === 200 ? "ok" : "no_service");
     });
   });
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  await once(server.listen(wantedPort, "127.0.0.1"), "listening");
   const { port } = server.address() as AddressInfo;
   return { url: `http://127.0.0.1:${port}/`, calls, close: () => server.close() };
 }
