@@ -138,7 +138,7 @@ it("install.sh, the printed line and the npm package take the hosts over", async
   expect(await on("server-1", "cat /etc/ringrift/*")).toBe(settings);
   expect(await on("gpu-2", "cut -d: -f1 /etc/ringrift/mesh.keys")).toBe("k1/gpu-2");
   expect(await Promise.all(["gpu-1", "cpu-1"].map(programs))).toEqual([
-    "/usr/local/lib/ringrift\n/usr/local/libexec/ringrift",
+    "/usr/local/libexec/ringrift",
     "/usr/local/lib/node_modules/ringrift",
   ]);
   await waitFor("the steps of the trainer", () => on("server-1", "ringrift jobs | grep ' training '"));
