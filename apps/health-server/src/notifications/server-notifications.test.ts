@@ -285,7 +285,11 @@ it("the server's own disk error is the cause in the no_leader notification", asy
   const evidence = "This server cannot save its vote to disk in /data (ENOSPC: no space left on device).";
   scene.elect(null);
   const faults = [
-    { ...createFault("server_cannot_save", "node", "cannot save", { evidence }), ageSeconds: 0 },
+    {
+      ...createFault("server_cannot_save", "node", "cannot save", { evidence }),
+      blocksVoting: true,
+      ageSeconds: 0,
+    },
   ];
   for (let step = 0; step < 8; step += 1) await scene.step(10, () => scene.report("server-1", { faults }));
   expect(scene.sentTo("ops")).toEqual([
