@@ -11,7 +11,7 @@ const gpuHost = (): DebianHost => hosts.host("gpu-1");
 const asUser = "setpriv --reuid 1001 --regid 1001 --clear-groups env -u HOME";
 
 function commands(heading: string, block = 0): string {
-  const found = commandsOf(heading === "Rollback" ? "compatibility" : "high-availability", heading)[block];
+  const found = commandsOf("high-availability", heading)[block];
   if (found === undefined) throw new Error(`${heading} has no block ${block}`);
   // A failure before `&&` does not end the shell.
   return `${found}[ $? = 0 ]`;
@@ -98,8 +98,9 @@ describe("the commands of the manual for the list of servers", () => {
     await clusterOf(1, 2, 3);
   });
 
-  it("write the present list into the settings, for an older version", async () => {
-    for (const each of [1, 2, 3]) await server(each).run(commands("Rollback"));
+  it("accept the present list in their settings", async () => {
+    const list = [1, 2, 3].map((each) => `ws://10.0.0.${each}:8790/mesh`).join();
+    for (const each of [1, 2, 3]) await server(each).run(`ringrift up --set servers=${list}`);
     await clusterOf(1, 2, 3);
   });
 

@@ -121,16 +121,13 @@ it("downloads the server's CSV, but not a proxy's sign-in page", async () => {
   await page.getByText("Failed to download").waitFor();
 });
 
-it("is found by search, and explains an empty ledger, an unknown job and an older server", async () => {
+it("is found by search, and explains an empty ledger and an unknown job", async () => {
   const page = await signIn();
   await page.keyboard.type("/cost\n");
   await page.getByText(/No GPU usage/).waitFor();
   expect(await page.getByRole("table").count()).toBe(0);
   await page.goto(`${url}#/jobs/1`);
   await page.getByText(/not found/).waitFor();
-  await page.route(reports, (route) => route.fulfill({ status: 404 }));
-  await page.getByRole("link", { name: "Usage" }).click();
-  await page.getByText("does not support GPU usage").waitFor();
 });
 
 it("leads from an array's outcomes to a failed task", async () => {

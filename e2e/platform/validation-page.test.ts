@@ -198,13 +198,6 @@ it("starts a fabric test from the node table, and leads to its progress and matr
   expect(await findFaults(page)).toEqual(noFaults);
   await press(page, "Test fabric…");
   await page.getByLabel("Your name").fill("anna");
-  await page.route(
-    "**/validate/fabric",
-    (route) => route.fulfill({ status: 404, json: { code: "NOT_FOUND" } }),
-    { times: 1 },
-  );
-  await press(page, "Test fabric");
-  await page.getByRole("alert").getByText("This server does not support fabric tests.").waitFor();
   await press(page, "Test fabric");
   await press(page, "View progress");
   const matrix = page.getByRole("region", { name: "Fabric test" });
