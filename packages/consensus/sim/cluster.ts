@@ -1,4 +1,4 @@
-import { defaultElectionTiming } from "../src/core/election.ts";
+import { defaultElectionTiming } from "../src/core/election-timing.ts";
 import { createEventQueue, type EventQueue } from "./event-queue.ts";
 import { createNetwork, type Network } from "./network.ts";
 import type { Packet } from "./packet.ts";

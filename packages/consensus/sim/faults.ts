@@ -1,4 +1,4 @@
-import type { ElectionMessage } from "../src/core/election.ts";
+import type { ElectionMessage } from "@ringrift/protocol";
 import type { EventQueue } from "./event-queue.ts";
 import type { Network } from "./network.ts";
 import type { Packet } from "./packet.ts";

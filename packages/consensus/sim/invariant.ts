@@ -1,5 +1,5 @@
 import type { AgreedCopy, LinkState } from "@ringrift/protocol";
-import type { PersistedVote } from "../src/core/election.ts";
+import type { PersistedVote } from "../src/core/election-state.ts";
 import type { Epoch } from "../src/core/epoch.ts";
 import type { Packet } from "./packet.ts";
 

@@ -1,4 +1,4 @@
-import type { ElectionMessage } from "../src/core/election.ts";
+import type { ElectionMessage } from "@ringrift/protocol";
 
 /** The term that the sender of a message is in; a poll asks about the next term. */
 export function ownTerm(message: ElectionMessage): number {

@@ -1,4 +1,4 @@
-import type { ElectionMessage } from "../src/core/election.ts";
+import type { ElectionMessage } from "@ringrift/protocol";
 import type { Epoch } from "../src/core/epoch.ts";
 
 /** What travels between simulated nodes. */

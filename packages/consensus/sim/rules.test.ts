@@ -1,11 +1,8 @@
+import type { ElectionMessage } from "@ringrift/protocol";
 import { expect, test } from "vitest";
-import {
-  createElection,
-  defaultElectionTiming,
-  type ElectionMessage,
-  type ElectionState,
-  step,
-} from "../src/core/election.ts";
+import { step } from "../src/core/election.ts";
+import { createElection, type ElectionState } from "../src/core/election-state.ts";
+import { defaultElectionTiming } from "../src/core/election-timing.ts";
 import { type Cluster, createCluster } from "./cluster.ts";
 import type { SimulatedVoter } from "./simulated-voter.ts";
 

@@ -1,4 +1,4 @@
-import type { ElectionMessage } from "../src/core/election.ts";
+import type { ElectionMessage } from "@ringrift/protocol";
 import { type Cluster, createCluster } from "./cluster.ts";
 import { start } from "./faults.ts";
 import type { SimulatedVoter } from "./simulated-voter.ts";

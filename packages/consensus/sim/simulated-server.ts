@@ -3,12 +3,11 @@ import {
   createMembership,
   defaultMembershipTiming,
   type Membership,
-  type MembershipInput,
-  type Observation,
   observationOf,
   observations,
   observe,
 } from "../src/core/membership.ts";
+import type { MembershipInput, Observation } from "../src/core/membership-input.ts";
 import {
   type ClusterMember,
   createVerdict,

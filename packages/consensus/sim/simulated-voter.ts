@@ -1,22 +1,19 @@
-import type { AgreedCopy, ServerList } from "@ringrift/protocol";
+import type { AgreedCopy, ElectionMessage, ServerList } from "@ringrift/protocol";
+import { type ElectionInput, nextTickAt, step } from "../src/core/election.ts";
 import {
   createElection,
   type ElectionEffect,
-  type ElectionInput,
-  type ElectionMessage,
   type ElectionOptions,
   type ElectionState,
-  leaseHeld,
-  nextTickAt,
   type PersistedVote,
-  step,
-} from "../src/core/election.ts";
+} from "../src/core/election-state.ts";
 import {
   createJoiningVoter,
   firstTermAt,
   type JoiningVoter,
   stepJoiningVoter,
 } from "../src/core/joining-voter.ts";
+import { leaseHeld } from "../src/core/leadership.ts";
 import { holdsAll } from "../src/core/list-change.ts";
 import { startList, votersOf } from "../src/core/server-list.ts";
 import { createEffectLine } from "./effect-line.ts";

@@ -1,4 +1,5 @@
-import { defaultElectionTiming, type ElectionMessage } from "../src/core/election.ts";
+import type { ElectionMessage } from "@ringrift/protocol";
+import { defaultElectionTiming } from "../src/core/election-timing.ts";
 import { limitsOfChangingList, limitsOfFixedList } from "./disk-limits.ts";
 import { createEventQueue } from "./event-queue.ts";
 import { allFaults, confinedFaults, type FaultTargets, link, scheduleFaults, start } from "./faults.ts";

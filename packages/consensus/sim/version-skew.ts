@@ -1,5 +1,5 @@
+import type { ElectionMessage } from "@ringrift/protocol";
 import { decodeFrame, encodeFrame, isRefused } from "@ringrift/protocol/internal";
-import type { ElectionMessage } from "../src/core/election.ts";
 
 /** What comes of a frame: a message for the voter, nothing, or the end of the link. */
 export type Reading = { readonly message: ElectionMessage } | "dropped" | "link ends";

@@ -3,12 +3,14 @@ import {
   createMembership,
   defaultMembershipTiming,
   type Membership,
-  type MembershipInput,
-  type MembershipResult,
-  type MemberTransition,
-  type Observation,
   observe,
 } from "../src/core/membership.ts";
+import type {
+  MembershipInput,
+  MembershipResult,
+  MemberTransition,
+  Observation,
+} from "../src/core/membership-input.ts";
 
 // One of three servers that watches members, with a clock that the test moves.
 

@@ -1,12 +1,7 @@
-import {
-  createElection,
-  defaultElectionTiming,
-  type ElectionEffect,
-  type ElectionInput,
-  type ElectionMessage,
-  type ElectionState,
-  step,
-} from "../src/core/election.ts";
+import type { ElectionMessage } from "@ringrift/protocol";
+import { type ElectionInput, step } from "../src/core/election.ts";
+import { createElection, type ElectionEffect, type ElectionState } from "../src/core/election-state.ts";
+import { defaultElectionTiming } from "../src/core/election-timing.ts";
 
 // One of three voters, with a clock that the test moves.
 

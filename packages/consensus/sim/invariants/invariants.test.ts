@@ -1,6 +1,5 @@
-import type { LinkState } from "@ringrift/protocol";
+import type { ElectionMessage, LinkState } from "@ringrift/protocol";
 import { expect, test } from "vitest";
-import type { ElectionMessage } from "../../src/core/election.ts";
 import { createJudge, type Fact, type Invariant } from "../invariant.ts";
 import { listOf } from "../lists.ts";
 import { agreedValueIsNeverLost } from "./agreed-value-is-never-lost.ts";

@@ -1,5 +1,5 @@
+import type { ElectionMessage } from "@ringrift/protocol";
 import { expect, test } from "vitest";
-import type { ElectionMessage } from "../../src/core/election.ts";
 import { afterSending, afterWriting, type Commitment, contradiction, noCommitment } from "./commitment.ts";
 
 const grant = (term: number): ElectionMessage => ({ type: "vote_reply", term, granted: true, quietMs: 0 });

@@ -1,4 +1,5 @@
-import type { ElectionMessage, PersistedVote } from "../../src/core/election.ts";
+import type { ElectionMessage } from "@ringrift/protocol";
+import type { PersistedVote } from "../../src/core/election-state.ts";
 import { ownTerm } from "../own-term.ts";
 
 /** What a voter cannot take back: the highest term that it has sent or written, and its vote in that term. */

@@ -1,4 +1,4 @@
-import type { ElectionMessage } from "../../src/core/election.ts";
+import type { ElectionMessage } from "@ringrift/protocol";
 
 // Messages are of two kinds. Binding ones show what their sender has done: they arrive only once sent, and then at any time, any
 // number of times or never, which is loss, duplication, delay and reordering at once. All others promise nothing, so the

@@ -1,9 +1,5 @@
-import {
-  createElection,
-  defaultElectionTiming,
-  type ElectionState,
-  type PersistedVote,
-} from "../../src/core/election.ts";
+import { createElection, type ElectionState, type PersistedVote } from "../../src/core/election-state.ts";
+import { defaultElectionTiming } from "../../src/core/election-timing.ts";
 import type { Commitment } from "./commitment.ts";
 
 // The search has no clock: it is always 0, and what was long ago is `longAgo`. Only that difference matters for who may vote.

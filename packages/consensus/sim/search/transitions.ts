@@ -1,10 +1,6 @@
-import {
-  type ElectionEffect,
-  type ElectionInput,
-  type ElectionMessage,
-  type ElectionState,
-  step,
-} from "../../src/core/election.ts";
+import type { ElectionMessage } from "@ringrift/protocol";
+import { type ElectionInput, step } from "../../src/core/election.ts";
+import type { ElectionEffect, ElectionState } from "../../src/core/election-state.ts";
 import { afterSending, afterWriting, contradiction, noCommitment } from "./commitment.ts";
 import { bitOf, type Letter, type Mail } from "./mail.ts";
 import { copyOf, keyOf, quiet, type Snapshot, settle, started, unbound } from "./snapshot.ts";

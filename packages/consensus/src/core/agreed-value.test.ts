@@ -1,14 +1,10 @@
 import type { AgreedCopy } from "@ringrift/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
 import { clock, follower, give, leader, receive, sent, startMs, voter } from "../../test/lone-voter.ts";
-import {
-  createElection,
-  defaultElectionTiming,
-  type ElectionState,
-  leaseHeld,
-  mayWrite,
-} from "./election.ts";
+import { createElection, type ElectionState } from "./election-state.ts";
+import { defaultElectionTiming } from "./election-timing.ts";
 import { createJoiningVoter, lastQuestion, stepJoiningVoter } from "./joining-voter.ts";
+import { leaseHeld, mayWrite } from "./leadership.ts";
 
 const { electionTimeoutMinMs, electionTimeoutMaxMs } = defaultElectionTiming;
 const written = (version: number, value: string, term = 1): AgreedCopy => ({ term, version, value });

@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
-import { createElection, defaultElectionTiming, type ElectionState, step } from "./election.ts";
+import { step } from "./election.ts";
+import { createElection, type ElectionState } from "./election-state.ts";
+import { defaultElectionTiming } from "./election-timing.ts";
 
 const timing = defaultElectionTiming;
 const due = timing.electionTimeoutMaxMs;

@@ -1,6 +1,8 @@
 import { beforeEach, expect, test } from "vitest";
 import { clock, follower, give, leader, receive, sent, startMs } from "../../test/lone-voter.ts";
-import { defaultElectionTiming, type ElectionState, nextTickAt } from "./election.ts";
+import { nextTickAt } from "./election.ts";
+import type { ElectionState } from "./election-state.ts";
+import { defaultElectionTiming } from "./election-timing.ts";
 
 const { heartbeatMs, electionTimeoutMinMs: minMs, electionTimeoutMaxMs: maxMs } = defaultElectionTiming;
 /** The random time-out of these voters. */

@@ -1,7 +1,8 @@
 import { beforeEach, expect, test } from "vitest";
 import { clock, follower, give, leader, receive, sent, startMs } from "../../test/lone-voter.ts";
-import { type ElectionState, leaseHeld } from "./election.ts";
 import { electionGraceMs } from "./election-grace.ts";
+import type { ElectionState } from "./election-state.ts";
+import { leaseHeld } from "./leadership.ts";
 
 beforeEach(() => {
   clock.now = startMs;

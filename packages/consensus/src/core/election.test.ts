@@ -1,13 +1,9 @@
+import type { ElectionMessage } from "@ringrift/protocol";
 import { beforeEach, describe, expect, test } from "vitest";
 import { clock, follower, give, leader, receive, sent, startMs, voter } from "../../test/lone-voter.ts";
-import {
-  createElection,
-  defaultElectionTiming,
-  type ElectionMessage,
-  type ElectionState,
-  leaseHeld,
-  VotersError,
-} from "./election.ts";
+import { createElection, type ElectionState, VotersError } from "./election-state.ts";
+import { defaultElectionTiming } from "./election-timing.ts";
+import { leaseHeld } from "./leadership.ts";
 
 const { electionTimeoutMinMs: minMs, electionTimeoutMaxMs: maxMs } = defaultElectionTiming;
 

@@ -320,15 +320,3 @@ function followsLiveLeader(state: ElectionState, now: number): boolean {
 function reply(to: string, message: ElectionMessage): ElectionEffect {
   return { type: "send", to, message };
 }
-
-export type { ElectionMessage } from "@ringrift/protocol";
-export {
-  createElection,
-  type ElectionEffect,
-  type ElectionOptions,
-  type ElectionState,
-  type PersistedVote,
-  VotersError,
-} from "./election-state.ts";
-export { defaultElectionTiming } from "./election-timing.ts";
-export { leaseHeld, mayWrite } from "./leadership.ts";

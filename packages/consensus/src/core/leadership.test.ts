@@ -1,6 +1,8 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { clock, follower, give, leader, receive, sent, startMs, voter } from "../../test/lone-voter.ts";
-import { defaultElectionTiming, leaseHeld, nextTickAt } from "./election.ts";
+import { nextTickAt } from "./election.ts";
+import { defaultElectionTiming } from "./election-timing.ts";
+import { leaseHeld } from "./leadership.ts";
 
 const {
   electionTimeoutMinMs: minMs,

@@ -3,7 +3,8 @@ import { decodeFrame, encodeFrame, isRefused } from "@ringrift/protocol/internal
 import { beforeEach, describe, expect, test } from "vitest";
 import { listOf, serversOf } from "../../sim/lists.ts";
 import { clock, give, receive, sent, startMs } from "../../test/lone-voter.ts";
-import { createElection, defaultElectionTiming, type ElectionState } from "./election.ts";
+import { createElection, type ElectionState } from "./election-state.ts";
+import { defaultElectionTiming } from "./election-timing.ts";
 import { holdsAll } from "./list-change.ts";
 
 beforeEach(() => {

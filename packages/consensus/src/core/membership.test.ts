@@ -10,7 +10,8 @@ import {
   reset,
   state,
 } from "../../test/lone-observer.ts";
-import { createMembership, defaultMembershipTiming, type Member, observations } from "./membership.ts";
+import type { Member } from "./member.ts";
+import { createMembership, defaultMembershipTiming, observations } from "./membership.ts";
 import { judge } from "./suspicion.ts";
 
 beforeEach(reset);

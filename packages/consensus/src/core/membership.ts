@@ -348,6 +348,3 @@ function refuse(refusal: Refusal): MembershipResult {
 
 const noCloses: Member["closes"] = new Map();
 const unchanged: MembershipResult = { transitions: [], refusal: null };
-
-export type { Member } from "./member.ts";
-export type { MembershipInput, MembershipResult, MemberTransition, Observation } from "./membership-input.ts";

@@ -12,8 +12,9 @@ import {
   state,
   tickMs,
 } from "../../test/lone-observer.ts";
-import type { Member, MembershipResult } from "./membership.ts";
+import type { Member } from "./member.ts";
 import { createMembership, defaultMembershipTiming, observations } from "./membership.ts";
+import type { MembershipResult } from "./membership-input.ts";
 import { defaultSuspicionTiming, judge } from "./suspicion.ts";
 
 beforeEach(reset);

@@ -1,7 +1,7 @@
 import type { LinkState } from "@ringrift/protocol";
 import { beforeEach, describe, expect, test } from "vitest";
 import type { Epoch } from "./epoch.ts";
-import type { Observation } from "./membership.ts";
+import type { Observation } from "./membership-input.ts";
 import { type ClusterMember, createVerdict, type Standing, stepVerdict, type Verdict } from "./verdict.ts";
 
 const servers = ["s1", "s2", "s3"];
