@@ -1,5 +1,6 @@
 // core: pure
 
+import { parseJson } from "@ringrift/protocol/internal";
 import type { StoreChange, StoreContent } from "@ringrift/mesh/internal";
 import { maxAgreedLength, serverListSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
@@ -247,11 +248,7 @@ function agreedOf({ value, mod_revision: modRevision }: KeyValue, whole: boolean
 
 /** Null when it is no JSON. */
 function fields(value: string): unknown {
-  try {
-    return JSON.parse(text(value));
-  } catch {
-    return null;
-  }
+  return parseJson(text(value)) ?? null;
 }
 
 function ranges(keys: EtcdKeys, whole: boolean): unknown[] {

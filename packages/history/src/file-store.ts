@@ -1,3 +1,4 @@
+import { parseJson } from "@ringrift/protocol/internal";
 import { appendFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { readIfExists, replaceFile } from "@ringrift/files";
@@ -150,9 +151,5 @@ export class FileStore implements EventStore {
 }
 
 function parseLine(line: string): ListedEvent | null {
-  try {
-    return listedEventSchema.safeParse(JSON.parse(line)).data ?? null;
-  } catch {
-    return null;
-  }
+  return listedEventSchema.safeParse(parseJson(line)).data ?? null;
 }

@@ -22,14 +22,6 @@ export interface ApiResponse {
   readonly retryAfterSeconds?: number;
 }
 
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
-}
-
 /** @throws SchedulerError */
 export function validate<T>(server: string, schema: z.ZodType<T>, value: unknown): T {
   const result = schema.safeParse(value);

@@ -1,9 +1,9 @@
 import { LineSplitter } from "@ringrift/files/internal";
 import type { HttpAnswer } from "@ringrift/http-client";
-import { SchedulerError } from "@ringrift/protocol/internal";
+import { SchedulerError, parseJson } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { ApiConnection, withDeadline, withQuery } from "./api-connection.ts";
-import { apiError, connectionError, parseJson, statusError, validate } from "./api-errors.ts";
+import { apiError, connectionError, statusError, validate } from "./api-errors.ts";
 import type { Credentials } from "./credentials.ts";
 
 /** How long after the server's timeout an open connection counts as dead. */

@@ -1,8 +1,7 @@
 import { spawn } from "node:child_process";
 import type { ClientTls } from "@ringrift/http-client";
-import { errorText, SchedulerError } from "@ringrift/protocol/internal";
+import { errorText, SchedulerError, parseJson } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { parseJson } from "./api-errors.ts";
 import type { ExecConfig } from "./exec-config.ts";
 
 const timeoutMs = 30_000;

@@ -1,8 +1,7 @@
 import type { Fault, Reading } from "@ringrift/protocol";
-import { catalogEntry, drainAdviceOf, remedyText } from "@ringrift/protocol/internal";
+import { catalogEntry, drainAdviceOf, remedyText, clip } from "@ringrift/protocol/internal";
 import { expect } from "vitest";
 import { type Check, type Clock, probeOf } from "./check.ts";
-import { clip } from "./judgement.ts";
 import type { Probe, ProbeOutcome } from "./probe.ts";
 
 /** What any check may report. */

@@ -2,7 +2,7 @@
 import type { Fault, GpuStatus } from "@ringrift/protocol";
 import { reasonOfFaults, stateOfFaults } from "./check-faults.ts";
 import { nameGpu } from "./gpu-name.ts";
-import { clip } from "./judgement.ts";
+import { clip } from "@ringrift/protocol/internal";
 
 export const noValues = {
   utilizationRatio: null,

@@ -19,7 +19,7 @@ export type { Checked } from "./host-probe.ts";
 export { followLinks, gpuProcessRoot, type HostTrees, hostTrees, readFirstProcess } from "./host-root.ts";
 export { type Held, hold, nothingHeld } from "./hysteresis.ts";
 export type { JobOfPod } from "./job-discovery.ts";
-export { byteText, clip, type Judgement, type Measure, percent, type SourceAccess } from "./judgement.ts";
+export { byteText, type Judgement, type Measure, percent, type SourceAccess } from "./judgement.ts";
 export {
   listKernelFolder,
   orProblem,

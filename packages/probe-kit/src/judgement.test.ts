@@ -1,7 +1,7 @@
 import { createFault } from "@ringrift/protocol";
-import { checkReportSchema, maxReadingsPerCheck } from "@ringrift/protocol/internal";
+import { checkReportSchema, maxReadingsPerCheck, clip } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
-import { byteText, clip, conclude, type Judgement, type Measure, percent, toFinding } from "./judgement.ts";
+import { byteText, conclude, type Judgement, type Measure, percent, toFinding } from "./judgement.ts";
 
 const now = 1_800_000_000;
 const full = createFault("disk_full", "mount:/", "/ is full: 0 of 7.0 TiB free");

@@ -1,5 +1,6 @@
 // core: pure
 
+import { clip } from "@ringrift/protocol/internal";
 import type { MonitoredSource } from "@ringrift/presentation/internal";
 import {
   type CheckReport,
@@ -154,11 +155,6 @@ function clipLabels(labels: Reading["labels"]): Reading["labels"] {
 
 function isTooLong(label: string): boolean {
   return label.length > maxLabelLength;
-}
-
-/** `text` in at most `limit` characters, with an ellipsis where it was cut. */
-export function clip(text: string, limit: number): string {
-  return text.length <= limit ? text : `${text.slice(0, limit - 1)}…`;
 }
 
 /** A ratio as people read it: `0.913` is `91%`. */

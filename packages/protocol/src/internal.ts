@@ -652,3 +652,4 @@ export {
 export { type StateTone, signs, stateText, stateTone } from "./words/state-text.ts";
 export { toldText } from "./words/told-text.ts";
 export { byVersion } from "./words/version-order.ts";
+export { parseJson } from "./input/json.ts";

@@ -1,3 +1,4 @@
+import { parseJson } from "@ringrift/protocol/internal";
 import { type Stats, statSync } from "node:fs";
 import { readFile, stat, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -172,9 +173,5 @@ function* chunks(entries: readonly AuditEntry[]): Generator<string> {
 }
 
 function parseLine(line: string): AuditEntry | undefined {
-  try {
-    return auditEntrySchema.safeParse(JSON.parse(line)).data;
-  } catch {
-    return undefined;
-  }
+  return auditEntrySchema.safeParse(parseJson(line)).data;
 }

@@ -1,3 +1,4 @@
+import { parseJson } from "@ringrift/protocol/internal";
 import { type ConnectionFault, connectionFault } from "@ringrift/http-client";
 import type { Keyring } from "@ringrift/mesh";
 import { askToJoin } from "@ringrift/mesh/internal";
@@ -50,7 +51,7 @@ export async function requestJoin(
       nextStep: pinStep,
     });
   });
-  const response = jsonOf(text);
+  const response = parseJson(text);
   const refused = refusal.safeParse(response).data;
   if (refused !== undefined)
     throw new RingRiftError(`${server.host} rejected ${nodeId}. ${refused.detail.replace(/[^ -~]/g, "?")}`, {
@@ -107,12 +108,4 @@ async function requiresTls(server: URL, cause: unknown): Promise<boolean> {
     () => true,
     (error: unknown) => ["untrusted", "wrong_name", "expired"].includes(connectionFault(error).fault),
   );
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }

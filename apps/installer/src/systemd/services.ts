@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { RingRiftError } from "@ringrift/protocol";
+import { parseJson } from "@ringrift/protocol/internal";
 import { textOf } from "../host/changes.ts";
 import { run, tryToRun } from "../host/run-command.ts";
 import type { App, Variables } from "../plan/service-config.ts";
@@ -176,10 +177,8 @@ export function recentLog({ name }: Service): string {
 }
 
 function plainLine(line: string): string {
-  try {
-    const { msg, nextStep = "" } = JSON.parse(line);
-    return `${msg} ${nextStep}`.trim();
-  } catch {
-    return line;
-  }
+  const { msg = line, nextStep = "" } = (parseJson(line) ?? {}) as Readonly<
+    Record<string, string | undefined>
+  >;
+  return `${msg} ${nextStep}`.trim();
 }

@@ -1,4 +1,5 @@
 // core: pure
+import { parseJson } from "@ringrift/protocol/internal";
 import type { StackFrame } from "@ringrift/protocol/internal";
 
 /** Why a process has no stack. */
@@ -39,12 +40,8 @@ function parseFrame(frame: unknown): StackFrame | null {
 }
 
 function parseList(text: string): readonly unknown[] {
-  try {
-    const value: unknown = JSON.parse(text);
-    return Array.isArray(value) ? value : [];
-  } catch {
-    return [];
-  }
+  const value = parseJson(text);
+  return Array.isArray(value) ? value : [];
 }
 
 function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {

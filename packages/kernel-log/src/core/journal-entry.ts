@@ -1,14 +1,10 @@
+import { parseJson } from "@ringrift/protocol/internal";
 import { parseCount } from "@ringrift/probe-kit/internal";
 import type { KernelLine } from "./kernel-line.ts";
 
 /** Reads one line of `journalctl -o json`; null when it is no entry of the kernel with a message and a cursor. */
 export function parseJournalEntry(line: string): KernelLine | null {
-  let entry: unknown;
-  try {
-    entry = JSON.parse(line);
-  } catch {
-    return null;
-  }
+  const entry = parseJson(line);
   if (typeof entry !== "object" || entry === null) return null;
   const fields = new Map(Object.entries(entry));
   const text = messageText(fields.get("MESSAGE"));

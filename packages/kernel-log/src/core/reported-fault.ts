@@ -1,4 +1,4 @@
-import { clip } from "@ringrift/probe-kit/internal";
+import { clip } from "@ringrift/protocol/internal";
 import type { GpuRoster } from "@ringrift/probes-gpu/internal";
 import { createFault, type Fault, type FaultKind } from "@ringrift/protocol";
 import { unnamed } from "./fault-rule.ts";

@@ -1,6 +1,5 @@
 import { gzipSync } from "node:zlib";
-import { clip } from "@ringrift/probe-kit/internal";
-import { singleLine } from "@ringrift/protocol/internal";
+import { clip, singleLine } from "@ringrift/protocol/internal";
 import { packTar } from "modern-tar";
 import { productVersion } from "../product-version.ts";
 import { bugReport, bugReportCollector } from "./bug-report.ts";

@@ -1,5 +1,6 @@
 // core: pure
 
+import { parseJson } from "@ringrift/protocol/internal";
 import { bandwidthText } from "@ringrift/presentation/internal";
 import { partsMemorySchema } from "@ringrift/probe-kit/internal";
 import { parseSmi, type SmiReport } from "@ringrift/probes-gpu/internal";
@@ -35,10 +36,10 @@ export function summaryText(manifest: Manifest, entries: readonly BundleEntry[])
     return ["", `== ${title}`, ...cut, ...(lines.length === 0 ? [empty] : lines.slice(-limit))];
   };
   const smi = smiReportOf(entries);
-  const events = text(bundleFiles.events).split("\n").map(jsonOf).flatMap(eventOf);
+  const events = text(bundleFiles.events).split("\n").map(parseJson).flatMap(eventOf);
   // Only the servers record alerts, drains and repairs.
   const fromServer = eventListSchema
-    .safeParse(jsonOf(text(bundleFiles.serverEvents)))
+    .safeParse(parseJson(text(bundleFiles.serverEvents)))
     .data?.events.flatMap(eventOf);
   const kernel = text(bundleFiles.kernel)
     .split("\n")
@@ -88,7 +89,7 @@ export function smiReportOf(entries: readonly BundleEntry[]): SmiReport | null {
 /** nvidia-smi no longer lists a lost GPU, so its numbers come from the agent's hardware baseline. */
 function gpuLines(smi: SmiReport | null, baseline: string): readonly string[] {
   const listed = smi?.gpus ?? [];
-  const known = partsMemorySchema.safeParse(jsonOf(baseline)).data?.parts.gpu ?? [];
+  const known = partsMemorySchema.safeParse(parseJson(baseline)).data?.parts.gpu ?? [];
   const absence = smi === null ? "state unknown" : "LOST, not listed by nvidia-smi";
   const numbers = (serial: string | undefined, uuid: string): string =>
     `  Serial number ${serial ?? "unknown"}, UUID ${uuid.startsWith("GPU-") ? uuid : "unknown"}`;
@@ -113,7 +114,7 @@ function gpuLines(smi: SmiReport | null, baseline: string): readonly string[] {
 
 function validationsOf(events: readonly TimedEvent[], state: string): readonly Validation[] {
   const finished = events.flatMap((event) => (event.name === "VALIDATION_FINISHED" ? [event.data] : []));
-  const latest = maintenanceSchema.pick({ validation: true }).safeParse(jsonOf(state)).data?.validation;
+  const latest = maintenanceSchema.pick({ validation: true }).safeParse(parseJson(state)).data?.validation;
   return latest === undefined || finished.some(({ id }) => id === latest.id)
     ? finished
     : [...finished, latest];
@@ -145,12 +146,4 @@ function eventOf(json: unknown): readonly TimedEvent[] {
 
 function timeText(seconds: number): string {
   return new Date(seconds * 1000).toJSON()?.replace(/\.\d+Z/, "Z") ?? "unknown";
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }

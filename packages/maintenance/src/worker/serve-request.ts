@@ -1,7 +1,6 @@
 import type { Readable, Writable } from "node:stream";
-import { clip } from "@ringrift/probe-kit/internal";
 import { RingRiftError } from "@ringrift/protocol";
-import { errorText, type FabricStep } from "@ringrift/protocol/internal";
+import { clip, errorText, type FabricStep } from "@ringrift/protocol/internal";
 import type { FabricLink, HostActions } from "../host-actions.ts";
 import { invalidMessage, receive, send } from "./json-lines.ts";
 import { maxText, type Request, type Response, requestSchema } from "./messages.ts";

@@ -3,7 +3,7 @@ import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { loadFileSync, readIfExistsSync, replaceFileSync } from "@ringrift/files";
 import { type Reserve, replaceWithReserveSync } from "@ringrift/files/internal";
-import { errorText, maxAgreedLength } from "@ringrift/protocol/internal";
+import { errorText, maxAgreedLength, parseJson } from "@ringrift/protocol/internal";
 
 /** Called with a sentence for people about a damaged file, which is used no more. */
 export type OnDamage = (problem: string) => void;
@@ -78,14 +78,9 @@ export function peekChecksumFile<Value>(
 }
 
 function checkedFields(text: string): Readonly<Record<string, unknown>> | null {
-  try {
-    const { body, sha256 }: { readonly body?: unknown; readonly sha256?: unknown } = JSON.parse(text);
-    if (typeof body !== "string" || checksum(body) !== sha256) return null;
-    const fields: unknown = JSON.parse(body);
-    return typeof fields === "object" ? (fields as Readonly<Record<string, unknown>> | null) : null;
-  } catch {
-    return null;
-  }
+  const { body, sha256 } = (parseJson(text) ?? {}) as { readonly body?: unknown; readonly sha256?: unknown };
+  const fields = typeof body === "string" && checksum(body) === sha256 ? parseJson(body) : null;
+  return typeof fields === "object" ? (fields as Readonly<Record<string, unknown>> | null) : null;
 }
 
 function checksum(text: string): string {

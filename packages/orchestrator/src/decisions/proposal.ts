@@ -1,12 +1,7 @@
 // core: pure
 
 import { RingRiftError } from "@ringrift/protocol";
-import {
-  manualRepairSchema,
-  maxSilencedLength,
-  receiverSettingsSchema,
-  requeueIntentSchema,
-} from "@ringrift/protocol/internal";
+import { manualRepairSchema, maxSilencedLength, receiverSettingsSchema, requeueIntentSchema, parseJson } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { type AcceptProposal, applyAccept } from "./accept-orders.ts";
 import { type AcknowledgeProposal, applyAcknowledgement, maxAcknowledged } from "./acknowledgements.ts";
@@ -17,7 +12,7 @@ import { applyRequeue, type RequeueProposal } from "./requeues.ts";
 import { applyRetirement, type RetireProposal } from "./retirements.ts";
 import { applyRevocation, type RevocationProposal, revocationProposals } from "./revocations.ts";
 import { applySilence, type SilenceProposal } from "./silences.ts";
-import { firstIssue, parseJson, readStored, type StoredDecisions, writeStored } from "./stored-decisions.ts";
+import { firstIssue, readStored, type StoredDecisions, writeStored } from "./stored-decisions.ts";
 import { applyTidy, type TidyProposal } from "./tidying.ts";
 import { applyToken, type TokenProposal, tokenProposalSchemas } from "./tokens.ts";
 

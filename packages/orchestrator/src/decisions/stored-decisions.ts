@@ -1,5 +1,6 @@
 // core: pure
 
+import { parseJson } from "@ringrift/protocol/internal";
 import { RingRiftError, type Shape } from "@ringrift/protocol";
 import {
   automationPauseSchema,
@@ -100,15 +101,6 @@ function withOwnReasons({ reasons, ...decisions }: StoredDecisions): StoredDecis
     { ...retirement, reason: reasons[r] ?? retirement.reason },
   ]);
   return { ...decisions, retired: Object.fromEntries(retired) };
-}
-
-/** Undefined for a text that is no JSON: the schema then says what is missing. */
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 export function firstIssue({ issues }: z.ZodError): string {

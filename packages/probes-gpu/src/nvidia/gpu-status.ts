@@ -1,6 +1,7 @@
 // core: pure
 
-import { clip, nameGpu, noValues, reasonOfFaults, stateOfFaults } from "@ringrift/probe-kit/internal";
+import { clip } from "@ringrift/protocol/internal";
+import { nameGpu, noValues, reasonOfFaults, stateOfFaults } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type GpuStatus } from "@ringrift/protocol";
 import type { GpuVerdict } from "./gpu.ts";
 import type { GpuFacts } from "./gpu-facts.ts";

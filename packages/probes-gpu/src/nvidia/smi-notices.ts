@@ -1,8 +1,8 @@
 // core: pure
 
-import { clip, nameGpu, noResult, type ProgramRun } from "@ringrift/probe-kit/internal";
+import { nameGpu, noResult, type ProgramRun } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { advise } from "@ringrift/protocol/internal";
+import { clip, advise } from "@ringrift/protocol/internal";
 import { busIdsIn } from "./bus-id.ts";
 import { lostBusIds, type SmiFailure } from "./smi-failure.ts";
 import type { SmiReport } from "./smi-parse.ts";

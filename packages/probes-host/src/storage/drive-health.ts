@@ -1,5 +1,6 @@
 // core: pure
 
+import { parseJson } from "@ringrift/protocol/internal";
 import { percent } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
 import { advise, counted, withRemedy } from "@ringrift/protocol/internal";
@@ -130,14 +131,6 @@ export function driveFault(name: string, health: DriveHealth, newErrors: number)
     advise.task("Plan to replace the drive. It may keep working for some time; monitor its spare blocks."),
   ];
   return withRemedy(fault(`is worn out: ${percent(used / 100)} of rated write endurance used`), remedy);
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }
 
 function fieldsOf(value: unknown): Fields {

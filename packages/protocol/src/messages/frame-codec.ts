@@ -1,3 +1,4 @@
+import { parseJson } from "../input/json.ts";
 import { z } from "zod";
 import { matchAgentHeartbeat } from "./agent-heartbeat.ts";
 import { type Frame, frameSchemas, maxFrameBytes, maxFrameDepth } from "./frames.ts";
@@ -22,12 +23,8 @@ export function decodeFrame(text: string, maxBytes: number = maxFrameBytes): Fra
     return { refused: "too_large", detail: `more than ${maxBytes} bytes` };
   const heartbeat = matchAgentHeartbeat(text);
   if (heartbeat !== null) return heartbeat;
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return { refused: "not_json", detail: "invalid JSON" };
-  }
+  const value = parseJson(text);
+  if (value === undefined) return { refused: "not_json", detail: "invalid JSON" };
   const shape = checkShape(value, 0);
   if (shape !== null) return { refused: shape, detail: shape };
   const type = typeof value === "object" && value !== null && "type" in value ? value.type : undefined;

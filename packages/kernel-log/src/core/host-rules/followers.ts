@@ -1,3 +1,4 @@
+import { isNear } from "../xid-followers.ts";
 import { unnamed } from "../fault-rule.ts";
 import type { KeptFault } from "../kernel-memory.ts";
 import { mayBeBehind } from "../pcie-recovery.ts";
@@ -164,7 +165,3 @@ const deviceOf = ({ subject }: KeptFault): string | undefined => address.exec(su
 /** A port of the bus that speaks of itself, for want of the device behind it. */
 const isOfPort = ({ subject, reason }: KeptFault): boolean =>
   /^(?:pcieport|pciehp|dpc) /.test(reason) && reason.split(" ", 2)[1]?.startsWith(subject) === true;
-
-function isNear(a: KeptFault, b: KeptFault, seconds: number): boolean {
-  return a.firstAt - b.lastAt <= seconds && b.firstAt - a.lastAt <= seconds;
-}

@@ -1,3 +1,4 @@
+import { parseJson } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { skipsIn } from "./dcgm-skips.ts";
 
@@ -151,9 +152,5 @@ function resultsOf(
 }
 
 function embeddedJson(output: string): unknown {
-  try {
-    return JSON.parse(output.slice(output.search(/\{\s*"/), output.lastIndexOf("}") + 1));
-  } catch {
-    return null;
-  }
+  return parseJson(output.slice(output.search(/\{\s*"/), output.lastIndexOf("}") + 1)) ?? null;
 }

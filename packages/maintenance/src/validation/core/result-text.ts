@@ -1,5 +1,4 @@
-import { clip } from "@ringrift/probe-kit/internal";
-import { validationLimits } from "@ringrift/protocol/internal";
+import { clip, validationLimits } from "@ringrift/protocol/internal";
 
 /** Tool output as one bounded line, without colors or control characters. */
 export function resultText(text: string, limit: number = validationLimits.text): string {
