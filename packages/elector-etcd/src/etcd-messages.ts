@@ -1,8 +1,7 @@
 // core: pure
 
-import { parseJson } from "@ringrift/protocol/internal";
 import type { StoreChange, StoreContent } from "@ringrift/mesh/internal";
-import { maxAgreedLength, serverListSchema } from "@ringrift/protocol/internal";
+import { maxAgreedLength, parseJson, serverListSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import type { WriteGuard } from "./core/etcd-agreed.ts";
 import type { EtcdEffect } from "./core/etcd-election.ts";

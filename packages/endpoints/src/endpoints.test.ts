@@ -3,7 +3,8 @@ import { hostname, networkInterfaces } from "node:os";
 import { HealthCheckBase, HealthCheckResult, type StatusDocument } from "@ringrift/protocol";
 import { afterEach, describe, expect, it } from "vitest";
 import { z } from "zod";
-import { authorizeChanges } from "./access/authorize.ts";
+import { guard } from "./access/authorize.ts";
+import { singleTokenPolicy } from "./access/policy.ts";
 import { createEndpoints } from "./endpoints.ts";
 import type { EndpointsApp } from "./endpoints-app.ts";
 import { jsonBody } from "./json-body.ts";
@@ -213,7 +214,7 @@ describe("changing calls", () => {
     fetch(`${base}/change`, { method: "POST", body, headers });
   const withChange = (token: string | null): EndpointsApp => {
     const app = build();
-    app.post("/change", authorizeChanges(token), async (context) => {
+    app.post("/change", guard(singleTokenPolicy(token), { role: "admin" }), async (context) => {
       const body = await jsonBody(context, z.object({ step: z.number() }));
       return body.ok ? context.json(body.value) : body.response;
     });

@@ -1,10 +1,9 @@
-import { parseJson } from "@ringrift/protocol/internal";
 import { appendFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { readIfExists, replaceFile } from "@ringrift/files";
 import { makeDataFolder } from "@ringrift/program/internal";
 import type { KnownStart, ListedEvent } from "@ringrift/protocol";
-import { errorText, listedEventSchema } from "@ringrift/protocol/internal";
+import { errorText, listedEventSchema, parseJson } from "@ringrift/protocol/internal";
 import { findEvents } from "./core/event-filter.ts";
 import type { EventQuery, EventStore, StoredBefore } from "./event-store.ts";
 

@@ -1,8 +1,8 @@
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { type ClientTls, type HttpAnswer, HttpClient, readBody } from "@ringrift/http-client";
-import { type ApiResponse, connectionError } from "./api-errors.ts";
 import { parseJson } from "@ringrift/protocol/internal";
+import { type ApiResponse, connectionError } from "./api-errors.ts";
 import type { Credentials } from "./credentials.ts";
 
 const json = "application/json";

@@ -1,6 +1,6 @@
 import { LineSplitter } from "@ringrift/files/internal";
 import type { HttpAnswer } from "@ringrift/http-client";
-import { SchedulerError, parseJson } from "@ringrift/protocol/internal";
+import { parseJson, SchedulerError } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { ApiConnection, withDeadline, withQuery } from "./api-connection.ts";
 import { apiError, connectionError, statusError, validate } from "./api-errors.ts";

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import type { ClientTls } from "@ringrift/http-client";
-import { errorText, SchedulerError, parseJson } from "@ringrift/protocol/internal";
+import { errorText, parseJson, SchedulerError } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import type { ExecConfig } from "./exec-config.ts";
 

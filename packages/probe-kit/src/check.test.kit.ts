@@ -1,5 +1,5 @@
 import type { Fault, Reading } from "@ringrift/protocol";
-import { catalogEntry, drainAdviceOf, remedyText, clip } from "@ringrift/protocol/internal";
+import { catalogEntry, clip, drainAdviceOf, remedyText } from "@ringrift/protocol/internal";
 import { expect } from "vitest";
 import { type Check, type Clock, probeOf } from "./check.ts";
 import type { Probe, ProbeOutcome } from "./probe.ts";

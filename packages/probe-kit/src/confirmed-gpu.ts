@@ -1,8 +1,8 @@
 // core: pure
 import type { Fault, GpuStatus } from "@ringrift/protocol";
+import { clip } from "@ringrift/protocol/internal";
 import { reasonOfFaults, stateOfFaults } from "./check-faults.ts";
 import { nameGpu } from "./gpu-name.ts";
-import { clip } from "@ringrift/protocol/internal";
 
 export const noValues = {
   utilizationRatio: null,

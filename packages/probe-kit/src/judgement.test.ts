@@ -1,5 +1,5 @@
 import { createFault } from "@ringrift/protocol";
-import { checkReportSchema, maxReadingsPerCheck, clip } from "@ringrift/protocol/internal";
+import { checkReportSchema, clip, maxReadingsPerCheck } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { byteText, conclude, type Judgement, type Measure, percent, toFinding } from "./judgement.ts";
 

@@ -1,6 +1,5 @@
 // core: pure
 
-import { clip } from "@ringrift/protocol/internal";
 import type { MonitoredSource } from "@ringrift/presentation/internal";
 import {
   type CheckReport,
@@ -9,7 +8,7 @@ import {
   type Reading,
   type SignalState,
 } from "@ringrift/protocol";
-import { adviceOf, maxReadingsPerCheck, type Remedy } from "@ringrift/protocol/internal";
+import { adviceOf, clip, maxReadingsPerCheck, type Remedy } from "@ringrift/protocol/internal";
 import { distinctFaults, noResult, reasonOfFaults, stateOfFaults } from "./check-faults.ts";
 
 /** Whether a check had access to a source that needs privileges or the host's namespaces. */

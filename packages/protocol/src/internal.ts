@@ -303,6 +303,7 @@ export { checkpointBeforeInvalidLoss, resumeAfterInvalidLoss } from "./health/va
 export { hostAndPort } from "./host-and-port.ts";
 export { readSeconds, readSpan, spanText } from "./input/duration.ts";
 export { matchesGlob } from "./input/glob.ts";
+export { parseJson } from "./input/json.ts";
 export { expandNodeList } from "./input/node-list.ts";
 export { matchNodeList, matchNodes, selectNodes } from "./input/node-selection.ts";
 export { priceFormat, readPrice } from "./input/price.ts";
@@ -652,4 +653,3 @@ export {
 export { type StateTone, signs, stateText, stateTone } from "./words/state-text.ts";
 export { toldText } from "./words/told-text.ts";
 export { byVersion } from "./words/version-order.ts";
-export { parseJson } from "./input/json.ts";

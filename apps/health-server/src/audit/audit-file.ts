@@ -1,10 +1,9 @@
-import { parseJson } from "@ringrift/protocol/internal";
 import { type Stats, statSync } from "node:fs";
 import { readFile, stat, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { readIfExistsSync, replaceFile, retryLoad } from "@ringrift/files";
 import { makeDataFolder } from "@ringrift/program/internal";
-import { type AuditEntry, auditEntrySchema, errorText } from "@ringrift/protocol/internal";
+import { type AuditEntry, auditEntrySchema, errorText, parseJson } from "@ringrift/protocol/internal";
 import { AuditTable } from "./audit-table.ts";
 
 const entriesPerChunk = 500;

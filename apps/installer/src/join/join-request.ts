@@ -1,9 +1,8 @@
-import { parseJson } from "@ringrift/protocol/internal";
 import { type ConnectionFault, connectionFault } from "@ringrift/http-client";
 import type { Keyring } from "@ringrift/mesh";
 import { askToJoin } from "@ringrift/mesh/internal";
 import { RingRiftError } from "@ringrift/protocol";
-import { readServerAddress } from "@ringrift/protocol/internal";
+import { parseJson, readServerAddress } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { requestService } from "../network/service-request.ts";
 

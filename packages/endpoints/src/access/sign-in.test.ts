@@ -1,7 +1,8 @@
 import type { HttpBindings } from "@hono/node-server";
 import { Hono } from "hono";
 import { expect, it } from "vitest";
-import { authorizeChanges } from "./authorize.ts";
+import { guard } from "./authorize.ts";
+import { singleTokenPolicy } from "./policy.ts";
 import { addSignIn } from "./sign-in.ts";
 
 const origin = "http://10.0.0.1:8790";
@@ -12,7 +13,7 @@ function server(
 ): (path: string, method: string, more?: RequestInit) => Promise<Response> {
   const app = new Hono<{ Bindings: HttpBindings }>();
   addSignIn(app, token);
-  app.post("/change", authorizeChanges(token), (context) => context.text("done"));
+  app.post("/change", guard(singleTokenPolicy(token), { role: "admin" }), (context) => context.text("done"));
   return async (path, method, more = {}) =>
     await app.request(`${origin}${path}`, {
       ...more,

@@ -1,6 +1,7 @@
 // core: pure
-import { parseJson } from "@ringrift/protocol/internal";
+
 import type { StackFrame } from "@ringrift/protocol/internal";
+import { parseJson } from "@ringrift/protocol/internal";
 
 /** Why a process has no stack. */
 export type DumpFailure = "denied" | "not_python" | "exited" | "timeout" | "failed";

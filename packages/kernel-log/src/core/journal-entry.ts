@@ -1,5 +1,5 @@
-import { parseJson } from "@ringrift/protocol/internal";
 import { parseCount } from "@ringrift/probe-kit/internal";
+import { parseJson } from "@ringrift/protocol/internal";
 import type { KernelLine } from "./kernel-line.ts";
 
 /** Reads one line of `journalctl -o json`; null when it is no entry of the kernel with a message and a cursor. */

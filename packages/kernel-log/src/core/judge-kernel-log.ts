@@ -1,6 +1,6 @@
 import type { Judgement, Measure } from "@ringrift/probe-kit/internal";
 import type { GpuRoster } from "@ringrift/probes-gpu/internal";
-import { clip, advise } from "@ringrift/protocol/internal";
+import { advise, clip } from "@ringrift/protocol/internal";
 import type { SourceProblem } from "../source.ts";
 import type { KernelFaults } from "./kernel-faults.ts";
 import type { KeptFault } from "./kernel-memory.ts";

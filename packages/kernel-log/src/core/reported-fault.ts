@@ -1,6 +1,6 @@
-import { clip } from "@ringrift/protocol/internal";
 import type { GpuRoster } from "@ringrift/probes-gpu/internal";
 import { createFault, type Fault, type FaultKind } from "@ringrift/protocol";
+import { clip } from "@ringrift/protocol/internal";
 import { unnamed } from "./fault-rule.ts";
 import { ruleOf } from "./host-fault.ts";
 import { hostRemedy } from "./host-remedy.ts";

@@ -1,6 +1,5 @@
 // core: pure
 
-import { parseJson } from "@ringrift/protocol/internal";
 import { bandwidthText } from "@ringrift/presentation/internal";
 import { partsMemorySchema } from "@ringrift/probe-kit/internal";
 import { parseSmi, type SmiReport } from "@ringrift/probes-gpu/internal";
@@ -12,6 +11,7 @@ import {
   maintenanceSchema,
   occurrenceText,
   outcomeLabels,
+  parseJson,
   readOccurrence,
   singleLine,
   type Validation,

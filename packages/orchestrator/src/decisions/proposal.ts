@@ -1,7 +1,13 @@
 // core: pure
 
 import { RingRiftError } from "@ringrift/protocol";
-import { manualRepairSchema, maxSilencedLength, receiverSettingsSchema, requeueIntentSchema, parseJson } from "@ringrift/protocol/internal";
+import {
+  manualRepairSchema,
+  maxSilencedLength,
+  parseJson,
+  receiverSettingsSchema,
+  requeueIntentSchema,
+} from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { type AcceptProposal, applyAccept } from "./accept-orders.ts";
 import { type AcknowledgeProposal, applyAcknowledgement, maxAcknowledged } from "./acknowledgements.ts";

@@ -1,11 +1,11 @@
 // core: pure
 
-import { parseJson } from "@ringrift/protocol/internal";
 import { RingRiftError, type Shape } from "@ringrift/protocol";
 import {
   automationPauseSchema,
   manualRepairSchema,
   maxAgreedLength,
+  parseJson,
   requeueIntentSchema,
 } from "@ringrift/protocol/internal";
 import { z } from "zod";

@@ -1,7 +1,7 @@
 // core: pure
 import type { Fault } from "@ringrift/protocol";
-import { distinctFaults, withEvidence } from "../check-faults.ts";
 import { clip } from "@ringrift/protocol/internal";
+import { distinctFaults, withEvidence } from "../check-faults.ts";
 
 /** So many faults of one kind of part are told one by one. */
 const maxSingle = 2;

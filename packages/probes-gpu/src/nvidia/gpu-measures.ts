@@ -1,5 +1,5 @@
-import { clip } from "@ringrift/protocol/internal";
 import type { Measure } from "@ringrift/probe-kit/internal";
+import { clip } from "@ringrift/protocol/internal";
 import { fabricFault } from "./fabric.ts";
 import { type GpuFacts, slowdownReasons } from "./gpu-facts.ts";
 import { margin } from "./gpu-heat.ts";

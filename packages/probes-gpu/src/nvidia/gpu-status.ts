@@ -1,8 +1,8 @@
 // core: pure
 
-import { clip } from "@ringrift/protocol/internal";
 import { nameGpu, noValues, reasonOfFaults, stateOfFaults } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type GpuStatus } from "@ringrift/protocol";
+import { clip } from "@ringrift/protocol/internal";
 import type { GpuVerdict } from "./gpu.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
 

@@ -1,5 +1,5 @@
 import type { ProgramRun } from "@ringrift/probe-kit/internal";
-import { clip, advise, type Remedy } from "@ringrift/protocol/internal";
+import { advise, clip, type Remedy } from "@ringrift/protocol/internal";
 import { busIdsIn } from "./bus-id.ts";
 import { startCauses } from "./start-causes.ts";
 

@@ -2,7 +2,7 @@
 
 import { nameGpu, noResult, type ProgramRun } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { clip, advise } from "@ringrift/protocol/internal";
+import { advise, clip } from "@ringrift/protocol/internal";
 import { busIdsIn } from "./bus-id.ts";
 import { lostBusIds, type SmiFailure } from "./smi-failure.ts";
 import type { SmiReport } from "./smi-parse.ts";

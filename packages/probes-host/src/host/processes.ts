@@ -1,9 +1,21 @@
 import { join } from "node:path";
 import { parseProcessState } from "@ringrift/files/internal";
 import { ProbeError } from "@ringrift/probe-kit";
-import { type Check, type Host, type Judgement, listKernelFolder, type Measure, noResult, parseCount, reading, readKernelRecord, readWaitingFile, type Started } from "@ringrift/probe-kit/internal";
+import {
+  type Check,
+  type Host,
+  type Judgement,
+  listKernelFolder,
+  type Measure,
+  noResult,
+  parseCount,
+  reading,
+  readKernelRecord,
+  readWaitingFile,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { clip, advise } from "@ringrift/protocol/internal";
+import { advise, clip } from "@ringrift/protocol/internal";
 import {
   chooseProcesses,
   type KnownProcess,

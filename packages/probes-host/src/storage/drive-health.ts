@@ -1,9 +1,8 @@
 // core: pure
 
-import { parseJson } from "@ringrift/protocol/internal";
 import { percent } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { advise, counted, withRemedy } from "@ringrift/protocol/internal";
+import { advise, counted, parseJson, withRemedy } from "@ringrift/protocol/internal";
 
 /** What a drive says of itself; null for what it does not tell. */
 export interface DriveHealth {

@@ -2,7 +2,7 @@
 
 import { type Judgement, type Measure, withWholeText } from "@ringrift/probe-kit/internal";
 import type { FaultSeverity } from "@ringrift/protocol";
-import { clip, advise, type CatalogedReading, createCustomFault } from "@ringrift/protocol/internal";
+import { advise, type CatalogedReading, clip, createCustomFault } from "@ringrift/protocol/internal";
 
 /** How a run of a check's program ended: its exit code, or why there is none. */
 export type PluginRun =

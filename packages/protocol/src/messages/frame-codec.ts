@@ -1,5 +1,5 @@
-import { parseJson } from "../input/json.ts";
 import { z } from "zod";
+import { parseJson } from "../input/json.ts";
 import { matchAgentHeartbeat } from "./agent-heartbeat.ts";
 import { type Frame, frameSchemas, maxFrameBytes, maxFrameDepth } from "./frames.ts";
 

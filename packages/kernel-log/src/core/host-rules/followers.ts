@@ -1,8 +1,7 @@
-import { isNear } from "../xid-followers.ts";
 import { unnamed } from "../fault-rule.ts";
 import type { KeptFault } from "../kernel-memory.ts";
 import { mayBeBehind } from "../pcie-recovery.ts";
-import { weightOf } from "../xid-followers.ts";
+import { isNear, weightOf } from "../xid-followers.ts";
 import { storageName } from "./file-systems.ts";
 
 const nearSeconds = 600;
