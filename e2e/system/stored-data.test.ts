@@ -17,7 +17,7 @@ import type {
 } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { startSink } from "../harness/alerts/sink.ts";
-import { eventually } from "../harness/backends/backend-cluster.ts";
+import { eventually, stateDirectory } from "../harness/backends/backend-cluster.ts";
 import { agreedLeader } from "../harness/cluster/agreement.ts";
 import { ApiClient } from "../harness/cluster/api-client.ts";
 import { type Member, startCluster } from "../harness/cluster/cluster.ts";
@@ -241,9 +241,17 @@ it.each(readdirSync(fixtureDirectory))("the data in %s opens whole", async (arch
   expect(repeated).toEqual([]);
   for (const member of [...servers, agent]) expect(member.program.output()).not.toContain('"level":"error"');
 
-  // Hourly averages, which early releases lack, are built from their minutes.
+  // Without the saved view, resolved alerts are read from their events. Two days later, minutes have become hourly averages.
   await Promise.all([...servers, agent].map(({ program }) => program.kill("SIGTERM")));
-  server.start(clockAfter(recording, 2 * 86_400_000));
+  for (const member of servers) rmSync(join(stateDirectory(member), "cluster.json"));
+  for (const member of servers) member.start(clockAfter(recording, 2 * 86_400_000));
+  const { alerts } = recorded<AlertList>(server.id, "/v1/alerts?since=0");
+  const resolved = alerts.filter(({ kind, state }) => kind === "gpu_lost" && state === "resolved");
+  expect(resolved).toHaveLength(2);
+  await eventually(async () => {
+    const now = await get<AlertList>(server, "/v1/alerts?since=0");
+    expectEach(now.alerts, resolved, alertId, "node", "state", "resolution", "resolutionReason");
+  });
   const monthAgo = Math.floor(recording.stoppedAtMs / 1000) - 25 * 86_400;
   await eventually(async () => {
     const path = `/v1/history?node=${agent.id}&series=gpuPower&from=${monthAgo}`;
