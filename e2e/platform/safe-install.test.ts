@@ -154,15 +154,15 @@ describe("an upgrade from the last release", () => {
     await run("ringrift up; rm -r /opt/ringrift");
   });
 
-  it("is rolled back, on a node only once its GPU container has exited", async () => {
+  it("is rolled back, without a reload on a node with a GPU container", async () => {
     const node = hosts.host("fresh");
     await node.run(`${lineIn(await run("ringrift up"))}\n${startContainer}`);
     await run("sh previous/install.sh; systemctl start ringrift-drive-health");
     expect(await run(installedBuild)).not.toBe(currentBuild);
-    expect(await node.run("ringrift up --quiet")).toContain("stays on its current version");
-    expect(await node.run(countReloads)).toBe("0");
-    await node.run(`${stopContainer}; ringrift up`);
+    await node.run("ringrift up --quiet");
     expect(await node.run(installedBuild)).toBe(await run(installedBuild));
+    expect(await node.run(countReloads)).toBe("0");
+    await node.run(stopContainer);
   });
 
   it("works again after the rollback, and survives down and up beside a GPU container", async () => {
