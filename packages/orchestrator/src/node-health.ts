@@ -11,7 +11,6 @@ import {
   type SignalState,
 } from "@ringrift/protocol";
 import {
-  advise,
   byUrgency,
   type DrainedGpu,
   joinGpuFaults,
@@ -227,19 +226,10 @@ function silentFaults(record: NodeRecord): OpenFault[] {
 
 /** Of an agent that sends something, but not all. */
 function incompleteFaults(record: NodeRecord): OpenFault[] {
-  const { id, link, version, pendingChecks, reportsForSeconds, hasFullReport } = record;
-  // It drops what is too long for a frame, so the results of some checks never come.
-  const isFirstRelease = version.startsWith("0.0.");
-  const isComplete = hasFullReport && (!isFirstRelease || pendingChecks.length === 0);
-  if (link !== "alive" || isComplete || reportsForSeconds <= noFullReportSeconds) return [];
+  const { link, pendingChecks, reportsForSeconds, hasFullReport } = record;
+  if (link !== "alive" || hasFullReport || reportsForSeconds <= noFullReportSeconds) return [];
   const missing = pendingChecks.length === 0 ? "" : `: no results for ${named(pendingChecks)}`;
-  const upgrade = `Upgrade the agent on ${id}: version ${version} cannot send the report of a large host.`;
-  const fault = createFault(
-    "full_report_missing",
-    "node",
-    `full report not received${missing}`,
-    isFirstRelease ? { remedy: [advise.task(upgrade)] } : {},
-  );
+  const fault = createFault("full_report_missing", "node", `full report not received${missing}`);
   return [{ ...fault, ageSeconds: Math.round(reportsForSeconds) }];
 }
 

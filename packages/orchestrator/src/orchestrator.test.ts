@@ -184,18 +184,10 @@ describe("the orchestrator", () => {
     const { orchestrator, members, report } = setUp();
     const faults = (): unknown => orchestrator.getNodeHealth("gpu-1")?.faults;
     members(0, member("alive"));
-    report(5, "healthy", { full: false, version: "0.0.0" });
-    report(65, "healthy", { full: false, version: "0.0.0" });
+    report(5, "healthy", { full: false });
+    report(65, "healthy", { full: false });
     expect(faults()).toEqual([]);
-    report(66, "healthy", { full: false, version: "0.0.0" });
-    expect(faults()).toMatchObject([
-      {
-        kind: "full_report_missing",
-        severity: "warning",
-        action: "Upgrade the agent on gpu-1: version 0.0.0 cannot send the report of a large host.",
-      },
-    ]);
-    report(70, "unknown", { full: false, version: "0.1.0" });
+    report(66, "healthy", { full: false });
     expect(faults()).toMatchObject([
       { kind: "full_report_missing", action: expect.stringContaining("restart the agent") },
     ]);
@@ -204,18 +196,11 @@ describe("the orchestrator", () => {
     expect(faults()).toEqual([]);
   });
 
-  it("takes a first check that runs for long for a missing report only of an agent that drops long ones", () => {
+  it("does not take a slow first check for a missing report", () => {
     const { orchestrator, members, report } = setUp();
-    const faults = (): unknown => orchestrator.getNodeHealth("gpu-1")?.faults;
-    const begun = { full: true, pendingChecks: ["gpu"] };
     members(0, member("alive"));
-    report(200, "unknown", { ...begun, version: "0.1.0" });
-    report(261, "unknown", { ...begun, version: "0.1.0" });
-    expect(faults()).toEqual([]);
-    report(262, "unknown", { ...begun, version: "0.0.0" });
-    expect(faults()).toMatchObject([
-      { summary: "full report not received: no results for gpu", ageSeconds: 62 },
-    ]);
+    for (const seconds of [200, 262]) report(seconds, "unknown", { full: true, pendingChecks: ["gpu"] });
+    expect(orchestrator.getNodeHealth("gpu-1")?.faults).toEqual([]);
   });
 
   it("gives a node that answers again the time to report", () => {

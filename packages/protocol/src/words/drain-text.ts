@@ -2,11 +2,8 @@
 
 import type { DrainAnswer } from "../api/drains.ts";
 import type { Drain, Scheduler } from "../messages/recovery.ts";
-import { isManagedDrain, manualRepairMark } from "../messages/repair-drain.ts";
+import { manualRepairMark } from "../messages/repair-drain.ts";
 import { shellWord } from "../untrusted/shell-word.ts";
-
-const notTakenOver =
-  "This server is too old to take over the drain, so automation can still reboot or undrain the node. Repeat the command on an upgraded server, or pause automation.";
 
 export const schedulerNames: Readonly<Record<Scheduler, string>> = {
   slurm: "Slurm",
@@ -76,8 +73,7 @@ export function drainAnswerText(
   if (order === "undrain")
     return `Still out of service. ${text}${unsilenced ? " Its silence has ended." : ""}`;
   const result = changed ? text : `Already drained; no changes made. ${text}`;
-  const outdated = isManagedDrain(drain) ? [notTakenOver] : [];
-  return [canceledRepair ? `Repair canceled. ${result}` : result, ...outdated, ...warnings].join("\n");
+  return [canceledRepair ? `Repair canceled. ${result}` : result, ...warnings].join("\n");
 }
 
 /**

@@ -85,7 +85,8 @@ function assertOverridden(drain: Drain, { found: { id }, overrideHolds }: Reques
 function refusalOf(node: NodeHealth | undefined, { found, hostsServer }: RequestFacts): string | null {
   if (node === undefined) return `It is retired. First run: ringrift unretire ${shellWord(found.id)}`;
   if (node.link !== "alive") return "Its agent is not connected. Check the node's power and console.";
-  if (bootTag(node.bootId) === unknownBoot) return "Its agent has not reported a boot ID. Upgrade the agent.";
+  if (bootTag(node.bootId) === unknownBoot)
+    return "Its agent has not reported a boot ID. Check that it can read /proc.";
   if (hostsServer(node)) return serverVeto;
   if (found.drain === null && found.down !== undefined)
     return `Its scheduler state is "${found.down.state}"${found.down.reason && ` (${found.down.reason})`}. Unless someone is holding it, first run: ringrift drain ${shellWord(found.id)} --reason repair`;

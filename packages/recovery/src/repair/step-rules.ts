@@ -130,7 +130,7 @@ function judgeRebootError(facts: StepFacts, error: string, mayRetry: boolean = f
 
 function judgeRebootStart(facts: StepFacts): StepVerdict {
   if (facts.drain.repairBoot === unknownBoot)
-    return failed("The agent did not report a boot ID. Upgrade it, and reboot the node manually.");
+    return failed("The agent did not report a boot ID. Reboot the node manually.");
   const veto = facts.veto();
   if (veto !== null) return failed(veto);
   const emptySince = facts.repair.steps.find(({ step }) => step === "wait")?.at ?? 0;
