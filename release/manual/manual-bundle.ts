@@ -1,5 +1,7 @@
 import { globSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
+import { sectionsOf } from "../../apps/cli/src/manual/markdown.ts";
+import { searchSections } from "../../apps/cli/src/manual/search.ts";
 import type {
   Manual,
   ManualFile,
@@ -44,9 +46,11 @@ export function bundleManual(root: string = join(import.meta.dirname, "../..")):
     if (form === "file")
       files[path] = { source, type: pictureTypes[extname(source)] ?? "text/plain; charset=UTF-8" };
   }
+  const searchable = [...wanted.values()].filter(({ path, form }) => form === "page" && path !== "/manual");
   // `docs/` contains the index and the runbooks.
   return {
     pages: pages as Manual["pages"],
+    searchSections: searchable.flatMap(({ source, path }) => searchSections(path, sectionsOf(read(source)))),
     groups: groupsOf(pages["/manual"]?.html ?? ""),
     files,
   };

@@ -6,7 +6,7 @@ import { notice } from "../api/plain-page.ts";
 import { sendPage } from "../api/send-page.ts";
 import { type Manual, readManual, readManualFile } from "./manual.ts";
 import { crumbs, manualPage } from "./manual-page.ts";
-import { searchPage, searchSections } from "./search-page.ts";
+import { searchPage } from "./search-page.ts";
 
 /** Adds the manual of this version, so that it opens without internet. */
 export function addManualRoutes(app: EndpointsApp): void {
@@ -20,7 +20,7 @@ export function addManualRoutes(app: EndpointsApp): void {
     answers: { 200: { meaning: "Static HTML page.", texts: ["text/html"] } },
     handle: async ({ q = "" }, context) => {
       if (q.trim() === "") return sendManual(context, "/manual");
-      search ??= createTextSearch(searchSections(await readManual()));
+      search ??= createTextSearch((await readManual()).searchSections);
       return sendPage(context, searchPage(q, search(q)));
     },
   });

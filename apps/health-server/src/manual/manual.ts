@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import type { SearchSection } from "@ringrift/presentation/internal";
 
 export interface ManualPage {
   readonly title: string;
@@ -26,6 +27,7 @@ export interface PageGroup {
 /** What `release/manual` makes of the Markdown files, by path on the server. */
 export interface Manual {
   readonly pages: Readonly<Record<string, ManualPage> & Record<"/manual" | "/runbooks", ManualPage>>;
+  readonly searchSections: readonly SearchSection[];
   readonly groups: readonly PageGroup[];
   readonly files: Readonly<Record<string, ManualFile>>;
 }

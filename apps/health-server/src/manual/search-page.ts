@@ -1,9 +1,6 @@
 // core: pure
 import type { SearchSection } from "@ringrift/presentation/internal";
 import { escapeHtml, type PlainPage } from "../api/plain-page.ts";
-import type { Manual } from "./manual.ts";
-
-const characters: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'" };
 
 export function searchForm(query: string): string {
   return `<form class="search" role="search" action="/manual"><input type="search" name="q" aria-label="Search the manual" placeholder="Search the manual" value="${escapeHtml(query)}"><button>Search</button></form>`;
@@ -20,27 +17,4 @@ export function searchPage(query: string, results: readonly SearchSection[]): Pl
     main: `${searchForm(query)}<h1>Search results</h1>${items.join("\n") || empty}`,
     nav: "",
   };
-}
-
-/** Splits every page at its headings. */
-export function searchSections({ pages }: Manual): SearchSection[] {
-  return Object.entries(pages)
-    .filter(([path]) => path !== "/manual")
-    .flatMap(([path, { title, html }]) =>
-      [...html.matchAll(/<h(\d) id="([^"]*)">(.*?)<\/h\d>(.*?)(?=<h\d |$)/gs)].map(
-        ([, depth, id, heading = "", body = ""]) => ({
-          address: depth === "1" ? path : `${path}#${id}`,
-          page: title,
-          heading: textOf(heading),
-          text: textOf(body),
-        }),
-      ),
-    );
-}
-
-function textOf(html: string): string {
-  return html
-    .replace(/<\/td>(?=<td)/g, " · ")
-    .replace(/<thead>.*?<\/thead>|<[^>]*>/g, "")
-    .replace(/&(#?\w+);/g, (entity, name: string) => characters[name] ?? entity);
 }
