@@ -2,10 +2,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { Duplex } from "node:stream";
 import { fileURLToPath } from "node:url";
+import { LineSplitter } from "@ringrift/files/internal";
 import { errorText } from "@ringrift/protocol/internal";
 import { within } from "../deadline.ts";
 import { markerVariable } from "../process/process-table.ts";
-import { type LogOrder, type LogTask, type LogUpdate, MessageReader } from "./writer/messages.ts";
+import type { LogOrder, LogTask, LogUpdate } from "./writer/messages.ts";
 
 export interface LogWriterOptions {
   /** Marks the process, so that the next supervisor finds it. */
@@ -103,10 +104,9 @@ export class LogWriter {
     const channel = stdio?.[3];
     if (!(channel instanceof Duplex)) return;
     this.#channel = channel;
-    const reader = new MessageReader<LogUpdate>();
-    channel.setEncoding("utf8");
-    channel.on("data", (text: string) => {
-      for (const one of reader.push(text)) this.#take(one);
+    const lines = new LineSplitter();
+    channel.on("data", (chunk: Buffer) => {
+      for (const { text } of lines.push(chunk)) this.#take(JSON.parse(text) as LogUpdate);
     });
     channel.on("error", () => undefined);
     // Before any daemon starts: this process may end at any moment.

@@ -1,18 +1,13 @@
 import { readdirSync } from "node:fs";
-import { isPresent, parseProcessState } from "@ringrift/files/internal";
+import { isPresent, type ProcessState, parseProcessState } from "@ringrift/files/internal";
 import { readProcFile } from "./proc-file.ts";
 
 /** One process. Its pid may be given out again; pid and start name it until the host reboots. */
-export interface ProcessStat {
-  readonly pid: number;
-  readonly parent: number;
-  readonly group: number;
-  readonly session: number;
-  /** Clock ticks from the host's boot to the process's start. */
-  readonly startTicks: number;
-  /** User and system time in hundredths of a second. */
-  readonly cpuTicks: number;
-  readonly residentPages: number;
+export interface ProcessStat
+  extends Pick<
+    ProcessState,
+    "pid" | "parent" | "group" | "session" | "startTicks" | "cpuTicks" | "residentPages"
+  > {
   /** It has no environment and will get none. False during an exec, when it reads as empty too. */
   readonly isBare: boolean;
 }

@@ -2,14 +2,16 @@
 // writes it to their log files. It outlives the supervisor, so that no daemon waits for a reader of
 // its output. It loads only what it needs. It runs until it gets the order to finish, the next
 // supervisor's log writer replaces it, or it has neither supervisor nor daemon.
+
 import { writeFileSync } from "node:fs";
 import { Socket } from "node:net";
 import { join } from "node:path";
+import { LineSplitter } from "@ringrift/files/internal";
 import { isAlive, signalProcess } from "../../process/process-stat.ts";
 import { isHeld } from "../../state/lifeline.ts";
 import { restorePipeNames } from "../../state/pipe-names.ts";
 import { DaemonOutput } from "./daemon-output.ts";
-import { type LogOrder, type LogTask, type LogUpdate, MessageReader } from "./messages.ts";
+import type { LogOrder, LogTask, LogUpdate } from "./messages.ts";
 import { enlargePipes } from "./pipe-size.ts";
 
 /**
@@ -40,11 +42,10 @@ let isFinishing = false;
  */
 const begun = Promise.all(process.argv.slice(2).map(replace));
 const supervisor = new Socket({ fd: 3, readable: true, writable: true });
-const orders = new MessageReader<LogOrder>();
-supervisor.setEncoding("utf8");
-supervisor.on("data", async (text: string) => {
+const orders = new LineSplitter();
+supervisor.on("data", async (chunk: Buffer) => {
   await begun;
-  for (const order of orders.push(text)) carryOut(order);
+  for (const { text } of orders.push(chunk)) carryOut(JSON.parse(text) as LogOrder);
 });
 supervisor.on("error", () => undefined);
 supervisor.on("close", async () => {

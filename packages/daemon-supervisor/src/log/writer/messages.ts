@@ -1,6 +1,3 @@
-// core: pure
-// What a supervisor and its log writer send each other, as lines of JSON.
-import { LineSplitter } from "@ringrift/files/internal";
 import type { LogFileLimits } from "./log-file.ts";
 
 /** One daemon whose output is to be written. */
@@ -38,13 +35,4 @@ export interface LogUpdate {
   readonly problem: string | null;
   /** The last `drain` that is done. */
   readonly drained: number;
-}
-
-/** Cuts a stream of text into messages, one a line. */
-export class MessageReader<Message> {
-  readonly #lines = new LineSplitter();
-
-  push(chunk: string): Message[] {
-    return this.#lines.push(chunk).map(({ text }): Message => JSON.parse(text));
-  }
 }
