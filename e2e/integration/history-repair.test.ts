@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { eventId } from "@ringrift/protocol/internal";
+import { eventId } from "@ringrift/protocol/test-kit";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { ApiClient, SecretFiles } from "../harness/cluster/api-client.ts";
 import { type Member, startCluster } from "../harness/cluster/cluster.ts";

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventId } from "@ringrift/protocol/internal";
+import { eventId } from "@ringrift/protocol/test-kit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, freePort, type Member, startCluster } from "../harness/cluster/cluster.ts";
 import { MeshAgent } from "../harness/cluster/mesh-agent.ts";

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
-import type { DrainList } from "@ringrift/protocol/internal";
+import type { DrainList } from "@ringrift/protocol/test-kit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
 import { agentIds, nodeEvents, runCli, waitForScheduled } from "../harness/fleet/departures.ts";

@@ -1,7 +1,7 @@
 import { createFault } from "@ringrift/protocol";
 import type { NodeAllocations } from "@ringrift/protocol/internal";
-import { type NodeSample, type Sample, sampleNodes } from "@ringrift/usage/internal";
-import { reportedNode } from "@ringrift/usage/test-kit";
+import { type NodeSample, sampleNodes } from "@ringrift/usage/internal";
+import { reportedNode, type Sample } from "@ringrift/usage/test-kit";
 import { gpusPerNode, monthSeconds, type Phase, type PlantedMonth } from "./planted-month.ts";
 
 /** Twice the real interval, so that the benchmark finishes within 5 minutes. */

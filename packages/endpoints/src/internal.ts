@@ -1,7 +1,7 @@
 // For RingRift packages only. These names can change in any version.
 
 export { mayRead, operatorName } from "./access/authorize.ts";
-export { type AccessPolicy, hashToken, singleTokenPolicy } from "./access/policy.ts";
+export { type AccessPolicy, hashToken } from "./access/policy.ts";
 export { RefusalLimit } from "./access/refusal-limit.ts";
 export type { SessionClaim } from "./access/session.ts";
 export { addSignIn } from "./access/sign-in.ts";

@@ -1,6 +1,6 @@
 import { setImmediate as nextRound } from "node:timers/promises";
 import type { HistoryMessage, NodeRole } from "@ringrift/protocol";
-import { eventId } from "@ringrift/protocol/internal";
+import { eventId } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { EventExchange } from "./event-exchange.ts";
 import { EventLog } from "./event-log.ts";

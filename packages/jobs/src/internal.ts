@@ -48,7 +48,7 @@ export {
   withRestarts,
 } from "./restarts.ts";
 export { jobsAtRisk } from "./running-jobs.ts";
-export { jobAdvice, runningJobPlan } from "./runs/job-advice.ts";
+export { runningJobPlan } from "./runs/job-advice.ts";
 export { requeueSafety } from "./runs/job-requeue.ts";
 export { joinRuns } from "./runs/join-runs.ts";
 export { gpusShowHang } from "./runs/motion-by-gpus.ts";

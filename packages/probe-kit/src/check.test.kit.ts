@@ -1,5 +1,6 @@
 import type { Fault, Reading } from "@ringrift/protocol";
-import { catalogEntry, clip, drainAdviceOf, remedyText } from "@ringrift/protocol/internal";
+import { catalogEntry, clip, remedyText } from "@ringrift/protocol/internal";
+import { drainAdviceOf } from "@ringrift/protocol/test-kit";
 import { expect } from "vitest";
 import { type Check, type Clock, probeOf } from "./check.ts";
 import type { Probe, ProbeOutcome } from "./probe.ts";

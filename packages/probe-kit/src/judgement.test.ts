@@ -1,5 +1,6 @@
 import { createFault } from "@ringrift/protocol";
-import { checkReportSchema, clip, maxReadingsPerCheck } from "@ringrift/protocol/internal";
+import { clip, maxReadingsPerCheck } from "@ringrift/protocol/internal";
+import { checkReportSchema } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { byteText, conclude, type Judgement, type Measure, percent, toFinding } from "./judgement.ts";
 

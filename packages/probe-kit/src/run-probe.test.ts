@@ -1,4 +1,4 @@
-import { checkReportSchema } from "@ringrift/protocol/internal";
+import { checkReportSchema } from "@ringrift/protocol/test-kit";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { Probe, ProbeOutcome } from "./probe.ts";
 import { ProbeError } from "./probe-error.ts";

@@ -36,4 +36,15 @@ export function jobOutcome(nodeId: string, endedAt: number, fields: Partial<JobO
     ...fields,
   };
 }
+export { alertRowSchema } from "./api/alerts.ts";
+export type { DrainList } from "./api/drains.ts";
+export { firstRunSchema } from "./api/first-run.ts";
+export { statusMeshSchema } from "./api/mesh.ts";
 export { clusterReliability } from "./api/reliability.test.kit.ts";
+export { drainAdviceOf } from "./faults/action-text.ts";
+export { xidOf } from "./faults/summary-facts.ts";
+export { alertSchema } from "./messages/alert.ts";
+export { checkReportSchema } from "./messages/check-report.ts";
+export { eventId } from "./messages/events.ts";
+export { historyMessageSchema } from "./messages/history-message.ts";
+export { nodeJobSchema } from "./messages/node-job.ts";

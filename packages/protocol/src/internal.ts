@@ -16,7 +16,6 @@ export {
   type AlertMessage,
   alertListSchema,
   alertListSchemaName,
-  alertRowSchema,
   type SilenceList,
   silenceListSchema,
   silenceListSchemaName,
@@ -68,7 +67,6 @@ export {
 } from "./api/daemons.ts";
 export {
   type DrainAnswer,
-  type DrainList,
   drainAnswerSchema,
   drainAnswerSchemaName,
   drainListSchema,
@@ -90,13 +88,7 @@ export {
   type GpuHistory,
   type PastFault,
 } from "./api/fault-history.ts";
-export {
-  type FirstRun,
-  firstRunSchema,
-  type HostAmount,
-  type NamedCheck,
-  type NextStep,
-} from "./api/first-run.ts";
+export type { FirstRun, HostAmount, NamedCheck, NextStep } from "./api/first-run.ts";
 export { type ForgetAnswer, forgetAnswerSchema, forgetSchemaName } from "./api/forget.ts";
 export { gpuHourSchema, gpuHourSchemaName } from "./api/gpu-hour.ts";
 export { type GpuRow, gpuListSchema, gpuListSchemaName } from "./api/gpus.ts";
@@ -125,7 +117,7 @@ export {
 export { liveAlertsSchema } from "./api/live-alerts.ts";
 export { type LiveJob, liveHomeSchema, liveNodePageSchema, liveNodePageSchemaName } from "./api/live-home.ts";
 export type { LiveHost } from "./api/live-host.ts";
-export { maxMeshEntries, type StatusMesh, statusMeshSchema } from "./api/mesh.ts";
+export { maxMeshEntries, type StatusMesh } from "./api/mesh.ts";
 export { jobRasSchema, type RasFinding } from "./api/nccl-ras.ts";
 export { nodeHourSchema, nodeHourSchemaName } from "./api/node-hour.ts";
 export {
@@ -223,7 +215,6 @@ export {
   validationAnswerSchema,
   validationListSchema,
 } from "./api/validations.ts";
-export { drainAdviceOf } from "./faults/action-text.ts";
 export type { JobEffect } from "./faults/cataloged-fault.ts";
 export {
   asksForDrain,
@@ -277,7 +268,7 @@ export {
   memberKindOf,
   sharedWindowSeconds,
 } from "./faults/shared-fault.ts";
-export { gpuIndexOf, xidOf } from "./faults/summary-facts.ts";
+export { gpuIndexOf } from "./faults/summary-facts.ts";
 export { type ActivityVerdict, judgeActivity } from "./health/activity.ts";
 export { errorText } from "./health/errors.ts";
 export { EventSubscribers } from "./health/event-subscribers.ts";
@@ -318,7 +309,7 @@ export {
   readLogLines,
   type UnknownQuestion,
 } from "./messages/agent-question.ts";
-export { type AlertAutomation, alertSchema, firingSeconds, recurrenceDays } from "./messages/alert.ts";
+export { type AlertAutomation, firingSeconds, recurrenceDays } from "./messages/alert.ts";
 export type { Allocation, ClusterAllocations, NodeAllocations } from "./messages/allocations.ts";
 export { type AuditMessage, maxAuditSources } from "./messages/audit-message.ts";
 export {
@@ -329,19 +320,12 @@ export {
 } from "./messages/automation.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
-export {
-  checkReportSchema,
-  maxReadingsPerCheck,
-  maxReasonLength,
-  signalStates,
-  worstSignal,
-} from "./messages/check-report.ts";
+export { maxReadingsPerCheck, maxReasonLength, signalStates, worstSignal } from "./messages/check-report.ts";
 export { type CheckSeries, SeriesPool } from "./messages/check-series.ts";
 export {
   type CloudEvent,
   checkEventData,
   cloudEventSchema,
-  eventId,
   eventSchemas,
   readOccurrence,
   toCloudEvent,
@@ -386,7 +370,6 @@ export type { GpuInventory, InventoryGpu } from "./messages/gpu-inventory.ts";
 export { gpuNumbers } from "./messages/gpu-numbers.ts";
 export {
   type HistoryState,
-  historyMessageSchema,
   maxKnownStarts,
   maxSentEvents,
   type StoredStart,
@@ -432,7 +415,6 @@ export {
   jobOwnerSchema,
   maxEndedJobs,
   maxListedProcesses,
-  nodeJobSchema,
   rememberedJobSchema,
 } from "./messages/node-job.ts";
 export {

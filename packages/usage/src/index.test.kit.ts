@@ -103,3 +103,4 @@ export async function replicate(
     for (const server of servers) server.tick();
   } while (servers.some((server) => server.missing().length > 0));
 }
+export type { Sample } from "./sample/sample.ts";

@@ -8,7 +8,7 @@ export { type ReliabilityQuery, reliabilityReport } from "./reliability/reliabil
 export type { UsageQuery } from "./report/selection.ts";
 export { usageCsv } from "./report/usage-csv.ts";
 export { offenderEvidence, usageReport } from "./report/usage-report.ts";
-export type { NodeSample, Sample } from "./sample/sample.ts";
+export type { NodeSample } from "./sample/sample.ts";
 export { sampleNodes } from "./sample/sample-nodes.ts";
 export { BufferedBlocks } from "./store/buffered-blocks.ts";
 export { readCounters } from "./store/counters.ts";

@@ -1,5 +1,5 @@
 import { createEndpoints, createLoopWatchdog, type EndpointsApp } from "@ringrift/endpoints";
-import { singleTokenPolicy } from "@ringrift/endpoints/internal";
+import { singleTokenPolicy } from "@ringrift/endpoints/test-kit";
 import { HealthCheckResult } from "@ringrift/protocol";
 
 /** An app to which a test adds the routes that it is about. */

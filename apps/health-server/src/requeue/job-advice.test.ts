@@ -1,4 +1,4 @@
-import { jobAdvice } from "@ringrift/jobs/internal";
+import { jobAdvice } from "@ringrift/jobs/test-kit";
 import { type JobAdviceState, planJobAdvice } from "@ringrift/presentation/internal";
 import {
   type AdviceStep,

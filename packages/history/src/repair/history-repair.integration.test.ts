@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import type { HistoryMessage, ListedEvent } from "@ringrift/protocol";
-import { historyMessageSchema } from "@ringrift/protocol/internal";
+import { historyMessageSchema } from "@ringrift/protocol/test-kit";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { EventExchange } from "../event-exchange.ts";
 import { EventLog } from "../event-log.ts";

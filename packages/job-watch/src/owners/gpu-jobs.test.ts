@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { GpuProcessList } from "@ringrift/probe-kit";
 import type { NodeJob } from "@ringrift/protocol";
-import { maxListedProcesses, nodeJobSchema } from "@ringrift/protocol/internal";
+import { maxListedProcesses } from "@ringrift/protocol/internal";
+import { nodeJobSchema } from "@ringrift/protocol/test-kit";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { createGpuJobs } from "./gpu-jobs.ts";
 

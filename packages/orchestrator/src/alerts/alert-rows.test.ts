@@ -1,5 +1,6 @@
 import type { Silence } from "@ringrift/protocol";
-import { alertRowSchema, notificationSchema } from "@ringrift/protocol/internal";
+import { notificationSchema } from "@ringrift/protocol/internal";
+import { alertRowSchema } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { applyProposal, type Proposal, proposalText } from "../decisions/proposal.ts";
 import { readDecisions } from "../decisions/value.ts";

@@ -1,5 +1,6 @@
 import type { OpenFault } from "@ringrift/protocol";
-import { alertSchema, checkEventData, joinGpuFaults } from "@ringrift/protocol/internal";
+import { checkEventData, joinGpuFaults } from "@ringrift/protocol/internal";
+import { alertSchema } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { maxAlerts } from "./alert-limit.ts";
 import { down, fault, heard, timeline, unheard } from "./alerts.test.kit.ts";

@@ -1,7 +1,7 @@
 import type { LinkView } from "@ringrift/mesh";
 import { writeExposition } from "@ringrift/metrics";
 import { HealthCheckResult } from "@ringrift/protocol";
-import { statusMeshSchema } from "@ringrift/protocol/internal";
+import { statusMeshSchema } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { member, meshStatus } from "../mesh-status.test.kit.ts";
 import { meshFamilies, meshView } from "./mesh-view.ts";

@@ -1,6 +1,7 @@
 import type { ProgramRun } from "@ringrift/probe-kit/internal";
 import { bySource, conclusionOf, readCapture, toFinding } from "@ringrift/probe-kit/test-kit";
-import { checkReportSchema, remedyOf } from "@ringrift/protocol/internal";
+import { remedyOf } from "@ringrift/protocol/internal";
+import { checkReportSchema } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { busKey } from "./bus-id.ts";
 import { type GpuObservation, judgeHostGpus } from "./host-gpus.ts";

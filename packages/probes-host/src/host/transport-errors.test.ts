@@ -1,7 +1,8 @@
 import { createHostParts, watchedProbe } from "@ringrift/probe-kit";
 import { startCheck } from "@ringrift/probe-kit/test-kit";
 import type { Fault } from "@ringrift/protocol";
-import { asksForDrain, checkReportSchema } from "@ringrift/protocol/internal";
+import { asksForDrain } from "@ringrift/protocol/internal";
+import { checkReportSchema } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { told, watchedHost } from "./host-files.test.kit.ts";
 import { infinibandCheck } from "./infiniband-probe.ts";

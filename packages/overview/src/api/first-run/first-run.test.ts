@@ -1,6 +1,5 @@
 import type { CheckReport, NodeHealth } from "@ringrift/protocol";
-import { firstRunSchema } from "@ringrift/protocol/internal";
-import { node } from "@ringrift/protocol/test-kit";
+import { firstRunSchema, node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
 import { member } from "../../mesh-status.test.kit.ts";
 import { createHost, lostGpu } from "../../overview.test.kit.ts";
