@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { createDrill, type DrillGpu } from "@ringrift/probes/internal";
 import { type Fault, RingRiftError } from "@ringrift/protocol";
-import { type DrillAnswer, type DrillOrder, drillSchemaName } from "@ringrift/protocol/internal";
+import type { DrillAnswer, DrillOrder } from "@ringrift/protocol/internal";
 
 export interface DrillOptions {
   readonly nodeId: string;
@@ -44,7 +44,7 @@ export function createDrills({ nodeId, gpus, nowSeconds, setFaults }: DrillOptio
       endsAt = nowSeconds() + seconds;
       setFaults([fault]);
       const { subject, summary } = fault;
-      return { schema: drillSchemaName, drill, node: nodeId, subject, summary, kernelLine, seconds };
+      return { schema: "ringrift.drill/1", drill, node: nodeId, subject, summary, kernelLine, seconds };
     },
   };
 }

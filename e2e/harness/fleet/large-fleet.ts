@@ -4,7 +4,6 @@ import { EventLog, LastHour, MemoryStore } from "@ringrift/history";
 import type { MeshStatus } from "@ringrift/mesh";
 import { addLiveRoute, addReadingRoutes, createOverview, type Overview } from "@ringrift/overview";
 import { HealthCheckResult, HealthThresholds, type NodeReport, type OpenFault } from "@ringrift/protocol";
-import { nodeHourSchemaName } from "@ringrift/protocol/internal";
 import { quietMember, quietMesh } from "../cluster/quiet-mesh.ts";
 import { gpuRun } from "../hosts/gpu-run.ts";
 
@@ -66,7 +65,7 @@ export async function startLargeFleet(nodes: number, nodesPerRack = 40): Promise
   const lastHour = new LastHour();
   app.get("/v1/nodes/:id/hour", ({ req, json }) =>
     json({
-      schema: nodeHourSchemaName,
+      schema: "ringrift.node-hour/1",
       ...lastHour.of(req.param("id"), nowSeconds(), Number(req.query("since") ?? 0)),
     }),
   );

@@ -1,6 +1,6 @@
 // core: pure
 import type { GpuList, GpuStatus, NodeHealth } from "@ringrift/protocol";
-import { type GpuRow, gpuListSchemaName, jobOwnerOf } from "@ringrift/protocol/internal";
+import { type GpuRow, jobOwnerOf } from "@ringrift/protocol/internal";
 
 /** Every GPU of every node, with its last values and its last error. */
 export function composeGpus(
@@ -9,7 +9,7 @@ export function composeGpus(
 ): GpuList {
   const agents = nodes.filter((node) => node.role === "agent" && node.retired === null);
   return {
-    schema: gpuListSchemaName,
+    schema: "ringrift.gpus/1",
     gpus: agents.flatMap((node) => (node.gpus ?? []).map((gpu) => gpuRow(node, gpu, nowSeconds))),
     unknownNodes: agents.filter((node) => node.gpus === null).map((node) => node.id),
     timestamp: wallSeconds,

@@ -8,7 +8,6 @@ import {
   type ResourceAmount,
   type ResourceGroup,
   type ResourceRemark,
-  resourceListSchemaName,
 } from "@ringrift/protocol/internal";
 import { countedAgents, gpuCounts, overloaded, takesWork, underutilized } from "./resources.ts";
 
@@ -39,7 +38,7 @@ export function composeResources(facts: ResourceFacts): ResourceList {
   const sorted = others.sort((a, b) => b.gpus.total - a.gpus.total || b.nodes.total - a.nodes.total);
   const usable = uses.filter(({ isUsable }) => isUsable);
   return {
-    schema: resourceListSchemaName,
+    schema: "ringrift.resources/1",
     groups: [...(everything === undefined ? [] : [everything]), ...sorted.slice(0, maxGroups)],
     omittedGroups: Math.max(0, sorted.length - maxGroups),
     idleNodes: usable.flatMap((use) => remark(use, whyIdle(use, facts))),

@@ -15,7 +15,6 @@ import {
   faultSeverities,
   isSameFault,
   type JobNode,
-  jobListSchemaName,
   jobOwnerOf,
   jobText,
   joinGpuFaults,
@@ -65,7 +64,7 @@ export function composeJobs(
       else known.push(part);
     }
   return {
-    schema: jobListSchemaName,
+    schema: "ringrift.jobs/1",
     jobs: [...parts]
       .map(([key, all]) => {
         const own = ofLastAttempt(all, wallSeconds - nowSeconds);

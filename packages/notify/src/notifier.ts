@@ -1,5 +1,5 @@
 import type { ReceiverSettings, ReceiverTest } from "@ringrift/protocol";
-import { isOwnerReceiver, receiverTestSchemaName } from "@ringrift/protocol/internal";
+import { isOwnerReceiver } from "@ringrift/protocol/internal";
 import { AlertListSender } from "./alert-list-sender.ts";
 import type { Message } from "./message.ts";
 import { MessageSender, type Outbox } from "./message-sender.ts";
@@ -165,7 +165,7 @@ export class Notifier {
     const { type, settings } = item;
     const from = this.#nowMs();
     const result = (ok: boolean, answer: string, advice = ""): ReceiverTest => ({
-      schema: receiverTestSchemaName,
+      schema: "ringrift.receiver-test/1",
       receiver: name,
       ok,
       answer,

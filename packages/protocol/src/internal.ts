@@ -15,10 +15,8 @@ export {
   type AlertList,
   type AlertMessage,
   alertListSchema,
-  alertListSchemaName,
   type SilenceList,
   silenceListSchema,
-  silenceListSchemaName,
 } from "./api/alerts.ts";
 export { type ArrayOutcome, arrayIdOf, arrayOutcomes, singleJobId } from "./api/array-tasks.ts";
 export {
@@ -41,13 +39,10 @@ export { baselineVersion, isBeforeBaseline } from "./api/baseline.ts";
 export {
   type AcceptAnswer,
   acceptAnswerSchema,
-  acceptSchemaName,
   type LeaderAnswer,
   leaderAnswerSchema,
-  leaderSchemaName,
   type MemberList,
   memberListSchema,
-  memberListSchemaName,
   type RetirementAnswer,
   retirementAnswerSchema,
 } from "./api/cluster.ts";
@@ -58,41 +53,25 @@ export {
   type DaemonLogsAnswer,
   daemonAnswerSchema,
   daemonListSchema,
-  daemonListSchemaName,
   daemonLogLineSchema,
   daemonLogsSchema,
-  daemonLogsSchemaName,
-  daemonSchemaName,
   type StatusDaemon,
 } from "./api/daemons.ts";
-export {
-  type DrainAnswer,
-  drainAnswerSchema,
-  drainAnswerSchemaName,
-  drainListSchema,
-  drainListSchemaName,
-} from "./api/drains.ts";
-export {
-  type DrillAnswer,
-  type DrillOrder,
-  drillAnswerSchema,
-  drillOrderSchema,
-  drillSchemaName,
-} from "./api/drill.ts";
+export { type DrainAnswer, drainAnswerSchema, drainListSchema } from "./api/drains.ts";
+export { type DrillAnswer, type DrillOrder, drillAnswerSchema, drillOrderSchema } from "./api/drill.ts";
 export type { ElectionStatus } from "./api/election.ts";
-export { type EventList, eventListSchema, eventListSchemaName, listedEventSchema } from "./api/events.ts";
+export { type EventList, eventListSchema, listedEventSchema } from "./api/events.ts";
 export {
   type FaultHistory,
   faultHistorySchema,
-  faultHistorySchemaName,
   type GpuHistory,
   type PastFault,
 } from "./api/fault-history.ts";
 export type { FirstRun, HostAmount, NamedCheck, NextStep } from "./api/first-run.ts";
-export { type ForgetAnswer, forgetAnswerSchema, forgetSchemaName } from "./api/forget.ts";
-export { gpuHourSchema, gpuHourSchemaName } from "./api/gpu-hour.ts";
-export { type GpuRow, gpuListSchema, gpuListSchemaName } from "./api/gpus.ts";
-export { historyAnswerSchema, historySchemaName } from "./api/history.ts";
+export { type ForgetAnswer, forgetAnswerSchema } from "./api/forget.ts";
+export { gpuHourSchema } from "./api/gpu-hour.ts";
+export { type GpuRow, gpuListSchema } from "./api/gpus.ts";
+export { historyAnswerSchema } from "./api/history.ts";
 export type { InventoryEntry, InventoryGroup, NodeInventory } from "./api/inventory.ts";
 export type { JobArray } from "./api/job-array.ts";
 export {
@@ -101,10 +80,9 @@ export {
   type JobPoint,
   type JobRank,
   jobDetailSchema,
-  jobDetailSchemaName,
 } from "./api/job-detail.ts";
 export { type JobRequeueAnswer, jobRequeueAnswerSchema, type RequeueCoverage } from "./api/job-requeue.ts";
-export { type JobMotion, type JobNode, jobListSchema, jobListSchemaName } from "./api/jobs.ts";
+export { type JobMotion, type JobNode, jobListSchema } from "./api/jobs.ts";
 export {
   type LiveGpu,
   type LiveHandling,
@@ -115,25 +93,17 @@ export {
   liveSummarySchema,
 } from "./api/live.ts";
 export { liveAlertsSchema } from "./api/live-alerts.ts";
-export { type LiveJob, liveHomeSchema, liveNodePageSchema, liveNodePageSchemaName } from "./api/live-home.ts";
+export { type LiveJob, liveHomeSchema, liveNodePageSchema } from "./api/live-home.ts";
 export type { LiveHost } from "./api/live-host.ts";
 export { maxMeshEntries, type StatusMesh } from "./api/mesh.ts";
 export { jobRasSchema, type RasFinding } from "./api/nccl-ras.ts";
-export { nodeHourSchema, nodeHourSchemaName } from "./api/node-hour.ts";
-export {
-  type NodeDetail,
-  nodeDetailSchema,
-  nodeDetailSchemaName,
-  nodeListSchema,
-  nodeListSchemaName,
-  type StatusNode,
-} from "./api/nodes.ts";
-export { type JobDiagnosis, pastJobListSchema, pastJobListSchemaName } from "./api/past-jobs.ts";
+export { nodeHourSchema } from "./api/node-hour.ts";
+export { type NodeDetail, nodeDetailSchema, nodeListSchema, type StatusNode } from "./api/nodes.ts";
+export { type JobDiagnosis, pastJobListSchema } from "./api/past-jobs.ts";
 export {
   gateAnswerSchema,
   type PipelineAnswer,
   pipelineAnswerSchema,
-  pipelineSchemaName,
   type StatusPipeline,
   type StatusStage,
   stageRecordedSchema,
@@ -143,10 +113,8 @@ export {
   type ReceiverList,
   receiverKindsSchema,
   receiverListSchema,
-  receiverListSchemaName,
   receiverSettingsSchema,
   receiverTestSchema,
-  receiverTestSchemaName,
 } from "./api/receivers.ts";
 export {
   type Reliability,
@@ -155,14 +123,12 @@ export {
   type ReliabilityPeriod,
   type ReliabilityRow,
   reliabilitySchema,
-  reliabilitySchemaName,
 } from "./api/reliability.ts";
 export {
   type ResourceAmount,
   type ResourceGroup,
   type ResourceRemark,
   resourceListSchema,
-  resourceListSchemaName,
 } from "./api/resources.ts";
 export {
   credentialTypes,
@@ -171,19 +137,16 @@ export {
   type Revocations,
   type RevokedNode,
   revocationAnswerSchema,
-  revocationSchemaName,
 } from "./api/revocation.ts";
-export { type RuleTest, type RuleTestNode, ruleTestSchema, ruleTestSchemaName } from "./api/rule-test.ts";
+export { type RuleTest, type RuleTestNode, ruleTestSchema } from "./api/rule-test.ts";
 export { type SearchHit, type SearchResults, searchResultsSchema } from "./api/search.ts";
-export { type ServerRow, type ServersAnswer, serversAnswerSchema, serversSchemaName } from "./api/servers.ts";
+export { type ServerRow, type ServersAnswer, serversAnswerSchema } from "./api/servers.ts";
 export { type Session, sessionSchema } from "./api/session.ts";
 export type { SetupNote } from "./api/setup-note.ts";
 export {
   type JobStacks,
   jobStacksSchema,
-  jobStacksSchemaName,
   type NodeStacks,
-  nodeStacksSchemaName,
   type StackFrame,
   type StackProcess,
   stackLimits,
@@ -198,7 +161,6 @@ export {
   type UsageNote,
   type UsageRow,
   usageSchema,
-  usageSchemaName,
 } from "./api/usage.ts";
 export {
   minReliabilitySample,

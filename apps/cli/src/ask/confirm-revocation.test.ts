@@ -1,5 +1,4 @@
 import { RingRiftError } from "@ringrift/protocol";
-import { revocationSchemaName } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { confirmRevocation } from "./confirm-revocation.ts";
 
@@ -18,7 +17,7 @@ it.each([
       const cause = remaining.shift();
       if (cause !== undefined) throw new RingRiftError("Rejected.", { code: "REFUSED", cause });
       return {
-        schema: revocationSchemaName,
+        schema: "ringrift.revocation/1",
         node: "gpu-1",
         revoked: null,
         changed: true,

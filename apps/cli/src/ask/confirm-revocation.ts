@@ -1,5 +1,5 @@
 import { RingRiftError } from "@ringrift/protocol";
-import { type RevocationAnswer, revocationSchemaName } from "@ringrift/protocol/internal";
+import type { RevocationAnswer } from "@ringrift/protocol/internal";
 
 const maxAttempts = 3;
 
@@ -20,7 +20,13 @@ export async function confirmRevocation(
     } catch (error) {
       const code = error instanceof RingRiftError ? error.cause : null;
       if (code === "NOT_REVOKED" && wasRevoked && unconfirmed !== undefined)
-        return { schema: revocationSchemaName, node, revoked: null, changed: true, rotationRequired: false };
+        return {
+          schema: "ringrift.revocation/1",
+          node,
+          revoked: null,
+          changed: true,
+          rotationRequired: false,
+        };
       // A later error may say that nothing was changed, which is not known for the earlier attempt.
       if (code !== "NOT_AGREED") throw unconfirmed ?? error;
       unconfirmed = error;

@@ -1,4 +1,4 @@
-import { type GpuRow, gpuListSchemaName } from "@ringrift/protocol/internal";
+import type { GpuRow } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { onTerminal, ringrift, SmallServer } from "../cli.test.kit.ts";
 
@@ -24,7 +24,7 @@ const gpus = Array.from(
 );
 const server = new SmallServer((_, response) => {
   response.end(
-    JSON.stringify({ schema: gpuListSchemaName, gpus, unknownNodes: [], timestamp: 1_800_000_000 }),
+    JSON.stringify({ schema: "ringrift.gpus/1", gpus, unknownNodes: [], timestamp: 1_800_000_000 }),
   );
 });
 beforeAll(async () => {

@@ -1,5 +1,4 @@
 import type { JobRow, PastJob } from "@ringrift/protocol";
-import { jobListSchemaName, pastJobListSchemaName } from "@ringrift/protocol/internal";
 import { afterEach, expect, it } from "vitest";
 import { ringrift, SmallServer, StartedCli } from "../cli.test.kit.ts";
 
@@ -46,8 +45,8 @@ async function serverWith(answers: Readonly<Record<string, object | "hangs">>): 
   servers.push(server);
   return await server.start();
 }
-const jobs = { schema: jobListSchemaName, jobs: [running], unknownNodes: [], timestamp: now };
-const ended = { schema: pastJobListSchemaName, jobs: [past], truncated: false, timestamp: now };
+const jobs = { schema: "ringrift.jobs/1", jobs: [running], unknownNodes: [], timestamp: now };
+const ended = { schema: "ringrift.past-jobs/1", jobs: [past], truncated: false, timestamp: now };
 
 it("shows the nodes of a job without details", async () => {
   const server = await serverWith({ "/v1/jobs": jobs });

@@ -1,4 +1,4 @@
-import { nodeDetailSchemaName, unknownFacts } from "@ringrift/protocol/internal";
+import { unknownFacts } from "@ringrift/protocol/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { nodesResponse, ringrift, SmallServer } from "../cli.test.kit.ts";
 import { fault, node } from "../status.test.kit.ts";
@@ -20,7 +20,7 @@ async function runbookLines(hasPage: (path: string) => boolean): Promise<readonl
   const server = new SmallServer(({ url = "" }, response) => {
     if (url === "/v1/nodes") return void response.end(nodesResponse);
     if (url === "/v1/nodes/gpu-7")
-      response.end(JSON.stringify({ schema: nodeDetailSchemaName, node: shown, drain: null, advice: [] }));
+      response.end(JSON.stringify({ schema: "ringrift.node/1", node: shown, drain: null, advice: [] }));
     else response.writeHead(hasPage(url) ? 200 : 404).end();
   });
   await server.start();

@@ -1,4 +1,4 @@
-import { nodeListSchemaName, nodeStates } from "@ringrift/protocol/internal";
+import { nodeStates } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ringrift, SmallServer } from "../cli.test.kit.ts";
 import { node } from "../status.test.kit.ts";
@@ -15,7 +15,7 @@ const summary = {
 };
 let nodes: readonly object[] = [];
 const server = new SmallServer((_, response) => {
-  response.end(JSON.stringify({ schema: nodeListSchemaName, nodes, drains: [], summary, timestamp: 0 }));
+  response.end(JSON.stringify({ schema: "ringrift.nodes/1", nodes, drains: [], summary, timestamp: 0 }));
 });
 beforeAll(async () => {
   await server.start();

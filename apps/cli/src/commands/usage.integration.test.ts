@@ -1,4 +1,3 @@
-import { jobListSchemaName, pastJobListSchemaName } from "@ringrift/protocol/internal";
 import { clusterReliability, clusterUsage, idleJobUsage, sweepArray } from "@ringrift/protocol/test-kit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ringrift, SmallServer } from "../cli.test.kit.ts";
@@ -6,7 +5,7 @@ import { ringrift, SmallServer } from "../cli.test.kit.ts";
 const csv = "user,gpu_hours\r\nanna,40\r\n";
 const period = "from=1793577600&to=1793664000&price=2";
 const job = { kind: "slurm", id: "1", name: "", user: null, command: "", startedAt: null, endedAt: null };
-const noJobs = { schema: pastJobListSchemaName, jobs: [], truncated: false, timestamp: 0 };
+const noJobs = { schema: "ringrift.past-jobs/1", jobs: [], truncated: false, timestamp: 0 };
 const responses: Readonly<Record<string, object>> = {
   [`/v1/usage?${period}`]: clusterUsage,
   "/v1/usage/reliability?limit=1000": clusterReliability,
@@ -17,7 +16,7 @@ const responses: Readonly<Record<string, object>> = {
   "/v1/past-jobs?job=7&limit=50": { ...noJobs, array: sweepArray },
   "/v1/past-jobs?job=slurm%3A7&limit=50": noJobs,
   "/v1/jobs": {
-    schema: jobListSchemaName,
+    schema: "ringrift.jobs/1",
     jobs: [{ ...job, gpus: 8, memoryBytes: null, nodes: [], progress: null }],
     unknownNodes: [],
     timestamp: 0,

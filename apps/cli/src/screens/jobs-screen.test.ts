@@ -1,5 +1,5 @@
 import type { JobList, JobProgress, JobRow } from "@ringrift/protocol";
-import { type JobNode, jobListSchemaName } from "@ringrift/protocol/internal";
+import type { JobNode } from "@ringrift/protocol/internal";
 import { describe, expect, it, vi } from "vitest";
 import { jobScreen, jobsScreen } from "./jobs-screen.ts";
 
@@ -28,7 +28,7 @@ const row = (fields: Partial<JobRow>): JobRow => ({
   ...fields,
 });
 const screen = (jobs: readonly JobRow[], fields: Partial<JobList> = {}, more = 0): string[] =>
-  jobsScreen({ schema: jobListSchemaName, jobs, unknownNodes: [], timestamp: now, ...fields }, more)
+  jobsScreen({ schema: "ringrift.jobs/1", jobs, unknownNodes: [], timestamp: now, ...fields }, more)
     .split("\n")
     .map((line) => line.replaceAll(/ {2,}/g, " | "));
 

@@ -1,6 +1,6 @@
 import { describeElection } from "@ringrift/presentation/internal";
 import type { StatusMember } from "@ringrift/protocol";
-import { leaderSchemaName, memberListSchemaName, type StatusMesh } from "@ringrift/protocol/internal";
+import type { StatusMesh } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { leaderScreen, membersScreen } from "./mesh-screens.ts";
 
@@ -41,14 +41,14 @@ describe("the screen of the members", () => {
     const members: StatusMember[] = [
       { ...member, reason: "silent", unreachableFrom: [], accusers: [], retired },
     ];
-    const list = { schema: memberListSchemaName, members, ageSeconds: 0, mesh };
+    const list = { schema: "ringrift.members/1" as const, members, ageSeconds: 0, mesh };
     expect(membersScreen(list)).toMatch(/^gpu-1 +agent +○ down, retired /m);
   });
 
   it("says who misses a member and why, and who was refused", () => {
     const member = { id: "gpu-1", role: "agent", link: "down", lastSeenSeconds: 9, version: "1.2" } as const;
     const screen = membersScreen({
-      schema: memberListSchemaName,
+      schema: "ringrift.members/1" as const,
       members: [
         { ...member, reason: "heartbeats stopped", unreachableFrom: ["server-1", "server-2"], accusers: [] },
       ],
@@ -68,7 +68,7 @@ describe("the screen of the leader", () => {
     const cluster = { leaderId: "server-1", epoch: "2.5", elector: "etcd", quorum, ageSeconds: 0 };
     const election = describeElection(cluster);
     return leaderScreen(
-      { schema: leaderSchemaName, ...cluster, election, mesh: { ...mesh, agreed } },
+      { schema: "ringrift.leader/1" as const, ...cluster, election, mesh: { ...mesh, agreed } },
       "server-1",
     );
   };

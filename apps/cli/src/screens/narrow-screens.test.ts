@@ -71,10 +71,18 @@ it.each([
   ["node", () => nodeScreen({ node: health, drain, advice: [] }, false)],
   ["node --all", () => nodeScreen({ node: health, drain, advice: [] }, true)],
   ["nodes", () => nodesTable([node(name, { state: "unhealthy", reasons: [summary] })], { drains: [drain] })],
-  ["gpus", () => gpusScreen({ schema: "", gpus: [gpu], unknownNodes: [name, name], timestamp: now }, "")],
+  [
+    "gpus",
+    () =>
+      gpusScreen({ schema: "ringrift.gpus/1", gpus: [gpu], unknownNodes: [name, name], timestamp: now }, ""),
+  ],
   [
     "alerts",
-    () => alertsScreen({ schema: "", alerts: [alert], timestamp: now }, { open: [alert], more: "" }),
+    () =>
+      alertsScreen(
+        { schema: "ringrift.alerts/1", alerts: [alert], timestamp: now },
+        { open: [alert], more: "" },
+      ),
   ],
   ["events", () => eventLine(event)],
 ])("ringrift %s fits into 80 columns with long names and texts, and names the node in full", (_, show) => {

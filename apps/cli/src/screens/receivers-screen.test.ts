@@ -20,7 +20,7 @@ const slack: ReceiverRow = {
 
 function list(...receivers: readonly ReceiverRow[]): ReceiverList {
   return {
-    schema: "ringrift.receivers/1",
+    schema: "ringrift.receivers/1" as const,
     receivers,
     headline: { tone: "ok", title: "", text: "" },
     timestamp: 0,
@@ -61,7 +61,12 @@ it("A new receiver that Alertmanager replaces is said to be off", () => {
 });
 
 it("A test message shows what the receiver answered, without its control characters", () => {
-  const test = { schema: "", receiver: "slack", sender: "coord-1", milliseconds: 12 };
+  const test = {
+    schema: "ringrift.receiver-test/1" as const,
+    receiver: "slack",
+    sender: "coord-1",
+    milliseconds: 12,
+  };
   expect(receiverTestText({ ...test, ok: true, answer: "200 ok" })).toBe(
     "● Test notification delivered to slack in 12 ms: 200 ok. Sent by coord-1.",
   );

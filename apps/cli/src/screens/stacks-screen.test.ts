@@ -1,4 +1,4 @@
-import { type JobStacks, jobStacksSchemaName } from "@ringrift/protocol/internal";
+import type { JobStacks } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { stacksScreen } from "./stacks-screen.ts";
 
@@ -16,7 +16,7 @@ const stackIn = (name: string) => ({
 
 it("lists each group with its ranks, then everything that is missing", () => {
   const stacks: JobStacks = {
-    schema: jobStacksSchemaName,
+    schema: "ringrift.job-stacks/1",
     job: { kind: "slurm", id: "7", name: "", user: null },
     groups: [
       { ...stackIn("load"), processes: [rankOf(1)], omittedFrames: 2 },

@@ -59,7 +59,7 @@ class Operator {
 
   hear(fields: Partial<StatusDocument> = {}, listed: readonly GpuRow[] = gpus): this {
     const status = statusOf({ headline, nodes, ...fields });
-    const list = { schema: "ringrift.gpus/1", gpus: listed, unknownNodes: [], timestamp: now };
+    const list = { schema: "ringrift.gpus/1" as const, gpus: listed, unknownNodes: [], timestamp: now };
     this.#state = showView(this.#state, composeView(status, list, now));
     return this;
   }

@@ -2,7 +2,7 @@ import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { operatorName, pastSeconds } from "@ringrift/endpoints/internal";
 import { operatorSchema, type Proposal, reasonSchema } from "@ringrift/orchestrator/internal";
 import { type Acknowledgement, type AlertRow, RingRiftError } from "@ringrift/protocol";
-import { type AlertList, alertListSchema, alertListSchemaName } from "@ringrift/protocol/internal";
+import { type AlertList, alertListSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/proposals.ts";
 import { type AlertSelection, selectAlerts, selectedIds } from "./incident-members.ts";
@@ -32,7 +32,7 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
     ALERT_NOT_OPEN: { status: 404, title: "Alert not found" },
   });
   const listOf = (rows: readonly AlertRow[]): AlertList => ({
-    schema: alertListSchemaName,
+    schema: "ringrift.alerts/1",
     alerts: rows,
     timestamp: wallSeconds(),
   });

@@ -15,7 +15,6 @@ import {
   type SilenceList,
   silencedNodes,
   silenceListSchema,
-  silenceListSchemaName,
 } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/proposals.ts";
@@ -84,7 +83,7 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
   const listOf = (found: readonly Silence[]): SilenceList => {
     const timestamp = parts.wallSeconds();
     const counted = countSilenced(found, parts.alerts() ?? refuseUnknownAlerts(), parts.nodes(), timestamp);
-    return { schema: silenceListSchemaName, silences: counted, timestamp };
+    return { schema: "ringrift.silences/1", silences: counted, timestamp };
   };
 
   addRoute("GET /v1/silences", {

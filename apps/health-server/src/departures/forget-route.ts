@@ -7,7 +7,6 @@ import {
   expandNodeList,
   type ForgetAnswer,
   forgetAnswerSchema,
-  forgetSchemaName,
   matchNodes,
 } from "@ringrift/protocol/internal";
 import { z } from "zod";
@@ -61,7 +60,7 @@ export function addForgetRoute(app: EndpointsApp, parts: ForgetParts): void {
       const selection = select(body, parts.overview);
       const isChange = !body.dryRun && selection.forgotten.length > 0;
       const outcome = isChange ? await forget(selection, body, parts) : selection;
-      return { schema: forgetSchemaName, dryRun: body.dryRun, ...outcome };
+      return { schema: "ringrift.forget/1", dryRun: body.dryRun, ...outcome };
     },
   });
 }

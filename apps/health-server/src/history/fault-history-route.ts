@@ -3,12 +3,7 @@ import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { unknownNode } from "@ringrift/overview/internal";
 import type { AlertRow } from "@ringrift/protocol";
-import {
-  faultHistorySchema,
-  faultHistorySchemaName,
-  gpuIdentities,
-  isShareable,
-} from "@ringrift/protocol/internal";
+import { faultHistorySchema, gpuIdentities, isShareable } from "@ringrift/protocol/internal";
 import { offenderEvidence, type UsageStore } from "@ringrift/usage/internal";
 import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";
 import { groupFaults, type HistoryAlert } from "./fault-history.ts";
@@ -72,7 +67,7 @@ export function addFaultHistoryRoute(
       const times = [...alerts.map(({ since }) => since), ...[...oldest, ...records].map(({ time }) => time)];
       const incomplete = [resolved.incomplete, evidence === undefined && noUsage].filter(Boolean).join(" ");
       return {
-        schema: faultHistorySchemaName,
+        schema: "ringrift.fault-history/1" as const,
         since: Math.max(start, Math.min(now, ...times)),
         ...groupFaults(alerts, records, gpuIdentities(node?.gpus ?? [])),
         repeatOffender: evidence ?? null,

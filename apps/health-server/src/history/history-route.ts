@@ -2,14 +2,7 @@ import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { pastSeconds, QueryError } from "@ringrift/endpoints/internal";
 import type { LastHour, SqliteStore } from "@ringrift/history";
 import { clusterSeries, nodeSeries } from "@ringrift/history/internal";
-import {
-  gpuHourSchema,
-  gpuHourSchemaName,
-  historyAnswerSchema,
-  historySchemaName,
-  nodeHourSchema,
-  nodeHourSchemaName,
-} from "@ringrift/protocol/internal";
+import { gpuHourSchema, historyAnswerSchema, nodeHourSchema } from "@ringrift/protocol/internal";
 import { droppedNote } from "../storage/budget-status.ts";
 import type { DiskBudget } from "../storage/disk-budget.ts";
 
@@ -41,7 +34,10 @@ export function addHistoryRoute(
       ),
     },
     answers: { 200: nodeHourSchema },
-    handle: ({ id, since }) => ({ schema: nodeHourSchemaName, ...lastHour.of(id, wallSeconds(), since) }),
+    handle: ({ id, since }) => ({
+      schema: "ringrift.node-hour/1" as const,
+      ...lastHour.of(id, wallSeconds(), since),
+    }),
   });
   addRoute("GET /v1/nodes/:id/gpu-hour", {
     does: "Returns per-GPU utilization and temperature of a node for the last hour.",
@@ -49,7 +45,7 @@ export function addHistoryRoute(
     parameters: { id: "Node ID." },
     answers: { 200: gpuHourSchema },
     handle: ({ id: node }) => ({
-      schema: gpuHourSchemaName,
+      schema: "ringrift.gpu-hour/1" as const,
       node,
       gpus: lastHour.gpuMinutes(node, wallSeconds()),
     }),
@@ -75,7 +71,11 @@ export function addHistoryRoute(
         node === undefined ? ["clusterMinute"] : ["nodeMinute", "nodeHour"],
         from,
       );
-      return { schema: historySchemaName, ...(await store.series({ from, to, names, node })), incomplete };
+      return {
+        schema: "ringrift.history/1" as const,
+        ...(await store.series({ from, to, names, node })),
+        incomplete,
+      };
     },
   });
 }

@@ -4,7 +4,7 @@ import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
 import { proposalText } from "@ringrift/orchestrator/internal";
 import type { Overview } from "@ringrift/overview";
-import { type AcceptAnswer, acceptAnswerSchema, acceptSchemaName } from "@ringrift/protocol/internal";
+import { type AcceptAnswer, acceptAnswerSchema } from "@ringrift/protocol/internal";
 import {
   assertAgent,
   decisionRefusals,
@@ -77,7 +77,7 @@ export class BaselineRequests {
         const order = randomBytes(8).toString("hex");
         await propose(this.#parts, { type: "accept", node, order });
         const confirmed = await this.#confirmation(node, order);
-        const response: AcceptAnswer = { schema: acceptSchemaName, node, confirmed };
+        const response: AcceptAnswer = { schema: "ringrift.accept/1", node, confirmed };
         return context.json(response, confirmed ? 200 : 202);
       },
     });

@@ -7,7 +7,6 @@ import {
   type ReceiverList,
   receiverKindsSchema,
   receiverListSchema,
-  receiverListSchemaName,
   receiverSettingsSchema,
   receiverTestSchema,
 } from "@ringrift/protocol/internal";
@@ -47,7 +46,7 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
   const list = (name?: string): ReceiverList => {
     const rows = notifier.rows().map((row) => ({ ...row, isInFile: isInFile(row.name) }));
     return {
-      schema: receiverListSchemaName,
+      schema: "ringrift.receivers/1",
       receivers: rows.filter((row) => name === undefined || row.name === name),
       headline: receiversHeadline(rows),
       timestamp: parts.wallSeconds(),

@@ -2,13 +2,7 @@ import { type EndpointsApp, type Refusals, routeAdder } from "@ringrift/endpoint
 import { operatorName } from "@ringrift/endpoints/internal";
 import { operatorSchema, reasonSchema } from "@ringrift/orchestrator/internal";
 import { type NodeHealth, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
-import {
-  type DrainAnswer,
-  drainAnswerSchema,
-  drainAnswerSchemaName,
-  drainListSchema,
-  drainListSchemaName,
-} from "@ringrift/protocol/internal";
+import { type DrainAnswer, drainAnswerSchema, drainListSchema } from "@ringrift/protocol/internal";
 import type { NodeRef, SchedulerReader } from "@ringrift/scheduler/internal";
 import { z } from "zod";
 import { emptyBody, nodeRefusals } from "../decisions/proposals.ts";
@@ -66,7 +60,7 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
     const now = changed ? await found.in.look(found.name) : found;
     const drain = now?.drain ?? now?.down ?? null;
     if (changed) onChange();
-    return { schema: drainAnswerSchemaName, node, changed, drain: drain && { ...drain, node } };
+    return { schema: "ringrift.drain/1" as const, node, changed, drain: drain && { ...drain, node } };
   };
   let pendingAccess: Promise<readonly (SchedulerAccess | null)[]> | null = null;
   /** Any viewer can request this, and each check starts processes, so concurrent requests share one. */
@@ -85,7 +79,7 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
     role: "viewer",
     answers: { 200: drainListSchema },
     handle: async () => ({
-      schema: drainListSchemaName,
+      schema: "ringrift.drains/1" as const,
       schedulers: await access(),
       drains: [...overview.recovery().drains],
       timestamp: wallSeconds(),
@@ -106,7 +100,7 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
         assertWithinDrainLimit(new Set([...drains.map(({ node }) => node), id, ...others]).size, nodes.size);
       }
       const result = await drainManually(parts, found, { reason, by: operatorName(context, by) });
-      return { schema: drainAnswerSchemaName, node: id, ...result };
+      return { schema: "ringrift.drain/1" as const, node: id, ...result };
     },
   });
   addRoute("POST /v1/nodes/:id/undrain", {

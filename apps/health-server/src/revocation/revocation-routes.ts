@@ -1,9 +1,5 @@
 import { type EndpointsApp, type Refusals, routeAdder } from "@ringrift/endpoints";
-import {
-  type RevocationAnswer,
-  revocationAnswerSchema,
-  revocationSchemaName,
-} from "@ringrift/protocol/internal";
+import { type RevocationAnswer, revocationAnswerSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { decisionRefusals, emptyBody, refusedOrUndecided } from "../decisions/proposals.ts";
 import type { NodeRevocations } from "./node-revocations.ts";
@@ -32,7 +28,7 @@ export function addRevocationRoutes(app: EndpointsApp, revocations: NodeRevocati
     const revoked =
       entry?.isBlocked === true ? { id: node, at: entry.at, credential: entry.credential } : null;
     return {
-      schema: revocationSchemaName,
+      schema: "ringrift.revocation/1",
       node,
       revoked,
       changed: revoked === null || !wasBlocked,

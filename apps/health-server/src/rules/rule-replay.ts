@@ -2,12 +2,7 @@ import type { EventLog, NodeSeriesName, SqliteStore } from "@ringrift/history";
 import type { AlertRule, EventCondition, LabelledNode, ReadingCondition } from "@ringrift/orchestrator";
 import { eventSpans, isAbout, replayAlerts, type Span } from "@ringrift/orchestrator/internal";
 import type { AlertRow, ListedEvent } from "@ringrift/protocol";
-import {
-  alertDelaySeconds,
-  type RuleTest,
-  type RuleTestNode,
-  ruleTestSchemaName,
-} from "@ringrift/protocol/internal";
+import { alertDelaySeconds, type RuleTest, type RuleTestNode } from "@ringrift/protocol/internal";
 import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";
 import { prometheusQuery } from "./prometheus-query.ts";
 import { describeRule, type TestedRule } from "./tested-rule.ts";
@@ -49,7 +44,7 @@ export async function replayRule(
   const total = (value: (node: RuleTestNode) => number): number | null =>
     found.alerts === null ? null : nodes.reduce((sum, node) => sum + value(node), 0);
   return {
-    schema: ruleTestSchemaName,
+    schema: "ringrift.rule-test/1",
     rule: describeRule(tested),
     from: found.from,
     to,

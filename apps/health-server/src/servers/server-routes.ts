@@ -1,6 +1,6 @@
 import { type EndpointsApp, type Refusals, routeAdder } from "@ringrift/endpoints";
 import type { Mesh, MeshStatus } from "@ringrift/mesh";
-import { type ServersAnswer, serversAnswerSchema, serversSchemaName } from "@ringrift/protocol/internal";
+import { type ServersAnswer, serversAnswerSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { emptyBody, refusedOrUndecided } from "../decisions/proposals.ts";
 
@@ -41,7 +41,7 @@ export function addServerRoutes(app: EndpointsApp, { mesh, election, onChange }:
   const addRoute = routeAdder(app, "cluster", refusals);
   const response = (): ServersAnswer => {
     const { leaderId, quorum, servers = [] } = mesh.status();
-    return { schema: serversSchemaName, leaderId, voting: quorum.have, election: election(), servers };
+    return { schema: "ringrift.servers/1", leaderId, voting: quorum.have, election: election(), servers };
   };
   const change = async (requested: Change): Promise<ServersAnswer> => {
     await mesh.changeServers(requested);

@@ -1,6 +1,6 @@
 // core: pure
 import type { JobOwner } from "@ringrift/protocol";
-import { type JobStacks, jobStacksSchemaName, type NodeStacks } from "@ringrift/protocol/internal";
+import type { JobStacks, NodeStacks } from "@ringrift/protocol/internal";
 
 type Group = JobStacks["groups"][number];
 
@@ -33,7 +33,7 @@ export function mergeStacks(job: JobOwner, results: readonly NodeResult[]): JobS
     ...groups.slice(maxGroups).map(({ processes }) => processes.length),
   ];
   return {
-    schema: jobStacksSchemaName,
+    schema: "ringrift.job-stacks/1",
     job,
     groups: groups.slice(0, maxGroups),
     failures: answered.flatMap(({ node, stacks }) =>

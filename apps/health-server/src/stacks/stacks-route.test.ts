@@ -1,6 +1,6 @@
 import { MeshError } from "@ringrift/mesh";
 import type { JobDetail } from "@ringrift/protocol";
-import { jobStacksSchema, type NodeStacks, nodeStacksSchemaName } from "@ringrift/protocol/internal";
+import { jobStacksSchema, type NodeStacks } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addStacksRoute } from "./stacks-route.ts";
@@ -8,7 +8,7 @@ import { addStacksRoute } from "./stacks-route.ts";
 function stacksOf(rank: number, fingerprint: string): NodeStacks {
   const frames = [{ function: fingerprint, file: "train.py", line: 1 }];
   const groups = [{ fingerprint, frames, omittedFrames: 0, processes: [{ pid: 1, rank, isWorker: false }] }];
-  return { schema: nodeStacksSchemaName, groups, failures: [], omittedProcesses: 1 };
+  return { schema: "ringrift.node-stacks/1", groups, failures: [], omittedProcesses: 1 };
 }
 
 /** Job 7 runs on nodes 0, 1 and so on. */

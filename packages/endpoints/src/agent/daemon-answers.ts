@@ -5,8 +5,6 @@ import {
   type DaemonAnswer,
   type DaemonLogLine,
   type DaemonLogsAnswer,
-  daemonLogsSchemaName,
-  daemonSchemaName,
   maxAnswerBytes,
 } from "@ringrift/protocol/internal";
 
@@ -39,13 +37,13 @@ export function describeDaemon(daemons: DaemonManager, name: string): DaemonAnsw
   const health = daemons.getDaemonHealth(name);
   const daemon = daemons.daemons().find((one) => one.name === name);
   if (daemon === undefined) throw new Error(`daemon ${name} has a health result but no record`);
-  return { schema: daemonSchemaName, daemon, health };
+  return { schema: "ringrift.daemon/1", daemon, health };
 }
 
 export function lastLines(daemons: DaemonManager, name: string, count: number): DaemonLogsAnswer {
   const { lines, ...rest } = daemons.logs(name);
   const last = count === 0 ? [] : lines.slice(-count);
-  return { schema: daemonLogsSchemaName, daemon: name, lines: last, ...rest };
+  return { schema: "ringrift.daemon-logs/1", daemon: name, lines: last, ...rest };
 }
 
 /** One message of the mesh takes fewer lines than an agent keeps. */

@@ -2,7 +2,6 @@
 import {
   maxAnswerBytes,
   type NodeStacks,
-  nodeStacksSchemaName,
   type StackFrame,
   type StackProcess,
   singleLine,
@@ -17,7 +16,7 @@ export interface ProcessDump {
 }
 
 export const noStacks: NodeStacks = {
-  schema: nodeStacksSchemaName,
+  schema: "ringrift.node-stacks/1",
   groups: [],
   failures: [],
   omittedProcesses: 0,

@@ -2,12 +2,7 @@ import { type EndpointsApp, routeAdder, wholeNumber } from "@ringrift/endpoints"
 import { QueryError, StreamReaders, seconds, type Waker } from "@ringrift/endpoints/internal";
 import type { EventLog, EventQuery } from "@ringrift/history";
 import type { EventName } from "@ringrift/protocol";
-import {
-  type EventList,
-  eventListSchema,
-  eventListSchemaName,
-  toCloudEvent,
-} from "@ringrift/protocol/internal";
+import { type EventList, eventListSchema, toCloudEvent } from "@ringrift/protocol/internal";
 import type { SSEStreamingApi } from "hono/streaming";
 import { z } from "zod";
 import type { Overview } from "../overview.ts";
@@ -104,7 +99,7 @@ async function listEvents(events: EventLog, query: EventQuery): Promise<EventLis
   const from = after === undefined && found.length > limit ? page[0]?.time : (after ?? 0) / 1000;
   const incomplete = events.coverage.incomplete(Math.max(since ?? 0, from ?? 0));
   return {
-    schema: eventListSchemaName,
+    schema: "ringrift.events/1",
     events: page,
     truncated: found.length > limit,
     ...(incomplete !== undefined && { incomplete }),

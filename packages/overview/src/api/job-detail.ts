@@ -6,7 +6,6 @@ import { partialExitText, restartText } from "@ringrift/presentation/internal";
 import type { AlertRow, GpuStatus, JobDetail, JobProgress } from "@ringrift/protocol";
 import {
   type JobRank,
-  jobDetailSchemaName,
   motionTones,
   type RankPhase,
   type RankWork,
@@ -50,7 +49,7 @@ export function composeJobDetail(parts: JobDetailParts): JobDetail {
   const from = wallSeconds - shownSeconds;
   const state = jobHeadline(parts);
   return {
-    schema: jobDetailSchemaName,
+    schema: "ringrift.job/1",
     job: row,
     ...state,
     headline: {

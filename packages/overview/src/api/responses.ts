@@ -40,7 +40,6 @@ import {
   jobText,
   joinGpuFaults,
   type NodeDetail,
-  pastJobListSchemaName,
   type RevokedNode,
   type ScoreComponent,
 } from "@ringrift/protocol/internal";
@@ -328,7 +327,7 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
       };
       const array = await findJobArray(tracker.history, query, running, timestamp);
       const jobs = await withPlannedAdvice(store, records, query);
-      return { schema: pastJobListSchemaName, jobs, ...found, ...(array && { array }), timestamp };
+      return { schema: "ringrift.past-jobs/1", jobs, ...found, ...(array && { array }), timestamp };
     },
     scanPastJobs: (period, visit) => scanPastJobs(tracker.history, period, tracker.snapshot().isOpen, visit),
     withCauses: (events) => withCauses(tracker.history, events),

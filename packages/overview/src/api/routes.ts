@@ -5,7 +5,6 @@ import { groupInventory, parseInventoryFilter } from "@ringrift/presentation/int
 import { RingRiftError } from "@ringrift/protocol";
 import {
   daemonListSchema,
-  daemonListSchemaName,
   expandNodeList,
   gateAnswerSchema,
   gpuListSchema,
@@ -14,16 +13,11 @@ import {
   jobListSchema,
   jobUser,
   leaderAnswerSchema,
-  leaderSchemaName,
   memberListSchema,
-  memberListSchemaName,
   nodeDetailSchema,
-  nodeDetailSchemaName,
   nodeListSchema,
-  nodeListSchemaName,
   pastJobListSchema,
   pipelineAnswerSchema,
-  pipelineSchemaName,
   resourceListSchema,
   searchResultsSchema,
 } from "@ringrift/protocol/internal";
@@ -96,7 +90,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
       const labeled = overview.nodes({ label });
       const nodes = where === undefined ? labeled : labeled.filter(parseInventoryFilter(where));
       return {
-        schema: nodeListSchemaName,
+        schema: "ringrift.nodes/1" as const,
         ...(by === undefined ? { nodes } : { nodes: [], groups: groupInventory(nodes, by) }),
         label,
         where,
@@ -125,7 +119,16 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
       if (node === null) throw unknownNode(id, overview.identity);
       const advice = overview.advice(node);
       const inventory = node.role === "agent" ? overview.orchestrator.hardware.inventoryOf(node) : undefined;
-      return { schema: nodeDetailSchemaName, node, inventory, drain, repair, schedulable, remedies, advice };
+      return {
+        schema: "ringrift.node/1" as const,
+        node,
+        inventory,
+        drain,
+        repair,
+        schedulable,
+        remedies,
+        advice,
+      };
     },
   });
   addRoute("GET /v1/gpus", {
@@ -214,7 +217,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     does: "Lists the daemons of all nodes.",
     role: "viewer",
     answers: { 200: daemonListSchema },
-    handle: () => ({ schema: daemonListSchemaName, daemons: overview.daemons() }),
+    handle: () => ({ schema: "ringrift.daemons/1" as const, daemons: overview.daemons() }),
   });
   addRoute("GET /v1/leader", {
     does: "Returns the current leader and quorum status.",
@@ -222,7 +225,16 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     answers: { 200: leaderAnswerSchema },
     handle: () => {
       const { leaderId, epoch, elector, quorum, election, ageSeconds, mesh } = overview.cluster();
-      return { schema: leaderSchemaName, leaderId, epoch, elector, quorum, election, ageSeconds, mesh };
+      return {
+        schema: "ringrift.leader/1" as const,
+        leaderId,
+        epoch,
+        elector,
+        quorum,
+        election,
+        ageSeconds,
+        mesh,
+      };
     },
   });
   addRoute("GET /v1/members", {
@@ -232,7 +244,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     handle: () => {
       const { ageSeconds, mesh } = overview.cluster();
       return {
-        schema: memberListSchemaName,
+        schema: "ringrift.members/1" as const,
         members: overview.members(),
         revoked: overview.revoked(),
         ageSeconds,
@@ -244,7 +256,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     does: "Returns the state of the pipeline and its stages.",
     role: "viewer",
     answers: { 200: pipelineAnswerSchema },
-    handle: () => ({ schema: pipelineSchemaName, ...overview.pipeline() }),
+    handle: () => ({ schema: "ringrift.pipeline/1" as const, ...overview.pipeline() }),
   });
   addRoute("GET /v1/pipeline/gate", {
     does: "Training gate: returns whether training should proceed.",

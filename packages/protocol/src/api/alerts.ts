@@ -76,8 +76,7 @@ export const alertRowSchema = faultSchema
 /** One alert as people and scripts see it. */
 export interface AlertRow extends Shape<typeof alertRowSchema> {}
 
-export const alertListSchemaName = "ringrift.alerts/1";
-export const alertListSchema = answer("AlertList", alertListSchemaName, {
+export const alertListSchema = answer("AlertList", "ringrift.alerts/1", {
   alerts: z.array(alertRowSchema).describe("Most severe first."),
   truncated: z.boolean().optional().describe("True if older resolved alerts were omitted."),
   incomplete: incompleteHistory,
@@ -86,8 +85,7 @@ export const alertListSchema = answer("AlertList", alertListSchemaName, {
 /** The answer of `GET /v1/alerts`: open alerts, and with `since` those resolved from then on. */
 export interface AlertList extends Shape<typeof alertListSchema> {}
 
-export const silenceListSchemaName = "ringrift.silences/1";
-export const silenceListSchema = answer("SilenceList", silenceListSchemaName, {
+export const silenceListSchema = answer("SilenceList", "ringrift.silences/1", {
   silences: z.array(
     silenceSchema.extend({ alerts: z.number().describe("Open alerts that currently match the silence.") }),
   ),

@@ -10,6 +10,10 @@ export const incompleteHistory = z
   .describe("Present if the server may lack part of the requested history. States the reason.");
 
 /** An answer of the API, with its name in the API description and the one that it sends itself. */
-export function answer<Fields extends z.ZodRawShape>(id: string, schema: string, fields: Fields) {
+export function answer<Name extends string, Fields extends z.ZodRawShape>(
+  id: string,
+  schema: Name,
+  fields: Fields,
+) {
   return z.object({ schema: z.literal(schema), ...fields }).meta({ id });
 }

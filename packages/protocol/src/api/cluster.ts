@@ -34,13 +34,11 @@ export const statusClusterSchema = z
   .meta({ id: "StatusCluster" });
 export interface StatusCluster extends Shape<typeof statusClusterSchema> {}
 
-export const leaderSchemaName = "ringrift.leader/1";
-export const leaderAnswerSchema = answer("LeaderAnswer", leaderSchemaName, leader);
+export const leaderAnswerSchema = answer("LeaderAnswer", "ringrift.leader/1", leader);
 /** The answer of `GET /v1/leader`. */
 export interface LeaderAnswer extends Shape<typeof leaderAnswerSchema> {}
 
-export const memberListSchemaName = "ringrift.members/1";
-export const memberListSchema = answer("MemberList", memberListSchemaName, {
+export const memberListSchema = answer("MemberList", "ringrift.members/1", {
   members: z.array(statusMemberSchema),
   revoked: z.array(revokedNodeSchema).optional().describe("Revoked nodes. Absent on agents."),
   ...knowledge,
@@ -48,8 +46,7 @@ export const memberListSchema = answer("MemberList", memberListSchemaName, {
 /** The answer of `GET /v1/members`. */
 export interface MemberList extends Shape<typeof memberListSchema> {}
 
-export const acceptSchemaName = "ringrift.accept/1";
-export const acceptAnswerSchema = answer("AcceptAnswer", acceptSchemaName, {
+export const acceptAnswerSchema = answer("AcceptAnswer", "ringrift.accept/1", {
   node: z.string(),
   confirmed: z
     .boolean()
@@ -58,8 +55,7 @@ export const acceptAnswerSchema = answer("AcceptAnswer", acceptSchemaName, {
 /** Whether an agent took the parts that it sees as right. */
 export interface AcceptAnswer extends Shape<typeof acceptAnswerSchema> {}
 
-const retirementSchemaName = "ringrift.retirement/1";
-export const retirementAnswerSchema = answer("RetirementAnswer", retirementSchemaName, {
+export const retirementAnswerSchema = answer("RetirementAnswer", "ringrift.retirement/1", {
   node: z.string(),
   retired: statusRetirementSchema.nullable().describe("Null if the node is not retired."),
   stamp: z.string().describe("Version of the replicated state."),

@@ -16,15 +16,13 @@ export const statusDaemonSchema = daemonHealthSchema
 /** One daemon as its node reported it last; null is unknown. */
 export interface StatusDaemon extends Shape<typeof statusDaemonSchema> {}
 
-export const daemonListSchemaName = "ringrift.daemons/1";
-export const daemonListSchema = answer("DaemonList", daemonListSchemaName, {
+export const daemonListSchema = answer("DaemonList", "ringrift.daemons/1", {
   daemons: z.array(statusDaemonSchema),
 });
 /** The answer of `GET /v1/daemons`. */
 export interface DaemonList extends Shape<typeof daemonListSchema> {}
 
-export const daemonSchemaName = "ringrift.daemon/1";
-export const daemonAnswerSchema = answer("DaemonAnswer", daemonSchemaName, {
+export const daemonAnswerSchema = answer("DaemonAnswer", "ringrift.daemon/1", {
   daemon: daemonHealthSchema,
   health: healthCheckResultSchema,
 });
@@ -43,8 +41,7 @@ export const daemonLogLineSchema = z
 /** One line that a daemon wrote. */
 export interface DaemonLogLine extends Shape<typeof daemonLogLineSchema> {}
 
-export const daemonLogsSchemaName = "ringrift.daemon-logs/1";
-export const daemonLogsSchema = answer("DaemonLogsAnswer", daemonLogsSchemaName, {
+export const daemonLogsSchema = answer("DaemonLogsAnswer", "ringrift.daemon-logs/1", {
   daemon: z.string(),
   lines: z.array(daemonLogLineSchema),
   dropped: z.number().describe("Number of lines evicted from the in-memory buffer."),

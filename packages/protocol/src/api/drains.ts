@@ -27,8 +27,7 @@ const schedulerAccessSchema = z
 /** Whether a server can drain nodes in a job scheduler. */
 export interface SchedulerAccess extends Shape<typeof schedulerAccessSchema> {}
 
-export const drainListSchemaName = "ringrift.drains/1";
-export const drainListSchema = answer("DrainList", drainListSchemaName, {
+export const drainListSchema = answer("DrainList", "ringrift.drains/1", {
   schedulers: z.array(schedulerAccessSchema).describe("Schedulers detected on the responding server."),
   drains: z.array(drainSchema),
   timestamp: z.number(),
@@ -41,8 +40,7 @@ export const drainWarningsSchema = z
   .optional()
   .describe("What can still happen to the drained node, such as a reboot that was already requested.");
 
-export const drainAnswerSchemaName = "ringrift.drain/1";
-export const drainAnswerSchema = answer("DrainAnswer", drainAnswerSchemaName, {
+export const drainAnswerSchema = answer("DrainAnswer", "ringrift.drain/1", {
   node: z.string(),
   changed: z.boolean().describe("False if the node was already in the requested state."),
   drain: drainSchema.nullable().describe("Null if the node is in service."),

@@ -12,8 +12,7 @@ export const drillOrderSchema = z
 /** The body of the calls that begin a drill. */
 export interface DrillOrder extends Shape<typeof drillOrderSchema> {}
 
-export const drillSchemaName = "ringrift.drill/1";
-export const drillAnswerSchema = answer("DrillAnswer", drillSchemaName, {
+export const drillAnswerSchema = answer("DrillAnswer", "ringrift.drill/1", {
   drill,
   /** The alert has this node. */
   node: z.string(),

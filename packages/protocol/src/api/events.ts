@@ -25,8 +25,7 @@ export const listedEventSchema = z
 /** One event and its place in the log of the program that answers. */
 export interface ListedEvent extends Shape<typeof listedEventSchema> {}
 
-export const eventListSchemaName = "ringrift.events/1";
-export const eventListSchema = answer("EventList", eventListSchemaName, {
+export const eventListSchema = answer("EventList", "ringrift.events/1", {
   /** In the order in which this program got them. */
   events: z.array(listedEventSchema),
   truncated: z.boolean().describe("True if `limit` omitted matching events."),

@@ -30,8 +30,7 @@ const gpuHistory = inventoryGpuSchema.extend({
 });
 export interface GpuHistory extends Shape<typeof gpuHistory> {}
 
-export const faultHistorySchemaName = "ringrift.fault-history/1";
-export const faultHistorySchema = answer("FaultHistory", faultHistorySchemaName, {
+export const faultHistorySchema = answer("FaultHistory", "ringrift.fault-history/1", {
   since: z.number().describe("Start of the period covered: the node's oldest stored event."),
   driver: z.string().nullable().describe("The last known driver version."),
   gpus: z.array(gpuHistory).describe("The installed GPUs, and earlier ones that had faults."),

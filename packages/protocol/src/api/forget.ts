@@ -2,8 +2,7 @@ import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 
-export const forgetSchemaName = "ringrift.forget/1";
-export const forgetAnswerSchema = answer("ForgetAnswer", forgetSchemaName, {
+export const forgetAnswerSchema = answer("ForgetAnswer", "ringrift.forget/1", {
   dryRun: z.boolean(),
   forgotten: z.array(z.string()).describe("IDs of the nodes that were forgotten, or would be in a dry run."),
   skipped: z

@@ -3,10 +3,9 @@ import type { Shape } from "../shape.ts";
 
 const minutes = z.array(z.number().nullable());
 
-export const gpuHourSchemaName = "ringrift.gpu-hour/1";
 export const gpuHourSchema = z
   .object({
-    schema: z.literal<string>(gpuHourSchemaName),
+    schema: z.literal("ringrift.gpu-hour/1"),
     node: z.string(),
     gpus: z.array(z.object({ busId: z.string(), use: minutes, celsius: minutes })),
   })

@@ -17,8 +17,7 @@ const row = gpuStatusSchema.extend({
 /** One GPU as its node last reported it. */
 export interface GpuRow extends Shape<typeof row> {}
 
-export const gpuListSchemaName = "ringrift.gpus/1";
-export const gpuListSchema = answer("GpuList", gpuListSchemaName, {
+export const gpuListSchema = answer("GpuList", "ringrift.gpus/1", {
   gpus: z.array(row),
   /** A node without any GPU is in neither list. */
   unknownNodes: z.array(z.string()).describe("Nodes without GPU data."),

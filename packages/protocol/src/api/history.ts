@@ -9,8 +9,7 @@ const series = z.object({
   values: z.array(z.number().nullable()).describe("One average per step, starting at `from`."),
 });
 
-export const historySchemaName = "ringrift.history/1";
-export const historyAnswerSchema = answer("HistoryAnswer", historySchemaName, {
+export const historyAnswerSchema = answer("HistoryAnswer", "ringrift.history/1", {
   from: z.number(),
   to: z.number(),
   stepSeconds: z.number(),

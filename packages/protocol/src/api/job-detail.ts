@@ -61,8 +61,7 @@ const withoutSteps = z.object({
   setup: z.array(adviceStepSchema).describe("Instructions for enabling progress tracking."),
 });
 
-export const jobDetailSchemaName = "ringrift.job/1";
-export const jobDetailSchema = answer("JobDetail", jobDetailSchemaName, {
+export const jobDetailSchema = answer("JobDetail", "ringrift.job/1", {
   job: jobRowSchema,
   headline: z.object({
     tone: z.enum(stateTones),

@@ -134,8 +134,7 @@ export interface JobRow extends Shape<typeof row> {}
 
 export const userFilterSchema = z.string().optional().describe("The `user` filter that was applied.");
 
-export const jobListSchemaName = "ringrift.jobs/1";
-export const jobListSchema = answer("JobList", jobListSchemaName, {
+export const jobListSchema = answer("JobList", "ringrift.jobs/1", {
   jobs: z.array(row),
   user: userFilterSchema,
   unknownNodes: z.array(z.string()).describe("Nodes without job data."),

@@ -50,8 +50,7 @@ export const liveHomeSchema = z
   .meta({ id: "LiveHome", description: "Nodes, jobs and next steps for the dashboard's Overview page." });
 export interface LiveHome extends Shape<typeof liveHomeSchema> {}
 
-export const liveNodePageSchemaName = "ringrift.live-node/1";
-export const liveNodePageSchema = answer("LiveNodePage", liveNodePageSchemaName, {
+export const liveNodePageSchema = answer("LiveNodePage", "ringrift.live-node/1", {
   host: liveHostSchema,
   needs: z.array(liveNeedSchema).describe("One entry per fault, most severe first."),
   /** What is said of a node without a fault that is not well. */

@@ -5,8 +5,7 @@ import { answer } from "./answer.ts";
 const times = z.array(z.number()).describe("Sample timestamps, oldest first.");
 const values = z.array(z.number().nullable());
 
-export const nodeHourSchemaName = "ringrift.node-hour/1";
-export const nodeHourSchema = answer("NodeHour", nodeHourSchemaName, {
+export const nodeHourSchema = answer("NodeHour", "ringrift.node-hour/1", {
   node: z.string(),
   gpus: z
     .array(

@@ -83,8 +83,7 @@ const summary = z.object({
 /** The agents of the cluster in figures. */
 export interface ClusterHealthSummary extends Shape<typeof summary> {}
 
-export const nodeListSchemaName = "ringrift.nodes/1";
-export const nodeListSchema = answer("NodeList", nodeListSchemaName, {
+export const nodeListSchema = answer("NodeList", "ringrift.nodes/1", {
   nodes: z.array(
     statusNodeSchema.extend({
       rack: z.string().optional(),
@@ -106,8 +105,7 @@ export const nodeListSchema = answer("NodeList", nodeListSchemaName, {
 /** The answer of `GET /v1/nodes`. */
 export interface NodeList extends Shape<typeof nodeListSchema> {}
 
-export const nodeDetailSchemaName = "ringrift.node/1";
-export const nodeDetailSchema = answer("NodeDetail", nodeDetailSchemaName, {
+export const nodeDetailSchema = answer("NodeDetail", "ringrift.node/1", {
   node: nodeHealth,
   inventory: nodeInventorySchema.optional(),
   drain: drainSchema.nullable().describe("Null if the node is not drained, or no scheduler is connected."),

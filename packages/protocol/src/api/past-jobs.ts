@@ -60,8 +60,7 @@ const pastJob = jobOwnerSchema.extend({
 /** A job that has ended. */
 export interface PastJob extends Shape<typeof pastJob> {}
 
-export const pastJobListSchemaName = "ringrift.past-jobs/1";
-export const pastJobListSchema = answer("PastJobList", pastJobListSchemaName, {
+export const pastJobListSchema = answer("PastJobList", "ringrift.past-jobs/1", {
   jobs: z.array(pastJob).describe("One entry per attempt, most recent first."),
   user: userFilterSchema,
   truncated: z.boolean().describe("True if older matching jobs may have been omitted."),

@@ -45,9 +45,8 @@ export const statusPipelineSchema = z
 /** Whether the pipeline may run, and its stages. */
 export interface StatusPipeline extends Shape<typeof statusPipelineSchema> {}
 
-export const pipelineSchemaName = "ringrift.pipeline/1";
 export const pipelineAnswerSchema = statusPipelineSchema
-  .extend({ schema: z.literal<string>(pipelineSchemaName) })
+  .extend({ schema: z.literal("ringrift.pipeline/1") })
   .meta({ id: "PipelineAnswer" });
 /** The answer of `GET /v1/pipeline`. */
 export interface PipelineAnswer extends Shape<typeof pipelineAnswerSchema> {}

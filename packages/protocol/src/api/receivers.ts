@@ -69,8 +69,7 @@ const row = receiverSettingsSchema
 /** A receiver, and whether messages reach it. */
 export interface ReceiverRow extends Shape<typeof row> {}
 
-export const receiverListSchemaName = "ringrift.receivers/1";
-export const receiverListSchema = answer("ReceiverList", receiverListSchemaName, {
+export const receiverListSchema = answer("ReceiverList", "ringrift.receivers/1", {
   receivers: z.array(row),
   headline: pageHeadline.describe("Summary of the delivery status of all receivers."),
   replaced: z
@@ -84,8 +83,7 @@ export const receiverListSchema = answer("ReceiverList", receiverListSchemaName,
 /** The answer of `GET /v1/receivers` and of the calls that change the list. It has no secrets. */
 export interface ReceiverList extends Shape<typeof receiverListSchema> {}
 
-export const receiverTestSchemaName = "ringrift.receiver-test/1";
-export const receiverTestSchema = answer("ReceiverTest", receiverTestSchemaName, {
+export const receiverTestSchema = answer("ReceiverTest", "ringrift.receiver-test/1", {
   receiver: z.string(),
   ok: z.boolean(),
   answer: z.string().describe("The receiver's response, or the connection error."),

@@ -1,4 +1,4 @@
-import { type Reliability, type ReliabilityFigures, reliabilitySchemaName } from "./reliability.ts";
+import type { Reliability, ReliabilityFigures } from "./reliability.ts";
 
 const from = 1_793_577_600;
 const day = 86_400;
@@ -47,7 +47,7 @@ const table = (name: string, figures: ReliabilityFigures): Reliability["by"]["ra
 });
 
 export const clusterReliability: Reliability = {
-  schema: reliabilitySchemaName,
+  schema: "ringrift.reliability/1",
   current: { from, to: from + 3 * day, ...enough, ...jobs },
   previous: { from: from - 3 * day, to: from, ...scarce, ...jobs },
   openOutages: 1,

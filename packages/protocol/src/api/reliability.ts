@@ -58,8 +58,7 @@ const breakdown = z
   .meta({ id: "ReliabilityBreakdown" });
 export interface ReliabilityBreakdown extends Shape<typeof breakdown> {}
 
-export const reliabilitySchemaName = "ringrift.reliability/1";
-export const reliabilitySchema = answer("Reliability", reliabilitySchemaName, {
+export const reliabilitySchema = answer("Reliability", "ringrift.reliability/1", {
   current: period.nullable().describe("Null if nothing was recorded."),
   previous: period.nullable().describe("The preceding period of equal length, or as many calendar months."),
   openOutages: z.int().nullable().describe("Nodes that still have a fault. Null unless the period ends now."),

@@ -36,8 +36,7 @@ const remark = z.object({
 /** A node that idles or has too much to do, and why. */
 export interface ResourceRemark extends Shape<typeof remark> {}
 
-export const resourceListSchemaName = "ringrift.resources/1";
-export const resourceListSchema = answer("ResourceList", resourceListSchemaName, {
+export const resourceListSchema = answer("ResourceList", "ringrift.resources/1", {
   groups: z.array(group).describe("The cluster total, followed by the groups, largest first."),
   omittedGroups: z.number().describe("Number of omitted groups."),
   idleNodes: z.array(remark),

@@ -31,8 +31,7 @@ export const revokedNodeSchema = z
   .meta({ id: "RevokedNode" });
 export interface RevokedNode extends Shape<typeof revokedNodeSchema> {}
 
-export const revocationSchemaName = "ringrift.revocation/1";
-export const revocationAnswerSchema = answer("RevocationAnswer", revocationSchemaName, {
+export const revocationAnswerSchema = answer("RevocationAnswer", "ringrift.revocation/1", {
   node: z.string(),
   revoked: revokedNodeSchema.nullable().describe("Null if the node is no longer revoked."),
   changed: z.boolean().describe("False if the node was already revoked."),

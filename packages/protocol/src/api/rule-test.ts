@@ -19,8 +19,7 @@ const ofNode = z.object({
 /** The alerts that a rule would have raised on one node. */
 export interface RuleTestNode extends Shape<typeof ofNode> {}
 
-export const ruleTestSchemaName = "ringrift.rule-test/1";
-export const ruleTestSchema = answer("RuleTest", ruleTestSchemaName, {
+export const ruleTestSchema = answer("RuleTest", "ringrift.rule-test/1", {
   rule: z.string().describe("The parsed condition, or the fault kind."),
   from: z.number(),
   to: z.number(),

@@ -24,8 +24,7 @@ const serverRow = z
   .meta({ id: "ServerRow" });
 export interface ServerRow extends Shape<typeof serverRow> {}
 
-export const serversSchemaName = "ringrift.servers/1";
-export const serversAnswerSchema = answer("ServersAnswer", serversSchemaName, {
+export const serversAnswerSchema = answer("ServersAnswer", "ringrift.servers/1", {
   leaderId: z.string().nullable().describe("Null if there is no leader."),
   voting: z
     .int()

@@ -29,9 +29,8 @@ const stack = z.object({
 });
 const failure = { reason: z.string().max(1000).describe("Why the stack is missing, and the next step.") };
 
-export const nodeStacksSchemaName = "ringrift.node-stacks/1";
 export const nodeStacksSchema = z.object({
-  schema: z.literal(nodeStacksSchemaName),
+  schema: z.literal("ringrift.node-stacks/1"),
   groups: z.array(stack.extend({ processes: z.array(nodeProcess) })),
   failures: z.array(nodeProcess.extend(failure)),
   /** Processes that exceeded the deadline or the size limit. */
@@ -40,8 +39,7 @@ export const nodeStacksSchema = z.object({
 /** An agent's response with the stacks of its part of a job. */
 export interface NodeStacks extends Shape<typeof nodeStacksSchema> {}
 
-export const jobStacksSchemaName = "ringrift.job-stacks/1";
-export const jobStacksSchema = answer("JobStacks", jobStacksSchemaName, {
+export const jobStacksSchema = answer("JobStacks", "ringrift.job-stacks/1", {
   job: jobOwnerSchema,
   groups: z
     .array(stack.extend({ processes: z.array(jobProcess) }))

@@ -1,5 +1,5 @@
 import type { JobArray } from "./job-array.ts";
-import { type Usage, type UsageAmounts, usageSchemaName } from "./usage.ts";
+import type { Usage, UsageAmounts } from "./usage.ts";
 
 const from = Date.UTC(2026, 10, 2) / 1000;
 const none = { unknown: 0, unavailable: 0, free: 0, hung: 0, idle: 0, inUse: 0 };
@@ -20,7 +20,7 @@ const allocation: UsageAmounts = {
 
 /** 100 GPUs for 3.5 hours, of which the second has no records. */
 export const clusterUsage: Usage = {
-  schema: usageSchemaName,
+  schema: "ringrift.usage/1",
   from,
   to: from + 3.5 * 3600,
   price: 2,

@@ -81,8 +81,7 @@ export const usageNoteSchema = z.object({
 });
 export interface UsageNote extends Shape<typeof usageNoteSchema> {}
 
-export const usageSchemaName = "ringrift.usage/1";
-export const usageSchema = answer("Usage", usageSchemaName, {
+export const usageSchema = answer("Usage", "ringrift.usage/1", {
   from: z
     .number()
     .describe(

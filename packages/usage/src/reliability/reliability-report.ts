@@ -1,10 +1,4 @@
-import {
-  durationText,
-  type Reliability,
-  reliabilitySchemaName,
-  type UsageNote,
-  usageClasses,
-} from "@ringrift/protocol/internal";
+import { durationText, type Reliability, type UsageNote, usageClasses } from "@ringrift/protocol/internal";
 import type { NodeProfile } from "../ledger/node-profile.ts";
 import { isPlanned } from "../ledger/outages.ts";
 import { hourSeconds, previousPeriod } from "../ledger/periods.ts";
@@ -37,7 +31,7 @@ export function reliabilityReport(store: UsageStore, query: ReliabilityQuery): P
     const latest = await latestState(await reader(), now);
     const open = latest?.nodes.filter(([, gpus, cause]) => gpus > 0 && cause && !isPlanned(cause.name));
     return {
-      schema: reliabilitySchemaName,
+      schema: "ringrift.reliability/1",
       current: hasRecords ? records.total() : null,
       previous: hasEarlier ? new PeriodRecords(earlierRows, currentProfile).total() : null,
       openOutages: open !== undefined && selection.to >= now ? open.length : null,

@@ -1,10 +1,4 @@
-import {
-  type RepeatOffender,
-  shellWord,
-  type Usage,
-  usageSchemaName,
-  type Verdict,
-} from "@ringrift/protocol/internal";
+import { type RepeatOffender, shellWord, type Usage, type Verdict } from "@ringrift/protocol/internal";
 import { roundBoundary } from "../ledger/periods.ts";
 import { overflowKey, sumOf } from "../ledger/rows.ts";
 import { latestState } from "../store/latest-state.ts";
@@ -37,7 +31,7 @@ export function usageReport(store: UsageStore, query: UsageQuery): Promise<Usage
       ? await sumScope(reader, { from, to, section: "fault", columns: faultColumns })
       : [];
     return {
-      schema: usageSchemaName,
+      schema: "ringrift.usage/1",
       ...selection.recorded,
       price,
       total: total && amountsOf(total, price),

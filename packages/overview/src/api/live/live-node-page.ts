@@ -8,7 +8,6 @@ import {
   joinGpuFaults,
   joinIncidents,
   listConcerns,
-  liveNodePageSchemaName,
 } from "@ringrift/protocol/internal";
 import { namedChecks } from "../first-run/named-checks.ts";
 import { type AlertCardInputs, alertCardOf } from "./alert-card.ts";
@@ -39,7 +38,7 @@ export function composeLiveNodePage(node: NodeHealth, parts: AlertCardInputs & J
   const driver = node.checks.find(({ check }) => check === "gpu")?.details.driverVersion;
   const isOwn = ({ nodes }: JobRow): boolean => nodes.some((on) => on.node === id && on.endedAt === null);
   return {
-    schema: liveNodePageSchemaName,
+    schema: "ringrift.live-node/1",
     host: liveHost(node, wallSeconds),
     needs,
     reasons: faults.length === 0 ? [...node.reasons] : remarks,
