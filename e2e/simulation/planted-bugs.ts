@@ -118,8 +118,8 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     edits: [
       [
         "recovery/src/requeue/open-requeues.ts",
-        "const step = nextStep(intent, job);\n    links",
-        'if (job && intent.stage === "planned") await links.slurm().requeue({ ...job, state: "failed" }); const step = nextStep(intent, job); links',
+        'const step = nextStep(intent, job);\n    links.assertLeader();\n    if (step === "unchanged"',
+        'if (job && intent.stage === "planned") await links.slurm().requeue({ ...job, state: "failed" }); const step = nextStep(intent, job); links.assertLeader(); if (step === "unchanged"',
       ],
     ],
   },
