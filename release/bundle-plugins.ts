@@ -4,7 +4,7 @@ import type { Plugin } from "rolldown";
 
 const root = join(import.meta.dirname, "..");
 export const yamlFile = "./yaml.cjs";
-const packageImport = /await import\("([\w@][^:"]*)"\)/g;
+const packageImport = /await import\(["']([\w@][^:"']*)["']\)/g;
 
 /** A process can outlive its files during an upgrade. A required package is in the importer's chunk, and still evaluated on first use. */
 export const packagesAtOnce: Plugin = {
