@@ -343,7 +343,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: "an unknown kind of election message ends the link",
     file: "../../../protocol/src/messages/frame-codec.ts",
-    edits: [["if (unknownKind !== null)", "if (unknownKind === value)"]],
+    edits: [['if (typeof unknownKind === "string")', "if (unknownKind === value)"]],
   },
 ];
 
