@@ -2,8 +2,10 @@
 
 import type { DrainAnswer } from "../api/drains.ts";
 import type { Drain, Scheduler } from "../messages/recovery.ts";
-import { manualRepairMark } from "../messages/repair-drain.ts";
+import { isManagedDrain, manualRepairMark } from "../messages/repair-drain.ts";
 import { shellWord } from "../untrusted/shell-word.ts";
+
+const notTakenOver = "The drain was not taken over, so automation can still reboot or undrain the node.";
 
 export const schedulerNames: Readonly<Record<Scheduler, string>> = {
   slurm: "Slurm",
@@ -73,7 +75,8 @@ export function drainAnswerText(
   if (order === "undrain")
     return `Still out of service. ${text}${unsilenced ? " Its silence has ended." : ""}`;
   const result = changed ? text : `Already drained; no changes made. ${text}`;
-  return [canceledRepair ? `Repair canceled. ${result}` : result, ...warnings].join("\n");
+  const stillManaged = isManagedDrain(drain) ? [notTakenOver] : [];
+  return [canceledRepair ? `Repair canceled. ${result}` : result, ...stillManaged, ...warnings].join("\n");
 }
 
 /**
