@@ -1,9 +1,12 @@
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer, type RequestListener, type Server } from "node:http";
 import { createServer as createSecureServer } from "node:https";
+import { syncBuiltinESMExports } from "node:module";
 import { type AddressInfo, connect, type Socket } from "node:net";
-import { getCACertificates, setDefaultCACertificates } from "node:tls";
-import { afterEach, expect, it } from "vitest";
+import tls, { getCACertificates, setDefaultCACertificates } from "node:tls";
+import { Worker } from "node:worker_threads";
+import { afterEach, expect, it, vi } from "vitest";
 import { post } from "../post.ts";
 
 const pem = (name: string): string =>
@@ -65,6 +68,38 @@ it("a message with TLS goes through a tunnel, and its receiver does not see the 
   const [receiver, proxy] = [await secureReceiver(), await listening(tunnelling(seen))];
   expect(await send(`https://${receiver}/x?a=1`, `a:b@${proxy}`)).toBe("200 /x?a=1 undefined");
   expect(seen).toEqual([`${receiver} Basic ${btoa("a:b")}`]);
+});
+
+it("a receiver that answers the handshake at once is reached every time", async () => {
+  // In another thread, so that its answer can arrive before this one has handed the socket to the request.
+  const code = `
+    const { parentPort, workerData } = require("node:worker_threads");
+    const receiver = require("node:https").createServer(workerData, (_, response) => response.end());
+    const proxy = require("node:http").createServer().on("connect", (_, socket) => {
+      socket.write("HTTP/1.1 200 OK\\r\\n\\r\\n");
+      receiver.emit("connection", socket);
+    });
+    proxy.listen(0, "127.0.0.1", () => parentPort.postMessage(proxy.address().port));`;
+  const worker = new Worker(code, {
+    eval: true,
+    workerData: { cert: pem("server-1"), key: pem("server-1-key") },
+  });
+  closing.push(() => void worker.terminate());
+  const [port] = await once(worker, "message");
+  setDefaultCACertificates([pem("authority")]);
+  const { connect: startTls } = tls;
+  vi.spyOn(tls, "connect").mockImplementation((...args: unknown[]) => {
+    const socket = Reflect.apply(startTls, tls, args);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+    return socket;
+  });
+  syncBuiltinESMExports();
+  closing.push(() => {
+    vi.restoreAllMocks();
+    syncBuiltinESMExports();
+  });
+  for (let count = 0; count < 3; count += 1)
+    expect(await send("https://127.0.0.1:9/", `127.0.0.1:${port}`)).toBe("200");
 });
 
 it("the certificate is checked in a tunnel too", async () => {
