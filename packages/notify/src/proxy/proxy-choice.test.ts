@@ -30,6 +30,17 @@ it.each([
   if (other !== "") expect(chosen(`http://${other}/`, env)).toBe(proxy);
 });
 
+it.each([
+  "http://al:pa#ss@proxy:3128",
+  "http://al:12/ss@proxy:3128",
+  "http://proxy:99999",
+  "htp://proxy:3128",
+])("the invalid proxy %s is an error that shows no password, and not a direct connection", (invalid) => {
+  const env = { ALL_PROXY: invalid, NO_PROXY: "inside" };
+  expect(() => chosen("https://outside/", env)).toThrow(/^Invalid proxy URL in the server's environment.$/);
+  for (const url of ["https://inside/", "http://localhost:9093/"]) expect(chosen(url, env)).toBeNull();
+});
+
 it("a receiver on this host is not looked for on the host of the proxy", () => {
   expect(chosen("http://localhost:9093/", { HTTP_PROXY: proxy })).toBeNull();
   expect(chosen("http://localhost:9093/", { HTTP_PROXY: "127.0.0.1:3128" })).toBe("http://127.0.0.1:3128");

@@ -1,19 +1,25 @@
 import { BlockList, isIP } from "node:net";
+import { NotifyError } from "../notify-error.ts";
 
 export type ProxyVariables = Readonly<Record<string, string | undefined>>;
 
-/** The proxy for a URL, by the variables that curl reads; null where the request goes directly. */
+/** The proxy for a URL, by the variables that curl reads; null for a direct connection. @throws NotifyError if its URL is invalid */
 export function proxyFor(url: URL, env: ProxyVariables): URL | null {
   const variable = (name: string): string => (env[name] || env[name.toUpperCase()] || "").trim();
   const text = variable(`${url.protocol.slice(0, -1)}_proxy`) || variable("all_proxy");
-  const proxy = URL.parse(text.includes("://") ? text : `http://${text}`);
-  if (proxy === null || !/^https?:$/.test(proxy.protocol)) return null;
-  // On another host, "localhost" is another receiver.
-  if (isLoopback(url) && !isLoopback(proxy)) return null;
   const exceptions = variable("no_proxy")
     .toLowerCase()
     .split(/[\s,]+/);
-  return exceptions.some((exception) => isExcepted(url, exception)) ? null : proxy;
+  if (text === "" || /^socks\w*:\/\//i.test(text) || exceptions.some((each) => isExcepted(url, each)))
+    return null;
+  const proxy = URL.parse(text.includes("://") ? text : `http://${text}`);
+  // On another host, "localhost" is another receiver.
+  if (isLoopback(url) && (proxy === null || !isLoopback(proxy))) return null;
+  // An unescaped password can pass for a port and a path.
+  if (proxy !== null && /^https?:$/.test(proxy.protocol) && !/[/?#].*@/.test(proxy.href.slice(8)))
+    return proxy;
+  const nextStep = "Use http://HOST:PORT, and percent-encode /, ? and # in a password.";
+  throw new NotifyError("Invalid proxy URL in the server's environment.", { code: "NOT_REACHED", nextStep });
 }
 
 /** Without the brackets of an IPv6 address. */
