@@ -57,7 +57,7 @@ export async function post(
   const seconds = askedSeconds(retryAfter);
   throw new NotifyError(`${url.host} returned ${said}${way === undefined ? "" : ` (${way})`}`, {
     code: ofMessage.has(status) ? "MESSAGE_REFUSED" : "REFUSED",
-    nextStep: statusAdvice(status),
+    nextStep: statusAdvice(status, proxy !== null && url.protocol === "http:"),
     ...(seconds > 0 ? { retryAfterSeconds: Math.min(seconds, longestPauseSeconds) } : {}),
   });
 }

@@ -2,6 +2,8 @@
 import type { ConnectionFault } from "@ringrift/http-client";
 
 const renew = "Check the server's clock. If it is correct, the receiver's certificate must be renewed.";
+const proxyAdvice =
+  "Check the proxy and the credentials in its URL. To bypass it for this receiver, add the host to `NO_PROXY`.";
 const tlsAdvice: Partial<Readonly<Record<ConnectionFault, string>>> = {
   expired: renew,
   not_yet_valid: renew,
@@ -20,16 +22,14 @@ const opensslErrors: readonly (readonly [RegExp, ConnectionFault])[] = [
 
 /** How to fix an HTTP receiver that cannot be reached. */
 export function connectionAdvice(fault: ConnectionFault, usesProxy: boolean): string {
-  const advice = usesProxy
-    ? "Check the proxy and the credentials in its URL. To bypass it for this receiver, add the host to `NO_PROXY`."
-    : "Check the URL. Every health server must be able to reach it. If outbound traffic requires a proxy, set `HTTPS_PROXY`.";
-  return tlsAdvice[fault] ?? advice;
+  const advice =
+    "Check the URL. Every health server must be able to reach it. If outbound traffic requires a proxy, set `HTTPS_PROXY`.";
+  return tlsAdvice[fault] ?? (usesProxy ? proxyAdvice : advice);
 }
 
 /** How to fix an HTTP receiver that returned an error status. */
-export function statusAdvice(status: number): string {
-  if (status === 407)
-    return "The proxy requires authentication. Add the credentials to the URL in `HTTPS_PROXY`.";
+export function statusAdvice(status: number, mayBeFromProxy: boolean): string {
+  if (mayBeFromProxy && [403, 407, 502, 503, 504].includes(status)) return proxyAdvice;
   if (status === 429 || status >= 500)
     return "The service is busy or down. Notifications are queued and will be retried.";
   if (status < 400) return "The endpoint has moved. Enter its new URL.";

@@ -118,7 +118,10 @@ it("a reachable receiver is not contacted directly if the proxy is down or refus
   let requests = 0;
   const receiver = await listening(createServer((_, response) => response.end(String(++requests))));
   const failing = await listening(createServer(answering(502)));
-  await expect(send(`http://${receiver}/`, failing)).rejects.toMatchObject({ code: "REFUSED" });
+  await expect(send(`http://${receiver}/`, failing)).rejects.toMatchObject({
+    code: "REFUSED",
+    nextStep: expect.stringContaining("NO_PROXY"),
+  });
   await expect(send(`http://${receiver}/`, "127.0.0.1:1")).rejects.toMatchObject({ code: "NOT_REACHED" });
   expect(requests).toBe(0);
 });

@@ -265,7 +265,7 @@ export const clusterFaults = faultsOfPart({
     howToTell: "`ringrift notify` shows the delivery status of each receiver.",
     remedy: [
       advise.task(
-        "Fix the receiver configuration with `ringrift notify add --replace`, then run `ringrift notify test`.",
+        "Fix the receiver or its proxy, then run `ringrift notify test`. To change a stored receiver, use `ringrift notify add --replace`.",
       ),
     ],
     jobEffect: "none",
