@@ -1,7 +1,7 @@
 import type { AlertRow } from "@ringrift/protocol";
-import { alertListSchema, expandNodeList, matchNodes } from "@ringrift/protocol/internal";
+import { expandNodeList, matchNodes } from "@ringrift/protocol/internal";
 import type { CommandLine } from "../command-line.ts";
-import { getAnswer } from "./client.ts";
+import { fetchAlerts } from "./alert-list.ts";
 import { findById } from "./id-prefix.ts";
 import { knownNodes } from "./node-names.ts";
 
@@ -17,11 +17,7 @@ interface AlertTargets {
 /** Sorts arguments into nodes and alert IDs. A node name takes precedence over an ID prefix. @throws as `findById` */
 export async function alertTargets(line: CommandLine, words: readonly string[]): Promise<AlertTargets> {
   const names = expandNodeList(words.join(" "));
-  const [{ value }, listed] = await Promise.all([
-    line.ask((server) => getAnswer("/v1/alerts", alertListSchema, server)),
-    knownNodes(line),
-  ]);
-  const open = value.alerts;
+  const [{ alerts: open }, listed] = await Promise.all([fetchAlerts(line), knownNodes(line)]);
   const known = [...listed, ...open.flatMap(({ node }) => node ?? [])];
   const matches = matchNodes(names, known);
   const isNode = (name: string): boolean => matches.get(name)?.length !== 0;

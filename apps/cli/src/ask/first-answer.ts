@@ -13,7 +13,7 @@ export interface FirstAnswer<Value> {
 /** A healthy server answers within a few milliseconds, so the next one is asked after this time. */
 const patienceMs = 1000;
 /** A server that says no has answered: the others would say the same. */
-const finalCodes: ReadonlySet<string> = new Set(["NOT_FOUND", "SERVER_DENIED", "REFUSED", "SERVER_TOO_OLD"]);
+const finalCodes: ReadonlySet<string> = new Set(["NOT_FOUND", "SERVER_DENIED", "REFUSED"]);
 
 /**
  * Asks the servers in turn, the next one as soon as one fails or takes longer than a second. The

@@ -1,12 +1,7 @@
 import { withoutMembers } from "@ringrift/presentation/internal";
-import {
-  type AlertList,
-  alertListSchema,
-  needsPerson,
-  ruleTestSchema,
-  withoutExplained,
-} from "@ringrift/protocol/internal";
+import { type AlertList, needsPerson, ruleTestSchema, withoutExplained } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
+import { fetchAlerts } from "../ask/alert-list.ts";
 import { getAnswer } from "../ask/client.ts";
 import { filteredNodes } from "../ask/node-names.ts";
 import { type CommandLine, examples, notice } from "../command-line.ts";
@@ -71,10 +66,6 @@ export function addAlerts(program: Command, line: CommandLine): void {
       if (value.incomplete !== undefined) notice(`warning: ${value.incomplete}`);
       else if (value.truncated) notice("Older resolved alerts are omitted. Use a later --since, or --node.");
     });
-}
-
-async function fetchAlerts(line: CommandLine, query: string): Promise<AlertList> {
-  return (await line.ask((server) => getAnswer(`/v1/alerts${query}`, alertListSchema, server))).value;
 }
 
 /** A server filters by one node only, and the cluster's list may have been cut before the alerts of these. */
