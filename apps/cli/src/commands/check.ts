@@ -26,7 +26,7 @@ CRITICAL: a critical fault is active, training is paused, or there is no leader.
 WARNING: a warning is active. UNKNOWN: no health data is available.
 ${examples(
   "ringrift check --server http://10.0.0.1:8790",
-  "ringrift check node gpu-7   exit code 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN",
+  "ringrift check node gpu-7   # exit code 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN",
 )}`,
     );
   check

@@ -15,9 +15,9 @@ export function addCompletion(program: Command, _line: CommandLine): void {
     .addHelpText(
       "after",
       examples(
-        "source <(ringrift completion bash)   in ~/.bashrc",
-        "source <(ringrift completion zsh)    in ~/.zshrc, after compinit",
-        "ringrift completion fish | source    in ~/.config/fish/config.fish",
+        "source <(ringrift completion bash)   # in ~/.bashrc",
+        "source <(ringrift completion zsh)    # in ~/.zshrc, after compinit",
+        "ringrift completion fish | source    # in ~/.config/fish/config.fish",
       ),
     )
     .action((shell: keyof typeof shells) => {

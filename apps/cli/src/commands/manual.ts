@@ -16,9 +16,9 @@ export function addManual(program: Command): void {
     .addHelpText(
       "after",
       examples(
-        "ringrift manual                  list the pages",
-        "ringrift manual changelog        show changes and upgrade notes",
-        "ringrift manual gpu_lost         show the runbook for a fault",
+        "ringrift manual                  # list the pages",
+        "ringrift manual changelog        # show changes and upgrade notes",
+        "ringrift manual gpu_lost         # show the runbook for a fault",
         "ringrift manual --search maintenance window",
         "ringrift manual rules | less",
         "ringrift manual recovery-role.yaml | kubectl apply -f -",

@@ -33,6 +33,7 @@ describe("commands in texts", () => {
   it.each([
     "helm upgrade ringrift deploy/kubernetes --namespace ringrift --wait",
     "`kubectl get pods -A -l app.kubernetes.io/name=ringrift --field-selector spec.nodeName=gpu-1`",
+    "ssh gpu-7 sudo ringrift bundle",
     "kubectl exec -n ringrift AGENT_POD -- ringrift bundle -o -",
     "Make the user a Slurm administrator: sacctmgr add user ringrift account=root",
   ])("are not confused with the arguments of other commands: %s", (text) => {

@@ -11,8 +11,8 @@ export function commandName(variables: Readonly<Record<string, string | undefine
   return shellWord(npm_package_json.replace(/package\.json$/, "bin/ringrift"));
 }
 
-/** At the start of a line, a quotation or a table cell, after a colon, prompt or pipe, or after `sudo`. */
-const commandPosition = String.raw`(?:^ *|[\x60"'(]|[:$|&;] +| {2}|sudo (?:-u \S+ )?)`;
+/** At the start of a line, a quotation or a table cell, or after a colon, prompt or pipe. `sudo` may precede it. */
+const commandPosition = String.raw`(?:^ *|[\x60"'(]|[:$|&;] +| {2})(?:sudo (?:-u \S+ )?)?`;
 const command = new RegExp(
   `(?<=${commandPosition})ringrift(?:-(node-agent|health-server)\\b|(?= [a-z[-]))`,
   "gm",
