@@ -9,8 +9,6 @@ export interface Declaration {
   readonly file: string;
   /** True for an interface, a type alias and a class. */
   readonly isType: boolean;
-  /** False for a name that only its own file can use. */
-  readonly isExported: boolean;
   /** The names in its type annotations, outside bodies, private members and members marked `@internal`. */
   readonly typeNames: readonly string[];
 }
@@ -101,7 +99,6 @@ function parseSource(file: string, text: string): Source {
       name,
       file,
       isType: earlier?.isType === true || typeKinds.has(node.type),
-      isExported: exported.includes(name),
       typeNames: [...(earlier?.typeNames ?? []), ...typeNamesIn(node, internalStarts)],
     });
   }

@@ -42,7 +42,7 @@ export function checkPublicApi(root: string): readonly ApiProblem[] {
   const reachable = declarations.reachableFrom(entries.flatMap(({ roots }) => roots));
   return entries.flatMap(({ entry, directory, exports, documented, roots }): ApiProblem[] => {
     const missingTypes = [...new Set(roots.flatMap((root) => declarations.referencesOf(root)))].filter(
-      (type) => type.isType && type.isExported && !exported.has(type),
+      (type) => type.isType && !exported.has(type),
     );
     const missing = [...documented].filter((name) => !exports.has(name));
     // Another package's type is re-exported only for this package's own signatures.

@@ -8,5 +8,5 @@ export {
   type NodeRecord,
 } from "./cluster-monitor.ts";
 export { composeGpus } from "./gpus.ts";
-export { composeResources } from "./resource-list.ts";
+export { composeResources, type ResourceFacts } from "./resource-list.ts";
 export { summarize } from "./resources.ts";

@@ -14,7 +14,7 @@ import { countedAgents, gpuCounts, overloaded, takesWork, underutilized } from "
 /** A label may have another value on each node. */
 const maxGroups = 500;
 
-interface ResourceFacts {
+export interface ResourceFacts {
   readonly nodes: readonly NodeHealth[];
   /** Nodes that get no new work from Slurm or Kubernetes. */
   readonly drained: ReadonlySet<string>;

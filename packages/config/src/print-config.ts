@@ -1,13 +1,13 @@
 import type { Config, ConfigEntry } from "./config.ts";
 
-type Printed = Pick<Config, "program" | "entries" | "warnings">;
+export type PrintableConfig = Pick<Config, "program" | "entries" | "warnings">;
 
 /**
  * Every setting with its value and source, one a line, in columns.
  *
  * Secrets are masked.
  */
-export function printConfig(config: Printed): string {
+export function printConfig(config: PrintableConfig): string {
   const rows = config.entries.map((entry) => [entry.setting.key, valueText(entry), entry.source] as const);
   const keyWidth = Math.max(...rows.map(([key]) => key.length));
   const valueWidth = Math.min(40, Math.max(...rows.map(([, value]) => value.length)));
@@ -18,7 +18,7 @@ export function printConfig(config: Printed): string {
 }
 
 /** The same as JSON: `{program, settings: [{key, env, value, source}], warnings}`. */
-export function printConfigJson(config: Printed): string {
+export function printConfigJson(config: PrintableConfig): string {
   const settings = config.entries.map((entry) => ({
     key: entry.setting.key,
     env: entry.setting.env,

@@ -6,4 +6,4 @@ export { createLoopWatchdog, type LoopWatchdog } from "./loop-watchdog.ts";
 export { wholeNumber } from "./parameters.ts";
 export type { Problem, Refusals } from "./problem.ts";
 export type { ReadinessCheck } from "./readiness.ts";
-export { type Answer, routeAdder } from "./route.ts";
+export { type AddRoute, type Answer, type ApiSection, routeAdder } from "./route.ts";

@@ -75,7 +75,7 @@ interface Route<Path, Taken, Body, Given> extends RouteFacts<Taken, Body, Given>
   ): Response | Json<Given> | Promise<Response | Json<Given>>;
 }
 
-type AddRoute = <
+export type AddRoute = <
   Path extends string,
   Taken extends Parameters = Record<never, never>,
   Body = undefined,
@@ -86,13 +86,13 @@ type AddRoute = <
 ) => void;
 
 /** The parts of the description on `/docs`. */
-type Part = "status" | "cluster" | "alerts and decisions" | "access" | "agent";
+export type ApiSection = "status" | "cluster" | "alerts and decisions" | "access" | "agent";
 
 /** A route as `/docs` shows it. */
 export interface DescribedRoute {
   /** `GET /v1/nodes/:id` */
   readonly call: string;
-  readonly part: Part;
+  readonly part: ApiSection;
   readonly facts: RouteFacts;
 }
 
@@ -112,7 +112,7 @@ export function describedRoutes(app: EndpointsApp): readonly DescribedRoute[] {
  *
  * @param refusals How errors of these routes are answered.
  */
-export function routeAdder(app: EndpointsApp, part: Part, refusals: Refusals = {}): AddRoute {
+export function routeAdder(app: EndpointsApp, part: ApiSection, refusals: Refusals = {}): AddRoute {
   return (call, route) => {
     const { body, readBody, token } = route;
     const need = body?.safeParse({}).success === true ? "optional" : "needed";

@@ -11,7 +11,7 @@ export type LoadResult<Value> =
   | { readonly state: "unreadable"; readonly error: unknown };
 
 /** Throws if the content is invalid. */
-type Parse<Value> = (text: string) => Value;
+export type Parse<Value> = (text: string) => Value;
 
 const retryMs = 2000;
 const recursively = { recursive: true, force: true };

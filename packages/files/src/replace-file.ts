@@ -2,7 +2,7 @@ import fs from "node:fs";
 import { dirname } from "node:path";
 import { hasCode } from "./error-code.ts";
 
-interface ReplaceOptions {
+export interface ReplaceOptions {
   /** Applied regardless of the umask. By default, only the owner has access. */
   readonly mode?: number;
   /** `.new` by default, so that crashes leave at most one temporary file. Concurrent writers each need their own. */

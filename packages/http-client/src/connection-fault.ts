@@ -15,7 +15,7 @@ export type ConnectionFault =
   | "hung_up"
   | "other";
 
-interface Described {
+export interface ConnectionProblem {
   readonly fault: ConnectionFault;
   /** In the words of a person, to stand after "no answer from there: ". */
   readonly reason: string;
@@ -47,7 +47,7 @@ const byCode: readonly (readonly [RegExp, ConnectionFault, string])[] = [
 ];
 
 /** What a failed question says of the other side. */
-export function connectionFault(error: unknown): Described {
+export function connectionFault(error: unknown): ConnectionProblem {
   if (error instanceof Error && error.name === "TimeoutError")
     return { fault: "timeout", reason: "request timed out" };
   const code = error instanceof Error && "code" in error ? String(error.code) : "";

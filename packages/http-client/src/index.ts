@@ -1,3 +1,3 @@
 export { type ClientTls, type ClientTlsFiles, loadClientTls } from "./client-tls.ts";
-export { type ConnectionFault, connectionFault } from "./connection-fault.ts";
+export { type ConnectionFault, type ConnectionProblem, connectionFault } from "./connection-fault.ts";
 export { type HttpAnswer, HttpClient, type HttpQuestion, readBody } from "./http-client.ts";

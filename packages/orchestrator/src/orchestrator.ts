@@ -54,7 +54,7 @@ export interface OrchestratorOptions {
 }
 
 /** What the list of servers says of a server, by its node id. */
-interface ServerStanding {
+export interface ServerStanding {
   readonly isRemoved: (id: string) => boolean;
   /** Why it may run without a connection; null where nothing explains that. */
   readonly whyApart: (id: string) => string | null;

@@ -1,2 +1,2 @@
-export type { ClusterState } from "./advice/cluster-state.ts";
-export { planAdvice } from "./advice/plan-advice.ts";
+export type { ClusterState, KnownAlert } from "./advice/cluster-state.ts";
+export { type PlannedFault, planAdvice } from "./advice/plan-advice.ts";

@@ -1,7 +1,8 @@
 export { createFault } from "@ringrift/protocol";
 export type { HostOptions } from "./host.ts";
-export { type HostProbe, hostProbe } from "./host-probe.ts";
+export { type Checked, type HostProbe, hostProbe } from "./host-probe.ts";
 export type { GpuJobs, GpuProcessList } from "./job-discovery.ts";
+export type { Judgement } from "./judgement.ts";
 export { createHostParts, type HostParts, type PartsFile } from "./parts/host-parts.ts";
 export type { CheckRule, Probe, ProbeOutcome } from "./probe.ts";
 export { ProbeError, type ProbeErrorCode } from "./probe-error.ts";

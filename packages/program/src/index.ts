@@ -7,5 +7,10 @@ export {
   type ServiceId,
 } from "./run-program.ts";
 export type { StopCause } from "./shutdown.ts";
-export { createStateFile, type StateFile, type StateFileOptions } from "./state-file.ts";
+export {
+  createStateFile,
+  type RetriedStateFile,
+  type StateFile,
+  type StateFileOptions,
+} from "./state-file.ts";
 export { WatchedFiles } from "./watched-files.ts";

@@ -23,7 +23,7 @@ export interface StateFile<Value> {
   flushed(): Promise<void>;
 }
 
-interface RetriedStateFile<Value> extends StateFile<Value> {
+export interface RetriedStateFile<Value> extends StateFile<Value> {
   /** Why the saved content is still unknown; otherwise null. */
   readProblem(): string | null;
 }

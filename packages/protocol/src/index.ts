@@ -49,6 +49,7 @@ export {
   type NodeState,
 } from "./health/health.ts";
 export {
+  type Constructor,
   type HealthCheckable,
   HealthCheckBase,
   type HealthCheckHooks,

@@ -8,7 +8,7 @@ import {
   type SchedulableNode,
 } from "@ringrift/protocol/internal";
 
-type KnownAlert = Fault &
+export type KnownAlert = Fault &
   Pick<AlertRow, "id" | "node" | "state" | "explainedBy" | "automation" | "recurrence">;
 
 /** What the planner knows about the cluster. An absent part is unknown. */

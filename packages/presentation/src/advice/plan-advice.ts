@@ -33,7 +33,7 @@ import {
   type Target,
 } from "./node-steps.ts";
 
-type PlannedFault = Fault & Pick<OpenFault, "backSeconds">;
+export type PlannedFault = Fault & Pick<OpenFault, "backSeconds">;
 
 /** A reset, a reboot or an undrain is never next: we cannot know that the steps before it are done. */
 const safeTypes: ReadonlySet<AdviceStep["type"]> = new Set([

@@ -34,7 +34,7 @@ export interface HealthCheckHooks {
 }
 
 // A mixin's base must be constructible with whatever arguments its own base takes.
-type Constructor<T = object> = new (...args: never[]) => T;
+export type Constructor<T = object> = new (...args: never[]) => T;
 
 /**
  * The class that the mixin returns. Spelt out instead of `Base & Constructor<...>`, because an intersection cannot be extended
