@@ -18,7 +18,7 @@ export interface EtcdAccessFiles {
 
 export const openAccess: EtcdAccess = { tls: { ca: null, own: null }, user: null };
 
-/** Reads the files. @throws EtcdError `ETCD_PASSWORD_FILE`, HttpClientError `BAD_TLS`, each naming the file */
+/** Reads the files. @throws EtcdError `ETCD_PASSWORD_FILE`, RingRiftError `BAD_TLS`, each naming the file */
 export function loadEtcdAccess({ tls, username, passwordFile }: EtcdAccessFiles): EtcdAccess {
   const user =
     username === null || passwordFile === null

@@ -1,7 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { RingRiftError } from "@ringrift/protocol";
 import { errorText } from "@ringrift/protocol/internal";
-import { HttpClientError } from "./http-client-error.ts";
 import { cryptoModule, tlsModule } from "./late-modules.ts";
 
 /** Whom to trust and what to show; all PEM, null where the system's authorities do and where nothing is shown. */
@@ -16,7 +16,7 @@ export interface ClientTlsFiles {
   readonly keyFile: string | null;
 }
 
-/** Reads the files. @throws HttpClientError `BAD_TLS` naming the file and what is wrong with it */
+/** Reads the files. @throws RingRiftError `BAD_TLS` naming the file and what is wrong with it */
 export function loadClientTls({ caFile, certFile, keyFile }: ClientTlsFiles): ClientTls {
   const ca = caFile === null ? null : readCertificate(caFile, true);
   if (certFile === null || keyFile === null) {
@@ -64,8 +64,8 @@ function read(file: string): string {
   }
 }
 
-function bad(message: string, cause?: unknown): HttpClientError {
-  return new HttpClientError(message, {
+function bad(message: string, cause?: unknown): RingRiftError {
+  return new RingRiftError(message, {
     code: "BAD_TLS",
     nextStep: "Provide PEM files: the CA certificate, and an unexpired certificate with its private key.",
     ...(cause === undefined ? {} : { cause }),

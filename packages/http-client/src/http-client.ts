@@ -1,7 +1,7 @@
 import { Agent as HttpAgent, type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
 import type { Agent as HttpsAgent } from "node:https";
+import { RingRiftError } from "@ringrift/protocol";
 import type { ClientTls } from "./client-tls.ts";
-import { HttpClientError } from "./http-client-error.ts";
 import { httpsModule } from "./late-modules.ts";
 
 export interface HttpQuestion {
@@ -70,7 +70,7 @@ export class HttpClient {
   }
 }
 
-/** The answer's whole text. @throws HttpClientError `ANSWER_TOO_LONG` beyond `maxBytes`, and what the connection threw */
+/** The answer's whole text. @throws RingRiftError `ANSWER_TOO_LONG` beyond `maxBytes`, and what the connection threw */
 export async function readBody({ body }: HttpAnswer, maxBytes: number): Promise<string> {
   const chunks: Uint8Array[] = [];
   let length = 0;
@@ -78,7 +78,7 @@ export async function readBody({ body }: HttpAnswer, maxBytes: number): Promise<
   for await (const chunk of body) {
     length += chunk.byteLength;
     if (length > maxBytes)
-      throw new HttpClientError(`The response exceeds ${maxBytes} bytes.`, { code: "ANSWER_TOO_LONG" });
+      throw new RingRiftError(`The response exceeds ${maxBytes} bytes.`, { code: "ANSWER_TOO_LONG" });
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString("utf8");

@@ -1,6 +1,8 @@
 // core: pure
+
 import { RingRiftError } from "@ringrift/protocol";
 import { nearestName, readBoolean, readNumber, readSpan } from "@ringrift/protocol/internal";
+import { isYamlMapping } from "@ringrift/protocol/internal/yaml";
 import type { StageDefinition, StageSource } from "./stage-definition.ts";
 
 // As many as one node's report carries.
@@ -49,7 +51,7 @@ export function readStages(value: unknown): {
 } {
   const mistakes: StageMistake[] = [];
   const wrong = (keys: Keys, reason: string): void => void mistakes.push({ keys, reason });
-  const entries = isMap(value) ? Object.entries(value) : null;
+  const entries = isYamlMapping(value) ? Object.entries(value) : null;
   if (entries === null) wrong([], "expected a mapping with one entry per stage, such as `training: 24h`");
   else if (entries.length === 0 || entries.length > maxStages)
     wrong([], `found ${entries.length} stages; expected 1 to ${maxStages}`);
@@ -65,7 +67,7 @@ function readStage(name: string, value: unknown, wrong: Complain): StageDefiniti
       [name],
       "invalid name; expected up to 64 lowercase letters, digits, _ and -, starting with a letter",
     );
-  const fields = isMap(value) ? value : { limit: value };
+  const fields = isYamlMapping(value) ? value : { limit: value };
   checkKeys([name], fields, stageKeys, wrong);
   const { from = "report" } = fields;
   const limit = converted(fields.limit, readNumber);
@@ -73,7 +75,7 @@ function readStage(name: string, value: unknown, wrong: Complain): StageDefiniti
   const limitHours = typeof limit === "number" ? limit : secondsOf(limit) / 3600;
   if (!(limitHours > 0 && limitHours <= maxLimitHours))
     wrong(
-      isMap(value) ? [name, "limit"] : [name],
+      isYamlMapping(value) ? [name, "limit"] : [name],
       `invalid limit ${shown(limit)}; expected a duration such as 90m or 24h, or a number of hours, up to 1 year`,
     );
   if (pauses !== undefined && typeof pauses !== "boolean")
@@ -99,7 +101,7 @@ function readUsers(keys: Keys, value: unknown, wrong: Complain): readonly string
 }
 
 function readSource(keys: Keys, value: unknown, wrong: Complain): StageSource | undefined {
-  const fields = isMap(value) ? value : {};
+  const fields = isYamlMapping(value) ? value : {};
   checkKeys(keys, fields, sourceKeys, wrong);
   const { folder, command, every = "5m", timeout = "30s" } = fields;
   if ((folder === undefined) === (command === undefined)) {
@@ -137,10 +139,6 @@ function checkKeys(keys: Keys, fields: Entries, known: readonly string[], wrong:
     const meant = near === null ? "" : `. Did you mean ${near}?`;
     wrong([...keys, key], `unknown key; expected one of ${known.join(", ")}${meant}`);
   }
-}
-
-function isMap(value: unknown): value is Entries {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** YAML scalars arrive as strings. */

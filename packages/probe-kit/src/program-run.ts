@@ -1,7 +1,7 @@
 import { type ChildProcess, type ChildProcessByStdio, spawn } from "node:child_process";
 import { resolve as toPath } from "node:path";
 import type { Readable } from "node:stream";
-import { isPresent } from "@ringrift/files/internal";
+import { hasCode, isPresent } from "@ringrift/files/internal";
 import { errorText, shortageOf, shortageSaid, shortages } from "@ringrift/protocol/internal";
 import { earlierRunHangs } from "./earlier-runs.ts";
 import { killLeftoverProcesses, lastPid } from "./leftover-processes.ts";
@@ -65,7 +65,9 @@ export function createProgramRunner(
       const token = nextToken();
       const bornAfter = contained ? lastPid() : null;
       const notStarted = (error: unknown): void =>
-        resolve(isMissing(error) ? { kind: "missing" } : { kind: "failed", reason: startProblem(error) });
+        resolve(
+          hasCode(error, ["ENOENT"]) ? { kind: "missing" } : { kind: "failed", reason: startProblem(error) },
+        );
       let child: ChildProcessByStdio<null, Readable, Readable>;
       try {
         // A group of its own, so that what a wrapper script started ends with it.
@@ -195,10 +197,6 @@ function placeOf(program: string): string | null {
   const found = folders.map((folder) => toPath(folder, program)).find((path) => isPresent(path));
   if (found !== undefined) places.set(key, found);
   return found ?? null;
-}
-
-function isMissing(error: unknown): boolean {
-  return error instanceof Error && "code" in error && error.code === "ENOENT";
 }
 
 function startProblem(error: unknown): string {

@@ -1,4 +1,5 @@
 import { fstatSync, writeSync } from "node:fs";
+import { hasCode } from "@ringrift/files/internal";
 import { errorText } from "@ringrift/protocol/internal";
 import { exitCodes } from "./exit-codes.ts";
 
@@ -77,7 +78,7 @@ export class Output {
         rest = rest.subarray(written);
         if (written > 0) this.#isCut = rest.length > 0;
       } catch (error) {
-        if (isBusy(error) && waitMs > 0) {
+        if (hasCode(error, ["EAGAIN"]) && waitMs > 0) {
           waitMs -= slowReaderStepMs;
           Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, slowReaderStepMs);
           continue;
@@ -88,10 +89,6 @@ export class Output {
     }
     return true;
   }
-}
-
-function isBusy(error: unknown): boolean {
-  return error instanceof Error && "code" in error && error.code === "EAGAIN";
 }
 
 /**

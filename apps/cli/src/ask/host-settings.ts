@@ -56,7 +56,7 @@ export function configFile(
  * Reads only the settings for asking: the others may be wrong, or name files that the caller may not read.
  *
  * @param notice Hears that the file of this host is passed over. Nobody named it, so it stops nobody.
- * @throws ConfigError on a bad setting; HttpClientError `BAD_TLS` on a file that is no certificate
+ * @throws ConfigError on a bad setting; RingRiftError `BAD_TLS` on a file that is no certificate
  */
 export function askingSettings(
   flags: Values,

@@ -302,15 +302,7 @@ export class TrainingHost {
     if (gpu.index >= this.#usedGpus) return;
     // A job does not outlive one of its GPUs.
     const job = this.#jobOf(gpu.index);
-    if (gpu.isUsed)
-      appendFileSync(
-        join(this.#tree.root, outputOf(job.id)),
-        "\nRuntimeError: CUDA error: unspecified launch failure\n",
-      );
-    for (const other of this.gpus.filter(({ index, isUsed }) => isUsed && this.#jobOf(index) === job)) {
-      endJob(this.#tree, other.index);
-      other.isUsed = false;
-    }
+    if (gpu.isUsed) this.exit(job.id, "\nRuntimeError: CUDA error: unspecified launch failure\n");
     job.run?.holdUp(null);
   }
 

@@ -25,7 +25,7 @@ export function newerThan({ copy }: ElectionState, asked: AgreedStamp = noCopy):
 }
 
 /** Keeps the newest copy among those that came with votes. */
-export function gather(state: ElectionState, copy: AgreedCopy | undefined): void {
+export function gather(state: Pick<ElectionState, "newest">, copy: AgreedCopy | undefined): void {
   if (copy !== undefined && compareStamps(copy, state.newest) > 0) state.newest = copy;
 }
 

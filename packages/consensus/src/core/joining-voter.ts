@@ -1,5 +1,6 @@
 import type { AgreedCopy, ElectionMessage, ServerList } from "@ringrift/protocol";
-import { compareStamps, noCopy } from "./agreed-copy.ts";
+import { noCopy } from "./agreed-copy.ts";
+import { gather } from "./agreed-value.ts";
 import type { ElectionEffect, PersistedVote } from "./election-state.ts";
 import { clockDriftAllowance, type ElectionTiming } from "./election-timing.ts";
 import { majority } from "./quorum.ts";
@@ -176,10 +177,6 @@ function note(joiningVoter: JoiningVoter, from: string, term: number, message: E
   terms.set(from, Math.max(term, terms.get(from) ?? 0));
   if (message.type === "pre_vote_reply" && message.term === lastQuestion)
     lateTerms.set(from, Math.max(term, lateTerms.get(from) ?? 0));
-}
-
-function gather(joiningVoter: JoiningVoter, copy: AgreedCopy | undefined): void {
-  if (copy !== undefined && compareStamps(copy, joiningVoter.newest) > 0) joiningVoter.newest = copy;
 }
 
 /** 0 for a sender without a vote; null where the message does not say. */

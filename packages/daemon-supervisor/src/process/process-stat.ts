@@ -1,5 +1,5 @@
 import { readdirSync } from "node:fs";
-import { isPresent, type ProcessState, parseProcessState } from "@ringrift/files/internal";
+import { hasCode, isPresent, type ProcessState, parseProcessState } from "@ringrift/files/internal";
 import { readProcFile } from "./proc-file.ts";
 
 /** One process. Its pid may be given out again; pid and start name it until the host reboots. */
@@ -28,7 +28,7 @@ export function listPids(): number[] {
 
 /** A process that cannot be read for lack of descriptors or memory may still run. */
 function isShortage(error: unknown): boolean {
-  return error instanceof Error && "code" in error && /^(EMFILE|ENFILE|ENOMEM)$/.test(String(error.code));
+  return hasCode(error, ["EMFILE", "ENFILE", "ENOMEM"]);
 }
 
 /**

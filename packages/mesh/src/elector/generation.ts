@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { type ElectorKind, type Epoch, generationAtLeast, kindOf } from "@ringrift/consensus/internal";
 import { pathExists } from "@ringrift/files";
 import { type OnDamage, openChecksumFile, peekChecksumFile } from "./checksum-file.ts";
+import { isCount } from "./vote-file.ts";
 
 /**
  * This server's generation of leadership, kept in its data directory: it rises when the server is started with another
@@ -109,8 +110,4 @@ export function keptEpoch(dataDir: string): Epoch {
 
 function asKept({ format, generation, term }: Readonly<Record<string, unknown>>): Kept | null {
   return format === 1 && isCount(generation) && isCount(term) ? { generation, term } : null;
-}
-
-function isCount(value: unknown): value is number {
-  return typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
 }

@@ -39,6 +39,6 @@ function isCopy(copy: unknown): copy is AgreedCopy {
   return isCount(term) && isCount(version) && typeof value === "string" && value.length <= maxAgreedLength;
 }
 
-function isCount(value: unknown): value is number {
+export function isCount(value: unknown): value is number {
   return typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
 }

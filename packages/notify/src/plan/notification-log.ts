@@ -4,6 +4,7 @@
 
 import type { Alert, Fault, Notification } from "@ringrift/protocol";
 import {
+  clip,
   type Delivery,
   faultSeverities,
   type GroupMember,
@@ -43,7 +44,7 @@ export function isUndelivered(member: GroupMember, receiver: string): boolean {
 
 export function newMember(alert: Fault & Pick<Alert, "id" | "node">): GroupMember {
   const { id, node, kind, subject, severity, parts, user } = alert;
-  const summary = shortened(alert.summary);
+  const summary = clip(alert.summary, maxMemberTextLength);
   return {
     id,
     node,
@@ -70,14 +71,14 @@ export function hasEscalated(before: GroupMember, now: Pick<Fault, "severity" | 
 export function updatedMember(before: GroupMember, alert: Alert, isMuted: boolean): GroupMember {
   if (alert.state === "resolved") {
     const { resolution, resolutionReason: reason } = alert;
-    const resolutionReason = isJobEnd(resolution) ? reason : reason && shortened(reason);
+    const resolutionReason = isJobEnd(resolution) ? reason : reason && clip(reason, maxMemberTextLength);
     return { ...before, state: "resolved", resolution, resolutionReason };
   }
   const isNew = before.state === "resolved" || (!isMuted && hasEscalated(before, alert));
   return {
     ...(isNew ? newMember(alert) : before),
     ...(before.state === "firing" && before.escalation !== undefined && { escalation: before.escalation }),
-    ...(isSharedFault(alert) && { summary: shortened(alert.summary) }),
+    ...(isSharedFault(alert) && { summary: clip(alert.summary, maxMemberTextLength) }),
     isMuted,
   };
 }
@@ -164,8 +165,4 @@ function inferredMember(
     (delivery) => delivery.state !== "sending" && rankOf(delivery) >= rankOf(alert) && isIncluded(delivery),
   );
   return { ...newMember(alert), sent: accepted.map(({ receiver, at }) => [receiver, at]) };
-}
-
-function shortened(text: string): string {
-  return text.length <= maxMemberTextLength ? text : `${text.slice(0, maxMemberTextLength - 1)}…`;
 }

@@ -1,5 +1,6 @@
 import { stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
+import { hasCode } from "@ringrift/files/internal";
 import type { Probe } from "@ringrift/probe-kit";
 import {
   type Check,
@@ -50,7 +51,7 @@ export function mountAsker(
       .then<MountAnswer, MountAnswer>(
         (space) => ({ kind: "space", space }),
         (error: unknown) =>
-          isIoError(error) ? { kind: "broken" } : { kind: "failed", reason: errorText(error) },
+          hasCode(error, ["EIO"]) ? { kind: "broken" } : { kind: "failed", reason: errorText(error) },
       )
       .finally(() => openCalls.delete(mountPoint));
     const opened = { since: nowSeconds(), answer };
@@ -95,10 +96,6 @@ function needThread(): Promise<true> {
   };
   waitsForThread ??= stat("/proc").then(done, done);
   return waitsForThread;
-}
-
-function isIoError(error: unknown): boolean {
-  return error instanceof Error && "code" in error && error.code === "EIO";
 }
 
 async function readSpaceOf(path: string): Promise<Space> {
