@@ -112,9 +112,12 @@ it("the released version runs by hand, with a trainer, a daemon and an alert", a
   await on("gpu-1", "systemctl enable --now ringrift-agent-with-daemons");
   await hosts.run(["gpu-2", "cpu-1"], "systemctl enable --now ringrift-agent");
   await hosts.wholeCluster(names.length);
-  await on("server-1", "ringrift notify add webhook http://127.0.0.1:9000/");
+  await on("server-1", "ringrift --server 127.0.0.1 notify add webhook http://127.0.0.1:9000/");
   await waitFor("the message", messages);
-  await on("server-1", `ringrift ack ${(await waitFor("the alert", missingGpus)).id} --reason known`);
+  await on(
+    "server-1",
+    `ringrift --server 127.0.0.1 ack ${(await waitFor("the alert", missingGpus)).id} --reason known`,
+  );
   await waitFor("the gate", () => on("gpu-1", "curl -fsS http://127.0.0.1:8791/v1/pipeline/gate"));
   await on(
     "gpu-1",
