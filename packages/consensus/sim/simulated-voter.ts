@@ -1,5 +1,5 @@
 import type { AgreedCopy, ElectionMessage, ServerList } from "@ringrift/protocol";
-import { type ElectionInput, nextTickAt, step } from "../src/core/election.ts";
+import { type ElectionInput, step } from "../src/core/election.ts";
 import {
   createElection,
   type ElectionEffect,
@@ -15,6 +15,7 @@ import {
 } from "../src/core/joining-voter.ts";
 import { leaseHeld } from "../src/core/leadership.ts";
 import { holdsAll } from "../src/core/list-change.ts";
+import { nextTickAt } from "../src/core/next-tick.test.kit.ts";
 import { startList, votersOf } from "../src/core/server-list.ts";
 import { createEffectLine } from "./effect-line.ts";
 import type { Fact } from "./invariant.ts";

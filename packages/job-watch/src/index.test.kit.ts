@@ -2,6 +2,7 @@
 
 export type { GpuSample } from "./ranks/gpu-load.ts";
 export type { KnownRank, RankReading } from "./ranks/known-rank.ts";
-export { nextRanks, toNodeRuns } from "./ranks/next-ranks.ts";
+export { nextRanks } from "./ranks/next-ranks.test.kit.ts";
+export { toNodeRuns } from "./ranks/next-ranks.ts";
 export { readingOf, statusAt } from "./ranks/rank.test.kit.ts";
 export { parseStatusFile } from "./ranks/status-file.ts";

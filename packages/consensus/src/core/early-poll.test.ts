@@ -1,8 +1,8 @@
 import { beforeEach, expect, test } from "vitest";
 import { clock, follower, give, leader, receive, sent, startMs } from "../../test/lone-voter.ts";
-import { nextTickAt } from "./election.ts";
 import type { ElectionState } from "./election-state.ts";
 import { defaultElectionTiming } from "./election-timing.ts";
+import { nextTickAt } from "./next-tick.test.kit.ts";
 
 const { heartbeatMs, electionTimeoutMinMs: minMs, electionTimeoutMaxMs: maxMs } = defaultElectionTiming;
 /** The random time-out of these voters. */

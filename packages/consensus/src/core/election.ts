@@ -61,11 +61,6 @@ function withList(effect: ElectionEffect, list: ServerList | undefined): Electio
   return { ...effect, message: { ...effect.message, list } };
 }
 
-/** When the next tick matters; a later tick is safe, only slower. */
-export function nextTickAt(state: ElectionState): number {
-  return state.role === "leader" ? state.heartbeatDueAt : Math.min(state.electionDueAt, earlyPollAt(state));
-}
-
 function apply(state: ElectionState, input: ElectionInput, now: number): ElectionEffect[] {
   switch (input.type) {
     case "tick":

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { clock, follower, give, leader, receive, sent, startMs, voter } from "../../test/lone-voter.ts";
-import { nextTickAt } from "./election.ts";
 import { defaultElectionTiming } from "./election-timing.ts";
 import { leaseHeld } from "./leadership.ts";
+import { nextTickAt } from "./next-tick.test.kit.ts";
 
 const {
   electionTimeoutMinMs: minMs,

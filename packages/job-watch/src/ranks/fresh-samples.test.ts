@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { needsFreshGpuSamples } from "./fresh-samples.ts";
-import { nextRanks, toNodeRuns } from "./next-ranks.ts";
+import { nextRanks } from "./next-ranks.test.kit.ts";
+import { toNodeRuns } from "./next-ranks.ts";
 import { readingOf, statusAt } from "./rank.test.kit.ts";
 
 const status = statusAt(50);

@@ -1,7 +1,8 @@
 import type { CheckReport, GpuStatus, NodeRank } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { samplesOf } from "./gpu-samples.ts";
-import { nextRanks, toNodeRuns } from "./next-ranks.ts";
+import { nextRanks } from "./next-ranks.test.kit.ts";
+import { toNodeRuns } from "./next-ranks.ts";
 import { now, readingOf } from "./rank.test.kit.ts";
 
 /** Of two ranks. Only the second one's GPU has readings. */

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { missedRanks } from "./missed-ranks.ts";
-import { nextRanks } from "./next-ranks.ts";
+import { nextRanks } from "./next-ranks.test.kit.ts";
 import { now, readingOf, statusAt } from "./rank.test.kit.ts";
 import type { StatusFile } from "./status-files.ts";
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type KnownRank, killedForMemory } from "./known-rank.ts";
-import { type Look, nextRanks, toNodeRuns } from "./next-ranks.ts";
+import { nextRanks } from "./next-ranks.test.kit.ts";
+import { type Look, toNodeRuns } from "./next-ranks.ts";
 import { now, owner, readingOf, statusAt } from "./rank.test.kit.ts";
 
 const nothing: Look = { readings: [], lastWords: () => null, outOfMemory: new Set(), gpus: [] };

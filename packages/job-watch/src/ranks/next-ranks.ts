@@ -34,11 +34,6 @@ export interface Look {
   readonly gpus: readonly GpuSample[];
 }
 
-/** All ranks that run, and those that have ended while others of their run go on. */
-export function nextRanks(known: readonly KnownRank[], look: Look, now: number): readonly KnownRank[] {
-  return withoutReplaced(observeRanks(known, look, now), look.readings);
-}
-
 /** Without the ended ranks whose places these processes have taken. */
 export function withoutReplaced(
   ranks: readonly KnownRank[],

@@ -1,14 +1,12 @@
 import { stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { hasCode } from "@ringrift/files/internal";
-import type { Probe } from "@ringrift/probe-kit";
 import {
   type Check,
   type Clock,
   createSharedStorage,
   type MountedDevice,
   type MountPlaces,
-  probeOf,
   readIfPossible,
   reading,
   readMountedDevices,
@@ -25,7 +23,7 @@ import { remember, type SpaceHistory, secondsUntilFull } from "./fill-rate.ts";
 import { isInMemory, type Mount, parseMounts, withSeenElsewhere } from "./mounts.ts";
 
 /** Reads the space of the file system at a path. */
-export type ReadSpace = (path: string) => Promise<Space>;
+type ReadSpace = (path: string) => Promise<Space>;
 
 const mountTimeoutMs = 2000;
 /** Calls that hang hold threads of Node's pool of four, so no new mount is asked while this many hang. */
@@ -154,11 +152,6 @@ export const disksCheck: Check<DisksNeeds> = {
   ],
   start,
 };
-
-/** This check alone, to replay the mounts and the free space that somebody has captured. */
-export function createDisksProbe(places: MountPlaces, nowSeconds: () => number, readSpace: ReadSpace): Probe {
-  return probeOf(disksCheck, { ...places, nowSeconds, readSpace });
-}
 
 function start(places: DisksNeeds): Started {
   const { nowSeconds, readSpace = readSpaceOf, sysRoot = join(places.procRoot, "../sys") } = places;

@@ -1,6 +1,7 @@
 import { runProbe } from "@ringrift/probe-kit";
+import { probeOf } from "@ringrift/probe-kit/internal";
 import { describe, expect, it } from "vitest";
-import { createDisksProbe } from "./disks.ts";
+import { disksCheck } from "./disks.ts";
 import { told, watchedHost } from "./host-files.test.kit.ts";
 
 /** The faults of a host whose file systems are all full. Each mount is `PATH TYPE`, and all are of one device. */
@@ -13,11 +14,12 @@ async function whenFull(
   const lines = mounts.map((mount) => `20 1 8:1 / ${mount.replace(" ", " rw - ")} any rw`);
   host.write({ "proc/self/mountinfo": lines.join("\n") });
   const space = { totalBytes, availableBytes, inodes: null };
-  const probe = createDisksProbe(
-    { procRoot: host.procRoot, hostRoot: "/" },
-    () => 0,
-    async () => space,
-  );
+  const probe = probeOf(disksCheck, {
+    procRoot: host.procRoot,
+    hostRoot: "/",
+    nowSeconds: () => 0,
+    readSpace: async () => space,
+  });
   return told((await runProbe(probe, () => 0)).faults).map((text) => text.split(":")[0] ?? "");
 }
 

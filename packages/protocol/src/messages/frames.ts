@@ -390,7 +390,6 @@ export type Frame = { [Type in FrameType]: FrameOf<Type> }[FrameType];
 
 export interface HeartbeatFrame extends FrameOf<"heartbeat"> {}
 export interface StatusFrame extends FrameOf<"status"> {}
-export interface PackedReportFrame extends FrameOf<"packed_report"> {}
 export interface ProposeFrame extends FrameOf<"propose"> {}
 export type ProposedFrame = FrameOf<"proposed">;
 export type AnswerFrame = FrameOf<"answer">;

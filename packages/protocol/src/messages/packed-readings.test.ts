@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Reading } from "./check-report.ts";
 import { decodeFrame, encodeFrame } from "./frame-codec.ts";
-import type { PackedReportFrame } from "./frames.ts";
+import type { Frame } from "./frames.ts";
 import type { NodeReport } from "./node-report.ts";
 import { packReport, unpackReport } from "./packed-readings.ts";
 
@@ -46,7 +46,7 @@ describe("a packed report", () => {
       fc.property(fc.array(fc.array(reading, { maxLength: 20 }), { maxLength: 4 }), (lists) => {
         const report = reportOf(lists);
         const frame = decodeFrame(encodeFrame(packReport("gpu-1", report)));
-        expect(unpackReport(frame as PackedReportFrame)).toEqual(report);
+        expect(unpackReport(frame as Extract<Frame, { type: "packed_report" }>)).toEqual(report);
       }),
     );
   });
