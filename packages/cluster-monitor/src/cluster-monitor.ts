@@ -63,6 +63,7 @@ export interface NodeRecord extends NodeFacts {
 /** What is kept of a node over a restart of the server. Times are seconds since 1970. */
 export interface KnownNode {
   readonly id: string;
+  /** Only 0.4.0 needs it, to open the file after a rollback. */
   readonly knownSince: number;
   readonly lastSeenAt: number;
   /** Its agent was stopped cleanly. */
@@ -151,7 +152,6 @@ interface Entry {
   stagesAt: number;
   /** Faults of the node's start before, until the checks of this one have run: it may have lost their ages with its disk. */
   earlierFaults: NodeFacts["faults"];
-  knownSince: number;
   lastSeenAt: number | null;
   left: boolean;
   address: string | undefined;
@@ -182,14 +182,14 @@ export function createClusterMonitor({
 
   const isAgent = (id: string): boolean => entries.get(id)?.role === "agent";
 
-  function entryOf(id: string, nowSeconds: number): Entry | null {
+  function entryOf(id: string): Entry | null {
     const known = entries.get(id);
     if (known !== undefined) return known;
     if (entries.size >= maxNodes && !makeRoom()) {
       dropped.nodesPastBound += 1;
       return null;
     }
-    const entry = emptyEntry(nowSeconds);
+    const entry = emptyEntry();
     entries.set(id, entry);
     return entry;
   }
@@ -238,7 +238,7 @@ export function createClusterMonitor({
   }
 
   function applyReport(nodeId: string, report: NodeReport, nowSeconds: number): boolean {
-    const entry = entryOf(nodeId, nowSeconds);
+    const entry = entryOf(nodeId);
     if (entry === null) return false;
     if (isOutdated(entry, report, nowSeconds)) {
       dropped.staleReports += 1;
@@ -274,7 +274,7 @@ export function createClusterMonitor({
   function applyMember(member: MemberSighting, nowSeconds: number): void {
     // Names that left before this process heard of them are no nodes of its table.
     if (member.link === "left" && !entries.has(member.id)) return;
-    const entry = entryOf(member.id, nowSeconds);
+    const entry = entryOf(member.id);
     if (entry === null) return;
     entry.sighting = member;
     const answers = member.link === "alive" || member.link === "suspect";
@@ -296,20 +296,9 @@ export function createClusterMonitor({
 
   return {
     restore: (nodes) => {
-      for (const {
-        id,
-        knownSince,
-        lastSeenAt,
-        left,
-        labels,
-        provider,
-        address,
-        ephemeral,
-        gpuCount,
-      } of nodes) {
-        const entry = entryOf(id, knownSince);
+      for (const { id, lastSeenAt, left, labels, provider, address, ephemeral, gpuCount } of nodes) {
+        const entry = entryOf(id);
         if (entry === null || entry.sighting !== null) continue;
-        entry.knownSince = Math.min(entry.knownSince, knownSince);
         entry.lastSeenAt = lastSeenAt;
         entry.left = left;
         entry.gpuCount ??= gpuCount;
@@ -375,13 +364,13 @@ export function createClusterMonitor({
 /** What is kept of an agent over a restart of the server; null for a server, and for what was never seen. */
 function knownNode(
   id: string,
-  { role, knownSince, lastSeenAt, left, facts, address, gpuCount }: Entry,
+  { role, lastSeenAt, left, facts, address, gpuCount }: Entry,
 ): KnownNode | null {
   if (role === "server" || lastSeenAt === null) return null;
   const { labels, provider, ephemeral } = facts;
   return {
     id,
-    knownSince,
+    knownSince: lastSeenAt,
     lastSeenAt,
     left,
     ...(Object.keys(labels).length === 0 ? {} : { labels }),
@@ -417,10 +406,10 @@ function beginStart(entry: Entry, nowSeconds: number): void {
 
 /** A node of which nothing is known but its id. Pure. */
 export function unseenNode(id: string): NodeRecord {
-  return record(id, emptyEntry(0), 0);
+  return record(id, emptyEntry(), 0);
 }
 
-function emptyEntry(nowSeconds: number): Entry {
+function emptyEntry(): Entry {
   return {
     role: "agent",
     sighting: null,
@@ -438,7 +427,6 @@ function emptyEntry(nowSeconds: number): Entry {
     faultsAt: 0,
     stagesAt: 0,
     earlierFaults: [],
-    knownSince: nowSeconds,
     lastSeenAt: null,
     left: false,
     address: undefined,
