@@ -134,7 +134,7 @@ interface Entry {
   sighting: MemberSighting | null;
   answersSince: number | null;
   report: Pick<NodeReport, "seq" | "startedAt" | "version"> | null;
-  /** Since when this start has reported. */
+  /** Since when this start has reported. Until its full report, a disconnection restarts it. */
   reportsSince: number;
   hasFullReport: boolean;
   /** The starts before the one that reports now, the newest first. */
@@ -278,6 +278,8 @@ export function createClusterMonitor({
     if (entry === null) return;
     entry.sighting = member;
     const answers = member.link === "alive" || member.link === "suspect";
+    // A node cannot send its full report while it is disconnected or rejected.
+    if (entry.answersSince === null && !entry.hasFullReport) entry.reportsSince = nowSeconds;
     entry.answersSince = answers ? (entry.answersSince ?? nowSeconds) : null;
     entry.role = member.role;
     entry.address = member.address ?? entry.address;
