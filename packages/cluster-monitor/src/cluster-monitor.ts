@@ -96,7 +96,7 @@ export interface ClusterMonitor {
   applyReport(nodeId: string, report: NodeReport, nowSeconds: number): boolean;
   /** Takes over that a node was refused, unless it is unknown or a stranger used its name. */
   applyRefusal(refusal: Refusal, nowSeconds: number): void;
-  readonly refused: Pick<RefusedNodes, "block" | "forget">;
+  readonly refused: Pick<RefusedNodes, "block" | "connect" | "forget">;
   /** @internal */
   readonly topology: Topology;
   readonly agents: {

@@ -13,6 +13,8 @@ export interface Refusal {
 
 /** An agent that starts again meets its own old connection for some seconds. */
 const secondHostSeconds = 5;
+/** The servers agree within this time that an agent has connected. */
+const agreementSeconds = 3;
 
 /** The last refusal of each known node. Times are seconds. */
 export class RefusedNodes {
@@ -35,7 +37,13 @@ export class RefusedNodes {
     if (this.#blockedAt.has(address)) this.#blockedAt.set(address, now);
   }
 
-  /** The node has connected. */
+  /** A rejected agent stays rejected until the servers agree that it is back. Otherwise it would briefly be down. */
+  connect(nodeId: string, now: number): void {
+    const last = this.#current(nodeId, now);
+    if (last?.fault.kind !== "agent_refused") this.forget(nodeId);
+    else this.#last.set(nodeId, { ...last, address: null, at: now, lastsSeconds: agreementSeconds });
+  }
+
   forget(nodeId: string): void {
     this.#last.delete(nodeId);
   }

@@ -1,4 +1,7 @@
 import type { MemberView } from "@ringrift/mesh";
+import { pastAlerts } from "@ringrift/orchestrator/internal";
+import { createFault } from "@ringrift/protocol";
+import { plainRecovery } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host, start } from "./overview.test.kit.ts";
@@ -23,6 +26,9 @@ function connected(): Host {
   return host;
 }
 
+const history = ({ overview }: Host): unknown[] =>
+  pastAlerts(overview.events.newest).map(({ kind, resolution }) => [kind, resolution]);
+
 it("counts the wait for a full report from the agent's return, not through its absence", () => {
   const host = connected();
   host.report("a", { full: false });
@@ -35,4 +41,60 @@ it("counts the wait for a full report from the agent's return, not through its a
   expect(host.overview.orchestrator.awaitsFullReport("a")).toBe(true);
   wait(host, 62, () => host.report("a", { full: false }));
   expect(faults()).toEqual(["full_report_missing"]);
+});
+
+function rejected(): Host {
+  const host = connected();
+  host.report("a");
+  link(host, { link: "down" });
+  const fault = createFault("agent_refused", "node", "agent rejected");
+  const refusal = { nodeId: "a", address, fault, lastsSeconds: 40 };
+  wait(host, 140, () => host.overview.onMeshEvent({ type: "refused", refusal }));
+  return host;
+}
+
+it.each([true, false])(
+  "a rejected agent recovers if it connects before the servers agree on it (host answers: %s)",
+  (hostAnswers) => {
+    const host = rejected();
+    link(host, { link: "down", hostAnswers, lastSeenSeconds: 140 });
+    host.overview.onMeshEvent({ type: "connected", nodeId: "a", role: "agent" });
+    wait(host, 1);
+    link(host, {});
+    wait(host, 5, () => host.report("a"));
+    expect(history(host)).toEqual([["agent_refused", "recovered"]]);
+  },
+);
+
+it("an agent that fails soon after its rejection has ended is down", () => {
+  const host = rejected();
+  host.overview.onMeshEvent({ type: "connected", nodeId: "a", role: "agent" });
+  wait(host, 5);
+  expect(host.overview.node("a")?.state).toBe("offline");
+});
+
+it("a rejection recovers even if a check of the new agent has no result yet", () => {
+  const host = rejected();
+  link(host, {});
+  const fault = createFault("check_gave_no_result", "check:cpu", "Check cpu unavailable");
+  host.overview.orchestrator.applyMember(member("a"), host.overview.wallSeconds());
+  wait(host, 1, () => host.report("a", { faults: [{ ...fault, ageSeconds: 0 }] }));
+  expect(history(host)).toEqual([["agent_refused", "recovered"]]);
+});
+
+it.each([
+  ["agent_stopped", true],
+  ["node_down", false],
+])("%s is recovered if the node returns before the resolved notification is sent", (kind, hostAnswers) => {
+  const host = connected();
+  host.report("a");
+  link(host, { link: "down", hostAnswers });
+  wait(host, 70);
+  link(host, { link: "down", hostAnswers: !hostAnswers });
+  wait(host, 30);
+  const alert = () => host.overview.alerts()?.find((each) => each.kind === kind);
+  expect(alert()?.resolution).toBe("removed");
+  link(host, {});
+  wait(host, 5, () => host.report("a"));
+  expect(alert()).toMatchObject(plainRecovery);
 });

@@ -12,7 +12,7 @@ import { isUncleanAbsence } from "../node-boots.ts";
 import type { AlertFacts } from "./alert-facts.ts";
 import { hasRebooted, isConfirmed } from "./reboots.ts";
 import { repairResolution } from "./repair-outcome.ts";
-import { type AlertNode, isOfWholeNode } from "./visibility.ts";
+import { type AlertNode, isAbsence } from "./visibility.ts";
 
 /** Not a valid check name. */
 const ruleSource = ":rule";
@@ -40,17 +40,17 @@ export function withOrigin(
   node: AlertNode,
   { rules, reboots }: AlertFacts,
 ): Alert {
-  const isAbsence = isOfWholeNode(alert.kind) || isUncleanAbsence(alert.kind);
+  const isAbsent = isAbsence(alert.kind);
   if (fault === undefined) {
     // A later reboot is not what cleared it.
     const clearedInSameBoot =
       alert.goneSeconds !== null && alert.boot !== undefined && !hasRebooted(alert, node);
-    return clearedInSameBoot && !isAbsence ? { ...alert, boot: undefined } : alert;
+    return clearedInSameBoot && !isAbsent ? { ...alert, boot: undefined } : alert;
   }
   const current = reboots?.currentBoot(node.id);
   const boot =
-    isAbsence || isConfirmed(fault, node, alert.sources) ? (current ?? alert.boot) : (alert.boot ?? current);
-  const sources = rules?.defines?.(alert.kind) ? [ruleSource] : isAbsence ? [] : failingChecks(node);
+    isAbsent || isConfirmed(fault, node, alert.sources) ? (current ?? alert.boot) : (alert.boot ?? current);
+  const sources = rules?.defines?.(alert.kind) ? [ruleSource] : isAbsent ? [] : failingChecks(node);
   const isCurrent =
     sources.length > 0 && (alert.sources === undefined || isConfirmed(fault, node, alert.sources));
   return { ...alert, ...(boot !== undefined && { boot }), ...(isCurrent && { sources }) };
@@ -122,7 +122,7 @@ function missingSource(
   node: AlertNode,
   { rules }: AlertFacts,
 ): string | null {
-  if (isOfWholeNode(kind) || isUncleanAbsence(kind)) return null;
+  if (isAbsence(kind)) return null;
   if (sources.includes(ruleSource) && !rules?.defines?.(kind)) return "The alert rule was removed.";
   const checks = sources.filter((source) => source !== ruleSource);
   const stateOf = (name: string): string | undefined =>

@@ -35,6 +35,7 @@ import { parentFault, parentResolution, withMemberDelay } from "./shared-parent.
 import { findGroupOutages, type GroupOutage, isDown } from "./stopped-together.ts";
 import {
   type AlertNode,
+  isAbsence,
   isOfWholeNode,
   type Visibility,
   visibilityOfCluster,
@@ -129,11 +130,12 @@ function visibilityOfUnlisted(node: string, facts: AlertFacts, step: Step): Visi
 
 const invisible: Visibility = { wouldList: () => false, removed: null };
 
-/** A node's first report, with its boot ID, can arrive after its connection has resolved the alert. */
-function withLateReboot(alert: Alert, context: ResolutionFacts): Alert {
+/** A node's return, or its first report with its boot ID, can come between the resolution and its notification. */
+function withLateReturn(alert: Alert, context: ResolutionFacts): Alert {
   const { node, facts } = context;
-  if (alert.resolution !== "recovered" || !isUncleanAbsence(alert.kind) || node?.link !== "alive")
-    return alert;
+  if (!isAbsence(alert.kind) || node?.link !== "alive" || node.state === "retired") return alert;
+  if (alert.resolution === "removed") return { ...alert, ...resolutionOf(alert, context) };
+  if (alert.resolution !== "recovered" || !isUncleanAbsence(alert.kind)) return alert;
   // The BMC is read after that report, and its cause is useful until the resolved notification is sent.
   const limitSeconds = facts.reboots?.crashCause?.(node.id) === undefined ? 30 : 120;
   const isLate =
@@ -285,7 +287,7 @@ class Step {
       if (isNewlyResolved) this.#resolve(fault === undefined ? { ...next, ...resolution(next) } : next);
       else
         this.#keep(
-          withLateJobEnd(withLateReboot(next, context), this.#facts),
+          withLateJobEnd(withLateReturn(next, context), this.#facts),
           fault !== undefined || next !== located,
         );
     }

@@ -50,6 +50,11 @@ function isOfAbsentAgent(kind: string): boolean {
   return kind === "agent_stopped" || kind === "agent_refused";
 }
 
+/** True for a fault that says that a node is absent. No check reports it. */
+export function isAbsence(kind: string): boolean {
+  return isOfWholeNode(kind) || isOfAbsentAgent(kind);
+}
+
 /** Faults of the cluster that a server can only see once it knows which nodes there are. */
 const needNodes: ReadonlySet<string> = new Set([
   "nodes_never_reported",
@@ -83,7 +88,7 @@ export function visibilityOfNode(
   const isServerApart = node.role === "server" && node.state === "unknown" && node.link !== "suspect";
   return {
     wouldList: (kind) => {
-      if (!isOfWholeNode(kind) && !isOfAbsentAgent(kind)) return partsKnown && (rules?.isKnown(kind) ?? true);
+      if (!isAbsence(kind)) return partsKnown && (rules?.isKnown(kind) ?? true);
       const isJudged = node.state === "offline" || isAgentAway || isServerApart;
       return isHeard || (isJudged && kind !== "node_sends_no_reports");
     },

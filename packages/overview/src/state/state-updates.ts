@@ -125,7 +125,7 @@ export function createStateUpdates(options: OverviewOptions, store: ClusterStore
         orchestrator.refused.block(event.address, nowSeconds());
         break;
       case "connected":
-        orchestrator.refused.forget(event.nodeId);
+        orchestrator.refused.connect(event.nodeId, nowSeconds());
         break;
       case "agreed":
         applyDecisions(event.agreed);
