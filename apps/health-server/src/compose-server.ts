@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { HealthServerConfig } from "@ringrift/config";
 import { serverEntries } from "@ringrift/config/internal";
 import type { EndpointsApp } from "@ringrift/endpoints";
-import type { Mesh, MeshStatus } from "@ringrift/mesh";
+import type { MeshStatus } from "@ringrift/mesh";
 import { asServerMesh } from "@ringrift/mesh/internal";
 import { createOverview, type Overview, type SavedOverview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
@@ -129,6 +129,7 @@ export async function composeServer(
       },
     },
     mesh: () => departures.holdAll(reachability.addTo(withExpiry(mesh.status()))),
+    isHostReachable: (node) => reachability.isReachable(node),
     isWaking: () => mesh.isWaking(),
     expectedNodes: config.expectedNodes,
     thresholds,
@@ -260,7 +261,9 @@ export async function composeServer(
     await budget.enforce().catch(task.reportFailure);
     report.diskBudget = budget.status && budgetCheck(budget.status);
   });
-  tasks.every("host_reachability", reachabilityMs, () => reachability.probe(agentsDown(mesh, orchestrator)));
+  tasks.every("host_reachability", reachabilityMs, () =>
+    reachability.probe(agentsDown(orchestrator, clock.nowSeconds())),
+  );
 
   return {
     app: http.app,
@@ -315,10 +318,10 @@ function addEvaluationTask(tasks: TaskRunner, overview: Overview): void {
 }
 
 /** Composing only these nodes costs little in a large cluster. */
-function agentsDown(mesh: Mesh, orchestrator: Overview["orchestrator"]): readonly NodeHealth[] {
-  return mesh
-    .status()
-    .members.filter(({ role, link }) => role === "agent" && link === "down")
+function agentsDown(orchestrator: Overview["orchestrator"], nowSeconds: number): readonly NodeHealth[] {
+  return orchestrator.agents
+    .disconnected(nowSeconds)
+    .filter(({ link }) => link === "down")
     .flatMap(({ id }) => orchestrator.getNodeHealth(id) ?? [])
     .filter(({ retired }) => retired === null);
 }

@@ -75,6 +75,8 @@ export interface KnownNode {
   readonly address?: string | undefined;
   readonly ephemeral?: boolean | undefined;
   readonly gpuCount?: number | undefined;
+  /** @internal Where to probe its host while its agent is down. */
+  readonly endpoint?: NodeFacts["endpoint"] | undefined;
 }
 
 export interface ClusterMonitor {
@@ -168,11 +170,14 @@ export function createClusterMonitor({
   maxNodes = 10_000,
   reportStaleSeconds = HealthThresholds.REPORT_STALE_SECONDS,
   onTopologyChange,
+  isHostReachable,
 }: {
   readonly maxNodes?: number;
   readonly reportStaleSeconds?: number;
   /** @internal */
   readonly onTopologyChange?: () => void;
+  /** @internal Decides for a node that is down if the mesh cannot tell, as after a server restart. */
+  readonly isHostReachable?: ((id: string) => boolean) | undefined;
 } = {}): ClusterMonitor {
   const entries = new Map<string, Entry>();
   const pool = new SharedReports();
@@ -288,17 +293,20 @@ export function createClusterMonitor({
       entry.lastSeenAt = Math.max(entry.lastSeenAt ?? 0, nowSeconds - member.lastSeenSeconds);
   }
 
-  /** A node that is refused has not left, and has not only lost its program. */
-  function withRefusal(node: NodeRecord, nowSeconds: number): NodeRecord {
+  function recordOf(id: string, entry: Entry, nowSeconds: number): NodeRecord {
+    const node = record(id, entry, nowSeconds, topology);
     const refusal = refused.faultOf(node.id, node.link, nowSeconds);
-    if (refusal === null) return node;
+    const isHostUnknown = node.link === "down" && entry.sighting?.hostAnswers === undefined;
+    if (refusal === null)
+      return isHostUnknown && isHostReachable?.(id) ? { ...node, hostAnswers: true } : node;
     if (node.link === "alive") return { ...node, refusal };
+    // A node that is refused has not left, and has not only lost its program.
     return { ...node, refusal, link: "down", linkReason: refusal.summary, hostAnswers: false };
   }
 
   return {
     restore: (nodes) => {
-      for (const { id, lastSeenAt, left, labels, provider, address, ephemeral, gpuCount } of nodes) {
+      for (const { id, lastSeenAt, left, address, gpuCount, ...facts } of nodes) {
         const entry = entryOf(id);
         if (entry === null || entry.sighting !== null) continue;
         entry.lastSeenAt = lastSeenAt;
@@ -309,9 +317,10 @@ export function createClusterMonitor({
         if (entry.report === null)
           entry.facts = {
             ...entry.facts,
-            labels: labels ?? entry.facts.labels,
-            provider: provider ?? entry.facts.provider,
-            ephemeral: ephemeral ?? entry.facts.ephemeral,
+            labels: facts.labels ?? entry.facts.labels,
+            provider: facts.provider ?? entry.facts.provider,
+            ephemeral: facts.ephemeral ?? entry.facts.ephemeral,
+            endpoint: facts.endpoint ?? entry.facts.endpoint,
           };
       }
     },
@@ -344,7 +353,7 @@ export function createClusterMonitor({
       disconnected: (nowSeconds) =>
         [...entries]
           .filter(([, { role, sighting }]) => role === "agent" && sighting?.link !== "alive")
-          .map(([id, entry]) => withRefusal(record(id, entry, nowSeconds, topology), nowSeconds)),
+          .map(([id, entry]) => recordOf(id, entry, nowSeconds)),
     },
     forget: (id) => {
       entries.delete(id);
@@ -353,11 +362,10 @@ export function createClusterMonitor({
     has: (id) => entries.has(id),
     node: (id, nowSeconds) => {
       const entry = entries.get(id);
-      return entry === undefined ? null : withRefusal(record(id, entry, nowSeconds, topology), nowSeconds);
+      return entry === undefined ? null : recordOf(id, entry, nowSeconds);
     },
     *nodes(nowSeconds) {
-      for (const [id, entry] of entries)
-        yield withRefusal(record(id, entry, nowSeconds, topology), nowSeconds);
+      for (const [id, entry] of entries) yield recordOf(id, entry, nowSeconds);
     },
     dropped,
   };
@@ -369,7 +377,7 @@ function knownNode(
   { role, lastSeenAt, left, facts, address, gpuCount }: Entry,
 ): KnownNode | null {
   if (role === "server" || lastSeenAt === null) return null;
-  const { labels, provider, ephemeral } = facts;
+  const { labels, provider, ephemeral, endpoint } = facts;
   return {
     id,
     knownSince: lastSeenAt,
@@ -380,6 +388,7 @@ function knownNode(
     ...(address === undefined ? {} : { address }),
     ...(ephemeral === true ? { ephemeral } : {}),
     ...(gpuCount ? { gpuCount } : {}),
+    ...(endpoint === null ? {} : { endpoint }),
   };
 }
 

@@ -49,6 +49,8 @@ export interface OrchestratorOptions {
   readonly heldFaultsOf?: (node: string) => readonly OpenFault[];
   /** @internal The node's GPUs that are drained individually in Slurm. */
   readonly drainedGpusOf?: (node: string) => readonly DrainedGpu[] | undefined;
+  /** @internal Whether the host of an agent that is down is reachable, if the mesh cannot tell. */
+  readonly isHostReachable?: (node: string) => boolean;
   /** @internal Whether an automatic repair ended this boot of the node. */
   readonly wasRebootOrdered?: (node: Pick<NodeRecord, "id" | "maintenance">, boot: string) => boolean;
 }
@@ -121,6 +123,7 @@ export class HealthCheckOrchestrator {
     this.#wasRebootOrdered = options.wasRebootOrdered ?? (() => false);
     this.#monitor = createClusterMonitor({
       onTopologyChange: () => this.#changed(),
+      isHostReachable: options.isHostReachable,
       reportStaleSeconds: this.#thresholds.REPORT_STALE_SECONDS,
       ...(options.maxNodes === undefined ? {} : { maxNodes: options.maxNodes }),
     });
@@ -408,7 +411,7 @@ export class HealthCheckOrchestrator {
     if (record.provider !== null && this.#providersDown.has(record.provider)) return "provider_down";
     if (isAgentRefused(record) || this.#apart(record) !== null) return "unknown";
     if (record.link === "left") return "offline";
-    if (!record.sighted) return this.#isSettled ? "offline" : "unknown";
+    if (!record.sighted && !this.#isSettled) return "unknown";
     if (record.link === "down") return this.#downState(record);
     // A server need not report: that it answers in the mesh may be all there is to know of it.
     const known =
@@ -466,7 +469,9 @@ export class HealthCheckOrchestrator {
     const isNotHeardYet =
       !known.sighted && !this.#isSettled && known.link === "down" && !isAgentRefused(known);
     const linkReason = "This server has just started and has had no contact with the node yet.";
-    const heard = isNotHeardYet ? { ...known, link: "suspect" as const, linkReason } : known;
+    const heard = isNotHeardYet
+      ? { ...known, link: "suspect" as const, linkReason, hostAnswers: false }
+      : known;
     const apart = this.#apart(known);
     const record = apart === null ? heard : { ...known, linkReason: apart };
     const isLinked = record.link === "alive" || record.link === "suspect";

@@ -4,9 +4,11 @@ import { createFault } from "@ringrift/protocol";
 import { plainRecovery } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { member } from "./mesh-status.test.kit.ts";
-import { createHost, type Host, start } from "./overview.test.kit.ts";
+import { createHost, type Host, type HostPlan, start } from "./overview.test.kit.ts";
+import { savedOverviewSchema } from "./state/saved-overview-schema.ts";
 
 const address = "10.0.0.1";
+const endpoint = { host: address, port: 8791 };
 
 function wait(host: Host, seconds: number, each: () => void = () => undefined): void {
   for (let passed = 0; passed < seconds; passed += 1) {
@@ -97,4 +99,53 @@ it.each([
   link(host, {});
   wait(host, 5, () => host.report("a"));
   expect(alert()).toMatchObject(plainRecovery);
+});
+
+function stopped(): Host {
+  const host = connected();
+  host.report("a", { endpoint });
+  link(host, { link: "down", hostAnswers: true });
+  wait(host, 70);
+  return host;
+}
+
+/** No running server saw the host close the connection. */
+function restarted({ overview }: Host, plan: HostPlan): Host {
+  const saved = savedOverviewSchema.parse(JSON.parse(JSON.stringify(overview.toSave())));
+  const host = createHost({ saved, startedAtSeconds: overview.wallSeconds(), ...plan });
+  host.at(overview.wallSeconds() - start);
+  return host;
+}
+
+const firing = ({ overview }: Host): unknown =>
+  overview.alerts()?.flatMap(({ id, kind, state }) => (state === "firing" ? { id, kind } : []));
+
+it.each([
+  ["a rolling restart", [member("a", { link: "down", lastSeenSeconds: null })]],
+  ["a restart of all servers", []],
+])("a stopped agent keeps its warning after %s, until its host is unreachable", (_, members) => {
+  const before = stopped();
+  let isReachable: boolean | undefined;
+  const host = restarted(before, { members, isHostReachable: () => isReachable });
+  wait(host, 400);
+  expect(firing(host)).toEqual(firing(before));
+  expect(host.names().filter((name) => name.startsWith("ALERT_"))).toEqual([]);
+  expect(host.overview.orchestrator.getNodeHealth("a")?.endpoint).toEqual(endpoint);
+  isReachable = false;
+  wait(host, 15);
+  expect(firing(host)).toMatchObject([{ kind: "node_down" }]);
+});
+
+it("a host that fails after its stopped agent has returned is down", () => {
+  const host = stopped();
+  link(host, {});
+  wait(host, 2, () => host.report("a"));
+  link(host, { link: "down" });
+  wait(host, 15);
+  expect(firing(host)).toMatchObject([{ kind: "node_down" }]);
+});
+
+it("a server that has just started does not call an agent stopped that may be reconnecting", () => {
+  const host = restarted(stopped(), { members: [] });
+  expect(host.overview.orchestrator.getNodeHealth("a")?.faults).toEqual([]);
 });

@@ -67,6 +67,8 @@ export interface OverviewOptions {
   readonly automationOfAlerts?: () => (alert: Alert) => AlertAutomation | "unchanged" | undefined;
   /** @internal Whether the scheduler may have an automatic drain that the recovery state lacks, as after a failover. */
   readonly isDrainUnknown?: (node: string) => boolean;
+  /** @internal The result of probing the host of an agent that is down. */
+  readonly isHostReachable?: (node: string) => boolean | undefined;
   /** @internal The leader's latest readings. */
   readonly schedulers?: () => ReadonlyMap<Scheduler, SchedulerReading>;
   /** @internal Whether a policy drains the node for this fault kind. */

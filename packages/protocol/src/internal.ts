@@ -388,6 +388,7 @@ export {
   maxLabelLength,
   maxLabels,
   type NodeEndpoint,
+  nodeEndpointSchema,
   nodeReportSchema,
   type SomeFacts,
   type StorageReport,

@@ -51,7 +51,7 @@ it("distinguishes hosts of down agents that refuse connections, are unreachable,
   expect(hosts.addTo(status)).toBe(status);
 });
 
-it("keeps the previous result after one timeout, and discards it after repeated ones", async () => {
+it("keeps the previous result after one timeout, and calls the host unreachable after repeated ones", async () => {
   let response: boolean | null = true;
   const hosts = new HostReachability(async () => response);
   const probe = async () => {
@@ -61,5 +61,5 @@ it("keeps the previous result after one timeout, and discards it after repeated 
   };
   expect(await probe()).toBe(true);
   response = null;
-  expect([await probe(), await probe(), await probe(), await probe()]).toEqual([true, true, true, undefined]);
+  expect([await probe(), await probe(), await probe(), await probe()]).toEqual([true, true, true, false]);
 });

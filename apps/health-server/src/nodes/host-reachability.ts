@@ -6,7 +6,7 @@ import { isLoopbackAddress, type NodeEndpoint } from "@ringrift/protocol/interna
 /** Agents that fail together share a cause, so a sample is enough. */
 const maxProbedHosts = 50;
 const timeoutMs = 2000;
-/** The previous result is discarded after more consecutive inconclusive probes than this. */
+/** A host that has responded is unreachable after more consecutive inconclusive probes than this. */
 const maxFailedProbes = 3;
 
 /** True if the host accepts or refuses the connection, false if it is unreachable, and null if the probe is inconclusive. */
@@ -37,18 +37,24 @@ export class HostReachability {
         const isReachable = await this.#probeHost(endpoint);
         if (isReachable !== null) return [[id, { isReachable, failedProbes: 0 }]];
         const before = this.#results.get(id);
-        if (before === undefined || before.failedProbes === maxFailedProbes) return [];
-        return [[id, { ...before, failedProbes: before.failedProbes + 1 }]];
+        if (before === undefined) return [];
+        const failedProbes = before.failedProbes + 1;
+        return [[id, { isReachable: before.isReachable && failedProbes <= maxFailedProbes, failedProbes }]];
       }),
     );
     this.#results = new Map(results.flat());
+  }
+
+  /** Undefined without a conclusive probe. */
+  isReachable(id: string): boolean | undefined {
+    return this.#results.get(id)?.isReachable;
   }
 
   /** Adds the probe results to the mesh status. */
   addTo(status: MeshStatus): MeshStatus {
     if (this.#results.size === 0) return status;
     const members = status.members.map((member) => {
-      const hostAnswers = member.link === "down" ? this.#results.get(member.id)?.isReachable : undefined;
+      const hostAnswers = member.link === "down" ? this.isReachable(member.id) : undefined;
       return hostAnswers === undefined ? member : { ...member, hostAnswers };
     });
     return { ...status, members };

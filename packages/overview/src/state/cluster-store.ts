@@ -86,6 +86,7 @@ export class ClusterStore {
       isInPod: options.ownHost?.().isInPod ?? false,
       repairOf: (node) => leaderState.repairOf(node),
       isInMaintenance: (node) => leaderState.isInMaintenance(node),
+      isHostReachable: (node) => options.isHostReachable?.(node) ?? leaderState.isAgentStopped(node),
       heldFaultsOf: (node) => leaderState.heldAlertsOf(node),
       drainedGpusOf: (node) => leaderState.drainedGpusOf(node),
       wasRebootOrdered: (node, boot) => leaderState.wasRebootOrdered(node, boot),

@@ -65,6 +65,15 @@ export class LeaderState {
     const hidden = alerts.filter((each) => each.isHidden && each.goneSeconds === null && blocksUndrain(each));
     return Map.groupBy(hidden, ({ node }) => node);
   });
+  readonly #stoppedAgents = memoize((alerts: readonly Alert[]) => {
+    const open = alerts.filter(({ kind, goneSeconds }) => kind === "agent_stopped" && goneSeconds === null);
+    return new Set(open.map(({ node }) => node));
+  });
+
+  /** The alert outlasts the servers that saw the host close the connection. */
+  isAgentStopped(node: string): boolean {
+    return this.#stoppedAgents(this.alerts).has(node);
+  }
 
   /** Whether a node is drained or has been ordered to reboot. Schedulers set the other states by themselves. */
   isInMaintenance(node: string): boolean {

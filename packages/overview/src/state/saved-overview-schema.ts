@@ -3,6 +3,7 @@ import {
   faultSchema,
   labelsSchema,
   leaderViewSchema,
+  nodeEndpointSchema,
   nodeListRevisionSchema,
   packedViewSchema,
 } from "@ringrift/protocol/internal";
@@ -24,6 +25,7 @@ export const savedOverviewSchema = z.object({
       address: z.string().optional(),
       gpuCount: z.number().optional(),
       ephemeral: z.boolean().optional(),
+      endpoint: nodeEndpointSchema.nullish(),
     }),
   ),
   nodeListRevision: nodeListRevisionSchema.optional(),

@@ -155,13 +155,13 @@ export interface StageReport extends Shape<typeof stageReport> {}
 const circuitStatus = z.object({ name: short, state: z.enum(circuitStates), critical: z.boolean() });
 export interface CircuitStatus extends Shape<typeof circuitStatus> {}
 
-const nodeEndpoint = z.object({
+export const nodeEndpointSchema = z.object({
   /** Address or name, an IPv6 address without brackets; of loopback: only from the same host. */
   host: short.min(1),
   port: z.int().min(1).max(65_535),
 });
 /** Where a node's own pages are asked for. */
-export interface NodeEndpoint extends Shape<typeof nodeEndpoint> {}
+export interface NodeEndpoint extends Shape<typeof nodeEndpointSchema> {}
 
 /** Most labels of one node, and most characters of a name and of a value. */
 export const maxLabels = 20;
@@ -205,7 +205,7 @@ export const nodeFactsSchema = z.object({
   /** Such as `rack: "r12"`. Nodes with the same label may stop for the same reason. */
   labels: labelsSchema,
   /** Null while the node does not know by which address it is reached. */
-  endpoint: nodeEndpoint.nullable(),
+  endpoint: nodeEndpointSchema.nullable(),
   /** The last order of an operator that it carried out: to take the parts that it sees as right. */
   acceptedOrder: short.nullable(),
   /** Whether a trainer asked its gate in the last 10 minutes. */
