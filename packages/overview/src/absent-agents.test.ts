@@ -149,3 +149,17 @@ it("a server that has just started does not call an agent stopped that may be re
   const host = restarted(stopped(), { members: [] });
   expect(host.overview.orchestrator.getNodeHealth("a")?.faults).toEqual([]);
 });
+
+it("a host that returns shortly before its agent raises no warning, and its outage is recovered", () => {
+  const host = connected();
+  host.report("a");
+  link(host, { link: "down", lastSeenSeconds: null });
+  wait(host, 70);
+  link(host, { link: "down", hostAnswers: true, lastSeenSeconds: null });
+  wait(host, 5);
+  link(host, {});
+  wait(host, 5, () => host.report("a"));
+  const alerts = host.overview.alerts()?.filter(({ state }) => state !== "pending");
+  expect(alerts).toMatchObject([{ kind: "node_down", resolution: "recovered" }]);
+  expect(history(host)).toHaveLength(1);
+});

@@ -1,6 +1,7 @@
 // core: pure
 import type { Alert, Fault, OpenFault } from "@ringrift/protocol";
 import { alertDelaySeconds } from "@ringrift/protocol/internal";
+import { isUncleanAbsence } from "../node-boots.ts";
 import { isOfWholeNode, type Visibility } from "./visibility.ts";
 
 /** A fault that returns after this time is another fault, not one that comes and goes. */
@@ -128,7 +129,7 @@ export function delayOf(fault: Fault): number {
 function certainSeconds({ kind, ageSeconds }: OpenFault): number {
   // It has the age of the original fault.
   if (kind === "inspection_required") return 0;
-  return isOfWholeNode(kind) || kind === "nodes_down_together" ? 0 : ageSeconds;
+  return isOfWholeNode(kind) || isUncleanAbsence(kind) || kind === "nodes_down_together" ? 0 : ageSeconds;
 }
 
 function absent(alert: Alert, isRemoved: boolean, elapsedSeconds: number): Alert | null {
