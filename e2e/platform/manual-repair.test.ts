@@ -81,5 +81,5 @@ it("keeps the pause and a manual repair across a rollback and an upgrade", async
     await until(() => timeline("agent-2"), /wait running/);
     expect(await cluster.stateOf("agent-2")).toMatch(/^draining/);
   }
-  expect(await run("automation resume")).toContain("is active. To pause: ringrift automation pause");
+  expect(await run("automation resume")).toMatch(/is active\. .*To pause: ringrift automation pause/);
 });
