@@ -324,9 +324,6 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7

@@ -5,6 +5,7 @@ import { isPresent } from "@ringrift/files/internal";
 import {
   createSharedStorage,
   readKernelFile,
+  readMonotonicSeconds,
   readMountedDevices,
   readMountTable,
   type SharedStorage,
@@ -115,7 +116,7 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
       isInPod: options.isInPod ?? false,
       // Without a boot id it is not known whether the place is in this log.
       cursor: bootId === unknownBoot ? null : (memory?.cursor ?? null),
-      clock: () => ({ wall: nowSeconds(), monotonic: monotonicSeconds() }),
+      clock: () => ({ wall: nowSeconds(), monotonic: readMonotonicSeconds() }),
     };
     source = await openSource(
       from,
@@ -220,11 +221,6 @@ async function readToEnd(source: KernelLogSource): Promise<SourceRead> {
     all = { ...next, lines: all.lines.concat(next.lines), lost: all.lost + next.lost };
   }
   return all;
-}
-
-/** CLOCK_MONOTONIC, by which the kernel stamps its lines. */
-function monotonicSeconds(): number {
-  return Number(process.hrtime.bigint()) / 1e9;
 }
 
 async function readBootId(procRoot: string): Promise<string> {

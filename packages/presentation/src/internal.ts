@@ -79,6 +79,7 @@ export {
 export {
   amountText,
   costText,
+  countedAmount,
   jobLostWorkText,
   jobPeriodText,
   jobUsageClasses,

@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   capitalized,
   durationText,
@@ -9,7 +10,7 @@ import {
   type ReliabilityPeriod,
   type ReliabilityRow,
 } from "@ringrift/protocol/internal";
-import { amountText, shareText } from "./usage-report.ts";
+import { amountText, countedAmount, shareText } from "./usage-report.ts";
 
 /** One figure of a reliability report, ready for display. */
 export interface ReliabilityFigure {
@@ -45,11 +46,6 @@ export const reliabilityGroupNames: Readonly<Record<ReliabilityGrouping, string>
   node: "node",
 };
 
-function counted(amount: number, noun: string): string {
-  const text = amountText(amount);
-  return `${text} ${noun}${text === "1" ? "" : "s"}`;
-}
-
 /** Rounded down, so that 100% means no downtime. */
 export function availabilityText(ratio: number | null): string | null {
   return ratio === null
@@ -73,22 +69,22 @@ const definitions: readonly FigureDefinition[] = [
     definition:
       "The share of GPU time in service. A fault counts as downtime while the node is drained or off, or for its faulty GPUs.",
     value: ({ availability }) => availabilityText(availability),
-    sample: ({ gpuHours }) => [counted(gpuHours.inService + gpuHours.down, "GPU-hour")],
+    sample: ({ gpuHours }) => [countedAmount(gpuHours.inService + gpuHours.down, "GPU-hour")],
   },
   {
     name: "Faults per 1,000 node-days",
     definition: "Faults that began in the period, per 1,000 node-days in service.",
     value: ({ faultsPer1000NodeDays }) => rateText(faultsPer1000NodeDays),
     sample: ({ faults, nodeDays, faultyNodes }) => [
-      `${counted(faults, "fault")} in ${counted(nodeDays, "node-day")}`,
-      faults > 0 && `${counted(faultyNodes, "node")} affected`,
+      `${countedAmount(faults, "fault")} in ${countedAmount(nodeDays, "node-day")}`,
+      faults > 0 && `${countedAmount(faultyNodes, "node")} affected`,
     ],
   },
   {
     name: "Mean time between failures",
     definition: "The time that one node is in service per fault (MTBF).",
     value: ({ mtbfSeconds }) => timeText(mtbfSeconds),
-    sample: ({ faults }) => [counted(faults, "fault"), "per node"],
+    sample: ({ faults }) => [countedAmount(faults, "fault"), "per node"],
   },
   {
     name: "Time to return to service",
@@ -96,7 +92,7 @@ const definitions: readonly FigureDefinition[] = [
       "The median time from a fault until the node is healthy and undrained, for the outages that ended in the period.",
     value: ({ medianReturnSeconds }) => timeText(medianReturnSeconds),
     sample: ({ returns, meanReturnSeconds: mean }) => [
-      counted(returns, "return"),
+      countedAmount(returns, "return"),
       mean !== null && `mean ${timeText(mean)}`,
     ],
   },
@@ -105,7 +101,7 @@ const definitions: readonly FigureDefinition[] = [
     definition: "The share of those returns that an automatic repair completed without an operator.",
     value: ({ automaticShare }) => percentText(automaticShare),
     sample: ({ automaticReturns, returns }) => [
-      `${amountText(automaticReturns)} of ${counted(returns, "return")}`,
+      `${amountText(automaticReturns)} of ${countedAmount(returns, "return")}`,
     ],
   },
   {
@@ -113,8 +109,8 @@ const definitions: readonly FigureDefinition[] = [
     definition: "Job attempts that failed because of a node, the network or storage.",
     value: ({ interruptions }) => amountText(interruptions),
     sample: ({ nodeDays, undiagnosedFailures }) => [
-      `in ${counted(nodeDays, "node-day")}`,
-      undiagnosedFailures > 0 && `${counted(undiagnosedFailures, "more failure")} had no known cause`,
+      `in ${countedAmount(nodeDays, "node-day")}`,
+      undiagnosedFailures > 0 && `${countedAmount(undiagnosedFailures, "more failure")} had no known cause`,
     ],
   },
   {
@@ -122,9 +118,9 @@ const definitions: readonly FigureDefinition[] = [
     definition: "The share of job interruptions that an automatic job restart followed.",
     value: ({ restartShare }) => percentText(restartShare),
     sample: ({ restarts, restartSample, otherRestarts }) => [
-      `${amountText(restarts)} of ${counted(restartSample, "interruption")}`,
+      `${amountText(restarts)} of ${countedAmount(restartSample, "interruption")}`,
       otherRestarts > 0 &&
-        `${counted(otherRestarts, "more restart")} after hangs or failures with other causes`,
+        `${countedAmount(otherRestarts, "more restart")} after hangs or failures with other causes`,
     ],
   },
 ];
@@ -146,7 +142,7 @@ export function reliabilityFigures(
 /** Outages that have not ended are missing from the time to return to service. */
 export function openOutagesText({ openOutages }: Reliability): string | null {
   return openOutages
-    ? `${counted(openOutages, "node")} with a fault ${openOutages === 1 ? "has" : "have"} not returned to service yet.`
+    ? `${countedAmount(openOutages, "node")} with a fault ${openOutages === 1 ? "has" : "have"} not returned to service yet.`
     : null;
 }
 
@@ -162,7 +158,7 @@ export function reliabilityTimeTable({ gpuHours, plannedOutages }: ReliabilityPe
   const rows = [
     ["In service", gpuHours.inService],
     ["Down for faults", gpuHours.down],
-    [`Planned work (${counted(plannedOutages, "outage")})`, gpuHours.planned],
+    [`Planned work (${countedAmount(plannedOutages, "outage")})`, gpuHours.planned],
     ["Unmonitored", gpuHours.unmonitored],
   ] as const;
   return {
@@ -200,9 +196,9 @@ export function reliabilityTable(by: ReliabilityGrouping, breakdown: Reliability
     heading: [capitalized(group), ...columns.map(([heading]) => heading)],
     rows: rows.map((row) => [row.name, ...columns.map(([, cell]) => cell(row) ?? "-")]),
     remarks: [
-      ...(omittedRows > 0 ? [`${counted(omittedRows, "more row")} omitted.`] : []),
+      ...(omittedRows > 0 ? [`${countedAmount(omittedRows, "more row")} omitted.`] : []),
       ...(otherInterruptions > 0
-        ? [`${counted(otherInterruptions, "more interruption")} could not be attributed to a ${group}.`]
+        ? [`${countedAmount(otherInterruptions, "more interruption")} could not be attributed to a ${group}.`]
         : []),
     ],
   };

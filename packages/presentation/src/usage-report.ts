@@ -16,6 +16,11 @@ export function amountText(amount: number): string {
   return amount.toLocaleString("en-US", { maximumFractionDigits: amount >= 100 ? 0 : amount >= 10 ? 1 : 2 });
 }
 
+export function countedAmount(amount: number, noun: string): string {
+  const text = amountText(amount);
+  return `${text} ${noun}${text === "1" ? "" : "s"}`;
+}
+
 /** The order of tables, and of the chart from bottom to top: allocated GPUs first. */
 export const usageOrder: readonly UsageClass[] = ["inUse", "idle", "hung", "unavailable", "free", "unknown"];
 

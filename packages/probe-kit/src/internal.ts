@@ -31,6 +31,7 @@ export {
   requireKernelFile,
 } from "./kernel-file.ts";
 export { processEntry, runOf, runVariable } from "./marked-process.ts";
+export { readMonotonicSeconds } from "./monotonic-clock.ts";
 export { fieldsOf, parseCount, parseDecimal } from "./number-text.ts";
 export type { OomKill } from "./oom-kill.ts";
 export { type PartsMemory, partsMemorySchema } from "./parts/host-parts.ts";

@@ -1,8 +1,7 @@
-import { createRequire } from "node:module";
 import { ConfigError, settings } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
 import { readChoice } from "@ringrift/protocol/internal";
-import { parseYaml, readYamlText } from "@ringrift/protocol/internal/yaml";
+import { parseYaml, readYamlText, yaml } from "@ringrift/protocol/internal/yaml";
 import { inspectFile } from "../host/changes.ts";
 
 export type SettingValues = Readonly<Record<string, string | readonly string[]>>;
@@ -80,10 +79,6 @@ export function withSource(error: unknown, pairs: readonly string[]): unknown {
   return new ConfigError(
     error.problems.map((each) => (isGiven(each.key) ? { ...each, source: "--set" } : each)),
   );
-}
-
-function yaml(): typeof import("yaml") {
-  return createRequire(import.meta.url)("yaml");
 }
 
 /** Null if the file is missing or access is denied. @throws ConfigError if it is too large, or `FILE_UNREADABLE` */

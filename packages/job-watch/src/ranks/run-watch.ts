@@ -1,4 +1,4 @@
-import { hostTrees, type OomKill } from "@ringrift/probe-kit/internal";
+import { hostTrees, type OomKill, readMonotonicSeconds } from "@ringrift/probe-kit/internal";
 import type {
   CheckReport,
   GpuError,
@@ -81,7 +81,11 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
     findLaunches: (signal) => exits.findLaunches(known, signal),
     hasStartingJob: exits.hasStartingJob,
     async look({ gpus, jobs, faults, checks = [], gpuErrors = [], oomKills = [] }, signal) {
-      const [monotonicBefore, now, monotonicAfter] = [monotonicSeconds(), nowSeconds(), monotonicSeconds()];
+      const [monotonicBefore, now, monotonicAfter] = [
+        readMonotonicSeconds(),
+        nowSeconds(),
+        readMonotonicSeconds(),
+      ];
       clockOffset = nextClockOffset(clockOffset, { monotonicBefore, now, monotonicAfter });
       const files = readStatusFiles(clockOffset, now);
       const bootedAt = now - Number.parseFloat(readRecord(`${procRoot}/uptime`));
@@ -146,10 +150,6 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
     remembered: () =>
       [...known.filter(({ process }) => process !== "ended"), ...exits.held()].map(exits.remember),
   };
-}
-
-function monotonicSeconds(): number {
-  return Number(process.hrtime.bigint()) / 1e9;
 }
 
 function killedProcess({ kind, evidence = "" }: OpenFault): readonly number[] {

@@ -21,7 +21,6 @@ export interface EccCounter {
 export interface MigDevice {
   readonly index: string;
   readonly gpuInstance: string;
-  readonly computeInstance: string;
   readonly memoryUsedBytes: Cell<number>;
   readonly memoryTotalBytes: Cell<number>;
   readonly uncorrectedErrors: Cell<number>;

@@ -235,7 +235,6 @@ function migDevice(device: SmiElement): MigDevice {
   return {
     index: at("index") ?? "",
     gpuInstance: at("gpu_instance_id") ?? "",
-    computeInstance: at("compute_instance_id") ?? "",
     memoryUsedBytes: bytes(at("fb_memory_usage", "used")),
     memoryTotalBytes: bytes(at("fb_memory_usage", "total")),
     uncorrectedErrors: counter(at("ecc_error_count", "volatile_count", "sram_uncorrectable")),

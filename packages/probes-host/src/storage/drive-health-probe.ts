@@ -1,4 +1,5 @@
 import type { Check, Judgement, Started } from "@ringrift/probe-kit/internal";
+import { readMonotonicSeconds } from "@ringrift/probe-kit/internal";
 import { advise } from "@ringrift/protocol/internal";
 import { createDriveQuery, listDrives } from "./drive-query.ts";
 import {
@@ -6,7 +7,6 @@ import {
   type DriveSnapshotOptions,
   isSnapshotExpected,
   readDriveSnapshot,
-  readMonotonicSeconds,
   snapshotPath,
   snapshotRevision,
 } from "./drive-snapshot.ts";

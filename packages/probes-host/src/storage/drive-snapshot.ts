@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { replaceFile } from "@ringrift/files";
 import { isPresent } from "@ringrift/files/internal";
+import { readMonotonicSeconds } from "@ringrift/probe-kit/internal";
 import { z } from "zod";
 import { createDriveQuery, type DriveQueryOptions, listDrives } from "./drive-query.ts";
 
@@ -24,11 +25,6 @@ export interface DriveSnapshotOptions extends DriveQueryOptions {
   readonly runRoot: string;
   /** Replaced by tests. */
   readonly monotonicSeconds?: () => number;
-}
-
-/** The clock of systemd's timers, shared by all processes. */
-export function readMonotonicSeconds(): number {
-  return Number(process.hrtime.bigint()) / 1e9;
 }
 
 export function snapshotPath(runRoot: string): string {

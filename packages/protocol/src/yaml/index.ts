@@ -1,3 +1,3 @@
-export { isYamlMapping, parseYaml, type YamlDocument } from "./yaml-document.ts";
+export { isYamlMapping, parseYaml, type YamlDocument, yaml } from "./yaml-document.ts";
 export { loadYamlText, readYamlText } from "./yaml-text.ts";
 export { withSchemaTypes } from "./yaml-types.ts";

@@ -121,6 +121,6 @@ function startOf(node: unknown): number {
 }
 
 /** Loaded on demand: many processes run without any YAML file. */
-function yaml(): typeof import("yaml") {
+export function yaml(): typeof import("yaml") {
   return createRequire(import.meta.url)("yaml");
 }

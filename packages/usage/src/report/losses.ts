@@ -1,6 +1,6 @@
 // core: pure
 
-import { amountText } from "@ringrift/presentation/internal";
+import { amountText, countedAmount } from "@ringrift/presentation/internal";
 import type { UsageLoss } from "@ringrift/protocol/internal";
 import { capitalized } from "@ringrift/protocol/internal";
 import { shownFaultName } from "../ledger/fault-names.ts";
@@ -52,7 +52,7 @@ function nodeLoss(node: string, faults: readonly Row[], { hasNode }: ReportConte
       ({ label, incidents }) =>
         shownFaultName(label) + (incidents < 2 ? "" : `, ${repeats[incidents - 2] ?? `${incidents} times`}`),
     );
-  const more = names.length > namedFaults ? [counted(names.length - namedFaults, "other cause")] : [];
+  const more = names.length > namedFaults ? [countedAmount(names.length - namedFaults, "other cause")] : [];
   const parts = [
     [total.unavailable, "unavailable"],
     [total.hung, "in stuck jobs"],
@@ -61,10 +61,10 @@ function nodeLoss(node: string, faults: readonly Row[], { hasNode }: ReportConte
   const detail = parts
     .filter(([amount]) => amount > 0)
     .map(([amount, what]) => `${amountText(toHours(amount))} ${what}`);
-  if (total.unmarked > 0) detail.push(`unknown lost work in ${counted(total.unmarked, "failed job")}`);
+  if (total.unmarked > 0) detail.push(`unknown lost work in ${countedAmount(total.unmarked, "failed job")}`);
   return {
     kind: "fault",
-    text: `${node} cost ${counted(toHours(seconds), "GPU-hour")}: ${[...names.slice(0, namedFaults), ...more].join("; ")}`,
+    text: `${node} cost ${countedAmount(toHours(seconds), "GPU-hour")}: ${[...names.slice(0, namedFaults), ...more].join("; ")}`,
     detail: detail.join(", "),
     link: hasNode(node) ? nodeLink(node) : "/#/usage?by=node",
     seconds,
@@ -79,7 +79,7 @@ function jobLosses(row: Row, context: ReportContext): Loss[] {
     job?.kind === "slurm" || job?.kind === "container" ? [job.name, job.user && `user ${job.user}`] : [];
   const common = { detail: owner.filter(Boolean).join(", "), link: link ?? "/#/usage?by=job" };
   const when = failed > 1 ? `in ${failed} failures` : "since its last checkpoint";
-  const work = `${unmarked > 0 ? "at least " : ""}${counted(toHours(lost), "GPU-hour")}`;
+  const work = `${unmarked > 0 ? "at least " : ""}${countedAmount(toHours(lost), "GPU-hour")}`;
   return [
     {
       ...common,
@@ -102,14 +102,9 @@ function gpusText(gpuSeconds: number, elapsed: number, noun: string): string {
   const gpus = Math.round((10 * gpuSeconds) / elapsed) / 10;
   const duration =
     elapsed < 90
-      ? counted(Math.round(elapsed), "second")
+      ? countedAmount(Math.round(elapsed), "second")
       : elapsed < 3570
-        ? counted(Math.round(elapsed / 60), "minute")
-        : counted(Math.round(elapsed / 360) / 10, "hour");
-  return `${Number.isInteger(gpus) ? "" : "an average of "}${counted(gpus, noun)} for ${duration}`;
-}
-
-function counted(amount: number, noun: string): string {
-  const text = amountText(amount);
-  return `${text} ${noun}${text === "1" ? "" : "s"}`;
+        ? countedAmount(Math.round(elapsed / 60), "minute")
+        : countedAmount(Math.round(elapsed / 360) / 10, "hour");
+  return `${Number.isInteger(gpus) ? "" : "an average of "}${countedAmount(gpus, noun)} for ${duration}`;
 }
