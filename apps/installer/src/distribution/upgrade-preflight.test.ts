@@ -123,6 +123,13 @@ it("queries the other servers if its own is stopped", async () => {
   ).rejects.toThrow("gpu-1");
 });
 
+it("queries the other servers if its TLS configuration was copied from one of them", async () => {
+  const plan = await hostWith("server", await closedPort(), await listing([member("gpu-1", "0.3.0")]));
+  const { server } = plan;
+  const previousServer = server && { ...server, tlsCertFile: "server.pem", servers: server.servers.slice(1) };
+  await expect(preflightUpgrade({ ...plan, previousServer }, upgrade)).rejects.toThrow("gpu-1");
+});
+
 it("refuses to upgrade a node only for older servers", async () => {
   const beside = async (version: string): Promise<Plan> => {
     const members = [member("gpu-1", "0.3.0"), member("server-1", version, "server")];

@@ -6,7 +6,7 @@ import { z } from "zod";
 import { serverUrl } from "../join/join-request.ts";
 import type { Plan } from "../plan/plan.ts";
 import { withScheme } from "../plan/server-list.ts";
-import type { ServiceConfig } from "../plan/service-config.ts";
+import { isInList, type ServiceConfig, usesTls } from "../plan/service-config.ts";
 import { readJson, serviceUrl } from "../status/service-status.ts";
 
 const maxNamedMembers = 10;
@@ -65,6 +65,8 @@ async function localMembers(
   { join, mayBeUnreadable }: PreflightOptions,
 ): Promise<readonly Member[] | null> {
   if (join !== undefined) return null;
+  // A configuration copied from another server has no TLS address for this host.
+  if (config.program === "health-server" && usesTls(config) && !isInList(config)) return null;
   try {
     const { members, mesh } = await readMembers(config, serviceUrl(config));
     // A disconnected agent keeps its last list, although the servers may have been upgraded since.

@@ -15,9 +15,9 @@ import { nodeDraft } from "./node-draft.ts";
 import { serverDraft } from "./server-draft.ts";
 import {
   type App,
-  advertisedUrl,
   configOf,
   type Draft,
+  isInList,
   keyringIn,
   type ServiceConfig,
   type Variables,
@@ -232,13 +232,5 @@ function assertStartable(plan: Plan): void {
       { clusterId, nodeId, role: program === "node-agent" ? "agent" : "server" },
       { keyring, tls },
     );
-  }
-}
-
-function isInList(server: HealthServerConfig): boolean {
-  try {
-    return advertisedUrl(server) !== null;
-  } catch {
-    return false;
   }
 }

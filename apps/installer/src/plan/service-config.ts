@@ -76,6 +76,14 @@ export function advertisedUrl({ servers, host, port, nodeId }: HealthServerConfi
   return serverUrl(list.find(({ voter }) => voter === self)?.url ?? "");
 }
 
+export function isInList(server: HealthServerConfig): boolean {
+  try {
+    return advertisedUrl(server) !== null;
+  } catch {
+    return false;
+  }
+}
+
 /** A publicly trusted certificate needs no CA file. */
 export function usesTls({ meshTlsCaFile, tlsCertFile }: HealthServerConfig): boolean {
   return meshTlsCaFile !== null || tlsCertFile !== null;
