@@ -160,7 +160,7 @@ describe("a library in an empty folder, with the oldest Node", () => {
       `${entries.map((entry) => `import * as ${entry.replace(/\W/g, "")} from "@ringrift/${entry}";`).join("\n")}
       console.log([${entries.map((entry) => entry.replace(/\W/g, ""))}].every((all) => Object.keys(all).length > 0));
       console.log(dashboard.readPage([]).html.includes("<title>"));
-      console.log((await probes.readTrainerModule()).includes("def watch("));
+      console.log((await jobwatch.readTrainerModule()).includes("def watch("));
       try { mesh.parseServers("nonsense"); } catch (error) { console.log(error instanceof protocol.RingRiftError); }`,
     );
     expect(printed).toBe("true\ntrue\ntrue\ntrue\n");
@@ -177,7 +177,13 @@ describe("a library in an empty folder, with the oldest Node", () => {
     expect(readdirSync(join(project, "node_modules")).filter((name) => name[0] !== ".")).toEqual([
       "@ringrift",
     ]);
-    const programs = (): string => join(project, "node_modules/@ringrift");
+    const programs = (id: string): string =>
+      join(
+        project,
+        "node_modules/@ringrift",
+        id.startsWith("agent") ? "node-agent" : "health-server",
+        "dist",
+      );
     const cluster = await startCluster({ servers: 1, agents: 1, node: join(oldestNode, "node"), programs });
     try {
       const nodes = ["nodes", "--server", cluster.servers[0]?.url ?? ""];
