@@ -94,7 +94,8 @@ it("the role of deploy/kubernetes is enough, and without it the server says what
     metadata: { name: "other" },
   });
   await kubernetes.writeKubeconfig(kubeconfig, "other");
-  expect(await access()).toEqual([
+  // A request can share a read of the kubeconfig that began before the change.
+  await expect.poll(access, { timeout: 30_000 }).toEqual([
     {
       scheduler: "kubernetes",
       problem: expect.stringContaining("get nodes, list nodes, patch nodes, list pods"),
@@ -104,6 +105,7 @@ it("the role of deploy/kubernetes is enough, and without it the server says what
   const refused = await order("agent-1", "drain");
   expect([refused.status, await refused.text()]).toEqual([409, expect.stringContaining("ringrift-recovery")]);
   await kubernetes.writeKubeconfig(kubeconfig, account);
+  await expect.poll(access, { timeout: 30_000 }).toMatchObject([{ problem: null }]);
 });
 
 it("a drain cordons the node and leaves its pods, and an undrain takes back both marks", async () => {
