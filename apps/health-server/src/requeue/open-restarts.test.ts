@@ -93,7 +93,7 @@ describe("a requeued job", () => {
   });
 
   it.each<[string, Change, readonly string[]]>([
-    ["canceled", job({ state: "ended" }), ["requeue"]],
+    ["canceled", job({ state: "ended", finalState: "CANCELLED" }), ["requeue"]],
     ["held", job({ hasOtherHold: true }), restartElsewhere],
     ["requeued and held again", job({ state: "held", hasRequeueHold: true, restarts: 2 }), ["requeue"]],
     ["replaced by another user's job", job({ uid: 5 }), ["requeue"]],
@@ -104,6 +104,17 @@ describe("a requeued job", () => {
     await scene.pass(40);
     expect([await scene.decisions(), scene.commands]).toEqual(["abandoned", commands]);
   });
+
+  it.each(["COMPLETED", "TIMEOUT", "OUT_OF_MEMORY"])(
+    "counts as restarted if it has already ended as %s",
+    async (finalState) => {
+      const scene = await requeuedScene();
+      scene.change({ state: "ended", finalState });
+      await scene.pass(40);
+      expect([await scene.decisions(), scene.commands]).toEqual(["released", ["requeue"]]);
+      expect(await lastText(scene)).not.toContain("canceled");
+    },
+  );
 
   it.each<[string, Change]>([
     ["has lost its lease", ({ server }) => Object.assign(server, { hasLease: false })],

@@ -29,7 +29,7 @@ export function nextStep(intent: RequeueIntent, found: QueuedJob | null): Intent
       ? "unchanged"
       : "superseded";
   }
-  if (job === null || job.restarts <= intent.attempt || job.state === "ended") return "abandoned";
+  if (job === null || job.restarts <= intent.attempt || job.finalState === "CANCELLED") return "abandoned";
   if (isOwn) {
     if (job.state === "completing") return "wait";
     if (job.state === "pending") return "resume";
