@@ -77,7 +77,19 @@ export interface AlertRules {
   readonly requeueLimit?: number;
   /** @internal Whether a restart reserves the job's healthy nodes. */
   readonly requeueReservations?: boolean;
+  /** @internal */
+  readonly capacity?: CapacityRules;
 }
+
+/** When nodes that are out of service need attention. */
+export interface CapacityRules {
+  /** More than this share of GPUs out of service is critical. */
+  readonly criticalShare: number;
+  /** Drain reasons that declare planned work. They ignore letter case, and `*` is a wildcard. */
+  readonly plannedReasons: readonly string[];
+}
+
+export const defaultCapacityRules: CapacityRules = { criticalShare: 0.2, plannedReasons: [] };
 
 export const noRules: AlertRules = { faults: new Map(), rules: [], receivers: [] };
 
