@@ -142,7 +142,6 @@ export async function composeServer(
     standbys: notifications.standbys,
     hasAlertmanager: notifications.hasAlertmanager,
     ownHost: () => hostSetup({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
-    automation: () => recovery.automation.current(),
     deadlines: notifications.deadlines,
     targetTags: notifications.targetTags,
     criticalOnly: notifications.criticalOnly,

@@ -4,12 +4,7 @@ import type { StoredJob } from "@ringrift/job-tracker/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import type { Retirement } from "@ringrift/orchestrator";
 import type { Alert, LeaderView, OpenFault, Scheduler, ThresholdValues } from "@ringrift/protocol";
-import type {
-  AlertAutomation,
-  Automation,
-  JobErrorDetail,
-  SchedulerReading,
-} from "@ringrift/protocol/internal";
+import type { AlertAutomation, JobErrorDetail, SchedulerReading } from "@ringrift/protocol/internal";
 import type { OwnHost } from "./api/first-run/next-steps.ts";
 import type { SavedOverview } from "./state/saved-overview-schema.ts";
 
@@ -55,8 +50,6 @@ export interface OverviewOptions {
   readonly hasAlertmanager?: () => boolean;
   /** This server's host. By default, it is assumed to be unreachable for others. */
   readonly ownHost?: () => OwnHost;
-  /** @internal For the status and the dashboard. */
-  readonly automation?: () => Automation;
   /** @internal By name, how long each receiver waits for automation. */
   readonly deadlines?: () => ReadonlyMap<string, number>;
   /** @internal By name, the tag of each receiver's target. */

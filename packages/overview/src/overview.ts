@@ -45,16 +45,17 @@ export function createOverview(options: OverviewOptions): Overview {
   const { identity, nowSeconds } = options;
   const store = new ClusterStore(options);
   const { orchestrator, latestView, agents, jobs } = store;
+  const reader = createClusterReader(options, store);
   let gateQueriedAt = Number.NEGATIVE_INFINITY;
 
   return {
     identity,
     jobTracker: jobs,
     nodeTable: agents,
-    ...createClusterReader(options, store),
+    ...reader,
     ...createEvaluation(options, store),
     ...createNotificationSource(store, options),
-    ...createResponses(options, store),
+    ...createResponses(options, store, reader),
     hungJobs: () => (store.events.role.isLeader ? jobs.hung : []),
     gate: () => store.gate(),
     askGate: () => {

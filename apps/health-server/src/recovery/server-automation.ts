@@ -5,9 +5,8 @@ import type { MetricFamily } from "@ringrift/metrics";
 import type { AlertRules } from "@ringrift/orchestrator";
 import { operatorSchema, reasonSchema } from "@ringrift/orchestrator/internal";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
-import { shownRepairs } from "@ringrift/overview/internal";
+import { listPolicies, shownRepairs } from "@ringrift/overview/internal";
 import {
-  type Automation,
   type AutomationAnswer,
   automationAnswerSchema,
   type RecoveryPolicy,
@@ -17,7 +16,6 @@ import { suspension } from "@ringrift/recovery/internal";
 import { z } from "zod";
 import { decisionRefusals, emptyBody, propose, refusedOrUndecided } from "../decisions/proposals.ts";
 import type { Leadership } from "../leader/leadership.ts";
-import { listPolicies } from "./recovery-policies.ts";
 
 interface AutomationParts {
   readonly mesh: Pick<ServerMesh, "propose">;
@@ -45,39 +43,6 @@ export class ServerAutomation {
     this.#parts = parts;
   }
 
-  current(): Automation {
-    const { overview } = this.#parts;
-    const { pause = null } = overview.operatorDecisions();
-    const {
-      isKnown,
-      policies: shared,
-      suspension: suspended,
-      requeue = { mode: this.#parts.rules().requeue ?? "off" },
-    } = overview.recovery();
-    const policies = shared ?? this.#ownPolicies();
-    const isEnabled = policies.length > 0;
-    const warnings = [
-      pause === null && suspended,
-      isEnabled && !isKnown && "The leader has no data from a scheduler, so it cannot drain nodes.",
-      requeue.mode === "act" &&
-        overview.ownerState()?.since == null &&
-        "No owner receiver is configured, so job owners are not notified of automatic job restarts.",
-      ...(requeue.warnings ?? []).map((text) => `${text} See \`ringrift doctor\`.`),
-      shared === undefined &&
-        "The leader has not reported its policies. These are from this server's rules file.",
-    ];
-    const outage = overview
-      .alerts()
-      ?.find(({ kind, state }) => kind === "scheduler_unresponsive" && state !== "resolved");
-    return {
-      pause,
-      policies,
-      requeue,
-      ...(outage && { obstacle: outage.summary }),
-      warnings: warnings.filter((text) => typeof text === "string"),
-    };
-  }
-
   /** Only the leader's rules file has an effect, so the leader sends its policies to the other servers. */
   sharePolicies(): void {
     const { overview, leader, limits } = this.#parts;
@@ -103,7 +68,7 @@ export class ServerAutomation {
     });
     const response = (): AutomationAnswer => ({
       schema: "ringrift.automation/1",
-      ...this.current(),
+      ...overview.automation(),
       repairs: shownRepairs(overview.recovery(), overview.operatorDecisions(), overview.wallSeconds()).filter(
         ({ state }) => state === "running",
       ),

@@ -22,6 +22,11 @@ export class RuleFaults {
     this.#onChange = onChange;
   }
 
+  /** @internal */
+  get current(): AlertRules {
+    return this.#rules;
+  }
+
   /** @param rules For readings, every node has to be judged anew afterwards; for events, {@link takeEvents} has to follow. */
   replaceRules(rules: AlertRules): void {
     this.#onChange();

@@ -45,6 +45,7 @@ import {
 } from "@ringrift/protocol/internal";
 import { evaluateCluster } from "../leader/compose-view.ts";
 import type { OverviewOptions } from "../options.ts";
+import type { ClusterReader } from "../state/cluster-reader.ts";
 import type { ClusterStore } from "../state/cluster-store.ts";
 import { electionOf } from "../state/election.ts";
 import { mismatchedVoters, ownMismatch } from "../state/listed-servers.ts";
@@ -131,7 +132,11 @@ function quorumLossText({ elector }: MeshStatus): string {
   return elector?.kind === "etcd" ? "cannot use etcd" : "cannot reach a quorum";
 }
 
-export function createResponses(options: OverviewOptions, store: ClusterStore): Responses {
+export function createResponses(
+  options: OverviewOptions,
+  store: ClusterStore,
+  reader: ClusterReader,
+): Responses {
   const { identity, thresholds, nowSeconds } = options;
   const { isServer, orchestrator, latestView, leaderState, operators, wallSeconds } = store;
   const sortedNodes = (selection?: NodeSelection): readonly NodeHealth[] =>
@@ -225,7 +230,7 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
     return composeStatus({
       ...current,
       identity,
-      automation: options.automation?.(),
+      automation: isServer ? reader.automation() : undefined,
       cluster: cluster(),
       nodes: shownNodes(current.alerts),
       gate: store.gate(),
@@ -275,7 +280,7 @@ export function createResponses(options: OverviewOptions, store: ClusterStore): 
       return composeLiveSummary({
         ...situation(),
         identity,
-        automation: options.automation?.(),
+        automation: isServer ? reader.automation() : undefined,
         leaderId,
         quorum,
         election: electionOf(mesh),

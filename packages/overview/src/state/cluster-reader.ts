@@ -1,8 +1,9 @@
 import type { EventLog } from "@ringrift/history";
 import type { HealthCheckOrchestrator, OperatorDecisions } from "@ringrift/orchestrator";
 import type { AlertRow, LeaderView, NodeHealth, RecoveryMemory } from "@ringrift/protocol";
-import type { OwnerState } from "@ringrift/protocol/internal";
+import type { Automation, OwnerState } from "@ringrift/protocol/internal";
 import type { OverviewOptions } from "../options.ts";
+import { composeAutomation } from "./automation.ts";
 import type { ClusterStore } from "./cluster-store.ts";
 
 /** The cluster state, for the server's features. */
@@ -19,6 +20,8 @@ export interface ClusterReader {
   alerts(): readonly AlertRow[] | null;
   /** The drains and repairs. */
   recovery(): RecoveryMemory;
+  /** @internal The enabled automatic actions, and what prevents them. */
+  automation(): Automation;
   /** @internal */
   ownerState(): OwnerState | undefined;
   /** The leader's last view. Null if none has arrived for 5 s. */
@@ -53,6 +56,15 @@ export function createClusterReader(
     fleet: () => store.fleet(),
     alerts: () => (awaitsAlerts() ? null : store.isServer ? store.alertRows() : []),
     recovery: () => leaderState.recovery,
+    automation: () =>
+      composeAutomation({
+        recovery: leaderState.recovery,
+        decisions: operators.decisions,
+        alerts: awaitsAlerts() ? [] : leaderState.alerts,
+        rules: orchestrator.rules.current,
+        fleet: () => store.fleet(),
+        hasOwnerReceiver: leaderState.owners?.since != null,
+      }),
     ownerState: () => leaderState.owners,
     decided: () => latestView.fresh(store.nowSeconds()),
     operatorDecisions: () => operators.decisions,
