@@ -21,6 +21,7 @@ import { Leadership } from "./leader/leadership.ts";
 import { BaselineRequests } from "./nodes/baseline-requests.ts";
 import { HostReachability } from "./nodes/host-reachability.ts";
 import { ServerNotifications } from "./notifications/server-notifications.ts";
+import { liveLimits } from "./recovery/live-limits.ts";
 import { manualRepairOf } from "./recovery/manual-repairs.ts";
 import { SchedulerMonitor } from "./recovery/scheduler-monitor.ts";
 import { ServerRecovery } from "./recovery/server-recovery.ts";
@@ -56,7 +57,7 @@ export interface ServerPorts {
   readonly connect: (report: ServerReport, savedViewAt: number | undefined) => Promise<ServerConnection>;
   /** By default, the schedulers that are detected on this host. */
   readonly schedulerAdapters?: readonly WorkScheduler[];
-  /** The limits of automatic recovery; only tests and the demo change them. */
+  /** The safety limits that the rules file does not set. Only tests and the demo change them. */
   readonly limits?: RecoveryLimits | undefined;
 }
 
@@ -78,7 +79,7 @@ export interface ComposedServer {
 export async function composeServer(
   config: HealthServerConfig,
   context: ProgramContext,
-  { storage, connect, schedulerAdapters, limits }: ServerPorts,
+  { storage, connect, schedulerAdapters, limits: baseLimits }: ServerPorts,
 ): Promise<ComposedServer> {
   const { log, version, clock, startedAtSeconds } = context;
   const { nodeId, clusterId, elector, thresholds } = config;
@@ -185,6 +186,7 @@ export async function composeServer(
     nowSeconds: clock.nowSeconds,
   });
   const access = new ServerAccess(config, context, { mesh, overview, tasks, dataDir: storage.dataDir });
+  const limits = liveLimits(() => rules.current, baseLimits);
   const shared = { mesh, leader, overview, rules: () => rules.current, context, limits, schedulers };
   const recovery: ServerRecovery = new ServerRecovery({
     ...shared,

@@ -15,7 +15,7 @@ const limits: RecoveryLimits = {
   hangGraceSeconds: 20,
 };
 
-// A separate entry point, so that no setting can relax the limits of a real server.
+// A separate entry point, because no setting of a real server relaxes the limits this far.
 await runProgram({
   program: "health-server",
   name: "ringrift-demo-server",

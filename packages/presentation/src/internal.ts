@@ -36,6 +36,7 @@ export { manualName, namedSections } from "./manual/page-name.ts";
 export { createTextSearch, type SearchSection } from "./manual/text-search.ts";
 export {
   automationWarnings,
+  limitTexts,
   noAutomationText,
   pauseText,
   policyTexts,

@@ -279,6 +279,7 @@ export {
   type AutomationPause,
   automationPauseSchema,
   type RecoveryPolicy,
+  type SafetyLimits,
 } from "./messages/automation.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";

@@ -17,6 +17,24 @@ it("offers the pause if only job restarts are enabled", () => {
   expect(automationScreen(answer())).toContain("No automatic drains, repairs or job restarts");
 });
 
+it("lists the leader's limits with their settings", () => {
+  const limits = {
+    maxDrainedRatio: 0,
+    maxDrainedNodes: 3,
+    maxUnhealthyRatio: 0.29,
+    maxUnhealthyNodes: 2,
+    maxDrainsPerHour: 6,
+    repeatDrainCount: 4,
+    repeatDrainWindowSeconds: 7 * 86_400,
+    undrainCooldownSeconds: 7200,
+    leaderRebootDelaySeconds: 600,
+  };
+  expect(automationScreen({ ...answer(), limits })).toMatch(
+    /up to 3 \(maxDrained\).*29% or 2,.*up to 6 each.*4 in 7 days.*2 h \(undrainCooldown.*10 min \(leaderRebootDelay/s,
+  );
+  expect(automationScreen(answer())).not.toContain("Safety limits");
+});
+
 it.each([automationScreen, automationNotice])("says why jobs cannot be restarted", (screen) => {
   expect(screen(answer({ mode: "act", problem: "Slurm was not found." }))).toContain("Slurm was not found.");
 });

@@ -1,5 +1,6 @@
 import {
   automationWarnings,
+  limitTexts,
   noAutomationText,
   pauseText,
   policyTexts,
@@ -10,7 +11,7 @@ import type { Automation, AutomationAnswer, Repair } from "@ringrift/protocol/in
 import { dateTime, signed, table, wrap } from "./table.ts";
 
 export function automationScreen(automation: AutomationAnswer): string {
-  const { pause, policies, requeue, repairs, obstacle } = automation;
+  const { pause, policies, limits, requeue, repairs, obstacle } = automation;
   const isActive = policies.length > 0 || requeue?.mode === "act";
   const unpaused =
     isActive && obstacle !== undefined
@@ -25,6 +26,7 @@ export function automationScreen(automation: AutomationAnswer): string {
         ].join("\n")
       : automationNotice(automation),
     policyLines(automation).join("\n"),
+    ...(limits ? [["Safety limits:", ...limitTexts(limits).map((text) => wrap(text, 2))].join("\n")] : []),
     ...(repairs.length === 0 ? [] : [table(["NODE", "REPAIR", "STEP"], repairs.map(repairRow))]),
     ...(pause === null
       ? []

@@ -1,5 +1,6 @@
 import {
   automationWarnings,
+  limitTexts,
   noAutomationText,
   pauseText,
   policyTexts,
@@ -29,7 +30,7 @@ export function PauseBanner(): JSX.Element | null {
 export function AutomationCard(): JSX.Element | null {
   const automation = summary.value?.automation;
   if (automation === undefined) return null;
-  const { pause, obstacle } = automation;
+  const { pause, limits, obstacle } = automation;
   const policies = policyTexts(automation);
   return (
     <section class="card" aria-labelledby="automation">
@@ -49,6 +50,14 @@ export function AutomationCard(): JSX.Element | null {
           <Advice text={text} />
         </p>
       ))}
+      {limits && (
+        <details>
+          <summary>Safety limits</summary>
+          {limitTexts(limits).map((text) => (
+            <p key={text}>{text}</p>
+          ))}
+        </details>
+      )}
     </section>
   );
 }

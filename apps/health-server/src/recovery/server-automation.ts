@@ -16,6 +16,7 @@ import { suspension } from "@ringrift/recovery/internal";
 import { z } from "zod";
 import { decisionRefusals, emptyBody, propose, refusedOrUndecided } from "../decisions/proposals.ts";
 import type { Leadership } from "../leader/leadership.ts";
+import { reportedLimits } from "./live-limits.ts";
 
 interface AutomationParts {
   readonly mesh: Pick<ServerMesh, "propose">;
@@ -43,7 +44,7 @@ export class ServerAutomation {
     this.#parts = parts;
   }
 
-  /** Only the leader's rules file has an effect, so the leader sends its policies to the other servers. */
+  /** Only the leader's rules file has an effect, so the leader sends its policies and limits to the other servers. */
   sharePolicies(): void {
     const { overview, leader, limits } = this.#parts;
     const policies = this.#ownPolicies();
@@ -51,8 +52,12 @@ export class ServerAutomation {
       (policies.length > 0 && suspension(leader.term?.ageSeconds() ?? 0, overview.fleet(), limits)) ||
       undefined;
     const before = overview.recovery();
-    if (JSON.stringify(policies) !== JSON.stringify(before.policies) || reason !== before.suspension)
-      overview.setRecovery({ ...before, policies, suspension: reason }, []);
+    const shared = { policies, limits: reportedLimits(limits), suspension: reason };
+    if (
+      JSON.stringify(Object.values(shared)) !==
+      JSON.stringify([before.policies, before.limits, before.suspension])
+    )
+      overview.setRecovery({ ...before, ...shared }, []);
   }
 
   families(): MetricFamily[] {

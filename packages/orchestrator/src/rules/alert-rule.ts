@@ -1,7 +1,7 @@
 // core: pure
 
 import type { FaultSeverity, OpenFault, ReceiverSettings } from "@ringrift/protocol";
-import { alertAfterSeconds } from "@ringrift/protocol/internal";
+import { alertAfterSeconds, type SafetyLimits } from "@ringrift/protocol/internal";
 import { type LabelledNode, labelsOf } from "../alerts/node-labels.ts";
 import { fitsConvertedLabel, fitsLabel } from "../pattern.ts";
 import { selectsNode } from "./node-selector.ts";
@@ -77,6 +77,8 @@ export interface AlertRules {
   readonly requeueLimit?: number;
   /** @internal Whether a restart reserves the job's healthy nodes. */
   readonly requeueReservations?: boolean;
+  /** @internal The safety limits that the file overrides. */
+  readonly limits?: Partial<SafetyLimits>;
   /** @internal */
   readonly capacity?: CapacityRules;
 }

@@ -97,7 +97,7 @@ rules:
 rule: {}
 `),
   ).toEqual([
-    "rules.yaml:13:1: rule is unknown; expected one of faults, rules, receivers, requeue, requeueLimit, requeueReservations. Did you mean rules?",
+    "rules.yaml:13:1: rule is unknown; expected one of faults, rules, receivers, limits, capacity, requeue, requeueLimit, requeueReservations. Did you mean rules?",
     "rules.yaml:2:3: faults.gpu_slow is not a known fault kind. Did you mean gpu_slowed? See `ringrift manual runbooks`",
     'rules.yaml:3:15: faults.swap_low.severity is "wrning"; expected info (no alert), warning or critical. Did you mean warning?',
     'rules.yaml:3:33: faults.swap_low.after is "soon"; expected a duration such as 30m, 1h30m or 3d, up to 1d',

@@ -19,6 +19,7 @@ import {
 } from "./alert-rule.ts";
 import { type CompleteReceiver, readReceivers } from "./file-receivers.ts";
 import { readCondition, readingLabels } from "./read-condition.ts";
+import { readCapacity, readLimits } from "./read-limits.ts";
 import { readRequeue, requeueKeys } from "./read-requeue.ts";
 import { placeholdersOf } from "./rule-fault.ts";
 import { RulesError } from "./rules-error.ts";
@@ -73,7 +74,7 @@ export function parseRulesFile(
   const places = new YamlPlaces(text, file);
   const parts = new Map(
     places
-      .entries(places.root, ["faults", "rules", "receivers", ...requeueKeys])
+      .entries(places.root, ["faults", "rules", "receivers", "limits", "capacity", ...requeueKeys])
       .map((entry) => [entry.key, entry]),
   );
   const faults = entriesOf(places, parts.get("faults")).map(
@@ -86,9 +87,11 @@ export function parseRulesFile(
   const rules = entries.flatMap((entry) => readRule(places, entry) ?? []);
   const receivers = readReceivers(places, entriesOf(places, parts.get("receivers")), complete);
   const requeue = readRequeue(places, parts);
+  const limits = readLimits(places, parts.get("limits"));
+  const capacity = readCapacity(places, parts.get("capacity"));
   if (places.mistakes.length > 0) throw new RulesError([...places.mistakes, ...places.warnings]);
   for (const warning of places.warnings) warn?.(warning);
-  return { faults: new Map(faults), rules, receivers, ...requeue };
+  return { faults: new Map(faults), rules, receivers, limits, capacity, ...requeue };
 }
 
 function entriesOf(places: YamlPlaces, part: YamlEntry | undefined): readonly YamlEntry[] {

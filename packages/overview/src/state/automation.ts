@@ -36,6 +36,7 @@ export function composeAutomation(facts: AutomationFacts): Automation {
   return {
     pause,
     policies,
+    limits: recovery.limits,
     requeue,
     ...(outage && { obstacle: outage.summary }),
     warnings: warnings.filter((text) => typeof text === "string"),

@@ -21,6 +21,7 @@ function persistable(view: LeaderView): LeaderView {
   const {
     schedulable: _,
     policies: __,
+    limits: _limits,
     remedies: ___,
     requeue: ____,
     suspension: _____,

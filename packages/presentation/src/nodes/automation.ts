@@ -1,6 +1,12 @@
 // core: pure
-import type { Automation, AutomationPause, RecoveryPolicy, RepairAnswer } from "@ringrift/protocol/internal";
-import { runOnText, shellWord } from "@ringrift/protocol/internal";
+import type {
+  Automation,
+  AutomationPause,
+  RecoveryPolicy,
+  RepairAnswer,
+  SafetyLimits,
+} from "@ringrift/protocol/internal";
+import { durationText, runOnText, shellWord } from "@ringrift/protocol/internal";
 
 /** The display names of the three automations. Settings and JSON keep `recovery` and `requeue`. */
 export const automationNames = {
@@ -30,6 +36,20 @@ export function policyTexts({ policies, requeue }: Automation): readonly string[
   const { mode = "off", limit, reservations } = requeue ?? {};
   const options = `${limit ? `, at most ${limit} per job` : ""}${reservations ? ", with node reservations" : ""}`;
   return [...policies.map(policyText), ...requeueTexts[mode].map((text) => text + options)];
+}
+
+/** One line for each safety limit, with its setting. */
+export function limitTexts(limits: SafetyLimits): readonly string[] {
+  const amount = (ratio: number, nodes: number): string =>
+    ratio === 0 ? `${nodes}` : `${Number((ratio * 100).toPrecision(6))}% or ${nodes}, whichever is more`;
+  return [
+    `Nodes drained automatically at once: up to ${amount(limits.maxDrainedRatio, limits.maxDrainedNodes)} (maxDrained)`,
+    `Unhealthy or offline nodes: up to ${amount(limits.maxUnhealthyRatio, limits.maxUnhealthyNodes)} (maxUnhealthy)`,
+    `Drains, and reboots, per hour: up to ${limits.maxDrainsPerHour} each (maxDrainsPerHour)`,
+    `Drains after which a node stays drained: ${limits.repeatDrainCount} in ${durationText(limits.repeatDrainWindowSeconds)} (repeatDrainCount, repeatDrainWindow)`,
+    `Cooldown after a manual undrain: ${durationText(limits.undrainCooldownSeconds)} (undrainCooldown)`,
+    `Reboot delay after a leader change: ${durationText(limits.leaderRebootDelaySeconds)} (leaderRebootDelay)`,
+  ];
 }
 
 export function automationWarnings({ warnings, requeue }: Automation): readonly string[] {

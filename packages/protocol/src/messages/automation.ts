@@ -17,10 +17,30 @@ export const recoveryPolicySchema = z
   .meta({ id: "RecoveryPolicy" });
 export interface RecoveryPolicy extends Shape<typeof recoveryPolicySchema> {}
 
+export const safetyLimitsSchema = z
+  .object({
+    maxDrainedRatio: z.number().describe("Share of nodes that can be drained automatically at once."),
+    maxDrainedNodes: z.int().describe("Number of nodes that can be, whatever their share."),
+    maxUnhealthyRatio: z
+      .number()
+      .describe("Share of unhealthy or offline nodes above which automation stops."),
+    maxUnhealthyNodes: z.int().describe("Number of them that never stops it, whatever their share."),
+    maxDrainsPerHour: z.int().describe("Also limits reboots, which are counted separately."),
+    repeatDrainCount: z
+      .int()
+      .describe("A node stays drained after this many automatic drains in the window."),
+    repeatDrainWindowSeconds: z.number(),
+    undrainCooldownSeconds: z.number().describe("How long a manual undrain prevents an automatic drain."),
+    leaderRebootDelaySeconds: z.number().describe("How long a new leader delays automatic reboots."),
+  })
+  .meta({ id: "SafetyLimits" });
+export interface SafetyLimits extends Shape<typeof safetyLimitsSchema> {}
+
 export const automationSchema = z
   .object({
     pause: automationPauseSchema.nullable().describe("Null unless automation is paused."),
     policies: z.array(recoveryPolicySchema).describe("The actions that the leader's rules file enables."),
+    limits: safetyLimitsSchema.optional().describe("The leader's limits. Absent until it reports them."),
     requeue: requeuePolicySchema.optional(),
     obstacle: z
       .string()

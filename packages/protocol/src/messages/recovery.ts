@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { nodeStates } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
-import { recoveryPolicySchema } from "./automation.ts";
+import { recoveryPolicySchema, safetyLimitsSchema } from "./automation.ts";
 import { requeuePolicySchema } from "./job-requeue.ts";
 import { manualRepairSchema, repairSchema } from "./repair.ts";
 
@@ -140,6 +140,7 @@ export const recoveryMemorySchema = z.object({
   remedies: remediesSchema,
   /** From the leader's rules file, so it is not stored either. */
   policies: z.array(recoveryPolicySchema).optional(),
+  limits: safetyLimitsSchema.optional(),
   requeue: requeuePolicySchema.optional(),
   /** Why the policies do not act at present. Not stored. */
   suspension: z.string().max(300).optional(),

@@ -2,7 +2,7 @@
 import type { Drain, OpenFault } from "@ringrift/protocol";
 import { durationText, type PastRecovery, type Repair } from "@ringrift/protocol/internal";
 import { isIll, type RecoveryNode } from "./node-signs.ts";
-import type { RecoveryLimits } from "./recovery-limits.ts";
+import { maxDrained, type RecoveryLimits } from "./recovery-limits.ts";
 
 export interface BrakeFacts {
   /** Seconds since 1970. */
@@ -72,7 +72,7 @@ function ofCluster(
   if (alike >= together)
     return brake("one_cause", `${alike} nodes reported this fault within 1 minute. Look for a common cause`);
   const own = drains.filter(({ alert }) => alert !== null).length;
-  if (own >= Math.max(1, Math.floor(nodes.length * limits.drainedShare)))
+  if (own >= maxDrained(nodes.length, limits))
     return brake(
       "drained",
       `Limit reached: ${own} of ${nodes.length} nodes are already drained automatically`,
