@@ -5,6 +5,7 @@ export { countNewAlerts } from "./alerts/new-alerts.ts";
 export { labelsOf } from "./alerts/node-labels.ts";
 export { pastAlerts } from "./alerts/past-alerts.ts";
 export { silenceMistake, silenceOf } from "./alerts/silence-match.ts";
+export { pauseEnd, withoutExpiredPause } from "./decisions/automation.ts";
 export { decisionEvents } from "./decisions/decision-events.ts";
 export { FormerAlerts } from "./decisions/former-alerts.ts";
 export { missingProposals } from "./decisions/missing-proposals.ts";

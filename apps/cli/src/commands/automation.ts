@@ -1,8 +1,9 @@
-import { automationAnswerSchema } from "@ringrift/protocol/internal";
+import { automationAnswerSchema, spanText } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { getAnswer, postJson } from "../ask/client.ts";
 import { byOption } from "../ask/operator-name.ts";
 import { type CommandLine, examples } from "../command-line.ts";
+import { readDuration } from "../option-value.ts";
 import { automationScreen } from "../screens/automation-screen.ts";
 
 export function addAutomation(program: Command, line: CommandLine): void {
@@ -18,7 +19,7 @@ export function addAutomation(program: Command, line: CommandLine): void {
       "after",
       examples(
         "ringrift automation",
-        'ringrift automation pause --reason "fabric upgrade"',
+        'ringrift automation pause --for 4h --reason "fabric upgrade"',
         "ringrift automation resume",
       ),
     )
@@ -31,10 +32,23 @@ export function addAutomation(program: Command, line: CommandLine): void {
   automation
     .command("pause")
     .description("Stop automatic drains, repairs, undrains and new job restarts on all servers")
+    .option(
+      "--for <duration>",
+      `Resume automatically after ${spanText} (default: never)`,
+      readDuration("for"),
+    )
     .option("--reason <text>", "Reason shown in the status (one line, up to 200 characters)")
     .addOption(byOption())
-    .action(({ reason, by }: { readonly reason?: string; readonly by: string }) =>
-      change("pause", { reason, by }),
+    .action(
+      ({
+        for: durationSeconds,
+        reason,
+        by,
+      }: {
+        readonly for?: number;
+        readonly reason?: string;
+        readonly by: string;
+      }) => change("pause", { reason, by, durationSeconds }),
     );
   automation
     .command("resume")

@@ -17,6 +17,14 @@ it("offers the pause if only job restarts are enabled", () => {
   expect(automationScreen(answer())).toContain("No automatic drains, repairs or job restarts");
 });
 
+it.each([automationScreen, automationNotice])("shows when a pause ends", (screen) => {
+  const pause = { by: "ana", reason: "", at: 0 };
+  expect(screen({ ...answer(), pause })).toContain("by ana since 1970-01-01 00:00 UTC.");
+  expect(screen({ ...answer(), pause: { ...pause, until: 7200 } })).toMatch(
+    /until\s+1970-01-01\s+02:00\s+UTC/,
+  );
+});
+
 it("lists the leader's limits with their settings", () => {
   const limits = {
     maxDrainedRatio: 0,

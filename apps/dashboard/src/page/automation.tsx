@@ -9,8 +9,9 @@ import type { JSX } from "preact";
 import { isUtcPage } from "./address.ts";
 import { Advice } from "./advice.tsx";
 import { change } from "./ask.ts";
-import { summary } from "./live.ts";
+import { now, summary } from "./live.ts";
 import { openRequestDialog } from "./request-dialog.tsx";
+import { silenceDurations } from "./respond.tsx";
 import { timeText } from "./words.ts";
 
 const utcText = (at: number): string =>
@@ -22,7 +23,7 @@ export function PauseBanner(): JSX.Element | null {
   return pause == null ? null : (
     <p class="say">
       {pauseText(pause, isUtcPage.value ? utcText : timeText)} <Advice text={warnings.join(" ")} />{" "}
-      <PauseButton isPaused />
+      <PauseButton verb="Resume" />
     </p>
   );
 }
@@ -36,7 +37,8 @@ export function AutomationCard(): JSX.Element | null {
     <section class="card" aria-labelledby="automation">
       <div class="head">
         <h2 id="automation">Automation{pause && " (paused)"}</h2>
-        <PauseButton isPaused={pause !== null} />
+        {pause?.until !== undefined && <PauseButton verb="Extend" until={pause.until} />}
+        <PauseButton verb={pause === null ? "Pause" : "Resume"} />
       </div>
       {policies.length === 0 && <p class="dim">{noAutomationText}.</p>}
       {policies.map((text) => (
@@ -62,21 +64,41 @@ export function AutomationCard(): JSX.Element | null {
   );
 }
 
-function PauseButton({ isPaused }: { isPaused: boolean }): JSX.Element {
-  const verb = isPaused ? "Resume" : "Pause";
-  const open = (): void =>
+/** @param until The end of the pause to extend. */
+function PauseButton({
+  verb,
+  until = 0,
+}: {
+  verb: "Pause" | "Extend" | "Resume";
+  until?: number;
+}): JSX.Element {
+  const title = verb === "Extend" ? "Extend pause" : `${verb} automation`;
+  const resume = (): void =>
     openRequestDialog({
-      title: `${verb} automation`,
+      title,
       verb,
-      explanation: isPaused
-        ? "Faulty nodes are drained and jobs are restarted according to the rules file, and paused repairs continue."
-        : "No automatic drain, reboot, validation, undrain or job restart starts until you resume. A job restart that has already begun finishes. Alerts and manual repairs continue.",
-      fields: isPaused ? [] : ["reason", "by"],
-      send: (entered) => change("POST", `v1/automation/${verb.toLowerCase()}`, entered),
+      explanation:
+        "Faulty nodes are drained and jobs are restarted according to the rules file, and paused repairs continue.",
+      fields: [],
+      send: () => change("POST", "v1/automation/resume", {}),
+    });
+  const pause = (): void =>
+    openRequestDialog({
+      title,
+      verb,
+      explanation:
+        "No automatic drain, reboot, validation, undrain or job restart starts until the pause ends. A job restart that has already begun finishes. Alerts and manual repairs continue.",
+      fields: ["reason", "by"],
+      durations: [
+        ["Until resumed", 0],
+        ...silenceDurations().filter(([, seconds]) => now.peek() + seconds > until),
+      ],
+      send: ({ duration, ...entered }) =>
+        change("POST", "v1/automation/pause", { ...entered, durationSeconds: Number(duration) || undefined }),
     });
   return (
-    <button type="button" onClick={open}>
-      {verb} automation…
+    <button type="button" onClick={verb === "Resume" ? resume : pause}>
+      {title}…
     </button>
   );
 }

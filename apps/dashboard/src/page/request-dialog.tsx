@@ -11,6 +11,8 @@ interface OperatorRequest {
   readonly verb: string;
   readonly explanation: string;
   readonly fields: readonly ("reason" | "by")[];
+  /** The choices for `duration`, in seconds. The first is the default. */
+  readonly durations?: readonly (readonly [label: string, seconds: number])[];
   readonly send: (entered: Entered, consent: Consent) => Promise<unknown>;
 }
 
@@ -21,7 +23,14 @@ interface Consent {
 }
 
 /** Explains one request and sends it. The dialog closes on success, and otherwise shows the server's reason. */
-export function openRequestDialog({ title, verb, explanation, fields, send }: OperatorRequest): void {
+export function openRequestDialog({
+  title,
+  verb,
+  explanation,
+  fields,
+  durations,
+  send,
+}: OperatorRequest): void {
   // Kept outside the dialog, which closes during sign-in.
   const isBusy = signal(false);
   const problem = signal("");
@@ -54,6 +63,18 @@ export function openRequestDialog({ title, verb, explanation, fields, send }: Op
           <label>
             Reason (optional)
             <input name="reason" maxLength={200} autofocus />
+          </label>
+        )}
+        {durations && (
+          <label>
+            Duration
+            <select name="duration">
+              {durations.map(([label, seconds]) => (
+                <option key={label} value={seconds}>
+                  {label}
+                </option>
+              ))}
+            </select>
           </label>
         )}
         {fields.includes("by") && <NameField />}

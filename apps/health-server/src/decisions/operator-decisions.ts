@@ -50,9 +50,9 @@ export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts
 
 export type DecisionCleanupParts = Pick<DecisionParts, "mesh" | "overview">;
 
-/** Removes the decisions about resolved alerts. @throws RingRiftError */
+/** Removes the decisions about resolved alerts, and those that have expired. @throws RingRiftError */
 export async function removeObsoleteDecisions(parts: DecisionCleanupParts): Promise<void> {
-  const { isSettled, operatorDecisions, alerts, wallSeconds } = parts.overview;
-  const proposal = isSettled() ? tidyProposal(operatorDecisions(), alerts() ?? [], wallSeconds()) : null;
+  const { isSettled, agreedValue, alerts, wallSeconds } = parts.overview;
+  const proposal = isSettled() ? tidyProposal(agreedValue(), alerts() ?? [], wallSeconds()) : null;
   if (proposal !== null) await propose(parts, proposal);
 }

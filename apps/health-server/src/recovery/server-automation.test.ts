@@ -4,7 +4,7 @@ import {
   proposalText,
   readDecisions,
 } from "@ringrift/orchestrator/internal";
-import { createFault } from "@ringrift/protocol";
+import { createFault, RingRiftError } from "@ringrift/protocol";
 import { expect, it, vi } from "vitest";
 import { actionCount, RecoveryServer, repairUntil, serverWithFault } from "./server-recovery.test.kit.ts";
 
@@ -97,6 +97,81 @@ it("keeps the first pause's author, and explains a skipped drain", async () => {
   expect(await (await server.server.request("GET", "/metrics")).text()).toMatch(
     /^ringrift_automation_paused\S* 1$/m,
   );
+});
+
+const pauseFor = (
+  server: RecoveryServer,
+  durationSeconds?: number,
+  by: string = "on-call",
+): Promise<unknown> => server.request("POST", "automation/pause", { by, durationSeconds });
+
+it("drains once a pause has expired, although no majority can remove its record", async () => {
+  const server = await serverWithFault();
+  const until = Math.round(server.overview.wallSeconds()) + 600;
+  const shown = async (): Promise<unknown> => [
+    server.overview.status().automation?.pause?.until,
+    server.overview.live(null).automation?.pause?.until,
+    ...(await (await server.server.request("GET", "/metrics")).text())
+      .split("\n")
+      .flatMap((line) =>
+        line.startsWith("ringrift_automation_pause") ? Number(line.split(" ").at(-1)) : [],
+      ),
+  ];
+  expect(await pauseFor(server, 600)).toMatchObject({ pause: { until }, warnings: [] });
+  await server.tick(10, 59);
+  expect([server.slurm.isDrained("gpu-1"), await shown()]).toEqual([false, [until, until, until, 1]]);
+  server.hasQuorum = false;
+  await server.tick(10, 3);
+  expect([server.slurm.isDrained("gpu-1"), await shown()]).toEqual([true, [undefined, undefined, 0]]);
+  expect(server.overview.agreedValue()).toContain("pause");
+  server.hasQuorum = true;
+  await server.tick(30, 2);
+  expect(server.overview.agreedValue()).not.toContain("pause");
+});
+
+it.each([
+  [3600, 7200, "second", 7200],
+  [3600, undefined, "second", undefined],
+  [7200, 3600, "first", 7200],
+  [undefined, 3600, "first", undefined],
+])("of pauses for %s and %s seconds, the %s applies", async (first, second, by, seconds) => {
+  const server = await RecoveryServer.create();
+  await server.tick(2, 2);
+  const at = Math.round(server.overview.wallSeconds());
+  await pauseFor(server, first, "first");
+  expect(await pauseFor(server, second, "second")).toMatchObject({
+    pause: { by },
+    warnings: by === "first" ? [expect.stringContaining("left unchanged")] : [],
+  });
+  expect(server.overview.operatorDecisions().pause?.until).toBe(seconds && at + seconds);
+});
+
+it.each([0, -1, 30 * 86_400 + 1])("rejects a pause for %d seconds", async (seconds) => {
+  expect(await pauseFor(await RecoveryServer.create(), seconds)).toMatchObject({ status: 400 });
+});
+
+it("pauses under a leader of version 0.4.0, and reports what that leader cannot do", async () => {
+  const server = await RecoveryServer.create();
+  await pauseFor(server, 3600);
+  server.applyProposal = (value, proposal) => {
+    if ("until" in JSON.parse(proposal))
+      throw new RingRiftError("Unknown key.", { code: "PROPOSAL_INVALID" });
+    return proposal.includes('"pause"') && readDecisions(value).pause
+      ? value
+      : applyProposal(value, proposal);
+  };
+  const refusal = (text: string): object => ({ status: 409, detail: expect.stringContaining(text) });
+  expect(await pauseFor(server, 7200)).toMatchObject(refusal("does not support a duration"));
+  expect(await pauseFor(server)).toMatchObject(refusal("cannot extend"));
+  await server.request("POST", "automation/resume");
+  expect(await pauseFor(server)).toMatchObject({ status: 200, pause: { by: "on-call" } });
+});
+
+it("keeps a pause that was extended after the leader proposed to remove it", () => {
+  const paused = applyProposal("", proposalText({ type: "pause", by: "", reason: "", at: 10, until: 20 }));
+  const tidied = (at: number): string =>
+    applyProposal(paused, proposalText({ type: "tidy", alerts: [], at }));
+  expect([tidied(19), readDecisions(tidied(20)).pause]).toEqual([paused, undefined]);
 });
 
 it("pauses although the replicated state is full, and restores a pause that new servers lack", () => {

@@ -3,12 +3,15 @@ import { operatorName } from "@ringrift/endpoints/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
 import type { AlertRules } from "@ringrift/orchestrator";
-import { operatorSchema, reasonSchema } from "@ringrift/orchestrator/internal";
+import { operatorSchema, pauseEnd, readDecisions, reasonSchema } from "@ringrift/orchestrator/internal";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import { listPolicies, shownRepairs } from "@ringrift/overview/internal";
+import { RingRiftError } from "@ringrift/protocol";
 import {
   type AutomationAnswer,
+  type AutomationPause,
   automationAnswerSchema,
+  durationText,
   type RecoveryPolicy,
 } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "@ringrift/recovery";
@@ -26,8 +29,19 @@ interface AutomationParts {
   readonly limits: RecoveryLimits;
 }
 
+const maxPauseSeconds = 30 * 86_400;
+
 const pauseBody = z
-  .strictObject({ reason: reasonSchema.default(""), by: operatorSchema.default("") })
+  .strictObject({
+    reason: reasonSchema.default(""),
+    by: operatorSchema.default(""),
+    durationSeconds: z
+      .number()
+      .min(1)
+      .max(maxPauseSeconds, "longer than 30 days")
+      .optional()
+      .describe("Duration in seconds, up to 30 days. Without it, the pause does not expire."),
+  })
   .meta({ id: "PauseBody" });
 
 /** Counting the nodes in a scope reads the whole fleet. */
@@ -61,15 +75,28 @@ export class ServerAutomation {
   }
 
   families(): MetricFamily[] {
-    const value = Number(this.#parts.overview.operatorDecisions().pause !== undefined);
-    const help = "1 while an operator has paused automation.";
-    return [{ name: "ringrift_automation_paused", type: "gauge", help, samples: [{ labels: {}, value }] }];
+    const { pause } = this.#parts.overview.operatorDecisions();
+    return [
+      {
+        name: "ringrift_automation_paused",
+        type: "gauge",
+        help: "1 while an operator has paused automation.",
+        samples: [{ labels: {}, value: Number(pause !== undefined) }],
+      },
+      {
+        name: "ringrift_automation_pause_end_timestamp_seconds",
+        type: "gauge",
+        help: "When the automation pause expires. Absent unless it has a duration.",
+        samples: pause?.until === undefined ? [] : [{ labels: {}, value: pause.until }],
+      },
+    ];
   }
 
   addRoutes(app: EndpointsApp): void {
     const { overview } = this.#parts;
     const addRoute = routeAdder(app, "alerts and decisions", {
       ...decisionRefusals,
+      LEADER_OUTDATED: { status: 409, title: "Rejected" },
     });
     const response = (): AutomationAnswer => ({
       schema: "ringrift.automation/1",
@@ -90,13 +117,16 @@ export class ServerAutomation {
     });
     addRoute("POST /v1/automation/pause", {
       ...change,
-      does: "Pauses automatic drains, repairs, undrains and job restarts. None starts after the response. An existing pause is left unchanged.",
-      audit: () => "Pause automation",
+      does: "Pauses automatic drains, repairs, undrains and job restarts. None starts after the response. An existing pause is replaced only by one that ends later.",
+      audit: ({ body: { durationSeconds } }) =>
+        `Pause automation${durationSeconds ? ` for ${durationText(durationSeconds)}` : ""}`,
       body: pauseBody,
-      handle: async ({ body: { reason, by } }, context) => {
+      handle: async ({ body: { reason, by, durationSeconds } }, context) => {
         const at = Math.round(overview.wallSeconds());
-        await propose(this.#parts, { type: "pause", by: operatorName(context, by), reason, at });
-        return response();
+        const until = durationSeconds && at + Math.ceil(durationSeconds);
+        const warnings = await this.#pause({ by: operatorName(context, by), reason, at, until });
+        const current = response();
+        return { ...current, warnings: [...warnings, ...current.warnings] };
       },
     });
     addRoute("POST /v1/automation/resume", {
@@ -109,6 +139,36 @@ export class ServerAutomation {
         return response();
       },
     });
+  }
+
+  /** Returns the warnings for the operator. @throws RingRiftError unless automation is paused at least this long */
+  async #pause(wanted: AutomationPause): Promise<string[]> {
+    const agreed = await propose(this.#parts, { type: "pause", ...wanted }).catch((error: unknown) => {
+      // A leader of version 0.4.0 rejects `until`.
+      if (
+        wanted.until === undefined ||
+        !(error instanceof RingRiftError) ||
+        error.code !== "PROPOSAL_INVALID"
+      )
+        throw error;
+      throw new RingRiftError(
+        "Failed to pause automation: the leader's version does not support a duration.",
+        {
+          code: "LEADER_OUTDATED",
+          nextStep: "Pause without a duration, or upgrade every server.",
+        },
+      );
+    });
+    const { pause = wanted } = readDecisions(agreed.value);
+    // It also keeps any existing pause, which the next leader would then let expire.
+    if (pauseEnd(pause) < pauseEnd(wanted))
+      throw new RingRiftError("Failed to replace the earlier pause: the leader's version cannot extend it.", {
+        code: "LEADER_OUTDATED",
+        nextStep: "Run `ringrift automation resume`, then pause again.",
+      });
+    return pauseEnd(pause) > pauseEnd(wanted)
+      ? ["The existing pause lasts longer and was left unchanged. To shorten it, resume and pause again."]
+      : [];
   }
 
   #ownPolicies(): RecoveryPolicy[] {

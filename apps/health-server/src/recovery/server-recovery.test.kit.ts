@@ -14,6 +14,8 @@ export class RecoveryServer extends ScriptedLeader {
   readonly slurm: VirtualSlurm = new VirtualSlurm(["gpu-1", "gpu-2", "server-1"], now);
   /** The members besides this server and `node`. */
   readonly others: MemberView[] = [member("gpu-2")];
+  /** Replaced to simulate a leader of another version. */
+  applyProposal: typeof applyProposal = applyProposal;
   hasLease = true;
   hasQuorum = true;
   isWaking = false;
@@ -48,7 +50,7 @@ export class RecoveryServer extends ScriptedLeader {
         propose: async (proposal) => {
           assert(server.hasQuorum, "NO_LEADER");
           const agreed = {
-            value: applyProposal(server.overview.agreedValue(), proposal),
+            value: server.applyProposal(server.overview.agreedValue(), proposal),
             stamp: "1.2",
             confirmed: true,
           };

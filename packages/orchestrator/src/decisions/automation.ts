@@ -18,12 +18,28 @@ export type RepairProposal =
     }
   | { readonly type: "end_repair"; readonly node: string; readonly id: string };
 
-/** A second pause keeps the first one's author and reason. */
+/** A Unix timestamp, or infinity for a pause that does not expire. */
+export function pauseEnd({ until }: AutomationPause): number {
+  return until ?? Number.POSITIVE_INFINITY;
+}
+
+/** Returns the same object unless its pause has expired. */
+export function withoutExpiredPause<Decisions extends { readonly pause?: AutomationPause | undefined }>(
+  decisions: Decisions,
+  nowSeconds: number,
+): Decisions {
+  const { pause } = decisions;
+  return pause === undefined || nowSeconds < pauseEnd(pause) ? decisions : { ...decisions, pause: undefined };
+}
+
+/** A second pause replaces the first only if it ends later, so that nobody shortens another person's pause. */
 export function applyPause(decisions: StoredDecisions, proposal: PauseProposal): StoredDecisions {
   const { pause, ...resumed } = decisions;
   if (proposal.type === "resume") return pause === undefined ? decisions : resumed;
-  const { by, reason, at } = proposal;
-  return pause === undefined ? { ...decisions, pause: { by, reason, at } } : decisions;
+  const { type: _, ...proposed } = proposal;
+  return pause === undefined || pauseEnd(proposed) > pauseEnd(pause)
+    ? { ...decisions, pause: proposed }
+    : decisions;
 }
 
 /** @throws RingRiftError `TOO_MANY_REPAIRS` */

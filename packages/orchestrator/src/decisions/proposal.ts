@@ -87,7 +87,13 @@ const proposalSchema = z.discriminatedUnion("type", [
   ...tokenProposalSchemas,
   z.strictObject({ type: z.enum(["add_receiver", "set_receiver"]), receiver: receiverSettingsSchema }),
   z.strictObject({ type: z.literal("remove_receiver"), name: z.string().max(40) }),
-  z.strictObject({ type: z.literal("pause"), by: operatorSchema, reason: reasonSchema, at }),
+  z.strictObject({
+    type: z.literal("pause"),
+    by: operatorSchema,
+    reason: reasonSchema,
+    at,
+    until: at.optional(),
+  }),
   z.strictObject({ type: z.literal("resume") }),
   z.strictObject({
     type: z.literal("repair"),

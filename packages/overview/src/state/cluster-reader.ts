@@ -1,5 +1,6 @@
 import type { EventLog } from "@ringrift/history";
 import type { HealthCheckOrchestrator, OperatorDecisions } from "@ringrift/orchestrator";
+import { withoutExpiredPause } from "@ringrift/orchestrator/internal";
 import type { AlertRow, LeaderView, NodeHealth, RecoveryMemory } from "@ringrift/protocol";
 import type { Automation, OwnerState } from "@ringrift/protocol/internal";
 import type { OverviewOptions } from "../options.ts";
@@ -26,9 +27,9 @@ export interface ClusterReader {
   ownerState(): OwnerState | undefined;
   /** The leader's last view. Null if none has arrived for 5 s. */
   decided(): LeaderView | null;
-  /** The newest replicated decisions that this process can read. */
+  /** The newest replicated decisions that this process can read, without a pause that has expired. */
   operatorDecisions(): OperatorDecisions;
-  /** The same in their serialized form. */
+  /** The same in their serialized form, which has an expired pause until the leader removes it. */
   agreedValue(): string;
   /** @internal False while a newer decision may exist that this server has not confirmed or cannot read. */
   areDecisionsCurrent(): boolean;
@@ -41,6 +42,7 @@ export function createClusterReader(
   store: ClusterStore,
 ): ClusterReader {
   const { orchestrator, latestView, leaderState, operators, wallSeconds } = store;
+  const operatorDecisions = (): OperatorDecisions => withoutExpiredPause(operators.decisions, wallSeconds());
   /** Alerts that an earlier run saved may be outdated, unless this server leads and continues from them. */
   function awaitsAlerts(): boolean {
     const { last } = latestView;
@@ -59,7 +61,7 @@ export function createClusterReader(
     automation: () =>
       composeAutomation({
         recovery: leaderState.recovery,
-        decisions: operators.decisions,
+        decisions: operatorDecisions(),
         alerts: awaitsAlerts() ? [] : leaderState.alerts,
         rules: orchestrator.rules.current,
         fleet: () => store.fleet(),
@@ -67,7 +69,7 @@ export function createClusterReader(
       }),
     ownerState: () => leaderState.owners,
     decided: () => latestView.fresh(store.nowSeconds()),
-    operatorDecisions: () => operators.decisions,
+    operatorDecisions,
     agreedValue: () => operators.text,
     areDecisionsCurrent: () => operators.areCurrent,
     unconfirmedDecisions: () => operators.unconfirmed,

@@ -16,11 +16,13 @@ export const automationNames = {
 } as const;
 
 export function pauseText(
-  { by, reason, at }: AutomationPause,
+  { by, reason, at, until }: AutomationPause,
   timeText: (seconds: number) => string,
 ): string {
   const why = reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
-  return `Automation is paused${by === "" ? "" : ` by ${by}`} since ${timeText(at)}${why}.`;
+  const period =
+    until === undefined ? `since ${timeText(at)}` : `from ${timeText(at)} until ${timeText(until)}`;
+  return `Automation is paused${by === "" ? "" : ` by ${by}`} ${period}${why}.`;
 }
 
 export const noAutomationText = "No automatic drains, repairs or job restarts are enabled";

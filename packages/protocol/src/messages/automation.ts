@@ -3,7 +3,12 @@ import type { Shape } from "../shape.ts";
 import { requeuePolicySchema } from "./job-requeue.ts";
 
 export const automationPauseSchema = z
-  .object({ by: z.string(), reason: z.string(), at: z.number().describe("Unix timestamp.") })
+  .object({
+    by: z.string(),
+    reason: z.string(),
+    at: z.number().describe("Unix timestamp."),
+    until: z.number().optional().describe("Unix timestamp. Absent if the pause does not expire."),
+  })
   .meta({ id: "AutomationPause" });
 export interface AutomationPause extends Shape<typeof automationPauseSchema> {}
 
