@@ -5,6 +5,7 @@ import { type FaultName, faultTypes, outage } from "./world/faults.ts";
 import type { Host } from "./world/host.ts";
 import { acknowledgeRack } from "./world/rack-acknowledgement.ts";
 import { receiverNames } from "./world/receivers.ts";
+import { plannedReason } from "./world/service-log.ts";
 import { TrainingJob } from "./world/training.ts";
 import type { World } from "./world/world.ts";
 
@@ -30,6 +31,15 @@ const fault = fc.constantFrom(...(Object.keys(faultTypes) as FaultName[]));
 const component = fc.nat(2);
 /** An operator can use the words of Slurm. */
 const reason = fc.constantFrom("new fans", "new fans", "Kill task failed");
+const foreignReason = fc.oneof(
+  fc.constantFrom(
+    "NHC: check_fs_mount: /scratch not mounted",
+    "maintenance",
+    "slurmstepd: error",
+    plannedReason,
+  ),
+  fc.stringMatching(/^[A-Z][a-z :=%]{0,20}[a-z]$/),
+);
 
 function hostsFrom(world: World, { node, count }: { node: number; count: number }): Host[] {
   return [...new Set(Array.from({ length: count }, (_, index) => world.host(node + index)))];
@@ -102,6 +112,32 @@ export const schedulerActions: Readonly<Record<string, Action>> = {
     for (const host of hostsFrom(world, step))
       if (world.scheduler.drainOf(host) !== null) world.commands.scontrol(host, null);
   }),
+  /** A health checker or a script, which may also replace our own drain. */
+  foreignDrain: action({ node, count, reason: foreignReason }, (world, step) => {
+    for (const host of hostsFrom(world, step)) world.commands.scontrol(host, step.reason);
+  }),
+  reserveNodes: action({ node, count, seconds }, (world, step) => {
+    for (const host of hostsFrom(world, step)) {
+      world.scheduler.reserved.add(host);
+      after(step.seconds, () => world.scheduler.reserved.delete(host));
+    }
+  }),
+  crashScheduler: action({ seconds: fc.constantFrom(5, 40, 200) }, ({ scheduler }, { seconds }) =>
+    scheduler.crash(seconds),
+  ),
+  repeatElections: action(
+    {
+      how: fc.constantFrom("left", "killed"),
+      gap: fc.constantFrom(45, 100, 170),
+      times: fc.constantFrom(3, 8),
+    },
+    ({ servers }, { how, gap, times }) => {
+      for (let index = 0; index < times; index += 1) after(index * gap, () => servers.restartLeader(how, 6));
+    },
+  ),
+  acknowledgeNode: action({ node, index: fc.nat(1) }, (world, { node, index }) =>
+    world.operator.acknowledge(index, world.host(node).id),
+  ),
 };
 
 /** Only the fabric scenarios use these. */

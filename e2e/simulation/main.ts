@@ -10,7 +10,7 @@ Check the guarantees of docs/reference/guarantees.md on random scenarios in virt
   --seed N       seed of the first scenario, default random
   --restarts     run the scenarios with job restarts instead of the others
   --busy         run the scenarios with unmodified jobs and reservations instead
-  --scheduler    run the scenarios in which the scheduler removes nodes instead
+  --scheduler    run the scenarios with exposed, lost and stranded nodes instead
   --fabric       run the scenarios with fabric tests instead
   --no-shrink    print a failing scenario without minimizing it
   --replay JSON  run one scenario and print its timeline
@@ -81,7 +81,7 @@ const checked = Object.keys(guarantees).filter((_, index) => bug === null || bug
 if (values.replay === undefined) {
   console.log(`Starting at seed ${seed}.`);
   const usual = values.fabric ? fabricScenarios : scenarios;
-  const others = values.scheduler || bug?.guarantee === 12 ? schedulerScenarios : usual;
+  const others = values.scheduler || bug?.guarantee === 12 || bug?.needsExposure ? schedulerScenarios : usual;
   const restarts = values.restarts || bug?.guarantee === 10 ? restartScenarios : others;
   const result = await search({
     scenarios: values.busy || bug?.needsBusyCluster ? busyScenarios : restarts,

@@ -7,6 +7,7 @@ type Edit = readonly [string, string, string];
 export interface PlantedBug {
   /** The number of the guarantee that it breaks. */
   readonly guarantee: number;
+  readonly needsExposure?: boolean;
   readonly needsBusyCluster?: true;
   readonly edits: readonly Edit[];
 }
@@ -68,7 +69,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   "ignored-scope": {
     guarantee: 4,
-    edits: [["../apps/health-server/src/recovery/recovery-policies.ts", "return scope.elsewhere", ""]],
+    edits: [["orchestrator/src/rules/alert-rule.ts", "return scope.elsewhere", ""]],
   },
   "ignored-drain": {
     guarantee: 4,
@@ -156,10 +157,31 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
       ["notify/src/plan/withholding.ts", "if (!automation?.isHandling) {", "if (automation === undefined) {"],
     ],
   },
+  "lasting-acknowledgement": {
+    guarantee: 11,
+    needsExposure: true,
+    edits: [
+      [
+        "orchestrator/src/alerts/conditions.ts",
+        "const lapsedAck = facts.acknowledgedAt(alert.id);",
+        "const lapsedAck = undefined;",
+      ],
+    ],
+  },
+  "foreign-drain-is-planned": {
+    guarantee: 12,
+    edits: [
+      [
+        "orchestrator/src/alerts/service-states.ts",
+        "entry?.isPlanned === true || isListed",
+        'reason !== "Prolog error"',
+      ],
+    ],
+  },
   "unreadable-scheduler-is-healthy": {
     guarantee: 12,
     edits: [
-      ["orchestrator/src/alerts/scheduler-alerts.ts", "wouldList: () => isKnown", "wouldList: () => true"],
+      ["orchestrator/src/alerts/service-alerts.ts", "wouldList: () => isKnown", "wouldList: () => true"],
     ],
   },
 };

@@ -4,8 +4,10 @@ import type { LiveSummary, StatusDocument } from "@ringrift/protocol";
 import type { AlertList } from "@ringrift/protocol/internal";
 import { actions } from "./actions.ts";
 import { automation } from "./guarantees/automation.ts";
+import { capacity } from "./guarantees/capacity.ts";
 import { delivery } from "./guarantees/delivery.ts";
 import { confirmFaults } from "./guarantees/expectations.ts";
+import { exposure } from "./guarantees/exposure.ts";
 import { fabricTests } from "./guarantees/fabric.ts";
 import { allOf, type Guarantee, type Sample } from "./guarantees/guarantee.ts";
 import { handover } from "./guarantees/handover.ts";
@@ -34,8 +36,8 @@ export const guarantees: Readonly<Record<string, Guarantee>> = {
   "8 True job outcomes": jobOutcomes,
   "9 Shared incidents": sharedIncidents,
   "10 Job restarts": jobRestarts,
-  "11 Paging": paging,
-  "12 Scheduler monitoring": schedulerMonitoring,
+  "11 Paging": allOf(paging, exposure),
+  "12 Scheduler monitoring": allOf(schedulerMonitoring, capacity),
   "13 Fabric tests": fabricTests,
 };
 

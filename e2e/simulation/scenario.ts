@@ -259,17 +259,47 @@ export const busyScenarios: fc.Arbitrary<Scenario> = fc
   }));
 
 const aroundRemovals =
-  "removeNodes removeNodes resumeNodes resumeNodes crashNode schedulerOutage schedulerOutage scontrol drain undrain";
+  "removeNodes foreignDrain foreignDrain resumeNodes resumeNodes crashNode schedulerOutage reserveNodes scontrol drain undrain";
+const aroundRepairs =
+  "acknowledgeNode acknowledgeNode resumeNodes foreignDrain crashScheduler repeatElections loseGpu pause";
+const removals = (others: string): fc.Arbitrary<Step[]> =>
+  fc
+    .tuple(
+      steps("removeNodes foreignDrain foreignDrain", soon, 1, 1),
+      steps(`${aroundRemovals} ${others}`, fc.nat(400), 6),
+    )
+    .map((parts) => parts.flat());
 
+/** Nodes that are exposed, out of service or stranded, however that came about. */
 export const schedulerScenarios: fc.Arbitrary<Scenario> = fc.oneof(
-  ...[failovers, "acknowledge silence loseGpu upgradeAgents depart"].map((others) =>
-    profile(
-      fc
-        .tuple(steps("removeNodes", soon, 1, 1), steps(`${aroundRemovals} ${others}`, fc.nat(400), 6))
-        .map((parts) => parts.flat()),
-      [1, 3],
-      [700],
+  profile(removals(`${failovers} repeatElections repeatElections`), [1, 3], [700]),
+  profile(removals("acknowledge silence loseGpu upgradeAgents depart startJob"), [1, 3], [700]),
+  profile(
+    repair(aroundRepairs, "loseGpu", "failUnderLoad failUnderLoad repeatElections startJob"),
+    [1, 3, 3],
+    [900],
+  ),
+  profile(
+    fc
+      .tuple(
+        steps("failUnderLoad", soon, 1, 1),
+        steps("loseGpu loseGpu repair", soon, 1, 1),
+        steps("acknowledgeNode", duringRepair, 2),
+        steps("resumeNodes undrain acknowledgeNode drain", fc.integer({ min: 200, max: 700 }), 3, 1),
+      )
+      .map((parts) => parts.flat().map((step) => ({ ...step, node: 0 }))),
+    [1, 3],
+    [450],
+  ),
+  profile(
+    steps(
+      `${aroundRepairs} ${faults} failSwitch cutPower shutDown startJob removeNodes silence repair`,
+      anyTime,
+      10,
+      3,
     ),
+    [1, 3],
+    [900],
   ),
 );
 

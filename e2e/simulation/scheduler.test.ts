@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { runCommand } from "./run-command.ts";
 import { runScenario } from "./run-scenario.ts";
 import type { Step } from "./scenario.ts";
+import { plannedReason } from "./world/service-log.ts";
 import type { Setup } from "./world/world.ts";
 
 const cluster: Setup = {
@@ -23,6 +24,14 @@ const outage = (after: number, seconds: number): Step => ({
   ...{ mode: "timesOut", seconds },
 });
 const crashLeader = (after: number): Step => ({ after, action: "crashLeader", how: "killed", seconds: 20 });
+const foreign = (count: number): Step => ({
+  after: 0,
+  action: "foreignDrain",
+  node: 0,
+  count,
+  reason: "NHC: no /scratch",
+});
+const elections: Step = { after: 0, action: "repeatElections", how: "left", gap: 100, times: 8 };
 const [one, many] = ["node_out_of_service", "nodes_out_of_service"];
 
 test.each<[string, Step[], string[], Partial<Setup>?]>([
@@ -35,19 +44,19 @@ test.each<[string, Step[], string[], Partial<Setup>?]>([
   ],
   [
     "nodes that are removed over a minute, and resumed one by one",
-    [{ ...remove(0, 4), gap: 20 }, resume(400, 2), resume(25)],
+    [{ ...remove(0, 4), gap: 20 }, resume(450, 2), resume(25)],
     [`critical ${many}`, `recovered ${many}`],
   ],
   [
     "removals across a server restart during an outage",
-    [remove(0, 3), outage(300, 150), crashLeader(30)],
+    [remove(0, 3), outage(350, 150), crashLeader(30)],
     [`critical ${many}`],
   ],
   ["the only node", [remove(0)], [`critical ${many}`], { nodes: 1 }],
   [
     "more removals after an acknowledgement",
-    [remove(0, 3), { after: 250, action: "acknowledge", index: 0 }, remove(3, 4, 10)],
-    [`critical ${many}`, `critical ${many}`],
+    [remove(0, 3), { after: 350, action: "acknowledge", index: 0 }, remove(3, 4, 10)],
+    [`critical ${many}`, `critical ${many}`, `warning ${one}`],
   ],
   [
     "a node that stays down after its crash",
@@ -55,9 +64,30 @@ test.each<[string, Step[], string[], Partial<Setup>?]>([
     ["critical node_down", "recovered node_down", `warning ${one}`],
   ],
   [
-    "a removal that an operator takes over",
-    [remove(0), { after: 300, action: "scontrol", node: 0, reason: "new fans" }],
+    "a removal that an operator declares as planned",
+    [remove(0), { after: 300, action: "scontrol", node: 0, reason: plannedReason }],
     [`warning ${one}`, `removed ${one}`],
+  ],
+  ["a health checker's drain of 1 node in 20", [foreign(1)], [`warning ${one}`], { nodes: 20 }],
+  [
+    "a health checker's drain of all nodes across elections",
+    [elections, foreign(20)],
+    [`critical ${many}`],
+    { servers: 3 },
+  ],
+  ["an operator's drains", [{ after: 0, action: "drain", node: 0, count: 3, reason: "new fans" }], []],
+  [
+    "a maintenance reservation",
+    [{ after: 0, action: "reserveNodes", node: 0, count: 8, seconds: 86_400 }, foreign(8)],
+    [],
+  ],
+  [
+    "a node that is shut down",
+    [
+      { after: 0, action: "shutDown", node: 0, count: 1, seconds: 86_400 },
+      { after: 900, action: "resume" },
+    ],
+    [`warning ${one}`],
   ],
   [
     "a removal that a fault explains",
@@ -77,5 +107,5 @@ test.each<[string, Step[], string[], Partial<Setup>?]>([
 test("the scheduler scenarios of seeds 1 to 10 keep every guarantee", async () => {
   const output = await runCommand("--scheduler --seed 1 --runs 10");
   expect(output).toContain("10 scenarios passed");
-  expect(output).toContain("removals of many nodes");
+  expect(output).toContain("low capacity");
 });

@@ -146,14 +146,6 @@ export async function composeServer(
     deadlines: notifications.deadlines,
     targetTags: notifications.targetTags,
     criticalOnly: notifications.criticalOnly,
-    automationOfAlerts: () => {
-      const ofNode = recovery.automationOf();
-      return (alert) =>
-        alert.node === null ? requeues.automationOf(alert) : ofNode({ ...alert, node: alert.node });
-    },
-    isDrainUnknown: (node) => recovery.mayHaveDrained(node),
-    schedulers: () => schedulerMonitor.readings,
-    mayDrain: (kind, node) => recovery.mayDrain(kind, node),
     moreFaults: () => [
       ...notifications.faults(),
       ...leader.faults(),
@@ -178,7 +170,7 @@ export async function composeServer(
     adapters: schedulerAdapters,
     manualRepairOf: (id) => manualRepairOf(overview, id),
   });
-  const schedulerMonitor: SchedulerMonitor = new SchedulerMonitor({
+  const schedulerMonitor = new SchedulerMonitor({
     overview,
     inventory: schedulers.inventory,
     isInUse: (scheduler) => departures.isInUse(scheduler),
@@ -198,6 +190,12 @@ export async function composeServer(
     ...shared,
     audit: (record) => access.policy.audit?.(record),
     canSaveHistory: () => store.problem() === null,
+  });
+  // Each evaluation is followed by the decisions about its alerts, which the next one reports.
+  overview.onDecision(() => {
+    if (!leader.term?.mayAct()) return;
+    recovery.decide();
+    requeues.publishRestarts();
   });
   const roomBytes = (): number => budget.roomBytes;
   const usage = new ServerUsage({ ...shared, config, store: storage.usage, roomBytes });

@@ -1,5 +1,4 @@
 import { now } from "@ringrift/health-server/test-kit";
-import { recoveryLimits } from "@ringrift/recovery/internal";
 import type { BatchJob } from "../world/batch-job.ts";
 import type { NotifiedAlert, WebhookPayload } from "../world/environment.ts";
 import type { Fault } from "../world/faults.ts";
@@ -10,6 +9,8 @@ import type { Guarantee } from "./guarantee.ts";
 
 /** A fault that one check sees is drained after this time, and so is the obstacle of a hang confirmed. */
 const confirmationSeconds = 60;
+/** A page waits this long for a drain. */
+const drainSeconds = 180;
 
 /** Something that needs attention unless automation is handling it. */
 interface Candidate {
@@ -126,21 +127,14 @@ function ofJobs(world: World): Candidate[] {
   }));
 }
 
-function mayBeRepaired(
-  { scheduler, servers, setup }: World,
-  host: Host,
-  { type }: Fault,
-  firedAt: number,
-): boolean {
+function mayBeRepaired({ scheduler, setup }: World, host: Host, { type }: Fault, firedAt: number): boolean {
   if (type.reboot === "hides" || type.kind === "node_down") return false;
   const drain = scheduler.drainOf(host);
   // The leader cannot see a change while the scheduler is down.
   if (scheduler.changedAt(host) > firedAt - confirmationSeconds && now() < scheduler.outage.until)
     return true;
   if (drain !== null) return drain.repairBoot !== undefined;
-  const hasNewLeader = servers.crashes.length + servers.handovers.length > 0;
-  const resumesAt = hasNewLeader ? servers.leaderSince + recoveryLimits.newLeaderSeconds : 0;
-  return setup.recovery[type.kind] === "repair" && now() < Math.max(firedAt + confirmationSeconds, resumesAt);
+  return setup.recovery[type.kind] === "repair" && now() < firedAt + drainSeconds;
 }
 
 /** The fault of a node that is still drained for its automatic repair. */
@@ -160,7 +154,7 @@ function unfinishedRepair({ scheduler, operator }: World, host: Host): Fault | u
 
 /** Whether the alert is the only thing that has happened to a cluster with automation for it. */
 function isUndisturbed(world: World, { kind, node }: NotifiedAlert): boolean {
-  const { hosts, scheduler, operator, setup, commands } = world;
+  const { hosts, scheduler, operator, setup, commands, servers } = world;
   const faults = hosts.flatMap((host) => host.faults);
   const isQuiet =
     !operator.isPaused &&
@@ -179,6 +173,7 @@ function isUndisturbed(world: World, { kind, node }: NotifiedAlert): boolean {
       isEligible &&
       changedAt + scheduler.queue.unavailableUntil === 0 &&
       scheduler.queue.latencySeconds < 2 &&
+      servers.crashes.length + servers.handovers.length < 2 &&
       now() < attempt.startedAt + world.deadlineSeconds
     );
   }
@@ -192,11 +187,21 @@ function isUndisturbed(world: World, { kind, node }: NotifiedAlert): boolean {
   const hasRebootMethod = host.boots.length === 0 && !host.agent.hasApprovedReboot;
   return (
     isEnabled &&
+    !hasStalled(world, host) &&
     isUntouched &&
     hasRebootMethod &&
     !commands.holds.has(host) &&
     host.absences.length === 0 &&
     fault.type.reboot === "fixes" &&
     now() < fault.since + world.deadlineSeconds
+  );
+}
+
+/** Nothing has worked on the node for almost 5 minutes, or servers were starting when it should have been drained. */
+function hasStalled({ service, servers }: World, host: Host): boolean {
+  return (
+    service.losses.some((loss) => loss.host === host && (loss.until ?? now()) - loss.since > 240) ||
+    servers.crashes.length + servers.handovers.length > 1 ||
+    servers.leaderlessUntil > 0
   );
 }

@@ -22,6 +22,14 @@ export const quiet: Guarantee = (world, { exercised, violated }) => {
     // An announced action that does not start is corrected, once.
     if (data.lines[0]?.startsWith("Automation is not handling"))
       news.push(`${data.alerts.map(({ id }) => id)} declined`);
+    // An alert that has become worse is notified again.
+    if (
+      data.lines.some((line) => /able to receive jobs|GPUs are out of service/.test(line)) ||
+      world.operator.acknowledgements.length > 0
+    )
+      news.push(
+        `${data.alerts.map(({ id }) => id)} ${hosts.map((host) => world.scheduler.changedAt(host))} ${world.operator.acknowledgements.length}`,
+      );
     if (news.every((each) => sent.has(each))) violated(`"${data.title}" was sent twice.`);
     for (const each of news) sent.add(each);
     for (const { id, node, kind } of data.alerts) {
@@ -110,7 +118,9 @@ function lastTrouble(world: World): number {
   return Math.max(
     ...ofHosts.map((until) => until ?? now()),
     ...ofServices,
-    ...world.scheduler.removals.map(({ until }) => until ?? now()),
+    ...world.service.losses.flatMap(({ since, until }) =>
+      (until ?? now()) - since < 120 ? [] : (until ?? now()),
+    ),
     ...world.jobs.map(({ current }) => (/hung|diverged/.test(current.state) ? now() : current.at)),
     world.servers.leaderlessUntil,
     world.servers.fullUntil,

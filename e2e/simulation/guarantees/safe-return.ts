@@ -9,9 +9,6 @@ import type { Guarantee } from "./guarantee.ts";
 /** The failure detector needs this long to suspect a node. */
 const detectionSeconds = 4;
 
-/** Automatic draining is suspended for this long after a leader change. */
-const newLeaderSeconds = 600;
-
 /** The automation undrains only its own drains, and only of healthy nodes. A reboot does not spare a node its drain. */
 export const safeReturn: Guarantee = (world, { exercised, violated }) => {
   const undrained = new Durations();
@@ -50,7 +47,7 @@ function isDrainDue(world: World, host: Host): boolean {
     host.faults.some((fault) => awaitsDrain(world, host, fault)) &&
     hosts.every(isUndisturbed) &&
     !operator.isPaused &&
-    now() > Math.max(scheduler.outage.until, servers.leaderSince + newLeaderSeconds)
+    now() > Math.max(scheduler.outage.until, servers.leaderSince)
   );
 }
 

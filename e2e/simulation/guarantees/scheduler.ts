@@ -1,25 +1,25 @@
 import { checkCluster } from "@ringrift/cli/test-kit";
 import { now } from "@ringrift/health-server/test-kit";
 import type { NotifiedAlert } from "../world/environment.ts";
-import type { Removal } from "../world/scheduler.ts";
+import type { Loss } from "../world/service-log.ts";
 import type { World } from "../world/world.ts";
-import { bounds, mentions } from "./expectations.ts";
+import { bounds } from "./expectations.ts";
 import type { Guarantee, Sample, Verdicts } from "./guarantee.ts";
+import { noticeSeconds } from "./observation.ts";
 
 const delaySeconds = 180;
-/** A poll interval and a timeout. */
-const noticeSeconds = 35;
 /** A group's recovery, the wait before a resolved notification, and the delivery. */
 const closingSeconds = noticeSeconds + 60 + 120 + bounds.delivery;
-const schedulerText = /Slurm is not responding|out of service/;
+const schedulerText = /Slurm is not responding|out of service|stranded/;
 
-/** The scheduler's outages and removals are shown and notified in time, and closed only when they have ended. */
+/** The scheduler's outages are shown and notified in time. They and the alerts of lost nodes close only when they have ended. */
 export const schedulerMonitoring: Guarantee = (world, verdicts) => ({
   onSample: (sample) => {
     checkOutage(world, sample, verdicts);
-    checkRemovals(world, sample, verdicts);
-    const { scheduler, servers, receivers, hosts } = world;
-    const ends = [...scheduler.removals, scheduler.outage].map(({ until }) => until ?? now());
+    const { scheduler, service, servers, receivers, hosts } = world;
+    if (hosts.some((host) => service.isLost(host))) return;
+    const changes = hosts.flatMap((host) => [scheduler.changedAt(host), host.absences.at(-1)?.until ?? 0]);
+    const ends = [...changes, ...[...service.losses, scheduler.outage].map(({ until }) => until ?? now())];
     const ofReceivers = receivers.map(({ outage }) => outage.until);
     if (now() - Math.max(...ends, ...ofReceivers, servers.leaderSince) < closingSeconds) return;
     const open = sample.alerts?.find(
@@ -42,11 +42,11 @@ export const schedulerMonitoring: Guarantee = (world, verdicts) => ({
 
 /** How many times an alert of this kind can have begun. Undefined for the alerts of other features. */
 export function schedulerIncidents(
-  { scheduler }: World,
+  { scheduler, service, servers, operator }: World,
   node: string | null,
   kind: string,
 ): number | undefined {
-  const hasLasted = ({ since, until }: Pick<Removal, "since" | "until">): boolean =>
+  const hasLasted = ({ since, until }: Pick<Loss, "since" | "until">): boolean =>
     Math.min(until ?? now(), now()) - since >= delaySeconds - noticeSeconds;
   // A poll can miss a short gap between two periods.
   if (kind === "scheduler_unresponsive") {
@@ -54,18 +54,23 @@ export function schedulerIncidents(
     return hasLasted({ since: periods[0]?.since ?? now(), until }) ? periods.length : 0;
   }
   if (kind !== "node_out_of_service" && kind !== "nodes_out_of_service") return undefined;
-  const removals = scheduler.removals.filter(({ host }) => node === null || host.id === node);
-  // While the scheduler cannot be read, the end of a removal goes unnoticed.
-  const isUnknown = scheduler.outage.periods.length > 0;
-  if (!isUnknown && !hasLasted({ since: removals[0]?.since ?? now(), until: removals.at(-1)?.until ?? null }))
-    return removals.some(hasLasted) ? removals.length : 0;
-  // A group can form again after its nodes were down.
-  return removals.reduce((sum, { host }) => sum + 1 + (node === null ? host.absences.length : 0), 0);
+  const removals = service.losses.filter(({ host }) => node === null || host.id === node);
+  // The end of a loss can go unnoticed for a poll interval, or while the scheduler cannot be read.
+  const isUnknown =
+    scheduler.outage.periods.length > 0 || servers.crashes.length + servers.handovers.length > 0;
+  const whole = { since: removals[0]?.since ?? now(), until: removals.at(-1)?.until ?? null };
+  if (!isUnknown && !hasLasted(whole)) return 0;
+  // Each change of a node's own alerts or silences can end this one and begin another.
+  return removals.reduce(
+    (sum, { host }) =>
+      sum + 1 + host.absences.length + host.faults.length + Number(operator.silencedUntil(host) > 0),
+    0,
+  );
 }
 
-function hasRecovered({ scheduler }: World, { node, kind }: NotifiedAlert): boolean {
+function hasRecovered({ scheduler, service }: World, { node, kind }: NotifiedAlert): boolean {
   if (kind === "scheduler_unresponsive") return scheduler.outage.periods.some(({ until }) => until < now());
-  return scheduler.removals.some(({ host, isResumed }) => isResumed && (node === null || host.id === node));
+  return service.resumed.some(({ id }) => (node ?? id) === id);
 }
 
 function checkOutage(world: World, sample: Sample, verdicts: Verdicts): void {
@@ -81,50 +86,6 @@ function checkOutage(world: World, sample: Sample, verdicts: Verdicts): void {
   if (sample.alerts !== null && sample.status.automation?.obstacle === undefined)
     verdicts.violated(`${sample.server} shows no obstacle to automation.`);
   expectCritical(world, sample, verdicts, /Slurm is not responding/, overdue);
-}
-
-function checkRemovals(world: World, sample: Sample, verdicts: Verdicts): void {
-  const { scheduler, servers, operator, hosts, receivers } = world;
-  const acknowledgedAt = operator.acknowledgements.at(-1)?.at ?? 0;
-  const unexplained = scheduler.removals.filter(
-    ({ host, since, until }) =>
-      until === null &&
-      since > acknowledgedAt &&
-      host.isMember &&
-      operator.silencedUntil(host) === 0 &&
-      host.faults.every(({ type }) => type.kind === "node_down"),
-  );
-  const knownSeconds = ({ host, since }: Removal): number => {
-    const back = host.absences.map(
-      ({ until }) => (until ?? now()) + (host.absences.length > 1 ? bounds.flapping : 0),
-    );
-    // What was known before an outage stays known.
-    const outage = scheduler.outage.periods.findLast((each) => each.since < since + 3 * delaySeconds);
-    const readable = host.absences.length > 0 ? scheduler.outage.until : (outage?.until ?? 0);
-    return now() - Math.max(since, host.removedAt, servers.leaderSince, readable, ...back) - noticeSeconds;
-  };
-  const known = unexplained.filter((removal) => knownSeconds(removal) > bounds.display);
-  if (known.length === hosts.length) {
-    verdicts.exercised("no usable node", known[0]);
-    expectCritical(world, sample, verdicts, /out of service/, 0);
-  }
-  // A node can wait as long again for a pending group.
-  const overdueOf = (removal: Removal): number => knownSeconds(removal) - 2 * delaySeconds;
-  const due = known.filter((removal) => overdueOf(removal) > bounds.display);
-  for (const removal of due) {
-    const { host } = removal;
-    verdicts.exercised(host.absences.length > 0 ? "removals after a crash" : "removals", removal);
-    if (sample.status.headline.severity === "ok" || sample.dashboard.headline.severity === "ok")
-      verdicts.violated(`Despite the removal of ${host.id}, ${sample.server} says OK.`);
-    const isOpen = receivers[0]?.open.some(
-      ({ text, isCritical }) => /out of service/.test(text) && (isCritical || mentions(text, host)),
-    );
-    if (!isOpen && overdueOf(removal) > bounds.delivery + 120)
-      verdicts.violated(`The removal of ${host.id} is not open in the webhook.`);
-  }
-  if (due.length < Math.min(3, hosts.length / 2)) return;
-  verdicts.exercised("removals of many nodes", due[0]);
-  expectCritical(world, sample, verdicts, /out of service/, Math.min(...due.map(overdueOf)));
 }
 
 function expectCritical(

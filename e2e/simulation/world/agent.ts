@@ -78,6 +78,10 @@ export class SimulatedAgent {
     return this.#record.reboot !== undefined;
   }
 
+  get hasFailedValidation(): boolean {
+    return failureFaults(this.#record).length > 0;
+  }
+
   /** Starts the agent, unless it is running. */
   connect(): void {
     this.#maintenance ??= this.#start();

@@ -25,7 +25,8 @@ export class NodeCommands {
   }
 
   async drain(host: Host, reason: string): Promise<void> {
-    if (await this.#post(host, "drain", { reason, confirmed: true })) this.#hold(host, "drain");
+    if (await this.#post(host, "drain", { reason, confirmed: true, ...(reason === "RMA" && { by: "ann" }) }))
+      this.#hold(host, "drain");
   }
 
   async undrain(host: Host): Promise<void> {

@@ -39,8 +39,10 @@ export class Operator {
     return response?.ok ? ((await response.json()) as Body) : null;
   }
 
-  async acknowledge(index: number): Promise<void> {
-    const { alerts = [] } = (await this.request<AlertList>("GET", "/v1/alerts")) ?? {};
+  /** @param node Chooses among its alerts only. */
+  async acknowledge(index: number, node?: string): Promise<void> {
+    const path = node === undefined ? "/v1/alerts" : `/v1/alerts?node=${node}`;
+    const { alerts = [] } = (await this.request<AlertList>("GET", path)) ?? {};
     const alert = alerts[index % alerts.length];
     if (alert !== undefined && (await this.request("POST", `/v1/alerts/${alert.id}/ack`)))
       this.acknowledgements.push({ node: alert.node, kind: alert.kind, at: now() });

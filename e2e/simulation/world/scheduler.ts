@@ -2,7 +2,7 @@ import { now, sleep } from "@ringrift/health-server/test-kit";
 import type { Drain } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
 import {
-  isSlurmReason,
+  isManualReason,
   markedReason,
   readReason,
   type ScheduledNode,
@@ -27,14 +27,17 @@ export interface RepairRequest {
   isCanceled: boolean;
 }
 
-/** A period in which Slurm itself kept a node out of service. */
-export interface Removal {
-  readonly host: Host;
+/** `other`: Slurm itself, a health checker, or a person who uses scontrol. */
+type Origin = "automation" | "operator" | "other";
+
+interface Reason {
+  readonly text: string;
   readonly since: number;
-  until: number | null;
-  /** Whether the node has been in service since. */
-  isResumed: boolean;
+  readonly origin: Origin;
 }
+
+/** A crash loses the changes of this period. */
+const unsavedSeconds = 5;
 
 /** A Slurm controller, as the scheduler adapter presents it. */
 export class SimulatedScheduler {
@@ -50,10 +53,14 @@ export class SimulatedScheduler {
   readonly repairRequests: Map<Host, RepairRequest> = new Map();
   /** When each host last approved a reboot or started a validation. */
   readonly repairBegunAt: Map<Host, number> = new Map();
-  readonly removals: Removal[] = [];
+  /** Hosts in a maintenance reservation. */
+  readonly reserved: Set<Host> = new Set();
+  /** Hosts whose boot a crash has made the controller forget, so that it still waits for it. */
+  readonly forgottenBoots: Set<Host> = new Set();
   readonly #allHosts: readonly Host[];
   readonly #hosts: ReadonlyMap<string, Host>;
-  readonly #reasons = new Map<Host, { readonly text: string; readonly since: number }>();
+  readonly #reasons = new Map<Host, Reason>();
+  readonly #replaced = new Map<Host, Reason | undefined>();
   readonly #changedAt = new Map<Host, number>();
   readonly #updating = new Set<Host>();
   readonly #environment: Environment;
@@ -64,7 +71,8 @@ export class SimulatedScheduler {
     );
     const inService = (): Host[] =>
       [...this.#hosts.values()].filter(
-        (host) => host.isPowered && !host.isRebootPending && !this.#reasons.has(host),
+        (host) =>
+          host.isPowered && !host.isRebootPending && !this.#reasons.has(host) && !this.reserved.has(host),
       );
     this.queue = new JobQueue(this.outage, inService, environment);
     this.#allHosts = hosts;
@@ -125,22 +133,40 @@ export class SimulatedScheduler {
   }
 
   /** Like `scontrol update`. Null undrains the node. Each change ends the automation's responsibility for hidden faults. */
-  setDrain(host: Host, text: string | null): void {
+  setDrain(host: Host, text: string | null, origin: Origin = "other"): void {
+    this.#replaced.set(host, this.#reasons.get(host));
+    if (text === null) this.forgottenBoots.delete(host);
     if (text === null) this.#reasons.delete(host);
-    else if (host.schedulerName !== null) this.#reasons.set(host, { text, since: Math.round(now()) });
+    else if (host.schedulerName !== null) this.#reasons.set(host, { text, since: Math.round(now()), origin });
     this.#changedAt.set(host, now());
     for (const fault of host.faults) fault.isHidden = false;
-    for (const removal of this.removals.filter((each) => each.host === host)) {
-      removal.until ??= now();
-      removal.isResumed ||= text === null;
-    }
   }
 
   /** Slurm drains a node by itself, unless it is already drained. */
   remove(host: Host, reason: string): void {
     if (host.schedulerName === null || this.#reasons.has(host) || this.leaving.has(host)) return;
     this.setDrain(host, reason);
-    this.removals.push({ host, since: now(), until: null, isResumed: false });
+  }
+
+  /** The controller restarts from its saved state, without its latest automatic drains and without recent boots. */
+  crash(seconds: number): void {
+    this.outage.begin("refuses", seconds);
+    for (const [host, { origin, since }] of this.#reasons) {
+      if (origin !== "automation") continue;
+      if (now() - since < unsavedSeconds && this.#replaced.get(host) === undefined) this.setDrain(host, null);
+      else if (now() - (host.boots.at(-1)?.at ?? 0) < 60) this.forgottenBoots.add(host);
+    }
+  }
+
+  originOf(host: Host): Origin | undefined {
+    return this.#reasons.get(host)?.origin;
+  }
+
+  /** False for a host outside the scheduler. */
+  isOutOfService(host: Host): boolean {
+    if (host.schedulerName === null) return false;
+    const { drain, isDown } = this.#node(host.schedulerName, host);
+    return drain !== null || isDown || this.reserved.has(host);
   }
 
   /** The adapter of one server process. */
@@ -162,14 +188,15 @@ export class SimulatedScheduler {
     const update = async (node: ScheduledNode, text: string | null, isAutomatic: boolean): Promise<void> => {
       const host = this.#hosts.get(node.name) as Host;
       const delaySeconds = isAutomatic ? this.updateSeconds : 0;
+      const origin = isAutomatic ? "automation" : "operator";
       let arrival: Promise<void> | undefined;
       await call(() => {
         if (isAutomatic) record({ type: text === null ? "undrain" : "drain", node: host.id });
-        if (delaySeconds === 0) return this.setDrain(host, text);
+        if (delaySeconds === 0) return this.setDrain(host, text, origin);
         this.#updating.add(host);
         arrival = sleep(delaySeconds).then(() => {
           this.#updating.delete(host);
-          this.setDrain(host, text);
+          this.setDrain(host, text, origin);
         });
       });
       await arrival;
@@ -182,13 +209,22 @@ export class SimulatedScheduler {
       drains: () => call(() => nodes().flatMap(({ drain, down }) => drain ?? down ?? [])),
       serviceStates: () =>
         call(() => {
-          const out = nodes().filter(({ drain, isDown }) => drain !== null || isDown);
-          const reasonOf = (name: string): string | null => {
-            const text = this.#reasons.get(this.#hosts.get(name) as Host)?.text;
-            return text !== undefined && isSlurmReason(text) ? text : null;
+          const out = nodes().filter(({ name }) => this.isOutOfService(this.#hosts.get(name) as Host));
+          const outOfService = out.map(({ name, down }) => {
+            const host = this.#hosts.get(name) as Host;
+            const text = this.#reasons.get(host)?.text ?? "";
+            return {
+              node: name,
+              reason: readReason(text, "").reason || (down?.state ?? ""),
+              isPlanned: isManualReason(text) || this.leaving.has(host) || this.reserved.has(host),
+              isRebooting: this.#isRebooting(host),
+              isBusy: host.jobs > 0 && host.isPowered,
+            };
+          });
+          return {
+            inService: [...this.#hosts.keys()].filter((name) => !out.some((node) => node.name === name)),
+            outOfService,
           };
-          const unavailable = new Map(out.map(({ name }) => [name, reasonOf(name)]));
-          return { inService: [...this.#hosts.keys()].filter((name) => !unavailable.has(name)), unavailable };
         }),
       look: (name) => call(() => nodes().find((node) => node.name === name) ?? null),
       inService: (names) =>
@@ -217,11 +253,15 @@ export class SimulatedScheduler {
     };
   }
 
+  #isRebooting(host: Host): boolean {
+    return (host.isRebootPending || this.forgottenBoots.has(host)) && !this.#environment.hasRebootCommand;
+  }
+
   #node(name: string, host: Host): ScheduledNode {
     const drain = this.drainOf(host);
     const { since = now() } = host.absence ?? {};
     const isOff = !host.isPowered && !this.leaving.has(host) && now() - since > notRespondingSeconds;
-    const isRebooting = host.isRebootPending && !this.#environment.hasRebootCommand;
+    const isRebooting = this.#isRebooting(host);
     if (drain !== null || !(isOff || isRebooting)) return { name, drain, isDown: isOff || isRebooting };
     const state = isRebooting ? "rebooting" : "not responding";
     return { name, drain, isDown: true, down: { ...describe(host, "", Math.round(since)), state } };

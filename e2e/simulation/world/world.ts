@@ -7,6 +7,7 @@ import { Operator } from "./operator.ts";
 import { alertText, receiverNames, receiverRules, SimulatedReceiver } from "./receivers.ts";
 import { SimulatedScheduler } from "./scheduler.ts";
 import { Servers } from "./servers.ts";
+import { plannedReason, ServiceLog } from "./service-log.ts";
 import type { TrainingJob } from "./training.ts";
 
 export interface Setup {
@@ -45,6 +46,7 @@ export class World {
   readonly servers: Servers;
   readonly operator: Operator;
   readonly commands: NodeCommands;
+  readonly service: ServiceLog = new ServiceLog(this);
   readonly timeline: string[] = [];
   /** The time of the timeline's last entry. */
   changedAt = 0;
@@ -71,7 +73,7 @@ export class World {
     );
     const limits = hangGraceSeconds === undefined ? undefined : { ...recoveryLimits, hangGraceSeconds };
     this.deadlineSeconds = setup.deadlineSeconds ?? 900;
-    const rules = `${receiverRules(this.deadlineSeconds)}${restartRules.join("")}faults:\n${policies.join("")}`;
+    const rules = `${receiverRules(this.deadlineSeconds)}${restartRules.join("")}capacity: { plannedReasons: ["${plannedReason}"] }\nfaults:\n${policies.join("")}`;
     this.setup = setup;
     this.hosts = Array.from({ length: setup.nodes }, (_, index) => createHost(index, setup, environment));
     this.scheduler = new SimulatedScheduler(this.hosts, environment);
@@ -97,6 +99,7 @@ export class World {
     for (const { agent } of this.hosts) agent.connect();
     setInterval(() => {
       this.scheduler.queue.schedule();
+      this.service.tick();
       for (const host of this.hosts) {
         host.agent.tick();
         if (!host.isMember) host.removedAt = now();

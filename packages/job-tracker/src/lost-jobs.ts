@@ -127,9 +127,9 @@ function endedJobs(
   nodes: readonly NodeHealth[],
   slurm: SchedulerReading | undefined,
 ): ReadonlyMap<string, readonly string[]> {
-  const lost = nodes.filter(
-    ({ id, link }) => link === "down" && slurm?.state === "listed" && slurm.unresponsive?.has(id),
-  );
+  const out = (slurm?.state === "listed" && slurm.nodes?.outOfService) || [];
+  const unresponsive = new Set(out.flatMap(({ node, isUnresponsive }) => (isUnresponsive ? node : [])));
+  const lost = nodes.filter(({ id, link }) => link === "down" && unresponsive.has(id));
   const live = new Set(
     liveParts(lost.length === 0 ? [] : nodes).map(({ owner, node }) => jobKey(owner, node)),
   );

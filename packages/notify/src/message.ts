@@ -281,7 +281,7 @@ function updateText(notification: Notification, receiver = ""): string {
     return "The severity has increased.";
   const unsent = membersOf(notification).filter((member) => !wasSent(member, receiver));
   const count = unsent.length;
-  if (count > 0 && unsent.every(({ escalation }) => escalation))
+  if (count > 0 && unsent.every(({ escalation, escalations }) => escalation && !escalations))
     return `Automation is not handling ${count === 1 ? "this alert" : "these alerts"}.`;
   return `${count.toLocaleString("en")} ${count === 1 ? "alert is" : "alerts are"} new or worse since the last notification.`;
 }

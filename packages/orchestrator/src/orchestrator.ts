@@ -298,6 +298,11 @@ export class HealthCheckOrchestrator {
     return { online: states.filter((state) => isAvailable({ state })).length, total: states.length };
   }
 
+  /** @internal Call it when the repairs or drains have changed, which the nodes' faults depend on. */
+  refresh(): void {
+    this.#changed();
+  }
+
   /** Every node that is known, and the retired ones whether they are or not. */
   getNodes(): readonly NodeHealth[] {
     this.#nodes ??= this.#composeNodes();

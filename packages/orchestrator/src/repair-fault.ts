@@ -34,9 +34,13 @@ export function withRepairFault(
   const others = faults.filter(({ kind }) => !absences.has(kind));
   const ageSeconds = Math.max(0, Math.round(now - last.at));
   if (repair.state === "failed" && !faults.some(({ kind }) => kind === "inspection_required")) {
-    const summary = `${repair.manual ? "manual" : "automatic"} repair failed at the ${last.step} step`;
+    const outcome = repair.isRebootDeclined ? "stopped before the reboot" : `failed at the ${last.step} step`;
+    const summary = `${repair.manual ? "manual" : "automatic"} repair ${outcome}`;
     const failure = createFault("repair_failed", "node", summary, {
       evidence: last.detail,
+      // It replaces the alert of an outage after its reboot.
+      ...(repair.rebootAt !== undefined &&
+        faults.some(({ kind }) => kind === "node_down") && { severity: "critical" }),
       ...fabricRemedy(faults),
     });
     const fault = withNodeName(failure, repair.node);

@@ -8,16 +8,19 @@ import { createHost, type Host, start } from "./overview.test.kit.ts";
 const peerLost = logged("peer_lost");
 const interruption = { since: start + 20, faultyNode: null, isCrash: true, ...safety };
 let host: Host;
-let unresponsive: ReadonlySet<string>;
 
 beforeEach(async () => {
-  unresponsive = new Set();
-  host = createHost({
-    schedulers: () => new Map([["slurm", { state: "listed", unavailable: new Map(), unresponsive }]]),
-  });
+  host = createHost();
+  setUnresponsive([]);
   for (const node of ["a", "b"]) report(host, node, 0);
   await tick(host, 0);
 });
+
+function setUnresponsive(nodes: readonly string[]): void {
+  const outOfService = nodes.map((node) => ({ node, reason: "Not responding", isUnresponsive: true }));
+  const readings = [{ scheduler: "slurm", state: "listed", nodes: { outOfService, unlisted: [] } }] as const;
+  host.overview.setRecovery({ ...host.overview.recovery(), readings }, []);
+}
 
 async function setLink(fields: Partial<MemberView>, second: number): Promise<void> {
   host.mesh.members = [member("a"), member("b", fields)];
@@ -52,14 +55,14 @@ it.each([
 it("confirms the loss once Slurm cannot reach the node either, and the job has ended on the others", async () => {
   const losses = (): unknown[] => host.overview.events.newest.flatMap(({ data }) => data.confirmedLoss ?? []);
   await setLink({ link: "down" }, 20);
-  unresponsive = new Set(["b"]);
+  setUnresponsive(["b"]);
   await tick(host, 40);
   expect(losses()).toEqual([]);
-  unresponsive = new Set();
+  setUnresponsive([]);
   end(host, "a", 50, peerLost);
   await tick(host, 60);
   expect(losses()).toEqual([]);
-  unresponsive = new Set(["b"]);
+  setUnresponsive(["b"]);
   for (const second of [80, 100]) await tick(host, second);
   expect([losses(), recordOf(host)?.interruption]).toEqual([["gone"], interruption]);
 });

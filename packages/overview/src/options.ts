@@ -3,8 +3,8 @@ import type { JobIndex } from "@ringrift/history/internal";
 import type { StoredJob } from "@ringrift/job-tracker/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import type { Retirement } from "@ringrift/orchestrator";
-import type { Alert, LeaderView, OpenFault, Scheduler, ThresholdValues } from "@ringrift/protocol";
-import type { AlertAutomation, JobErrorDetail, SchedulerReading } from "@ringrift/protocol/internal";
+import type { LeaderView, OpenFault, ThresholdValues } from "@ringrift/protocol";
+import type { JobErrorDetail } from "@ringrift/protocol/internal";
 import type { OwnHost } from "./api/first-run/next-steps.ts";
 import type { SavedOverview } from "./state/saved-overview-schema.ts";
 
@@ -56,16 +56,8 @@ export interface OverviewOptions {
   readonly targetTags?: () => ReadonlyMap<string, string>;
   /** @internal The names of the receivers that get no warnings. */
   readonly criticalOnly?: () => readonly string[];
-  /** @internal Returns what automation does about each alert, as of this call. `unchanged` keeps the last result. */
-  readonly automationOfAlerts?: () => (alert: Alert) => AlertAutomation | "unchanged" | undefined;
-  /** @internal Whether the scheduler may have an automatic drain that the recovery state lacks, as after a failover. */
-  readonly isDrainUnknown?: (node: string) => boolean;
   /** @internal The result of probing the host of an agent that is down. */
   readonly isHostReachable?: (node: string) => boolean | undefined;
-  /** @internal The leader's latest readings. */
-  readonly schedulers?: () => ReadonlyMap<Scheduler, SchedulerReading>;
-  /** @internal Whether a policy drains the node for this fault kind. */
-  readonly mayDrain?: (kind: string, node: string) => boolean;
   /** Additional cluster faults that this process detects. */
   readonly moreFaults?: () => readonly OpenFault[];
 }

@@ -54,7 +54,7 @@ export function createOverview(options: OverviewOptions): Overview {
     nodeTable: agents,
     ...reader,
     ...createEvaluation(options, store),
-    ...createNotificationSource(store, options),
+    ...createNotificationSource(store),
     ...createResponses(options, store, reader),
     hungJobs: () => (store.events.role.isLeader ? jobs.hung : []),
     gate: () => store.gate(),

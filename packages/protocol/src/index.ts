@@ -77,7 +77,8 @@ export type {
 } from "./messages/node-report.ts";
 export type { NodeRank, NodeRun, RememberedRank } from "./messages/node-run.ts";
 export type { Notification } from "./messages/notification.ts";
-export type { Drain, RecoveryMemory, Scheduler } from "./messages/recovery.ts";
+export type { Drain, RecoveryMemory } from "./messages/recovery.ts";
+export type { Scheduler } from "./messages/scheduler-reading.ts";
 export type { ServerClock } from "./messages/server-clock.ts";
 export type { ValidationProgress } from "./messages/validation.ts";
 export type { Shape } from "./shape.ts";

@@ -221,7 +221,7 @@ export {
   type Runbook,
   runbookOf,
 } from "./faults/runbook.ts";
-export { isSchedulerFault } from "./faults/scheduler-faults.ts";
+export { conditionSeconds, isSchedulerFault } from "./faults/scheduler-faults.ts";
 export {
   domainLabels,
   isGroupAlert,
@@ -248,7 +248,6 @@ export {
 export { NodeHeldError } from "./health/node-held-error.ts";
 export { rankPatience } from "./health/rank-patience.ts";
 export { SchedulerError } from "./health/scheduler-error.ts";
-export type { SchedulerReading, UnavailableNodes } from "./health/scheduler-reading.ts";
 export { type Shortage, shortageOf, shortageSaid, shortages } from "./health/shortage.ts";
 export { SlidingWindow } from "./health/sliding-window.ts";
 export { type Threshold, thresholds } from "./health/thresholds.ts";
@@ -271,7 +270,12 @@ export {
   readLogLines,
   type UnknownQuestion,
 } from "./messages/agent-question.ts";
-export { type AlertAutomation, firingSeconds, recurrenceDays } from "./messages/alert.ts";
+export {
+  type AlertAutomation,
+  type AlertObservation,
+  firingSeconds,
+  recurrenceDays,
+} from "./messages/alert.ts";
 export type { Allocation, ClusterAllocations, NodeAllocations } from "./messages/allocations.ts";
 export { type AuditMessage, maxAuditSources } from "./messages/audit-message.ts";
 export {
@@ -412,6 +416,7 @@ export {
   rememberedRankSchema,
   shiftRuns,
 } from "./messages/node-run.ts";
+export type { NodeStep } from "./messages/node-step.ts";
 export {
   type Departures,
   type NodeListRevision,
@@ -454,7 +459,6 @@ export {
   noRecovery,
   type PastRecovery,
   type SchedulableNode,
-  schedulers,
   slurmPath,
   type Undrained,
 } from "./messages/recovery.ts";
@@ -487,6 +491,7 @@ export {
   plainRecovery,
   type Resolution,
 } from "./messages/resolution.ts";
+export { type OutOfService, type SchedulerReading, schedulers } from "./messages/scheduler-reading.ts";
 export {
   type LabelSource,
   labelSources,

@@ -66,7 +66,7 @@ function startWith(
   let now = 1_800_000_000;
   const faults = [lost];
   const events: string[] = [];
-  const flags = { isSettled: true };
+  const flags = { isSettled: true, mayDrain: true };
   const state = (): "healthy" | "unhealthy" => (faults.length === 0 ? "healthy" : "unhealthy");
   const node = { id: "a", link: "alive", pendingChecks: [], jobs: [], endedJobs: [] } as const;
   const cluster: RecoveryCluster = {
@@ -86,7 +86,7 @@ function startWith(
     limits: recoveryLimits,
     nowSeconds: () => now,
     wallSeconds: () => now,
-    mayDrain: () => true,
+    mayDrain: () => flags.mayDrain,
     assertLeader,
     log: () => undefined,
   });
@@ -352,7 +352,8 @@ it.each([
   ["an operator drains the node", { drain_: drainOf("slurm", null) }],
 ])("reports a faulty node as schedulable until %s", async (_, change) => {
   const slurm = new TestScheduler("slurm");
-  const { recovery, tick, memory } = startWith([slurm]);
+  const { recovery, tick, memory, flags } = startWith([slurm]);
+  flags.mayDrain = false;
   recovery.lead(true);
   for (let ticks = 0; ticks < 5; ticks += 1) await tick(1);
   expect([memory().schedulable, slurm.queries]).toEqual([schedulable, 1]);

@@ -12,7 +12,6 @@ import {
   asksForDrain,
   asRepairDrain,
   errorText,
-  holdsHiddenFaults,
   isManagedDrain,
   SchedulerError,
   schedulerNames,
@@ -25,18 +24,14 @@ import {
   type SchedulerReader,
 } from "@ringrift/scheduler/internal";
 import { type AutomationState, automationHold } from "./core/automation-hold.ts";
+import type { RecoveryFacts, RecoveryOrder, RepairFacts } from "./core/decision.ts";
 import { type FailedOrder, holdOrders, isForgotten, nextFailure } from "./core/failed-orders.ts";
 import { endangersJobs, isWell, type RecoveryNode } from "./core/node-signs.ts";
 import { keepOwn } from "./core/own-drain.ts";
 import type { RecoveryLimits } from "./core/recovery-limits.ts";
-import { isTesting } from "./core/return-gate.ts";
+import { finishedRebootAt, isOpen, isTesting } from "./core/return-gate.ts";
 import { compareDrains, drainsWhileSettling } from "./core/seen-drains.ts";
-import {
-  type RecoveryFacts,
-  type RecoveryOrder,
-  type RecoveryStep,
-  stepRecovery,
-} from "./core/step-recovery.ts";
+import { type RecoveryStep, stepRecovery } from "./core/step-recovery.ts";
 import { rebootingNodes, restoreDrain } from "./repair/restore-drain.ts";
 import { SchedulableNodes } from "./schedulable-nodes.ts";
 
@@ -112,6 +107,7 @@ export class LeaderRecovery {
   readonly #schedulable: SchedulableNodes;
   /** The automatic drains, by node, that are known to have been empty. */
   readonly #emptied = new Set<string>();
+  #repairs: RepairFacts | undefined;
   #isBusy = false;
 
   constructor(options: LeaderRecoveryOptions | LeaderOptions) {
@@ -129,9 +125,20 @@ export class LeaderRecovery {
     this.lookSoon();
   }
 
-  /** @internal Whether the latest listing has an automatic drain of the node. Undefined without a listing. */
-  hasListedDrain(node: string): boolean | undefined {
-    return this.#drains?.some((drain) => drain.node === node && holdsHiddenFaults(drain));
+  /** @internal Includes the steps between a repair's drain and its undrain in the decisions. */
+  enableRepairs(facts: RepairFacts): void {
+    this.#repairs = facts;
+  }
+
+  /** @internal Decides each node's next step from the latest listing, and stores it. Null if there is nothing to decide. */
+  decide(): RecoveryStep | null {
+    const step = this.#step();
+    const { cluster, inventory } = this.#options;
+    const hasListing = this.#drains !== null || inventory.schedulers.length === 0;
+    const isCurrent = (hasListing && cluster.isSettled()) || undefined;
+    if (this.#leadsSince !== null && isCurrent !== cluster.recovery().isCurrent)
+      cluster.setRecovery({ ...cluster.recovery(), isCurrent }, []);
+    return step;
   }
 
   /** Asks the job schedulers at the next tick. */
@@ -145,7 +152,7 @@ export class LeaderRecovery {
     this.#isBusy = true;
     try {
       await this.#list();
-      const order = this.#step();
+      const order = this.decide()?.order ?? null;
       if (order !== null && this.#options.automation?.() !== "unknown") await this.#attempt(order);
       await this.#shareSchedulable();
     } catch (error) {
@@ -251,7 +258,7 @@ export class LeaderRecovery {
     }
   }
 
-  #step(drains: readonly Drain[] | null = this.#drains): RecoveryOrder | null {
+  #step(drains: readonly Drain[] | null = this.#drains): RecoveryStep | null {
     const { cluster, nowSeconds, wallSeconds, limits } = this.#options;
     const { schedulers } = this.#options.inventory;
     if (this.#leadsSince === null || !cluster.isSettled() || this.#hasNothingToDo()) return null;
@@ -271,6 +278,8 @@ export class LeaderRecovery {
         ...holdOrders(this.#failed, nowSeconds()),
         scheduler: schedulers[0]?.scheduler ?? schedulerOf(nodes),
         mayAct: (fault, node) => this.#mayAct(fault, node),
+        lacksScheduler: schedulers.length === 0,
+        repair: this.#repairs,
         mayRepair: (fault, node) =>
           this.#mayAct(fault, node) && this.#options.mayRepair?.(fault.kind, node) === true,
         isPaused: this.#options.automation?.() === "paused",
@@ -283,7 +292,7 @@ export class LeaderRecovery {
     const events = this.#withoutRepeats(memory, step);
     if (events.length > 0 || JSON.stringify(step.memory) !== JSON.stringify(memory))
       cluster.setRecovery(step.memory, events);
-    return step.order;
+    return step;
   }
 
   /** A job count can be unknown for a while, as during a reboot. A second `NODE_EMPTY` could trigger another one. */
@@ -298,18 +307,19 @@ export class LeaderRecovery {
   }
 
   #mayAct({ kind }: Pick<OpenFault, "kind">, node: string | undefined): boolean {
-    return this.#options.inventory.schedulers.length > 0 && this.#options.mayDrain(kind, node);
+    return this.#options.mayDrain(kind, node);
   }
 
   /** Most of the time no node is drained or should be. Then thousands of nodes are not looked at. */
   #hasNothingToDo(): boolean {
     const { cluster } = this.#options;
-    const { isKnown, drains, undrained } = cluster.recovery();
-    if (undrained.length > 0 || drains.some(isManagedDrain)) return false;
+    const { isKnown, drains, undrained, steps, repairs } = cluster.recovery();
+    if (undrained.length > 0 || steps !== undefined || repairs?.some(isOpen)) return false;
+    if (drains.some((drain) => isManagedDrain(drain) || drain.manualRepair)) return false;
     // Those of people change only when the job scheduler lists them anew.
     if (this.#drains !== this.#stepped && (!isKnown || drains.length + (this.#drains?.length ?? 0) > 0))
       return false;
-    if (this.#options.inventory.schedulers.length === 0 && drains.length > 0) return false;
+    if (this.#options.inventory.schedulers.length === 0 && (isKnown || drains.length > 0)) return false;
     return !(cluster.decided()?.nodes ?? []).some(({ id, faults }) =>
       faults.some(
         (fault) => (fault.severity === "critical" && asksForDrain(fault)) || this.#mayAct(fault, id),
@@ -338,7 +348,7 @@ export class LeaderRecovery {
       if (found.drain === null || asRepairDrain(keepOwn(found.drain, before)).alert !== alert) return null;
       // A fault or a validation may have started during the query.
       if (!cluster.fleet().some((each) => each.id === node && isWell(each) && !isTesting(each))) return null;
-      await inventory.undrain(found);
+      await inventory.undrain(found, finishedRebootAt(cluster.recovery(), node));
       log("info", `${node} recovered and returned to service`);
     } else if (found.drain === null) {
       if (found.isDown)

@@ -3,8 +3,8 @@ import type {
   DrainedGpu,
   JobQuery,
   JobReply,
+  OutOfService,
   TopologyLabels,
-  UnavailableNodes,
 } from "@ringrift/protocol/internal";
 import type { AllocationSource } from "./allocations/allocation-source.ts";
 import type { JobControl } from "./job-control.ts";
@@ -29,6 +29,8 @@ export interface DrainOrder {
   readonly by: string;
   /** A second person's hold, which is appended to this one. Neither of them then owns the drain. */
   readonly addedHold?: string;
+  /** @internal An operator's own drain. It is marked as such even if `by` is empty. */
+  readonly isManual?: boolean;
   /** The ID of the alert that triggers an automatic drain. */
   readonly alert: string | null;
   /** Marks the drain as the start of an automatic repair. */
@@ -40,11 +42,9 @@ export type Presence = "present" | "leaving" | "deleted";
 
 /** All nodes of a scheduler. */
 export interface ServiceStates {
-  /** The nodes that the scheduler cannot reach. */
-  readonly unresponsive?: readonly string[];
   readonly drainedGpus?: readonly DrainedGpu[];
   readonly inService: readonly string[];
-  readonly unavailable: UnavailableNodes;
+  readonly outOfService: readonly OutOfService[];
 }
 
 /** A scheduler setting that can prevent automatic job restarts. */
@@ -74,8 +74,13 @@ export interface WorkScheduler {
   look(name: string): Promise<ScheduledNode | null>;
   /** Blocks new jobs. Running jobs continue. @throws SchedulerError */
   drain(node: ScheduledNode, order: DrainOrder): Promise<void>;
-  /** Also resumes a node that is down in Slurm. @throws SchedulerError */
-  undrain(node: ScheduledNode): Promise<void>;
+  /**
+   * Also resumes a node that is down in Slurm.
+   *
+   * @param finishedRebootAt When a reboot was requested that is known to have finished, as a Unix timestamp.
+   * @throws SchedulerError
+   */
+  undrain(node: ScheduledNode, finishedRebootAt?: number): Promise<void>;
   /** Settings that would break `reboot`. @throws SchedulerError */
   rebootWarnings?(): Promise<NonNullable<SchedulerAccess["rebootWarnings"]>>;
   /** Settings that can prevent automatic job restarts. Never cached. @throws SchedulerError */

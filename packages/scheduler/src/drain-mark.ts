@@ -1,17 +1,27 @@
 // core: pure
 import type { Drain, Scheduler } from "@ringrift/protocol";
-import { SchedulerError, schedulerNames } from "@ringrift/protocol/internal";
+import { manualRepairMark, SchedulerError, schedulerNames } from "@ringrift/protocol/internal";
 import type { DrainOrder } from "./adapter.ts";
 import { withoutSlurmText } from "./slurm/own-reasons.ts";
 
+const anonymousMark = " (via ringrift)";
+
 /** The reason to store in the scheduler. Its mark lets every server recognize an automatic drain. */
-export function markedReason({ alert, repairBoot, by, reason, addedHold }: DrainOrder): string {
+export function markedReason({ alert, repairBoot, by, reason, addedHold, isManual }: DrainOrder): string {
   const text = reason.replaceAll(/\s+/g, " ").slice(0, 200);
   // Released servers read this mark as a manual drain, so they never return the node without validation.
   if (alert !== null && repairBoot !== undefined) return `ringrift-repair:${alert}:${repairBoot} ${text}`;
   if (alert !== null) return `ringrift:${alert} ${text}`;
   const added = addedHold === undefined ? "" : ` : ${addedHold.replaceAll(/[\s()]+/g, " ").slice(0, 200)}`;
-  return `${text}${by && ` (by ${by})`}${added}`.trim();
+  const author = by === "" ? (isManual ? anonymousMark : "") : ` (by ${by})`;
+  return `${text}${author}${added}`.trim();
+}
+
+/** Whether an operator made or joined this drain through RingRift Health. */
+export function isManualReason(text: string): boolean {
+  const { alert, owner } = readReason(text, "");
+  const isMarked = text.startsWith(manualRepairMark) || /\(via ringrift\)| : also held\b/.test(text);
+  return alert === null && (owner !== undefined || isMarked);
 }
 
 /** @param by The user that the scheduler recorded. */
@@ -25,7 +35,7 @@ export function readReason(
   const [, alert, ofAlert = ""] = /^ringrift:([a-z0-9]{10})\b ?(.*)$/s.exec(text) ?? [];
   if (alert !== undefined) return { alert, by, reason: ofAlert.slice(0, 300) };
   // Slurm appends the progress of a reboot.
-  const [, own = text, name, suffix = ""] =
+  const [, own = text.replace(/ ?\(via ringrift\)/, ""), name, suffix = ""] =
     /^(.*?) ?\(by ((?:[^()]|\([^()]*\)){1,60})\)( : [^()]*)?$/s.exec(text) ?? [];
   const operator = name?.slice(0, 100);
   // Text that someone appended in the scheduler is their hold.

@@ -3,7 +3,7 @@
 export { readCredentials as readKubernetesCredentials } from "@ringrift/kubernetes-client";
 export type { DrainOrder, Presence, ScheduledNode, SchedulerAdapter, WorkScheduler } from "./adapter.ts";
 export { type ConnectionOptions, findSchedulers, SchedulerConnection } from "./connection.ts";
-export { markedReason, nodeChanged, readReason } from "./drain-mark.ts";
+export { isManualReason, markedReason, nodeChanged, readReason } from "./drain-mark.ts";
 export { type NodeRef, SchedulerInventory, type SchedulerReader } from "./inventory.ts";
 export { type JobControl, type QueuedJob, type RequeueConflict, reservationSeconds } from "./job-control.ts";
 export type { Condition } from "./kubernetes/node.ts";

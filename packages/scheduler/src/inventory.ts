@@ -1,5 +1,5 @@
 import type { Drain, Scheduler } from "@ringrift/protocol";
-import type { DrainedGpu, ManualRepair, TopologyLabels } from "@ringrift/protocol/internal";
+import type { DrainedGpu, ManualRepair, SchedulerReading, TopologyLabels } from "@ringrift/protocol/internal";
 import { type DrainOrder, type ScheduledNode, type SchedulerAdapter, uncached } from "./adapter.ts";
 import { isSameDrain, nodeChanged } from "./drain-mark.ts";
 import { labelValue } from "./label-value.ts";
@@ -32,6 +32,8 @@ export interface InventoryOptions {
   /** A monotonic clock. */
   readonly nowSeconds?: () => number;
 }
+
+type ListedNodes = NonNullable<SchedulerReading["nodes"]> & { readonly drainedGpus: readonly DrainedGpu[] };
 
 interface DrainQuery {
   /** The previous result. A drain stays with its node when another node makes its name ambiguous. */
@@ -112,8 +114,8 @@ export class SchedulerInventory {
   }
 
   /** @throws SchedulerError, as `drain` does */
-  undrain(node: NodeRef): Promise<void> {
-    return this.#change(node, (adapter) => adapter.undrain(node));
+  undrain(node: NodeRef, finishedRebootAt?: number): Promise<void> {
+    return this.#change(node, (adapter) => adapter.undrain(node, finishedRebootAt));
   }
 
   /** @throws unless the node is drained and empty, and its scheduler can reboot it */
@@ -149,34 +151,21 @@ export class SchedulerInventory {
     });
   }
 
-  /** A scheduler's `UnavailableNodes` by node ID, including the nodes that it does not have. @throws SchedulerError */
-  async unavailable(from: SchedulerReader): Promise<Map<string, string | null>> {
-    const { inService = [], unavailable } = (await from.serviceStates?.()) ?? {};
-    const found = new Map<string, string | null>(this.agentIds().map((id) => [id, null]));
-    for (const [name, id] of matchNodes([...inService, ...(unavailable?.keys() ?? [])], found.keys())) {
-      const reason = unavailable?.get(name);
-      if (reason === undefined) found.delete(id);
-      else found.set(id, reason);
-    }
-    return found;
-  }
-
-  /** The IDs of the nodes that a scheduler cannot reach. @throws SchedulerError */
-  async unresponsive(from: SchedulerReader): Promise<ReadonlySet<string>> {
-    const { inService = [], unavailable, unresponsive = [] } = (await from.serviceStates?.()) ?? {};
-    const ids = matchNodes([...inService, ...(unavailable?.keys() ?? [])], this.agentIds());
-    return new Set(unresponsive.flatMap((name) => ids.get(name) ?? []));
-  }
-
-  /** The GPUs that are drained individually, by node ID. @throws SchedulerError */
-  async drainedGpus(from: SchedulerReader): Promise<readonly DrainedGpu[]> {
-    const { inService = [], unavailable, drainedGpus = [] } = (await from.serviceStates?.()) ?? {};
-    if (drainedGpus.length === 0) return [];
-    const ids = matchNodes([...inService, ...(unavailable?.keys() ?? [])], this.agentIds());
-    return drainedGpus.flatMap((gpu) => {
-      const node = ids.get(gpu.node);
-      return node === undefined ? [] : { ...gpu, node };
-    });
+  /** A scheduler's nodes by node ID. `unlisted`: the agents that it does not have. @throws SchedulerError */
+  async serviceStates(from: SchedulerReader): Promise<ListedNodes> {
+    const { inService = [], outOfService = [], drainedGpus = [] } = (await from.serviceStates?.()) ?? {};
+    const ids = matchNodes([...inService, ...outOfService.map(({ node }) => node)], this.agentIds());
+    const listed = new Set(ids.values());
+    const byId = <Entry extends { readonly node: string }>(entries: readonly Entry[]): Entry[] =>
+      entries.flatMap((entry) => {
+        const node = ids.get(entry.node);
+        return node === undefined ? [] : { ...entry, node };
+      });
+    return {
+      outOfService: byId(outOfService),
+      unlisted: this.agentIds().filter((id) => !listed.has(id)),
+      drainedGpus: byId(drainedGpus),
+    };
   }
 
   /** Those of the nodes on which a scheduler is known to be able to start jobs. */

@@ -28,6 +28,7 @@ export function remarksOf(alert: AlertRow, followers: number, now: number): stri
       : [`Silenced${byText(silenced.by)} until ${dateTime(silenced.until)}${reasonText(silenced.reason)}`]),
     ...(followers === 0 ? [] : [`${followers} dependent ${followers === 1 ? "alert" : "alerts"}.`]),
     ...(explainedBy === null ? [] : [`Caused by alert ${explainedBy}.`]),
+    ...(alert.condition === undefined ? [] : [alert.condition.text]),
     ...(alert.automation === undefined ? [] : [alert.automation.text]),
     ...(alert.recurrence === undefined ? [] : [recurrenceText(alert)]),
     ...(returns === 0 || alert.recurrence

@@ -55,6 +55,15 @@ async function withLostGpu(...settings: Parameters<typeof setUp>): Promise<Scene
   return scene;
 }
 
+/** The repair stays at its first steps. */
+async function withRunningJob(): Promise<Scene> {
+  const scene = await setUp();
+  scene.server.slurm.jobs.set("gpu-1", ["7"]);
+  loseGpu(scene.server.node);
+  await scene.server.tick(2, 10);
+  return scene;
+}
+
 describe("an automatic repair", () => {
   it("is announced to chat, pages nobody, and closes as repaired once the node is back in service", async () => {
     const { server, sentTo } = await withLostGpu();
@@ -82,7 +91,7 @@ describe("an automatic repair", () => {
       expect.stringMatching(/^CRITICAL.*repair failed at the validate step/s),
     ]);
     expect(sentTo("pager")[0]).not.toMatch(/reboot it|ringrift repair/i);
-    expect(sentTo("alertmanager").at(-1)).toMatch(/GpuLost.*repair failed at the validate step/);
+    expect(sentTo("alertmanager").at(-1)).toMatch(/RepairFailed.*repair failed at the validate step/);
     await server.request("POST", "nodes/gpu-1/drain", { reason: "vendor ticket", confirmed: true });
     await server.tick(10, 15);
     expect(sentTo("pager")[1]).toMatch(
@@ -98,7 +107,7 @@ describe("an automatic repair", () => {
     server.node.boot();
     await repairUntil(server, 4);
     server.node.finishValidation("failed");
-    await server.tick(10, 3);
+    await server.tick(10, 6);
     expect(sentTo("pager")).toEqual([expect.stringContaining("repair failed")]);
   });
 
@@ -108,13 +117,13 @@ describe("an automatic repair", () => {
     await repairUntil(server, 4, 4);
     expect(server.overview.alerts()).toMatchObject([{ state: "pending" }]);
     server.node.finishValidation("failed");
-    await server.tick(10, 3);
+    await server.tick(10, 6);
     expect(sentTo("pager")).toEqual([expect.stringContaining("repair failed")]);
   });
 
   it("pages at the deadline, which a leader change does not move", async () => {
     const { server, sentTo } = await withLostGpu();
-    await repairUntil(server, 3);
+    await repairUntil(server, 4);
     await server.tick(60, 15);
     server.elect("server-2");
     server.elect();
@@ -160,9 +169,7 @@ describe("an automatic repair", () => {
     const { server, sentTo } = await withLostGpu();
     await server.request("POST", "nodes/gpu-1/drain", { reason: "hold", confirmed: true });
     await server.tick(2, 5);
-    expect(sentTo("pager")).toEqual([
-      expect.stringContaining("an operator or the scheduler has drained (hold)"),
-    ]);
+    expect(sentTo("pager")).toEqual([expect.stringContaining("that it has not drained itself (hold)")]);
   });
 
   it("that an operator has continued keeps its alert open, and handles no further fault", async () => {
@@ -186,15 +193,19 @@ describe("an automatic repair", () => {
     expect(JSON.stringify(server.overview.alerts())).not.toContain("An operator has started a repair");
   });
 
-  it("waits for a new leader's first 10 minutes without paging", async () => {
+  it("drains under a new leader, and pages once the reboot has waited for 5 minutes", async () => {
     const { server, sentTo } = await withLostGpu(repairs, 100);
-    await server.tick(10, 60);
-    expect(sentTo("chat")[0]).toMatch(/will start within \d+ min, because the leader has just changed/);
+    await server.tick(10, 27);
     expect([server.slurm.isDrained("gpu-1"), sentTo("pager")]).toEqual([true, []]);
+    await server.tick(10, 8);
+    expect(sentTo("pager")).toEqual([
+      expect.stringMatching(/not advanced for 5 min.*after a leader change/s),
+    ]);
+    expect(server.overview.alerts()).toMatchObject([{ condition: { name: "stranded" } }]);
   });
 
   it("that was announced but does not start is corrected for every receiver, once", async () => {
-    const { server, sentTo } = await withLostGpu(repairs, 100);
+    const { server, sentTo } = await withRunningJob();
     await server.request("POST", "automation/pause");
     await server.tick(10, 9);
     await server.request("POST", "automation/resume");
@@ -202,19 +213,19 @@ describe("an automatic repair", () => {
     await server.request("POST", "automation/pause");
     await server.tick(10, 9);
     expect(sentTo("chat")).toEqual([
-      expect.stringContaining("An automatic repair will start"),
-      expect.stringMatching(/Automation is not handling this alert.*Drain the node.*Automation is paused/s),
+      expect.stringMatching(/automatic repair .*To stop it/s),
+      expect.stringMatching(/Automation is not handling this alert.*Automation is paused/s),
     ]);
     expect(sentTo("pager")).toHaveLength(1);
   });
 
   it("that resumes before its correction is sent needs none, until it is abandoned again", async () => {
-    const { server, sentTo } = await withLostGpu(repairs, 100);
+    const { server, sentTo } = await withRunningJob();
     await server.request("POST", "automation/pause");
     await server.tick(2, 5);
     await server.request("POST", "automation/resume");
     await server.tick(10, 9);
-    expect(sentTo("chat")).toEqual([expect.stringContaining("An automatic repair will start")]);
+    expect(sentTo("chat")).toEqual([expect.stringMatching(/automatic repair .*To stop it/s)]);
     await server.request("POST", "automation/pause");
     await server.tick(10, 15);
     expect(sentTo("chat").slice(1)).toEqual([
@@ -246,7 +257,7 @@ describe("an automatic repair", () => {
     await repairUntil(server, 4);
     server.node.finishValidation("failed");
     await server.tick(10, 20);
-    expect(sentTo("chat").slice(1)).toEqual([expect.stringMatching(/^WARNING.*repair failed/)]);
+    expect(sentTo("chat").slice(1)).toEqual([expect.stringMatching(/^CRITICAL.*repair failed/)]);
   });
 
   it("that fails is corrected once for a receiver that gets no warnings", async () => {
@@ -282,17 +293,19 @@ describe("an automatic repair", () => {
       await server.tick(2, 10);
     }
     await server.tick(10, 8);
-    expect(sentTo("pager").join()).toMatch(/not rebooted, because|allows only one reboot/);
+    expect(sentTo("pager").join()).toMatch(/returned soon after its repair/);
     expect(sentTo("pager").join()).not.toMatch(/predates|overdue/);
   });
 
-  it("pages within 90 s if the scheduler does not respond", async () => {
+  it("pages after 3 minutes if the scheduler does not respond", async () => {
     const { server, sentTo } = await setUp();
     vi.spyOn(server.slurm, "drains").mockRejectedValue(new Error("Unreachable."));
     await server.tick(10, 2);
     loseGpu(server.node);
-    await server.tick(5, 19);
-    expect(sentTo("pager")).toEqual([expect.stringContaining("The automatic drain is overdue")]);
+    await server.tick(5, 35);
+    expect(sentTo("pager")).toEqual([]);
+    await server.tick(5, 4);
+    expect(sentTo("pager")).toEqual([expect.stringContaining("has not happened within 3 min")]);
   });
 
   it("pages for a second node, which a safety limit keeps undrained", async () => {
@@ -328,7 +341,12 @@ it("pages immediately for a node's third drain in 28 days, while its job is stil
   server.slurm.jobs.set("gpu-1", ["7"]);
   loseGpu(server.node);
   await server.tick(2, 10);
-  expect(sentTo("pager")).toEqual([expect.stringContaining("this is drain 3 in 28 days")]);
+  expect(sentTo("pager")).toEqual([expect.stringContaining("This is drain 3 in 28 days")]);
+  server.slurm.jobs.clear();
+  await server.tick(10, 60);
+  expect(sentTo("chat")).toHaveLength(1);
+  expect(sentTo("chat")[0]).not.toMatch(/ringrift repair|reboot the node|reboot it/i);
+  expect(server.node.reboots).toBe(0);
 });
 
 it("says that a fault has recurred, and rewords the advice for a recurrence", async () => {

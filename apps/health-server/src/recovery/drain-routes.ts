@@ -3,6 +3,7 @@ import { operatorName } from "@ringrift/endpoints/internal";
 import { operatorSchema, reasonSchema } from "@ringrift/orchestrator/internal";
 import { type NodeHealth, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
 import { type DrainAnswer, drainAnswerSchema, drainListSchema } from "@ringrift/protocol/internal";
+import { finishedRebootAt } from "@ringrift/recovery/internal";
 import type { NodeRef, SchedulerReader } from "@ringrift/scheduler/internal";
 import { z } from "zod";
 import { emptyBody, nodeRefusals } from "../decisions/proposals.ts";
@@ -115,7 +116,7 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
       const isOut = found.drain !== null || found.down !== undefined;
       if (isOut) {
         await parts.beforeUndrain(id);
-        await inventory.undrain(found);
+        await inventory.undrain(found, finishedRebootAt(parts.overview.recovery(), id));
       }
       // A node that is still down can accept jobs at any moment, so its silence ends too.
       const silences = await parts.afterUndrain(id);

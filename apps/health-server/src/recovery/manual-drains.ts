@@ -130,7 +130,7 @@ function drainOrder({ drain, down }: NodeRef, { by, reason }: DrainRequest): Dra
   const held = found && isForeignDrain(found) && found.repairBoot === undefined ? found : null;
   const text = withoutSlurmText(held?.reason ?? "");
   if (held === null || held.owner === by || (text === "" && held.owner === undefined))
-    return { reason: manualReason(reason), by, alert: null };
+    return { reason: manualReason(reason), by, alert: null, isManual: true };
   return {
     reason: text,
     by: held.owner ?? "",

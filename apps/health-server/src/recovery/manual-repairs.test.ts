@@ -173,7 +173,7 @@ it.each<[string, Change]>([
   ["scheduler state is", ({ slurm }) => [slurm.set("gpu-1", ""), slurm.amend("gpu-1", { state: "down" })]],
   ["needs a leader", (server) => server.elect(null)],
   ["2 of 2 nodes would be out of service", ({ slurm }) => slurm.set("gpu-2", "new fans")],
-  ["drained 3 times", drainThreeTimes],
+  ["drain 3 in 28 days", drainThreeTimes],
 ])("refuses before it drains: %s", async (reason, change) => {
   const server = await serverWithFault("");
   await change(server);

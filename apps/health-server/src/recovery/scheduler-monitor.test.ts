@@ -1,4 +1,4 @@
-import type { AlertRow, Drain } from "@ringrift/protocol";
+import type { AlertRow, Drain, RecoveryMemory } from "@ringrift/protocol";
 import { noRecovery, SchedulerError, type SchedulerReading } from "@ringrift/protocol/internal";
 import type { SchedulerReader } from "@ringrift/scheduler/internal";
 import { expect, it } from "vitest";
@@ -13,23 +13,28 @@ interface Given {
   readonly alerts?: readonly Partial<AlertRow>[];
   readonly drains?: readonly Partial<Drain>[];
   readonly afterSeconds?: number;
+  readonly before?: readonly SchedulerReading[];
 }
+
+const nodes = { outOfService: [{ node: "n1", reason: "Kill task failed" }], unlisted: [] };
+const before = [{ scheduler: "slurm", state: "listed", nodes }] as const;
 
 async function readingOf(given: Given): Promise<SchedulerReading | undefined> {
   const { error, isInUse = true, isInstalled = true, alerts = [], drains = [] } = given;
   let now = 0;
+  let memory: RecoveryMemory = { ...noRecovery, drains: drains as Drain[], readings: given.before };
   const monitor = new SchedulerMonitor({
     overview: {
       isSettled: () => true,
-      setRecovery: () => undefined,
+      setRecovery: (next) => {
+        memory = next;
+      },
       alerts: () => alerts as AlertRow[],
-      recovery: () => ({ ...noRecovery, drains: drains as Drain[] }),
+      recovery: () => memory,
     },
     inventory: {
       allSchedulers: isInstalled ? [{ scheduler: "slurm" } as SchedulerReader] : [],
-      unavailable: async () => (error ? Promise.reject(error) : new Map([["n1", "Kill task failed"]])),
-      drainedGpus: async () => [],
-      unresponsive: async () => new Set(["n1"]),
+      serviceStates: async () => (error ? Promise.reject(error) : { ...nodes, drainedGpus: [] }),
     },
     isInUse: () => isInUse,
     pollSeconds: 10,
@@ -39,7 +44,7 @@ async function readingOf(given: Given): Promise<SchedulerReading | undefined> {
   const work = monitor.start("slurm", term, { reportFailure: () => undefined } as Task);
   now = given.afterSeconds ?? 0;
   await work.tick();
-  return monitor.readings.get("slurm");
+  return memory.readings?.[0];
 }
 
 const error = new SchedulerError("timed out", { code: "SCHEDULER_FAILED" });
@@ -56,20 +61,20 @@ it.each<[string, Given, string | undefined]>([
     "unresponsive",
   ],
   ["has not been detected yet", { isInstalled: false }, undefined],
+  ["only an earlier leader has detected", { isInstalled: false, before }, undefined],
   ["has not been detected for 10 minutes", { isInstalled: false, afterSeconds: 600 }, "absent"],
 ])("the reading of a scheduler that %s", async (_, given, state) => {
   expect((await readingOf(given))?.state).toBe(state);
 });
 
 it.each([
-  ["abcdefghjk", null],
-  [null, "Kill task failed"],
-])("a drain of alert %s whose reason is Slurm's own has the removal reason %s", async (alert, reason) => {
-  expect(await readingOf({ drains: [{ node: "n1", alert }] })).toMatchObject({
-    unavailable: new Map([["n1", reason]]),
-  });
+  ["abcdefghjk", true],
+  [null, undefined],
+])("a drain of alert %s whose reason Slurm has replaced is managed: %s", async (alert, isManaged) => {
+  const reading = await readingOf({ drains: [{ node: "n1", alert }] });
+  expect(reading?.nodes?.outOfService[0]?.isManaged).toBe(isManaged);
 });
 
-it("a reading of Slurm names the nodes that it cannot reach", async () => {
-  expect(await readingOf({})).toMatchObject({ unresponsive: new Set(["n1"]) });
+it("the last listing outlasts an outage", async () => {
+  expect(await readingOf({ error, before })).toMatchObject({ state: "unresponsive", nodes });
 });

@@ -1,37 +1,37 @@
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
-import type { Scheduler } from "@ringrift/protocol";
+import type { RecoveryMemory, Scheduler } from "@ringrift/protocol";
 import {
+  clip,
   errorText,
   isManagedDrain,
   isSchedulerFault,
   maxDrainedGpus,
   SchedulerError,
   type SchedulerReading,
+  schedulers,
 } from "@ringrift/protocol/internal";
 import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import type { Task } from "../tasks/task-runner.ts";
 
 const minIntervalSeconds = 20;
+const maxReasonLength = 300;
 /** Slurm's file system can be mounted after the server has started. */
 const detectionSeconds = 600;
 
 interface MonitorParts {
   readonly overview: Pick<ClusterReader, "alerts" | "isSettled" | "recovery"> & Pick<Overview, "setRecovery">;
-  readonly inventory: Pick<
-    SchedulerInventory,
-    "allSchedulers" | "drainedGpus" | "unavailable" | "unresponsive"
-  >;
+  readonly inventory: Pick<SchedulerInventory, "allSchedulers" | "serviceStates">;
   /** Whether the scheduler has listed one of our nodes. */
   readonly isInUse: (scheduler: Scheduler) => boolean;
   readonly pollSeconds: number;
   readonly nowSeconds: () => number;
 }
 
-/** Reads the schedulers that are in use, for the alerts about them and for the drained GPUs. */
+type Reading = SchedulerReading & Pick<RecoveryMemory, "drainedGpus">;
+
+/** Reads the schedulers that are in use, and stores where they start jobs and which GPUs they have drained. */
 export class SchedulerMonitor {
-  /** Of the current term. */
-  readonly readings: Map<Scheduler, SchedulerReading> = new Map();
   readonly #parts: MonitorParts;
 
   constructor(parts: MonitorParts) {
@@ -42,54 +42,73 @@ export class SchedulerMonitor {
     const { overview, pollSeconds, nowSeconds } = this.#parts;
     const startedAt = nowSeconds();
     let dueAt = startedAt;
-    term.onEnd(() => this.readings.delete(scheduler));
+    let drained = "";
     return {
       tick: async () => {
+        const { drains } = overview.recovery();
+        const current = drains
+          .flatMap((each) => (each.scheduler === scheduler ? [each.node, each.reason] : []))
+          .join();
         // Names cannot be matched before the agents are known.
-        if (nowSeconds() < dueAt || !overview.isSettled()) return;
-        dueAt = nowSeconds() + Math.max(minIntervalSeconds, pollSeconds);
+        if ((nowSeconds() < dueAt && current === drained) || !overview.isSettled()) return;
+        [dueAt, drained] = [nowSeconds() + Math.max(minIntervalSeconds, pollSeconds), current];
         const reading = await this.#read(scheduler);
         if (reading?.state === "unresponsive") task.reportFailure();
         const mayAppear = reading?.state === "absent" && nowSeconds() - startedAt < detectionSeconds;
-        if (reading === null || mayAppear || !term.mayAct()) return;
-        this.readings.set(scheduler, reading);
-        if (scheduler === "slurm") this.#shareDrainedGpus(reading);
+        if (term.mayAct()) this.#store(scheduler, mayAppear ? null : reading);
       },
     };
   }
 
-  /** They outlast an outage of Slurm, but a leader without access could never end them. */
-  #shareDrainedGpus(reading: SchedulerReading): void {
-    if (reading.state === "unresponsive") return;
+  #store(scheduler: Scheduler, result: Reading | null): void {
     const { overview } = this.#parts;
-    const { drainedGpus: before = [], ...rest } = overview.recovery();
-    const drainedGpus = (reading.state === "listed" && reading.drainedGpus?.slice(0, maxDrainedGpus)) || [];
-    if (JSON.stringify(drainedGpus) !== JSON.stringify(before))
-      overview.setRecovery(drainedGpus.length === 0 ? rest : { ...rest, drainedGpus }, []);
+    const before = overview.recovery();
+    const last = this.#last(scheduler);
+    if (result === null && last === undefined) return;
+    const { drainedGpus, ...reading } = result ?? { scheduler, state: null };
+    const readings = schedulers.flatMap((name) =>
+      name !== scheduler ? (this.#last(name) ?? []) : reading.state === null ? [] : reading,
+    );
+    // Drained GPUs outlast an outage of Slurm, but a leader without access could never end them.
+    const keepsGpus = scheduler !== "slurm" || result === null || result.state === "unresponsive";
+    const gpus = keepsGpus ? before.drainedGpus : drainedGpus?.length ? drainedGpus : undefined;
+    if (JSON.stringify([readings, gpus]) !== JSON.stringify([before.readings, before.drainedGpus]))
+      overview.setRecovery({ ...before, readings, drainedGpus: gpus }, []);
+  }
+
+  #last(scheduler: Scheduler): SchedulerReading | undefined {
+    return this.#parts.overview.recovery().readings?.find((each) => each.scheduler === scheduler);
   }
 
   /** Null for a scheduler that is not in use. */
-  async #read(scheduler: Scheduler): Promise<SchedulerReading | null> {
+  async #read(scheduler: Scheduler): Promise<Reading | null> {
     const { overview, inventory, isInUse } = this.#parts;
     const reader = inventory.allSchedulers.find((each) => each.scheduler === scheduler);
-    if (reader === undefined) return { state: "absent" };
+    if (reader === undefined) return { scheduler, state: "absent" };
     // A server that was added during an outage has never had a listing.
     const hasAlert = (): boolean =>
       (overview.alerts() ?? []).some(
         (alert) => isSchedulerFault(alert) && alert.subject === `scheduler:${scheduler}`,
       );
-    if (!isInUse(scheduler) && !this.readings.has(scheduler) && !hasAlert()) return null;
+    const wasRead = (this.#last(scheduler)?.state ?? "absent") !== "absent";
+    if (!isInUse(scheduler) && !wasRead && !hasAlert()) return null;
     try {
-      const unavailable = await inventory.unavailable(reader);
-      // Slurm can replace the reason of our own drain with one of its own.
-      for (const drain of overview.recovery().drains)
-        if (isManagedDrain(drain) && unavailable.has(drain.node)) unavailable.set(drain.node, null);
-      if (scheduler !== "slurm") return { state: "listed", unavailable };
-      const unresponsive = await inventory.unresponsive(reader);
-      return { state: "listed", unavailable, unresponsive, drainedGpus: await inventory.drainedGpus(reader) };
+      const { drainedGpus, unlisted, ...listed } = await inventory.serviceStates(reader);
+      const managed = new Set(
+        overview.recovery().drains.flatMap((drain) => (isManagedDrain(drain) ? drain.node : [])),
+      );
+      const outOfService = listed.outOfService.map((each) => ({
+        ...each,
+        reason: clip(each.reason, maxReasonLength),
+        ...(managed.has(each.node) && { isManaged: true }),
+      }));
+      const nodes = { outOfService, unlisted };
+      return { scheduler, state: "listed", nodes, drainedGpus: drainedGpus.slice(0, maxDrainedGpus) };
     } catch (error) {
-      const isForbidden = error instanceof SchedulerError && error.isForbidden;
-      return isForbidden ? { state: "forbidden" } : { state: "unresponsive", error: errorText(error) };
+      const failure = { scheduler, error: clip(errorText(error), 500) };
+      return error instanceof SchedulerError && error.isForbidden
+        ? { ...failure, state: "forbidden" }
+        : { ...failure, state: "unresponsive", nodes: this.#last(scheduler)?.nodes };
     }
   }
 }

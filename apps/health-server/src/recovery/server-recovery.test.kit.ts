@@ -32,7 +32,7 @@ export class RecoveryServer extends ScriptedLeader {
         const names = await server.slurm.nodeNames();
         const inService = await server.slurm.inService(names);
         const others = names.filter((name) => !inService.includes(name));
-        return { inService, unavailable: new Map(others.map((name) => [name, null])) };
+        return { inService, outOfService: others.map((node) => ({ node, reason: "", isPlanned: true })) };
       },
       rebootWarnings: async () => [{ problem: "No RebootProgram.", nextStep: "Set it." }],
       restartWarnings: async () => [{ setting: "MinJobAge", problem: "Too short.", nextStep: "Raise it." }],

@@ -58,13 +58,15 @@ it.each(deposed)("does not drain if %s", async (_, change) => {
   expect(server.slurm.isDrained("gpu-1")).toBe(false);
 });
 
-it("does not drain within 10 minutes of its election", async () => {
+it("drains right after its election, but reboots only after 10 minutes", async () => {
   const server = await serverWithFault();
   server.elect("server-1");
-  await server.tick(598);
-  expect(server.slurm.isDrained("gpu-1")).toBe(false);
-  await server.tick(2);
+  await server.tick(2, 2);
   expect(server.slurm.isDrained("gpu-1")).toBe(true);
+  await server.tick(59, 10);
+  expect(server.node.reboots).toBe(0);
+  await server.tick(2, 5);
+  expect(server.node.reboots).toBe(1);
 });
 
 it.each<[string, Change, number?]>([

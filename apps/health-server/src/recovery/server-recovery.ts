@@ -1,18 +1,16 @@
 import type { EndpointsApp } from "@ringrift/endpoints";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { AlertRules } from "@ringrift/orchestrator";
+import { type RecoveryMode, recoveryOf } from "@ringrift/orchestrator/internal";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
 import type { ProgramContext } from "@ringrift/program";
-import { type Alert, type NodeHealth, RingRiftError } from "@ringrift/protocol";
+import { type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import { errorText, type MaintenanceAnswer, type MaintenanceOrder } from "@ringrift/protocol/internal";
 import { LeaderRecovery, type RecoveryLimits, SchedulerError } from "@ringrift/recovery";
 import {
-  type AutomationVerdict,
   LeaderRepairs,
   type LeaderRepairsOptions,
   LeaderValidations,
-  type NodeAutomationFacts,
-  nodeAutomation,
   ProblemPublisher,
   recoveryLimits,
 } from "@ringrift/recovery/internal";
@@ -26,7 +24,6 @@ import type { ManualDrainParts } from "./manual-drains.ts";
 import { removeEndedRequests } from "./manual-repairs.ts";
 import { PlannedWork } from "./planned-work.ts";
 import { rebootPostponement } from "./reboot-postponement.ts";
-import { recoveryOf } from "./recovery-policies.ts";
 import { addRepairRoutes } from "./repair-routes.ts";
 import { ServerAutomation } from "./server-automation.ts";
 import { hostsServer } from "./server-hosts.ts";
@@ -98,39 +95,12 @@ export class ServerRecovery {
     });
   }
 
-  /** Without a listing, any node of a scheduler that is in use may be drained. */
-  mayHaveDrained(node: string): boolean {
-    return this.#drains?.hasListedDrain(node) ?? this.#usesScheduler();
+  /** Decides each node's next step. The tasks execute it. */
+  decide(): void {
+    this.#drains?.decide();
   }
 
-  mayDrain(kind: string, node: string): boolean {
-    return this.#usesScheduler() && this.#options.mayDrain(kind, node);
-  }
-
-  #usesScheduler(): boolean {
-    const { overview, schedulers } = this.#parts;
-    return schedulers.inventory.schedulers.length > 0 && overview.recovery().isKnown;
-  }
-
-  /** Returns what draining and repair do about each alert of a node, as of this call. */
-  automationOf(): (alert: Alert & { readonly node: string }) => AutomationVerdict {
-    const { overview, leader, schedulers } = this.#parts;
-    let nodes: readonly NodeHealth[] | undefined;
-    const facts: NodeAutomationFacts = {
-      ...this.#options,
-      now: this.#options.wallSeconds(),
-      leadsForSeconds: leader.term?.ageSeconds() ?? 0,
-      memory: overview.recovery(),
-      isPaused: overview.operatorDecisions().pause !== undefined,
-      hasScheduler: schedulers.inventory.schedulers.length > 0,
-      nodes: () => (nodes ??= overview.fleet()),
-      nodeOf: (id) => overview.orchestrator.getNodeHealth(id),
-      policyOf: this.#policyOf.bind(this),
-    };
-    return (alert) => nodeAutomation(alert, facts);
-  }
-
-  #policyOf(kind: string, node: string = ""): ReturnType<typeof recoveryOf> {
+  #policyOf(kind: string, node: string = ""): RecoveryMode {
     const { rules, overview } = this.#parts;
     return recoveryOf(rules(), kind, () => overview.orchestrator.getNodeHealth(node));
   }
@@ -152,7 +122,8 @@ export class ServerRecovery {
   }
 
   startRepairs(term: LeaderTerm, task: Task): LeaderWork {
-    return this.#warning(new LeaderRepairs(this.#optionsOf(term, task)), task);
+    if (this.#drains === null) throw new Error("The drains must start before the repairs.");
+    return this.#warning(new LeaderRepairs(this.#optionsOf(term, task), this.#drains), task);
   }
 
   startValidations(term: LeaderTerm, task: Task): LeaderWork {

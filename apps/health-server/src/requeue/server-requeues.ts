@@ -5,6 +5,7 @@ import { isRequeued, restartOf } from "@ringrift/presentation/internal";
 import type { Alert } from "@ringrift/protocol";
 import {
   type AuditRecord,
+  clip,
   defaultRestartLimit,
   errorText,
   jobOfSubject,
@@ -100,8 +101,26 @@ export class ServerRequeues {
     addRequeueRoute(app, this.#parts.overview, this.#links);
   }
 
-  /** What the automatic restart does about an alert. */
-  automationOf(alert: Alert): AutomationVerdict {
+  /** Stores what the automatic restart does about each job's alert. */
+  publishRestarts(): void {
+    const { overview } = this.#parts;
+    if (!overview.isSettled()) return;
+    const open = overview
+      .decided()
+      ?.alerts.filter(({ node, state }) => node === null && state !== "resolved");
+    const entries = (open ?? []).flatMap((alert) => {
+      const verdict = this.#automationOf(alert);
+      const automation = verdict === "unchanged" ? alert.automation : verdict;
+      return automation === undefined
+        ? []
+        : [[alert.id, { ...automation, text: clip(automation.text, 1000) }] as const];
+    });
+    const restarts = Object.fromEntries(entries);
+    if (JSON.stringify(restarts) !== JSON.stringify(overview.recovery().restarts))
+      overview.setRecovery({ ...overview.recovery(), restarts }, []);
+  }
+
+  #automationOf(alert: Alert): AutomationVerdict {
     const { overview, leader } = this.#parts;
     const job = jobOfSubject(alert.subject);
     if (job?.kind !== "slurm" || (alert.kind !== "job_stuck" && alert.kind !== "job_may_be_stuck"))

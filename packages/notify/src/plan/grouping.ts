@@ -59,12 +59,14 @@ export function groupFor(
       (alert.returns === 0 || ageSeconds <= alert.ageSeconds) &&
       alerts.some((other) => other.severity === alert.severity && isActive(other)),
   );
+  // Continues the notification of the alerts that it stands for, so that a pager has one incident.
+  const continued = standsForOthers(alert)
+    ? alike.find(({ alerts }) => alerts.some((other) => other.explainedBy === alert.id && isActive(other)))
+    : undefined;
   const related = isSharedFault(alert)
-    ? // Continues the notification of its first members, so that a pager has one incident.
-      (alike.find(({ alerts }) =>
-        alerts.some((other) => other.explainedBy === alert.id && isActive(other)),
-      ) ?? groupOfIncident(alert, recent))
-    : (recent.find(({ notification }) => notification.node === alert.node) ??
+    ? (continued ?? groupOfIncident(alert, recent))
+    : (continued ??
+      recent.find(({ notification }) => notification.node === alert.node) ??
       recent.find(({ notification }) => isAlike(notification, alert)) ??
       alike.find(({ alerts }) =>
         alerts.some((other) => (isSameSweep(alert, other) || isRelated(alert, other)) && isActive(other)),
@@ -111,13 +113,18 @@ export function openGroup(alert: Alert, id: string): Group {
   return { notification, alerts: [] };
 }
 
-/** A shared incident that has just joined the group of its members describes it from then on. */
+function standsForOthers(alert: Pick<Fault, "kind">): boolean {
+  return isSharedFault(alert) || alert.kind === "repair_failed";
+}
+
+/** A shared incident or failed repair that has just joined the group of its members describes it from then on. */
 export function withIncidentText(notification: Notification, alerts: readonly Alert[]): Notification {
   const incident = alerts.at(-1);
-  if (incident === undefined || !isSharedFault(incident) || isSharedFault(notification)) return notification;
+  if (incident === undefined || !standsForOthers(incident) || isSharedFault(notification))
+    return notification;
   if (alerts.some(isHang) || !alerts.some(({ explainedBy }) => explainedBy === incident.id))
     return notification;
-  return { ...notification, ...textOf(incident), node: null };
+  return { ...notification, ...textOf(incident), node: incident.node };
 }
 
 /** What a notification takes from the alert that it describes. */

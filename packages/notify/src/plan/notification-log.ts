@@ -42,7 +42,7 @@ export function isUndelivered(member: GroupMember, receiver: string): boolean {
   return isActive(member) && !wasSent(member, receiver) && !member.inhibitedFor?.includes(receiver);
 }
 
-export function newMember(alert: Fault & Pick<Alert, "id" | "node">): GroupMember {
+export function newMember(alert: Fault & Pick<Alert, "id" | "node" | "observed">): GroupMember {
   const { id, node, kind, subject, severity, parts, user } = alert;
   const summary = clip(alert.summary, maxMemberTextLength);
   return {
@@ -54,16 +54,22 @@ export function newMember(alert: Fault & Pick<Alert, "id" | "node">): GroupMembe
     summary,
     parts,
     ...(user && { user }),
+    ...(alert.observed?.escalations && { escalations: alert.observed.escalations }),
     state: "firing",
     isMuted: false,
     sent: [],
   };
 }
 
-/** A higher severity, or a critical fault on more GPUs, must be delivered like a new alert. */
-export function hasEscalated(before: GroupMember, now: Pick<Fault, "severity" | "parts">): boolean {
+/** A higher severity, a critical fault on more GPUs, or a worse condition must be delivered like a new alert. */
+export function hasEscalated(
+  before: GroupMember,
+  now: Pick<Alert, "severity" | "parts" | "observed"> & Pick<GroupMember, "escalations">,
+): boolean {
   return (
-    rankOf(now) > rankOf(before) || (now.severity === "critical" && (now.parts ?? 1) > (before.parts ?? 1))
+    (now.escalations ?? now.observed?.escalations ?? 0) > (before.escalations ?? 0) ||
+    rankOf(now) > rankOf(before) ||
+    (now.severity === "critical" && (now.parts ?? 1) > (before.parts ?? 1))
   );
 }
 
@@ -78,7 +84,9 @@ export function updatedMember(before: GroupMember, alert: Alert, isMuted: boolea
   return {
     ...(isNew ? newMember(alert) : before),
     ...(before.state === "firing" && before.escalation !== undefined && { escalation: before.escalation }),
-    ...(isSharedFault(alert) && { summary: clip(alert.summary, maxMemberTextLength) }),
+    ...((isSharedFault(alert) || alert.kind === "nodes_out_of_service") && {
+      summary: clip(alert.summary, maxMemberTextLength),
+    }),
     isMuted,
   };
 }

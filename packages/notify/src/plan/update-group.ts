@@ -45,7 +45,10 @@ export function updateGroup(
   const members = [...current, ...expired];
   const incident = alerts.some(isHang)
     ? undefined
-    : alerts.find((alert) => isSharedFault(alert) && alert.subject === before.subject);
+    : alerts.find(
+        (alert) =>
+          (isSharedFault(alert) || alert.kind === "nodes_out_of_service") && alert.subject === before.subject,
+      );
   const nodes = nodesOf(members);
   return {
     ...before,

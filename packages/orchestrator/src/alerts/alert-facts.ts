@@ -1,8 +1,9 @@
 // core: pure
-import type { Alert, OpenFault, Scheduler } from "@ringrift/protocol";
-import type { Repair, Resolution, SchedulerReading } from "@ringrift/protocol/internal";
+import type { Alert, OpenFault } from "@ringrift/protocol";
+import type { Repair, Resolution } from "@ringrift/protocol/internal";
 import type { RuleFaults } from "../rules/rule-faults.ts";
 import type { RebootFacts } from "./reboots.ts";
+import type { ServiceStates } from "./service-states.ts";
 import type { AlertNode } from "./visibility.ts";
 
 /** What the leader knows at one step. */
@@ -37,8 +38,10 @@ export interface AlertFacts {
   readonly isAcknowledged?: (id: string) => boolean;
   /** What the rules of a user change; absent where there are none. */
   readonly rules?: Pick<RuleFaults, "changed" | "isKnown"> & Partial<Pick<RuleFaults, "defines">>;
-  /** @internal A scheduler without an entry has not been read. */
-  readonly schedulers?: ReadonlyMap<Scheduler, SchedulerReading> | undefined;
+  /** @internal */
+  readonly service?: ServiceStates | undefined;
+  /** @internal Whether a silence covers this fault kind on the node. */
+  readonly isSilenced?: (node: string, kind: string) => boolean;
   readonly reboots?: RebootFacts;
   /** @internal What became of the job of an alert whose fault is gone. Null while that is being determined. */
   readonly jobResolution?: (alert: Alert) => Resolution | null;

@@ -31,7 +31,7 @@ export function alertRows(
     return parents.get(id);
   };
   return alerts
-    .filter(({ state, goneSeconds }) => state !== "pending" || goneSeconds === null)
+    .filter(isListed)
     .sort(compareAlerts)
     .map((alert) => {
       const {
@@ -43,10 +43,12 @@ export function alertRows(
         sources,
         isHidden,
         firedAtAge,
+        observed,
         notification,
         ...rest
       } = alert;
       const messages = logs.get(notification ?? "")?.(alert);
+      const acknowledgement = acknowledgementOf(alert, acknowledged, parentOf);
       const goneSince = goneSeconds === null ? null : nowSeconds - goneSeconds;
       return {
         ...rest,
@@ -55,11 +57,16 @@ export function alertRows(
           : {}),
         resolvedAt: alert.state === "resolved" ? goneSince : null,
         ...(alert.state === "firing" && goneSince !== null ? { quietSince: goneSince } : {}),
-        acknowledged: acknowledgementOf(alert, acknowledged, parentOf),
+        acknowledged: acknowledgement?.at === observed?.lapsedAck ? null : acknowledgement,
         silenced: silenced.get(alert.id) ?? null,
         ...(messages === undefined ? {} : { told: messages }),
       };
     });
+}
+
+/** Every repair has short pauses, which are not worth a pending alert. */
+function isListed({ state, goneSeconds, condition }: Alert): boolean {
+  return state !== "pending" || (goneSeconds === null && condition?.name !== "stranded");
 }
 
 /** Finds the deliveries of each alert in a notification. */

@@ -26,9 +26,9 @@ export function outageEvidence(ids: readonly string[]): string {
   return `Currently down: ${shortNodeList(ids)}`;
 }
 
-export function shortNodeList(ids: readonly string[]): string {
-  const more = ids.length - mostNamed;
-  const named = ids.slice(0, mostNamed).join(", ");
+export function shortNodeList(ids: readonly string[], limit: number = mostNamed): string {
+  const more = ids.length - limit;
+  const named = ids.slice(0, limit).join(", ");
   return `${named}${more > 0 ? ` and ${more} more` : ""}`;
 }
 

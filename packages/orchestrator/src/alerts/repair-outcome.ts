@@ -1,6 +1,6 @@
 // core: pure
-import type { Alert } from "@ringrift/protocol";
-import { clip, isShareable, type Repair, type Resolution } from "@ringrift/protocol/internal";
+import type { Alert, OpenFault } from "@ringrift/protocol";
+import { clip, isSameFault, isShareable, type Repair, type Resolution } from "@ringrift/protocol/internal";
 import { isUncleanAbsence } from "../node-boots.ts";
 import type { AlertFacts } from "./alert-facts.ts";
 import { hasRebooted } from "./reboots.ts";
@@ -34,9 +34,31 @@ export function withRepairFailure(alert: Alert, node: AlertNode, facts: AlertFac
     : alert;
 }
 
+/**
+ * A failed repair is one alert: it is as severe as the faults that it was to fix, and includes its failed validation.
+ *
+ * @param isRepaired Whether the repair was to fix this alert's fault.
+ */
+export function withFailedRepair(
+  faults: readonly OpenFault[],
+  alerts: readonly Alert[],
+  isRepaired: (alert: Alert) => boolean,
+): readonly OpenFault[] {
+  if (!faults.some(({ kind }) => kind === "repair_failed")) return faults;
+  const open = alerts.filter(({ state }) => state !== "resolved");
+  const isCritical = open.some(
+    (alert) => alert.severity === "critical" && (alert.kind === "repair_failed" || isRepaired(alert)),
+  );
+  return faults.flatMap((fault): OpenFault | [] => {
+    if (fault.kind === "repair_failed" && isCritical) return { ...fault, severity: "critical" };
+    const isIncluded = fault.kind === "validation_failed" && !open.some((alert) => isSameFault(alert, fault));
+    return isIncluded ? [] : fault;
+  });
+}
+
 /** Null unless a repair has rebooted the node. Only a passed validation makes the alert `repaired`. */
 export function repairResolution(alert: Alert, node: AlertNode, facts: AlertFacts): Resolution | null {
-  const { steps = [], state, rebootAt } = repairOf(alert, node, facts) ?? {};
+  const { steps = [], state, rebootAt, isRebootDeclined } = repairOf(alert, node, facts) ?? {};
   if (steps.some(({ step, state }) => step === "validate" && state === "done"))
     return {
       resolution: "repaired",
@@ -48,7 +70,9 @@ export function repairResolution(alert: Alert, node: AlertNode, facts: AlertFact
   const outcome =
     failure === undefined
       ? `${state === "canceled" ? "was canceled before" : "has not reached"} a passed validation.`
-      : `failed at the ${failure.step} step: ${clip(failure.detail, 500)}`;
+      : isRebootDeclined
+        ? `stopped before the reboot: ${clip(failure.detail, 500)}`
+        : `failed at the ${failure.step} step: ${clip(failure.detail, 500)}`;
   return {
     resolution: "removed",
     resolutionReason: `The fault is no longer reported, but the repair ${outcome}`,

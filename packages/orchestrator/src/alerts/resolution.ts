@@ -111,7 +111,7 @@ function nodeDoubt(alert: Alert, node: AlertNode, facts: AlertFacts): string | n
       ? null
       : node.faults.some(({ kind }) => kind === "inspection_required")
         ? "The node needs an inspection, which another alert reports."
-        : "The repair was canceled or replaced without a passed validation.";
+        : "The repair has ended without a passed validation.";
   if (!isResponding(node))
     return `The node is still not reporting: ${node.faults[0]?.summary ?? "its agent is disconnected"}.`;
   return missingSource(alert, node, facts);

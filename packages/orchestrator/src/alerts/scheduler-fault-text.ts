@@ -1,18 +1,27 @@
 // core: pure
 import { createFault, type OpenFault, type Scheduler } from "@ringrift/protocol";
-import { advise, type Remedy, schedulerNames, withNodeName } from "@ringrift/protocol/internal";
+import {
+  advise,
+  conditionSeconds,
+  naturalOrder,
+  type Remedy,
+  schedulerNames,
+  withNodeName,
+} from "@ringrift/protocol/internal";
 import { shortNodeList } from "./outage-text.ts";
+import type { Unavailable } from "./service-states.ts";
 
-export interface Removal {
-  readonly node: string;
-  /** In the scheduler's words. */
-  readonly reason: string;
-}
+/** Leaves room for long names in the evidence. */
+const maxNamed = 20;
+
+const declare = advise.note(
+  "If this is planned, add the reason to `capacity.plannedReasons` in the rules file, or silence the alert with `ringrift silence`.",
+);
 
 const remedies: Readonly<Record<Scheduler, Readonly<Record<"outage" | "node" | "group", Remedy>>>> = {
   slurm: {
     outage: [advise.task("Check slurmctld and the leader's connection to it:", "scontrol ping")],
-    node: [advise.task("Find the cause in the node's slurmd log."), advise.undrain()],
+    node: [advise.task("Find the cause in the drain reason and the node's slurmd log."), advise.undrain()],
     group: [
       advise.task("Look for a common cause, such as a prolog script. List the reasons:", "sinfo -R"),
       advise.note("After the fix, return the nodes to service with `ringrift undrain`."),
@@ -24,11 +33,11 @@ const remedies: Readonly<Record<Scheduler, Readonly<Record<"outage" | "node" | "
     ],
     node: [
       advise.task("Check the node's kubelet and container runtime:", "kubectl describe node NODE"),
-      advise.note("The node returns to service once it is Ready."),
+      advise.note("The node returns to service once it is Ready and not cordoned."),
     ],
     group: [
       advise.task("Look for a common cause, such as the network plugin:", "kubectl get nodes"),
-      advise.note("Each node returns to service once it is Ready."),
+      advise.note("Each node returns to service once it is Ready and not cordoned."),
     ],
   },
 };
@@ -39,23 +48,60 @@ export function outageFault(scheduler: Scheduler, evidence: string): OpenFault {
   return { ...createFault("scheduler_unresponsive", `scheduler:${scheduler}`, summary, more), ageSeconds: 0 };
 }
 
-export function removalFault(scheduler: Scheduler, { node, reason }: Removal): OpenFault {
-  const summary = `taken out of service by ${schedulerNames[scheduler]}: ${reason}`;
-  const more = { evidence: `Reason: ${reason}`, remedy: remedies[scheduler].node };
-  const fault = createFault("node_out_of_service", `scheduler:${scheduler}`, summary, more);
+/** Without the list of nodes, none is known to be exposed or out of service. */
+export function denialFault(scheduler: Scheduler, evidence: string): OpenFault {
+  const summary = `${schedulerNames[scheduler]} denies the list of its nodes`;
+  const remedy = [advise.task("Restore the servers' permission. To check it:", "ringrift doctor")];
+  const more = { evidence, remedy, severity: "warning" } as const;
+  return { ...createFault("scheduler_unresponsive", `scheduler:${scheduler}`, summary, more), ageSeconds: 0 };
+}
+
+export function outOfServiceFault({ node, scheduler, reason, step }: Unavailable): OpenFault {
+  const subject = `scheduler:${scheduler}`;
+  const fault =
+    step === undefined
+      ? createFault(
+          "node_out_of_service",
+          subject,
+          `out of service in ${schedulerNames[scheduler]}: ${reason}`,
+          {
+            evidence: `Reason: ${reason}`,
+            remedy: [...remedies[scheduler].node, declare],
+          },
+        )
+      : {
+          ...createFault("node_out_of_service", subject, "stranded: drained, and nothing is working on it", {
+            evidence: `Drained for: ${reason}. ${step.reason}`,
+            remedy: [
+              advise.task("See what it is waiting for:", "ringrift node NODE"),
+              advise.validate(),
+              advise.undrain(),
+              declare,
+            ],
+          }),
+          alertAfterSeconds: conditionSeconds.stranded,
+        };
   return { ...withNodeName(fault, node), ageSeconds: 0 };
 }
 
-export function removalGroupFault(
+export function capacityFault(
   scheduler: Scheduler,
   subject: string,
-  removals: readonly Removal[],
+  lost: readonly Unavailable[],
   total: number,
 ): OpenFault {
-  const reasons = [...new Set(removals.map(({ reason }) => reason))].sort().join("; ");
-  const share = `${removals.length} of ${total} ${total === 1 ? "node" : "nodes"}`;
-  const summary = `${schedulerNames[scheduler]} took ${share} out of service: ${reasons}`;
-  const evidence = `Out of service: ${shortNodeList(removals.map(({ node }) => node).sort())}`;
-  const more = { evidence, remedy: remedies[scheduler].group };
+  const reasons = [...new Set(lost.map(({ reason }) => reason))].sort().join("; ");
+  const share = `${lost.length} of ${total} ${total === 1 ? "node" : "nodes"}`;
+  const summary = `${share} out of service in ${schedulerNames[scheduler]}: ${reasons}`;
+  const evidence = `Out of service: ${nodeList(lost.map(({ node }) => node))}`;
+  const more = { evidence, remedy: [...remedies[scheduler].group, declare] };
   return { ...createFault("nodes_out_of_service", subject, summary, more), ageSeconds: 0 };
+}
+
+export function capacityText(share: number, nodes: readonly string[]): string {
+  return `${Math.round(share * 100)}% of the GPUs are out of service: ${nodeList(nodes)}. ${declare.text}`;
+}
+
+function nodeList(nodes: readonly string[]): string {
+  return shortNodeList(nodes.toSorted(naturalOrder), maxNamed);
 }

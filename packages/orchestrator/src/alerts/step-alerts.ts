@@ -20,7 +20,7 @@ import { FailureDomains } from "./failure-domains.ts";
 import { findGroupShutdowns, withNotBack } from "./group-shutdowns.ts";
 import { awaitsBootId, covers, isHeld, markHidden } from "./reboots.ts";
 import { relapseOf } from "./relapse.ts";
-import { awaitsRepair, withRepairFailure } from "./repair-outcome.ts";
+import { awaitsRepair, withFailedRepair, withRepairFailure } from "./repair-outcome.ts";
 import {
   jobResolutionOf,
   type ResolutionFacts,
@@ -29,7 +29,7 @@ import {
   withLateJobEnd,
   withOrigin,
 } from "./resolution.ts";
-import { SchedulerAlerts } from "./scheduler-alerts.ts";
+import { type CapacityLoss, ServiceAlerts } from "./service-alerts.ts";
 import { findSharedIncidents, type SharedIncident } from "./shared-incidents.ts";
 import { parentFault, parentResolution, withMemberDelay } from "./shared-parent.ts";
 import { findGroupOutages, type GroupOutage, isDown } from "./stopped-together.ts";
@@ -50,6 +50,8 @@ export interface AlertStep {
   readonly events: readonly EventOccurrence[];
   /** Alerts that were left out because there are too many. */
   readonly dropped: number;
+  /** @internal By ID, the alerts whose nodes exceed the capacity limit. */
+  readonly losses?: ReadonlyMap<string, CapacityLoss>;
 }
 
 /**
@@ -59,7 +61,7 @@ export interface AlertStep {
  * @param elapsedSeconds Since `before` was made.
  */
 export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedSeconds: number): AlertStep {
-  const schedulers = new SchedulerAlerts(before, facts);
+  const schedulers = new ServiceAlerts(before, facts);
   const step = new Step(before, facts, elapsedSeconds, schedulers);
   const { rules } = facts;
   const changed = (fault: OpenFault): OpenFault => rules?.changed(fault) ?? fault;
@@ -82,7 +84,10 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
     const { id, state } = node;
     if (state !== "retired") step.addEarlierFaults(id);
     if (node.faults.length === 0 && !step.isOpen(id) && !removals.has(id)) continue;
-    const listed = groupAlertOf.has(id) || step.isNotBack(id) ? withNotBack(node, changed) : node.faults;
+    const listed =
+      groupAlertOf.has(id) || step.isFiring(id, "node_not_back")
+        ? withNotBack(node, changed)
+        : withoutNotBack(node.faults, step.isFiring(id, "node_out_of_service"));
     const faults =
       state === "retired" ? [] : [...joinGpuFaults(listed, gpusOf(node)), ...(removals.get(id) ?? [])];
     const groupAlertId =
@@ -93,7 +98,15 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
   for (const node of step.notTaken())
     step.take(node, [], visibilityOfUnlisted(node, facts, step), groupAlertOf.get(node) ?? null);
   step.takeSharedIncidents(domains);
-  return limitAlerts(step.alerts, step.events);
+  const { losses } = schedulers;
+  return { ...limitAlerts(step.alerts, step.events), ...(losses.size > 0 && { losses }) };
+}
+
+/** A node that was shut down needs no second warning once it has one for being out of service. */
+function withoutNotBack(faults: readonly OpenFault[], isReported: boolean): readonly OpenFault[] {
+  return isReported
+    ? faults.filter(({ kind, severity }) => kind !== "node_not_back" || severity === "critical")
+    : faults;
 }
 
 function findGroups(
@@ -160,13 +173,13 @@ class Step {
   readonly #elapsedSeconds: number;
   readonly #ids: Set<string>;
   readonly #isHandled: (alert: Alert) => boolean;
-  readonly #schedulers: SchedulerAlerts;
+  readonly #schedulers: ServiceAlerts;
 
   constructor(
     before: readonly Alert[],
     facts: AlertFacts,
     elapsedSeconds: number,
-    schedulers: SchedulerAlerts,
+    schedulers: ServiceAlerts,
   ) {
     const { wallMs, handled } = facts;
     this.#all = before;
@@ -212,10 +225,9 @@ class Step {
     return this.#before.get(node)?.some(({ kind, told }) => told && isDown(kind)) ?? false;
   }
 
-  isNotBack(node: string): boolean {
+  isFiring(node: string, wanted: string): boolean {
     return (this.#before.get(node) ?? []).some(
-      ({ kind, state, goneSeconds }) =>
-        kind === "node_not_back" && state === "firing" && goneSeconds === null,
+      ({ kind, state, goneSeconds }) => kind === wanted && state === "firing" && goneSeconds === null,
     );
   }
 
@@ -256,7 +268,8 @@ class Step {
       before.some((alert) => alert.state !== "resolved" && isSameFault(alert, fault))
         ? !hidden.some((alert) => isSameFault(alert, fault))
         : node === null || this.#facts.isCarriedOver?.(node, fault) !== true;
-    const faults = alertable(listed).filter(counts);
+    const isRepaired = (alert: Alert): boolean => !!health && awaitsRepair(alert, health, this.#facts);
+    const faults = withFailedRepair(alertable(listed).filter(counts), before, isRepaired);
     const visibilityOf = (alert: Alert): Visibility =>
       (visibility.removed === null ? this.#schedulers.visibilityOf(alert) : undefined) ??
       (this.#staysOpen(alert, health) ? invisible : (this.#visibilityOfJob(alert, listed) ?? visibility));
@@ -278,7 +291,7 @@ class Step {
     }
     const groupOf = (alert: Alert): string | null =>
       isDown(alert.kind) || alert.kind === "node_not_back" ? groupAlertId : this.#schedulers.parentOf(alert);
-    for (const { alert, fault } of withCauses(stepped, alertOf, groupOf)) {
+    for (const { alert, fault } of withCauses(stepped, alertOf, groupOf, isRepaired)) {
       const located = health === undefined ? alert : withOrigin(alert, fault, health, this.#facts);
       const next = health === undefined ? located : withRepairFailure(located, health, this.#facts);
       const isNewlyResolved =
@@ -433,7 +446,11 @@ interface SteppedAlert {
  * A firing critical alert about a component is no consequence of its node's absence. It stays visible, so that
  * neither a warning nor an acknowledged or silenced outage hides it.
  */
-function mayInhibit(ofNode: Alert, { severity, state, kind }: Alert): boolean {
+function mayInhibit(ofNode: Alert, alert: Alert, isRepaired: (alert: Alert) => boolean): boolean {
+  const { severity, state, kind } = alert;
+  // A failed repair stands only for the faults that it was to fix.
+  if (ofNode.kind === "repair_failed" && severity === "critical")
+    return ofNode.severity === "critical" && (isRepaired(alert) || alert.explainedBy === ofNode.id);
   if (severity !== "critical" || state !== "firing") return true;
   return ofNode.severity === "critical" && isOfWholeNode(kind);
 }
@@ -443,13 +460,14 @@ function withCauses(
   stepped: readonly SteppedAlert[],
   alertOf: ReadonlyMap<OpenFault, Alert>,
   groupOf: (alert: Alert) => string | null,
+  isRepaired: (alert: Alert) => boolean,
 ): readonly SteppedAlert[] {
   const ofNode = stepped.find(({ alert, fault }) => fault !== undefined && isOfWholeNode(alert.kind))?.alert;
   const hold = stepped.find(({ fault }) => fault?.kind === "inspection_required")?.alert;
   return stepped.map(({ alert, fault, isPart }) => {
     const ofHidden = alert.isHidden && alert.state === "pending" ? hold : undefined;
     const ofFault = fault === undefined ? ofHidden : alertOf.get(fault);
-    const cause = ofNode !== undefined && mayInhibit(ofNode, alert) ? ofNode : ofFault;
+    const cause = ofNode !== undefined && mayInhibit(ofNode, alert, isRepaired) ? ofNode : ofFault;
     const explainedBy = explanationOf(alert, cause, groupOf(alert));
     const explained = explainedBy === alert.explainedBy ? alert : { ...alert, explainedBy };
     return { alert: explained, fault, isPart };

@@ -24,7 +24,7 @@ export type AlertNode = Pick<
   | "gpus"
   | "expectedGpus"
 > &
-  Partial<Pick<NodeHealth, "bootId" | "checks" | "maintenance">>;
+  Partial<Pick<NodeHealth, "bootId" | "checks" | "maintenance" | "lastSeenSeconds" | "jobs">>;
 
 /** What can be known of the faults of one node, or of the cluster, at one moment. */
 export interface Visibility {

@@ -49,7 +49,9 @@ export function applyAcknowledgement(
     if (before === undefined) return true;
     // A node's own acknowledgement must outlast that of its incident.
     if (before.incident === undefined && incident !== undefined) return false;
-    return before.by !== by || before.reason !== reason || before.incident !== incident;
+    // A later time renews an acknowledgement that has lapsed.
+    const isSame = before.by === by && before.reason === reason && before.at >= Math.round(at);
+    return !isSame || before.incident !== incident;
   };
   const groups = [[undefined, alerts] as const, ...Object.entries(members)]
     .map(([incident, all]) => ({ incident, ids: [...new Set(all)].filter((id) => changes(id, incident)) }))

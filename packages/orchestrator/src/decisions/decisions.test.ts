@@ -57,7 +57,9 @@ describe("an acknowledgement", () => {
 
   it("changes nothing when it is so already, and is replaced by a newer one", () => {
     const value = applied("", acknowledge([first]));
-    expect(applied(value, { ...acknowledge([first]), at: now + 9 } as Proposal)).toBe(value);
+    expect(applied(value, acknowledge([first]))).toBe(value);
+    const renewed = applied(value, { ...acknowledge([first]), at: now + 9 } as Proposal);
+    expect(acknowledgements(renewed).get(first)?.at).toBe(now + 9);
     expect(applied(value, { type: "unacknowledge", alerts: [second] })).toBe(value);
     const newer = acknowledgements(applied(value, acknowledge([first], "", "ben")));
     expect([...newer]).toEqual([[first, { by: "ben", reason: "", at: now }]]);

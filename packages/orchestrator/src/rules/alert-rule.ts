@@ -132,3 +132,18 @@ export function changedFault({ faults }: Pick<AlertRules, "faults">, fault: Open
   const { severity = fault.severity, afterSeconds = delayWith(severity, fault) } = change;
   return { ...fault, severity, ...(afterSeconds === undefined ? {} : { alertAfterSeconds: afterSeconds }) };
 }
+
+export type RecoveryMode = "advise" | "act" | "repair";
+
+/** What the rules allow for a fault on a node. An unknown node is outside every scope. */
+export function recoveryOf(
+  { faults }: Pick<AlertRules, "faults">,
+  kind: string,
+  node: () => LabelledNode | null,
+): RecoveryMode {
+  const { mayDrain, mayRepair, scope } = faults.get(kind) ?? {};
+  if (!mayDrain) return "advise";
+  const known = scope && node();
+  if (scope && !(known && isAbout(scope, known))) return scope.elsewhere;
+  return mayRepair ? "repair" : "act";
+}

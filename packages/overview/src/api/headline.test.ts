@@ -180,16 +180,11 @@ describe("without a usable node", () => {
   const silenced = { ...removal, silenced: { id: "s" } } as AlertRow;
 
   it.each([
-    [[drain("a", 1), drain("b", 2)], [], "ok", "2 drained by operators"],
-    [[drain("a", 1), drain("b", 2, "x")], [], "critical", "1 drained by operators, 1 drained for faults"],
-    [[drain("a", 3), drain("b", 2, "x")], [], "ok", "1 drained by operators, 1 drained for faults"],
-    [
-      [drain("a", 1)],
-      [removal],
-      "critical",
-      "1 drained by operators, 1 taken out of service by the scheduler",
-    ],
-    [[drain("a", 1)], [silenced], "ok", "1 drained by operators, 1 taken out of service by the scheduler"],
+    [[drain("a", 1), drain("b", 2)], [], "ok", "2 drained for planned work"],
+    [[drain("a", 1), drain("b", 2, "x")], [], "critical", "1 drained for planned work, 1 drained for faults"],
+    [[drain("a", 3), drain("b", 2, "x")], [], "ok", "1 drained for planned work, 1 drained for faults"],
+    [[drain("a", 1)], [removal], "critical", "1 drained for planned work, 1 out of service in the scheduler"],
+    [[drain("a", 1)], [silenced], "ok", "1 drained for planned work, 1 out of service in the scheduler"],
   ])(
     "states the cause, and is critical unless the last node left as planned (%#)",
     (drains, alerts, severity, cause) => {

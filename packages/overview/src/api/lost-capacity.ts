@@ -27,9 +27,9 @@ export function lostCapacity({ counts, recovery }: LeaderView, alerts: readonly 
   const counted = (count: number, text: string): string[] => (count === 0 ? [] : [`${count} ${text}`]);
   return {
     causes: [
-      ...counted(manual.length, "drained by operators"),
+      ...counted(manual.length, "drained for planned work"),
       ...counted(automatic.length, "drained for faults"),
-      ...counted(removed.size, "taken out of service by the scheduler"),
+      ...counted(removed.size, "out of service in the scheduler"),
     ],
     // Once it fires, the alert of the scheduler's removals decides.
     isCritical:

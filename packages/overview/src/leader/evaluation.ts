@@ -2,6 +2,13 @@ import type { JobSnapshot } from "@ringrift/job-tracker/internal";
 import { sharedCauses, sharedSlowdowns } from "@ringrift/jobs/internal";
 import type { MeshEvent, MeshStatus } from "@ringrift/mesh";
 import type { AlertFacts } from "@ringrift/orchestrator";
+import {
+  labelsOf,
+  type RecoveryMode,
+  recoveryOf,
+  ServiceStates,
+  silenceOf,
+} from "@ringrift/orchestrator/internal";
 import { restartOf } from "@ringrift/presentation/internal";
 import type { Alert, EventOccurrence, LeaderView, NodeReport, RecoveryMemory } from "@ringrift/protocol";
 import type { OwnerState } from "@ringrift/protocol/internal";
@@ -9,6 +16,7 @@ import type { OverviewOptions } from "../options.ts";
 import type { ClusterFacts, ClusterStore } from "../state/cluster-store.ts";
 import type { LeaderState } from "../state/leader-state.ts";
 import { listedNames, standsAside } from "../state/listed-servers.ts";
+import { withoutObservations } from "../state/saved-overview.ts";
 import type { SavedOverview } from "../state/saved-overview-schema.ts";
 import { createStateUpdates } from "../state/state-updates.ts";
 import { withContext } from "./alert-context.ts";
@@ -52,6 +60,8 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
   const updates = createStateUpdates(options, store);
   const meshEvents = new MeshEvents(identity.elector === "etcd");
   const listeners: (() => void)[] = [];
+  const policyOf = (kind: string, node: string): RecoveryMode =>
+    recoveryOf(orchestrator.rules.current, kind, () => orchestrator.getNodeHealth(node));
   const reboots: NonNullable<AlertFacts["reboots"]> = {
     currentBoot: (node) => orchestrator.boots.current(node),
     crashedBoot: (node) => orchestrator.boots.crashed(node),
@@ -59,9 +69,14 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
     earlierFaults: (node) => orchestrator.boots.earlierFaults(node, nowSeconds()),
     awaitsBootId: (node) => orchestrator.awaitsBootId(node),
     wasOrdered: (node, boot) => leaderState.wasRebootOrdered(node, boot),
-    mayBeDrained: (node) => leaderState.isDrainedAutomatically(node) || !!options.isDrainUnknown?.(node),
+    // After a failover, the scheduler can have a drain that the last view lacks.
+    mayBeDrained: (node) =>
+      leaderState.isDrainedAutomatically(node) ||
+      (leaderState.recovery.isKnown && !leaderState.recovery.isCurrent),
     awaitsDrain: (alert) =>
-      leaderState.isUndrainedSince(alert) && !!options.mayDrain?.(alert.kind, alert.node ?? ""),
+      leaderState.recovery.isKnown &&
+      leaderState.isUndrainedSince(alert) &&
+      policyOf(alert.kind, alert.node ?? "") !== "advise",
   };
   if (options.saved != null) updates.restore(options.saved);
   // A pause that continues after a restart is not an event.
@@ -75,7 +90,7 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
     // Without a leader, each server reports what it sees.
     const isAlone = isAwake && isServer && !store.isStarting() && latestView.fresh(nowSeconds()) === null;
     // Only a leader queries the schedulers.
-    if (isAlone && !isLeader) leaderState.recovery = { ...leaderState.recovery, schedulable: undefined };
+    if (isAlone && !isLeader) leaderState.recovery = withoutObservations(leaderState.recovery);
     if (isLeader || isAlone) {
       const facts = store.facts(mesh);
       stepAlerts(facts);
@@ -94,11 +109,19 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
   /** Steps the alerts and their notifications. */
   function stepAlerts(cluster: ClusterFacts): void {
     let snapshot: JobSnapshot | undefined;
+    const { isSettled } = cluster;
+    const { recovery } = leaderState;
+    const { acknowledged, silences } = store.operators.decisions;
+    // Steps are not renewed before the agents have connected.
+    const service = new ServiceStates(
+      isSettled ? recovery : { ...recovery, steps: [] },
+      orchestrator.rules.current.capacity,
+    );
     const facts = {
       // The nodes as this server sees them: the last view's state of a silent node may be old.
       nodes: orchestrator.getNodes(),
       clusterFaults: clusterFaults(cluster),
-      isSettled: cluster.isSettled,
+      isSettled,
       removalReason: (node: string) => store.agents.removalReason(node),
       awaitsFullReport: (node: string) => orchestrator.awaitsFullReport(node),
       isCarriedOver: orchestrator.isCarriedOver.bind(orchestrator),
@@ -108,12 +131,17 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
       receivers: options.receivers?.() ?? [],
       handled: (alerts: readonly Alert[]) => handledAlerts(store.alertRows(alerts)),
       isAcknowledged: (id: string) => {
-        const acknowledgement = store.operators.decisions.acknowledged.get(id);
+        const acknowledgement = acknowledged.get(id);
         return acknowledgement !== undefined && acknowledgement.incident === undefined;
       },
       rules: orchestrator.rules,
       reboots,
-      schedulers: options.schedulers?.(),
+      service,
+      acknowledgedAt: (id: string) => acknowledged.get(id)?.at,
+      isSilenced: (node: string, kind: string) => {
+        const health = silences.length > 0 && orchestrator.getNodeHealth(node);
+        return !!health && silenceOf({ node, kind }, labelsOf(health), silences, wallSeconds()) !== null;
+      },
       isRepairCompleted: (node: string) => leaderState.repairOf(node)?.state === "completed",
       repairOf: (node: string) => leaderState.repairOf(node),
       standbys: options.standbys?.(),
@@ -124,8 +152,10 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
         if (alerts.length === 0) return alerts;
         recurrences.keepOnly(alerts);
         return withContext(alerts, before, {
-          isSettled: cluster.isSettled,
-          automationOf: options.automationOfAlerts?.() ?? (() => undefined),
+          isSettled,
+          service,
+          restarts: recovery.restarts,
+          policyOf,
           recurrenceOf: (alert) => recurrences.of(alert),
         });
       },
@@ -221,6 +251,7 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
       evaluateSoon();
     },
     setRecovery: (recovery, occurrences) => {
+      if (recovery.repairs !== leaderState.recovery.repairs) orchestrator.refresh();
       leaderState.recovery = recovery;
       for (const event of occurrences) events.add(event);
       publishChange({ recovery });

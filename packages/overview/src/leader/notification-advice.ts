@@ -21,9 +21,12 @@ import {
   stateText,
 } from "@ringrift/protocol/internal";
 import { blocksTraining } from "../state/gate-queries.ts";
-import { automationLines, historyLines, timeText } from "./notification-context.ts";
+import { automationLines, conditionLines, historyLines, timeText } from "./notification-context.ts";
 
-type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable" | "repairs" | "remedies">;
+type Scheduling = Pick<
+  RecoveryMemory,
+  "drains" | "undrained" | "schedulable" | "repairs" | "remedies" | "steps"
+>;
 
 /** What a notification adds to the fault: its impact, the recommended actions and the next command. */
 export interface NotificationAdvice {
@@ -79,6 +82,7 @@ export function adviseOn(
         [...firing, ...ofGroups],
         Map.groupBy(alerts, ({ node }) => node),
       ),
+      ...conditionLines(firing),
       ...healthText(affected, recovery),
       ...drainTexts(
         affected,

@@ -1,5 +1,5 @@
 // core: pure
-import type { Alert, Notification, RecoveryMemory, Scheduler } from "@ringrift/protocol";
+import type { Alert, Notification, RecoveryMemory } from "@ringrift/protocol";
 import {
   asksForDrain,
   catalogEntry,
@@ -8,7 +8,6 @@ import {
   isGroupAlert,
   isSameFault,
   recurrenceText,
-  type SchedulerReading,
   schedulerNames,
 } from "@ringrift/protocol/internal";
 
@@ -28,6 +27,13 @@ export function automationLines(alerts: readonly Alert[]): readonly string[] {
       ? "No automatic drain or repair is enabled for this fault."
       : "";
   });
+}
+
+/** The conditions that have escalated the alerts. A stranded node's own alert already says it. */
+export function conditionLines(alerts: readonly Alert[]): readonly string[] {
+  return linesOf(alerts, ({ kind, condition }) =>
+    kind === "node_out_of_service" ? "" : (condition?.text ?? ""),
+  );
 }
 
 /** Whether the faults have cleared or recurred, and which critical faults preceded an outage. */
@@ -77,10 +83,10 @@ export function returnLines({ members = [] }: Notification, alerts: readonly Ale
 /** The scheduler state of a closing notification's nodes. Empty without a scheduler. */
 export function closingLines(
   { members = [], since, ageSeconds }: Notification,
-  { drains, isKnown }: RecoveryMemory,
-  cluster: { readonly readings: ReadonlyMap<Scheduler, SchedulerReading>; isAgent(node: string): boolean },
+  { drains, isKnown, readings = [] }: RecoveryMemory,
+  isAgent: (node: string) => boolean,
 ): readonly string[] {
-  const nodes = [...new Set(members.flatMap(({ node }) => node ?? []))].filter(cluster.isAgent);
+  const nodes = [...new Set(members.flatMap(({ node }) => node ?? []))].filter(isAgent);
   const byNode = new Map(drains.map((drain) => [drain.node, drain]));
   return linesOf(
     nodes.map((node) => ({ node })),
@@ -88,11 +94,12 @@ export function closingLines(
       const drain = byNode.get(node);
       if (drain !== undefined)
         return `The node is still out of service. ${drainsText([node], [drain], (at) => timeText(at, since + ageSeconds))}`;
-      for (const [scheduler, reading] of cluster.readings) {
-        const reason = reading.state === "listed" ? reading.unavailable.get(node) : null;
-        if (reason === undefined) return `The node is in service in ${schedulerNames[scheduler]}.`;
-        if (reason !== null)
-          return `The node is still out of service in ${schedulerNames[scheduler]}: ${reason}.`;
+      for (const { scheduler, state, nodes: listed } of readings) {
+        if (state !== "listed" || listed === undefined || listed.unlisted.includes(node)) continue;
+        const out = listed.outOfService.find((each) => each.node === node && !each.isManaged);
+        return out === undefined
+          ? `The node is in service in ${schedulerNames[scheduler]}.`
+          : `The node is still out of service in ${schedulerNames[scheduler]}: ${out.reason}.`;
       }
       return isKnown ? "The scheduler has not confirmed that the node is in service." : "";
     },

@@ -4,11 +4,16 @@ import { inertText } from "@ringrift/notify/internal";
 import { briefAdvice, type ClusterState, planAdvice } from "@ringrift/presentation/internal";
 import type { Alert, AlertRow, Fault, Notification } from "@ringrift/protocol";
 import { adviceState } from "../api/advice-state.ts";
-import type { OverviewOptions } from "../options.ts";
 import type { ClusterStore } from "../state/cluster-store.ts";
 import { memoize } from "../state/memoize.ts";
 import { adviseOn, type NotificationAdvice } from "./notification-advice.ts";
-import { automationLines, closingLines, historyLines, returnLines } from "./notification-context.ts";
+import {
+  automationLines,
+  closingLines,
+  conditionLines,
+  historyLines,
+  returnLines,
+} from "./notification-context.ts";
 
 /** What the notification sender reads from the cluster state. */
 export interface NotificationSource {
@@ -27,10 +32,7 @@ export interface NotificationSource {
   currentActions(): (alert: Fault & Pick<Alert, "id" | "node">) => string;
 }
 
-export function createNotificationSource(
-  store: ClusterStore,
-  { schedulers }: Pick<OverviewOptions, "schedulers">,
-): NotificationSource {
+export function createNotificationSource(store: ClusterStore): NotificationSource {
   const { leaderState, operators, orchestrator } = store;
   // Cached per evaluation, because it is read for every notification and receiver.
   const handledOf = memoize((alerts: readonly Alert[], _decisions: unknown) =>
@@ -53,10 +55,11 @@ export function createNotificationSource(
       }),
     closingLines: (notification) => [
       ...returnLines(notification, leaderState.alerts),
-      ...closingLines(notification, leaderState.recovery, {
-        readings: schedulers?.() ?? new Map(),
-        isAgent: (node) => orchestrator.getNodeHealth(node)?.role === "agent",
-      }),
+      ...closingLines(
+        notification,
+        leaderState.recovery,
+        (node) => orchestrator.getNodeHealth(node)?.role === "agent",
+      ),
     ],
     offlineNodes: ({ members = [] }) =>
       [...new Set(members.flatMap(({ node }) => node ?? []))].filter(
@@ -72,7 +75,9 @@ export function createNotificationSource(
         const nodes = (members.get(alert.id) ?? []).flatMap(({ node }) => node ?? []);
         const steps = planAdvice(alert, alert.node === null ? [...new Set(nodes)] : [alert.node], cluster);
         const own = byId.get(alert.id);
-        const lines = own ? [...historyLines([own], byNode), ...automationLines([own])] : [];
+        const lines = own
+          ? [...historyLines([own], byNode), ...automationLines([own]), ...conditionLines([own])]
+          : [];
         return [...lines.map(inertText), briefAdvice(steps)].join(" ").trim();
       };
     },

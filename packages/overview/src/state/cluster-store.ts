@@ -106,7 +106,7 @@ export class ClusterStore {
       index: options.jobIndex,
       speedWindowSeconds: thresholds.JOB_SPEED_WINDOW_SECONDS,
       nodes: () => this.ownNodes(),
-      slurmReading: () => options.schedulers?.().get("slurm"),
+      slurmReading: () => leaderState.recovery.readings?.find(({ scheduler }) => scheduler === "slurm"),
       requeueMode: () => leaderState.recovery.requeue?.mode,
       requeueIntents: () => operators.decisions.requeues ?? [],
     });

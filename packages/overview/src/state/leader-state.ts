@@ -2,7 +2,12 @@
 
 import { type NotificationFacts, stepNotifications } from "@ringrift/notify";
 import { type AlertFacts, type StoppedNodes, stepAlerts } from "@ringrift/orchestrator";
-import { stepReturnedNodes, stepStoppedNodes } from "@ringrift/orchestrator/internal";
+import {
+  type ConditionFacts,
+  stepReturnedNodes,
+  stepStoppedNodes,
+  withConditions,
+} from "@ringrift/orchestrator/internal";
 import type {
   Alert,
   Drain,
@@ -26,7 +31,11 @@ import type { DatedView } from "./dated-view.ts";
 import { memoize } from "./memoize.ts";
 import { mergedRecovery } from "./merged-recovery.ts";
 
-interface LeaderFacts extends Omit<AlertFacts, "handled">, Omit<NotificationFacts, "alerts"> {
+interface LeaderFacts
+  extends Omit<AlertFacts, "handled">,
+    Omit<NotificationFacts, "alerts">,
+    Pick<ConditionFacts, "acknowledgedAt"> {
+  readonly service: ConditionFacts["service"];
   readonly nodes: readonly NodeHealth[];
   /** Runs before the alerts are grouped into notifications. */
   readonly withContext?: (alerts: readonly Alert[], before: readonly Alert[]) => readonly Alert[];
@@ -160,7 +169,7 @@ export class LeaderState {
       view.nodes.flatMap(({ id, stoppedSeconds }) => (stoppedSeconds === null ? [] : [[id, stoppedSeconds]])),
     );
     if (view.returned !== undefined) this.returned = new Map(view.returned);
-    this.recovery = view.recovery ?? this.recovery;
+    this.recovery = { ...(view.recovery ?? this.recovery), isCurrent: undefined };
     this.owners = view.owners ?? this.owners;
     this.#at = at;
   }
@@ -182,8 +191,9 @@ export class LeaderState {
   /** Advances the state to `now`. @returns the events to record */
   step(facts: LeaderFacts, now: number): readonly EventOccurrence[] {
     const elapsed = this.#at === 0 ? 0 : Math.max(0, now - this.#at);
-    const { alerts: current, events } = stepAlerts(this.alerts, facts, elapsed);
-    const alerts = facts.withContext?.(current, this.alerts) ?? current;
+    const { alerts: current, events, losses } = stepAlerts(this.alerts, facts, elapsed);
+    const decided = facts.withContext?.(current, this.alerts) ?? current;
+    const alerts = withConditions(decided, this.alerts, { ...facts, losses }, elapsed);
     // Manually drained nodes may be healthy.
     const drained = new Set(this.recovery.drains.flatMap(({ node, alert }) => (alert === null ? [] : node)));
     const stops = stepStoppedNodes(this.stopped, facts.nodes, facts.isSettled, elapsed, drained);

@@ -1,3 +1,4 @@
+import { ServiceStates } from "@ringrift/orchestrator/internal";
 import { createFault, type FaultKind, faultCatalog, type NodeHealth } from "@ringrift/protocol";
 import { isShareable } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
@@ -33,6 +34,8 @@ function notifiedKinds(kind: FaultKind, size: number, hasLabels: boolean): strin
       clusterFaults: [],
       isSettled: true,
       receivers: [],
+      service: new ServiceStates({ drains: [] }),
+      acknowledgedAt: () => undefined,
       handled: () => new Set<string>(),
     };
     state.step({ ...facts, wallMs: now * 1000 }, now);

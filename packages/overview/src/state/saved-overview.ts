@@ -1,5 +1,5 @@
 import type { KnownNode } from "@ringrift/cluster-monitor";
-import type { LeaderView } from "@ringrift/protocol";
+import type { LeaderView, RecoveryMemory } from "@ringrift/protocol";
 import { emptyPackedView, unpackView } from "@ringrift/protocol/internal";
 import type { DatedView } from "./dated-view.ts";
 import type { SavedOverview } from "./saved-overview-schema.ts";
@@ -15,18 +15,15 @@ export function savedOverview(nodes: readonly KnownNode[], decided: DatedView | 
   };
 }
 
-/** After a restart, only a new query can say where the scheduler starts jobs. */
+/** Without what is true only while a leader renews it. */
+export function withoutObservations(recovery: RecoveryMemory): RecoveryMemory {
+  const { schedulable, readings, steps, restarts, isCurrent, ...rest } = recovery;
+  return rest;
+}
+
 function persistable(view: LeaderView): LeaderView {
   if (view.recovery === undefined) return view;
-  const {
-    schedulable: _,
-    policies: __,
-    limits: _limits,
-    remedies: ___,
-    requeue: ____,
-    suspension: _____,
-    ...recovery
-  } = view.recovery;
+  const { policies, limits, remedies, requeue, suspension, ...recovery } = withoutObservations(view.recovery);
   return { ...view, recovery };
 }
 
@@ -47,7 +44,9 @@ export function urgentPart(decided: DatedView | null): string {
   return [
     gate.state,
     ...offline.map(({ id }) => id),
-    ...alerts.map(({ id, state }) => id + state),
+    ...alerts.map(
+      ({ id, state, observed }) => id + state + (observed?.state ?? "") + (observed?.escalations ?? ""),
+    ),
     ...notifications.map(({ id, deliveries }) => id + JSON.stringify(deliveries)),
     ...(recovery?.repairs ?? []).map(({ alert, state, rebootAt }) => `${alert}${state}${rebootAt}`),
     ...(owners

@@ -13,7 +13,7 @@ export type KnownAlert = Fault &
 
 /** What the planner knows about the cluster. An absent part is unknown. */
 export interface ClusterState
-  extends Pick<RecoveryMemory, "drains" | "schedulable" | "repairs" | "remedies"> {
+  extends Pick<RecoveryMemory, "drains" | "schedulable" | "repairs" | "remedies" | "steps"> {
   /** For nodes that no scheduler has listed. */
   readonly scheduler?: Scheduler | null | undefined;
   /** The cluster has one node. Without a scheduler, it cannot be drained. */
@@ -34,6 +34,8 @@ export interface NodeState {
   /** Only while it is running or paused. */
   readonly repair: Repair | undefined;
   readonly isRepairable: boolean;
+  /** Earlier repairs did not last, so automation has ruled out another reboot. */
+  readonly hasRelapsed: boolean;
   readonly faults: readonly Fault[];
   readonly jobs: readonly JobOwner[];
 }
@@ -49,6 +51,7 @@ export function nodeStateOf(id: string, cluster: ClusterState): NodeState {
     exposure: schedulable?.state,
     repair: entriesOf(cluster.repairs, id).find((repair) => isActive(repair, listed)),
     isRepairable: cluster.remedies?.repairable.includes(id) === true,
+    hasRelapsed: entriesOf(cluster.steps, id).some(({ hasRelapsed }) => hasRelapsed),
     faults: node?.faults ?? [],
     jobs: node?.jobs ?? [],
   };

@@ -84,8 +84,11 @@ function stepsFor(target: Target): AdviceStep[] {
   const remedy = remedyOf(fault).map((step) =>
     hasRecurred ? { ...step, text: asRecurred(step.text) } : step,
   );
-  const isCovered = ({ repair }: NodeState): boolean =>
-    repair !== undefined && !needsInspection(fault) && (repair.kind === fault.kind || remedy.some(isDrain));
+  const isCovered = ({ repair, hasRelapsed }: NodeState): boolean =>
+    repair !== undefined &&
+    !hasRelapsed &&
+    !needsInspection(fault) &&
+    (repair.kind === fault.kind || remedy.some(isDrain));
   const repairing = nodes.filter(isCovered);
   if (repairing.length === 0) {
     // A manual drain would prevent the repair.
@@ -146,6 +149,11 @@ function stepsAfterDrain(remedy: Remedy, target: Target): AdviceStep[] {
     const remarks = remedy.filter(({ type }) => type === "note" || type === "accept");
     return fill([...remedyOf(failure).filter(({ type }) => type !== "note"), ...remarks]);
   }
+  if (nodes.every(({ hasRelapsed }) => hasRelapsed))
+    return [
+      evidenceStep(target),
+      ...fill([advise.service("Have the hardware inspected."), advise.validate(), advise.undrain()]),
+    ];
   // The repair saves the evidence and reboots, but cannot do the rest.
   if (nodes.every(({ repair }) => repair !== undefined))
     return fill(remedy.filter((step) => !isRestart(step)));

@@ -1,6 +1,12 @@
 import { z } from "zod";
 import { faultSchema } from "../faults/fault.ts";
-import { alertAutomationSchema, alertStates, recurrenceSchema, resolutionFields } from "../messages/alert.ts";
+import {
+  alertAutomationSchema,
+  alertConditionSchema,
+  alertStates,
+  recurrenceSchema,
+  resolutionFields,
+} from "../messages/alert.ts";
 import type { Shape } from "../shape.ts";
 import { answer, incompleteHistory } from "./answer.ts";
 
@@ -60,6 +66,7 @@ export const alertRowSchema = faultSchema
     automation: alertAutomationSchema
       .optional()
       .describe("Absent if no automation is enabled for the alert, and while there is no leader."),
+    condition: alertConditionSchema,
     explainedBy: z
       .string()
       .nullable()

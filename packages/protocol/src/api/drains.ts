@@ -1,5 +1,6 @@
 import { z } from "zod";
-import { drainSchema, schedulers } from "../messages/recovery.ts";
+import { drainSchema } from "../messages/recovery.ts";
+import { schedulers } from "../messages/scheduler-reading.ts";
 import type { Shape } from "../shape.ts";
 import { silenceSchema } from "./alerts.ts";
 import { answer } from "./answer.ts";

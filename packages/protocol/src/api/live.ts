@@ -86,6 +86,7 @@ export const liveNeedSchema = z.object({
   told: alertRowSchema.shape.told,
   /** If its alerts differ, one that automation is not handling. */
   automation: alertRowSchema.shape.automation,
+  condition: alertRowSchema.shape.condition,
   recurrence: alertRowSchema.shape.recurrence,
   /** Why nobody got one, where that is so. */
   untold: z.enum(["no_receiver", "not_taken", "not_sent"]).optional(),

@@ -7,7 +7,7 @@ export const repairFaults = faultsOfPart({
     title: "Validation failed",
     severity: "warning",
     meaning:
-      "The node failed an active test, or a health check before or after it. The fault blocks automatic undraining, and lasts until the same kind of validation, ordinary or `--fabric`, passes or an operator runs `ringrift accept NODE`.",
+      "The node failed an active test, or a health check before or after it. The fault blocks automatic undraining, and lasts until the same kind of validation, ordinary or `--fabric`, passes or an operator runs `ringrift accept NODE`. It becomes critical once the node has been able to receive jobs for 3 minutes.",
     howToTell:
       "`ringrift node NODE` shows the result of each test and GPU. After a failed fabric test, repeat it with `ringrift validate --fabric` instead of the steps below.",
     remedy: [
@@ -22,7 +22,7 @@ export const repairFaults = faultsOfPart({
     title: "Repair failed",
     severity: "warning",
     meaning:
-      "A repair has stopped. The node remains drained and will not be rebooted again. It returns to service after a passed validation, unless it has been drained manually or repeatedly.",
+      "A repair has stopped. The node remains drained and will not be rebooted again. It returns to service after a passed validation, unless it has been drained manually or repeatedly. This alert stands for the original fault, and is critical if that was. If the node is undrained, the alert stays open while the node is faulty.",
     howToTell: "`ringrift node NODE` shows the repair's steps and the cause.",
     remedy: [
       advise.service("Fix the cause of the failure."),

@@ -31,6 +31,43 @@ export const alertAutomationSchema = z
   .meta({ id: "AlertAutomation" });
 export interface AlertAutomation extends Shape<typeof alertAutomationSchema> {}
 
+export const alertConditionSchema = z
+  .object({
+    name: z
+      .enum(["exposed", "capacity", "stranded"])
+      .describe(
+        "`exposed`: the faulty node can receive jobs. `capacity`: too many GPUs are out of service. `stranded`: the node is drained, and nothing is working on it.",
+      ),
+    text: z.string().max(1000).describe("The condition and its next step."),
+  })
+  .meta({ id: "AlertCondition" })
+  .optional()
+  .catch(undefined)
+  .describe("The observed condition that has escalated the alert.");
+
+/** What the leader has observed during an alert. It is replicated, so that no election restarts a clock. */
+const observationSchema = z.object({
+  /** Of its node. `idle`: out of service, and nothing is working on it. */
+  state: z.enum(["exposed", "advancing", "idle"]).optional(),
+  /** The time in that state. */
+  seconds: z.number().optional(),
+  /** The node was out of service before it became exposed. */
+  wasContained: z.boolean().optional(),
+  /** The time of the acknowledgement that existed when the state began. */
+  earlierAck: z.number().optional(),
+  /** For how long its nodes alone have exceeded the capacity limit. */
+  capacitySeconds: z.number().optional(),
+  /** The most multiples of the capacity limit that were out of service. */
+  capacityLevel: z.number().optional(),
+  /** The GPUs that have had its critical fault. */
+  gpus: z.array(z.string()).optional(),
+  /** How often it has become worse. Each time, it is notified again. */
+  escalations: z.int().optional(),
+  /** The time of an acknowledgement that no longer counts, because the alert has become worse since. */
+  lapsedAck: z.number().optional(),
+});
+export interface AlertObservation extends Shape<typeof observationSchema> {}
+
 export const recurrenceDays = 28;
 export const recurrenceSchema = z
   .object({
@@ -75,6 +112,8 @@ export const alertSchema = faultSchema.extend({
   /** Its age when it fired, from which deadlines count. Present only with `automation`. */
   firedAtAge: z.number().optional(),
   recurrence: recurrenceSchema,
+  condition: alertConditionSchema,
+  observed: observationSchema.optional().catch(undefined),
 });
 
 /** A fault that lasts, as the leader keeps it. `id` names this occurrence of it. */

@@ -9,8 +9,8 @@ import { jobHangSchema } from "./job-hang.ts";
 import { jobEndedSchema, jobOutcomeSchema } from "./job-outcome.ts";
 import { requeueRecordSchema } from "./job-requeue.ts";
 import { gpuErrorSeverities } from "./node-report.ts";
-import { schedulers } from "./recovery.ts";
 import { repairStepSchema } from "./repair.ts";
+import { schedulers } from "./scheduler-reading.ts";
 import { validationSchema } from "./validation.ts";
 
 const id = z.string().min(1).max(200);

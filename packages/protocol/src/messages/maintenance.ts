@@ -2,7 +2,7 @@ import { z } from "zod";
 import { faultSchema } from "../faults/fault.ts";
 import type { Shape } from "../shape.ts";
 import { fabricRunSchema, fabricStepSchema } from "./fabric-test.ts";
-import { schedulers } from "./recovery.ts";
+import { schedulers } from "./scheduler-reading.ts";
 import {
   peerBandwidthSchema,
   validationLimits,

@@ -55,6 +55,8 @@ const groupMember = faultSchema
     promisedTo: sent.optional(),
     /** Why automation stopped handling it. From then on, it is withheld from no receiver. */
     escalation: z.string().max(1000).optional(),
+    /** Its alert's `observed.escalations` when it was last due. */
+    escalations: count.optional(),
     ...resolutionFields,
   });
 /** An alert in the notification log. The entry outlives the alert, until receivers have its resolution. */

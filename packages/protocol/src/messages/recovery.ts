@@ -1,13 +1,12 @@
 import { z } from "zod";
 import { nodeStates } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
+import { alertAutomationSchema } from "./alert.ts";
 import { recoveryPolicySchema, safetyLimitsSchema } from "./automation.ts";
 import { requeuePolicySchema } from "./job-requeue.ts";
+import { nodeStepSchema } from "./node-step.ts";
 import { manualRepairSchema, repairSchema } from "./repair.ts";
-
-export const schedulers = ["slurm", "kubernetes"] as const;
-/** Who gives work to the nodes. */
-export type Scheduler = (typeof schedulers)[number];
+import { schedulerReadingSchema, schedulers } from "./scheduler-reading.ts";
 
 /** Where ParallelCluster of AWS, Base Command Manager and builds from source have Slurm. A service has none of them in its PATH. */
 const slurmFolders = [
@@ -134,6 +133,13 @@ export const recoveryMemorySchema = z.object({
   undrained: z.array(undrained).max(200),
   drainedGpus: z.array(drainedGpu).max(maxDrainedGpus).optional(),
   repairs: z.array(repairSchema).max(1200).optional(),
+  /** The next three are current only under the leader that wrote them, so they are not stored. */
+  steps: z.array(nodeStepSchema).optional(),
+  /** What automatic job restarts do, by alert ID. */
+  restarts: z.record(z.string(), alertAutomationSchema).optional(),
+  readings: z.array(schedulerReadingSchema).optional().catch(undefined),
+  /** Whether `drains` is from this leader's latest query. Neither stored nor adopted from another leader. */
+  isCurrent: z.boolean().optional(),
   /** Valid only while the leader refreshes it, so it is never stored. */
   schedulable: schedulableSchema,
   /** Not stored. */

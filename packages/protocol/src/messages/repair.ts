@@ -32,12 +32,15 @@ export const repairSchema = z
     kindTitle: z.string().max(100).optional().describe("The display name of `kind`. Only in responses."),
     state: z
       .enum(["running", "failed", "completed", "canceled"])
-      .describe("`failed`: the node remains drained. `canceled`: an operator undrained it or took over."),
+      .describe(
+        "`failed`: the node is still drained or faulty. `canceled`: its drain was removed or replaced.",
+      ),
     manual: manualRepairSchema
       .pick({ by: true, keepsDrain: true })
       .optional()
       .describe("Present if an operator requested it."),
     isPaused: z.boolean().optional().describe("True while it waits for automation to be resumed."),
+    isRebootDeclined: z.boolean().optional().describe("True if it failed without requesting its reboot."),
     earlierValidation: z.string().max(60).optional().describe("ID of a validation that predates the repair."),
     rebootAt: z
       .number()

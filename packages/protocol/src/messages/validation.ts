@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { fabricTestSchema } from "./fabric-test.ts";
-import { schedulers } from "./recovery.ts";
+import { schedulers } from "./scheduler-reading.ts";
 
 export const validationLimits = { tests: 16, notes: 8, gpus: 64, name: 60, text: 300 } as const;
 /** A slower GPU, port or node fails, because a distributed job runs at the speed of its slowest rank. */

@@ -66,7 +66,8 @@ export function listConcerns({ nodes, faults }: Faulty, alerts: readonly AlertRo
     const own = byNode.get(id)?.filter((row) => isSameFault(row, fault)) ?? [];
     // An alert that an operator handled while fewer GPUs had the fault is explained by the present
     // one.
-    const alert = own.find(({ explainedBy }) => explainedBy === null) ?? own[0] ?? null;
+    const alert =
+      own.find(({ explainedBy }) => explainedBy === null) ?? own[0] ?? includingAlert(fault, byNode.get(id));
     const cause = byId.get(alert?.explainedBy ?? "");
     const incident = cause?.node === null ? cause : null;
     // The leader knows how many GPUs the node has: "3 of 8 GPUs".
@@ -96,6 +97,16 @@ export function listConcerns({ nodes, faults }: Faulty, alerts: readonly AlertRo
   });
   const ofCluster = faults.map((fault) => concern(null, "server", fault));
   return [...ofNodes, ...ofCluster].sort(byNeed);
+}
+
+/** These faults get no alert of their own beside one of another kind. */
+const includedIn: Readonly<Record<string, string>> = {
+  validation_failed: "repair_failed",
+  node_not_back: "node_out_of_service",
+};
+
+function includingAlert({ kind }: Fault, alerts: readonly AlertRow[] = []): AlertRow | null {
+  return alerts.find((alert) => alert.kind === includedIn[kind]) ?? null;
 }
 
 /** As with an alert, a fault of a node needs no person before it has lasted. */

@@ -1,7 +1,8 @@
 import { clip } from "../faults/fault.ts";
 import type { Alert } from "../messages/alert.ts";
 import type { JobKind } from "../messages/node-job.ts";
-import type { RecoveryMemory, Scheduler } from "../messages/recovery.ts";
+import type { RecoveryMemory } from "../messages/recovery.ts";
+import type { Scheduler } from "../messages/scheduler-reading.ts";
 import { shellWord } from "../untrusted/shell-word.ts";
 
 /** Who started these jobs; null while there are none of a known scheduler. */

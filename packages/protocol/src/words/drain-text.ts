@@ -1,8 +1,9 @@
 // core: pure
 
 import type { DrainAnswer } from "../api/drains.ts";
-import type { Drain, Scheduler } from "../messages/recovery.ts";
+import type { Drain } from "../messages/recovery.ts";
 import { isManagedDrain, manualRepairMark } from "../messages/repair-drain.ts";
+import type { Scheduler } from "../messages/scheduler-reading.ts";
 import { shellWord } from "../untrusted/shell-word.ts";
 
 const notTakenOver = "The drain was not taken over, so automation can still reboot or undrain the node.";

@@ -44,21 +44,19 @@ function ofPast(
   if (backAt === null) return null;
   const agoSeconds = now - backAt;
   if (byPerson && agoSeconds < personSeconds)
-    return brake("person", "An operator undrained it, which suspends automatic draining for 1 day");
+    return brake(
+      "person",
+      `It was undrained outside of automation, which suspends automatic draining for ${durationText(personSeconds)}`,
+    );
   if (fault.ageSeconds >= agoSeconds) return brake("old_fault", "The fault predates the node's last repair");
   return null;
 }
 
 function ofCluster(
   fault: OpenFault,
-  { now, leadsForSeconds, nodes, drains, past }: BrakeFacts,
+  { now, nodes, drains, past }: BrakeFacts,
   limits: RecoveryLimits,
 ): Brake | null {
-  if (leadsForSeconds < limits.newLeaderSeconds)
-    return brake(
-      "new_leader",
-      `Automatic draining is suspended for ${durationText(limits.newLeaderSeconds)} after a leader change`,
-    );
   const outage = clusterOutage(nodes, limits);
   if (outage !== null) return brake("many_ill", outage);
   const alike = nodes.filter(({ faults }) =>
@@ -85,21 +83,22 @@ function ofCluster(
 
 export function clusterOutage(nodes: readonly RecoveryNode[], limits: RecoveryLimits): string | null {
   const ill = nodes.filter(isIll).length;
-  if (ill <= Math.max(limits.illNodes, nodes.length * limits.illShare)) return null;
+  if (ill <= Math.max(limits.illNodes, nodes.length * limits.illShare + 1e-9)) return null;
   return `${ill} of ${nodes.length} nodes are unhealthy or offline, which suggests a cluster-wide problem`;
 }
 
-/** Why no node is drained or rebooted automatically at present. Null if nothing suspends that. */
+/** Which automatic actions are suspended in the whole cluster, and why. Null if none is. */
 export function suspension(
   leadsForSeconds: number,
   nodes: readonly RecoveryNode[],
   limits: RecoveryLimits,
 ): string | null {
   const minutes = Math.ceil((limits.newLeaderSeconds - leadsForSeconds) / 60);
-  const cause =
-    clusterOutage(nodes, limits) ??
-    (minutes > 0 ? `the leader has changed, and waits up to ${minutes} min` : null);
-  return cause && `Automatic drains and reboots are suspended: ${cause}.`;
+  const outage = clusterOutage(nodes, limits);
+  if (outage !== null) return `Automatic drains and reboots are suspended: ${outage}.`;
+  return minutes > 0
+    ? `Automatic reboots are suspended: the leader has changed, and waits up to ${minutes} min.`
+    : null;
 }
 
 /** Why reboots must wait. Nodes that were drained hours apart can become empty together, so the limits apply again. */

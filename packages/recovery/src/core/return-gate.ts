@@ -1,5 +1,5 @@
 // core: pure
-import type { Drain } from "@ringrift/protocol";
+import type { Drain, RecoveryMemory } from "@ringrift/protocol";
 import { bootTag, type Repair, unknownBoot, type Validation } from "@ringrift/protocol/internal";
 import type { RecoveryNode } from "./node-signs.ts";
 
@@ -20,6 +20,14 @@ export function isRebootPending(
 ): boolean {
   if (rebootAt === undefined || now - rebootAt >= rebootTimeoutSeconds) return false;
   return [rebootFrom, unknownBoot].includes(bootTag(bootId));
+}
+
+/** When the node's latest repair requested its reboot, if that has finished. */
+export function finishedRebootAt({ repairs }: RecoveryMemory, node: string): number | undefined {
+  const repair = repairs?.find((each) => each.node === node);
+  return repair?.steps.some(({ step, state }) => step === "reboot" && state === "done")
+    ? repair.rebootAt
+    : undefined;
 }
 
 export function isOpen({ state }: Repair): boolean {

@@ -1,6 +1,6 @@
 // core: pure
 
-import { briefAdvice, planAdvice } from "@ringrift/presentation/internal";
+import { briefAdvice, nodeStateOf, planAdvice } from "@ringrift/presentation/internal";
 import type { Drain, EventOccurrence, RecoveryMemory } from "@ringrift/protocol";
 import { asksForDrain, clip, maxTextLength, type PastRecovery } from "@ringrift/protocol/internal";
 import { isInspectionHold, isWell, type RecoveryNode } from "./node-signs.ts";
@@ -110,15 +110,21 @@ function drained(
   return [{ name: "RECOVERY_STARTED", data: { ...dataOf(drain), alertId: alert } }];
 }
 
-function emptied(drain: Drain, nodes: Nodes, { remedies }: RecoveryMemory): readonly EventOccurrence[] {
+function emptied(
+  drain: Drain,
+  nodes: Nodes,
+  { remedies, steps }: RecoveryMemory,
+): readonly EventOccurrence[] {
   // A person who drained a node may not want it repaired.
   if (drain.alert === null || drain.manualRepair !== undefined) return [];
   const faults = nodes.get(drain.node)?.faults ?? [];
   const fault = faults.find(asksForDrain) ?? faults.find(({ severity }) => severity !== "info");
-  const cluster = { drains: [drain], remedies, node: () => ({ faults }) };
+  const cluster = { drains: [drain], remedies, steps, node: () => ({ faults }) };
   const advice = (fault && briefAdvice(planAdvice(fault, [drain.node], cluster))) || "Repair the node.";
   const action =
-    drain.repairBoot === undefined ? clip(advice, maxTextLength) : "An automatic repair is in progress.";
+    drain.repairBoot === undefined || nodeStateOf(drain.node, cluster).hasRelapsed
+      ? clip(advice, maxTextLength)
+      : "An automatic repair is in progress.";
   return [{ name: "NODE_EMPTY", data: { ...dataOf(drain), action } }];
 }
 
@@ -129,12 +135,12 @@ function undrained(
   now: number,
 ): EventOccurrence {
   const { node, alert, since } = drain;
-  // The programs let a node work again once it is well. Only a person does so before.
+  // Automation undrains only a healthy node. An operator, the scheduler or another tool can do so earlier.
   const byPerson = alert !== null && !isWell(health);
   // Releasing an inspected node does not overrule the automation, so it does not suspend it.
   const faults = health.faults.filter((fault) => !isInspectionHold(fault));
   change(past, node, { backAt: now, byPerson: byPerson && !isWell({ ...health, faults }) });
-  const data = dataOf({ ...drain, by: "", reason: byPerson ? "Undrained manually." : "" });
+  const data = dataOf({ ...drain, by: "", reason: byPerson ? "Undrained outside of automation." : "" });
   if (alert === null) return { name: "NODE_UNDRAINED", data };
   const durationSeconds = Math.max(0, now - (since ?? now));
   return { name: "RECOVERY_FINISHED", data: { ...data, alertId: alert, durationSeconds } };

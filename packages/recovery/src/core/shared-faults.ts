@@ -11,7 +11,7 @@ import {
 import type { RecoveryNode } from "./node-signs.ts";
 
 export type RecoveryAlert = Pick<Alert, "id" | "node" | "kind" | "subject" | "state"> &
-  Partial<Pick<Alert, "explainedBy">>;
+  Partial<Pick<Alert, "explainedBy" | "since" | "action" | "drainAdvice" | "remedy" | "needsInspection">>;
 
 /** The last node's report needs time to arrive. */
 const observationSeconds = sharedWindowSeconds + 30;
@@ -65,6 +65,11 @@ export class SharedFaults {
 
   #incidentOf({ explainedBy }: RecoveryAlert): RecoveryAlert | undefined {
     return this.#of(null).find((alert) => alert.id === explainedBy && isSharedFault(alert));
+  }
+
+  /** The node's open alerts, without those of a shared incident. */
+  ownAlerts(node: string): readonly RecoveryAlert[] {
+    return this.#of(node).filter((alert) => alert.state !== "resolved" && !this.#incidentOf(alert));
   }
 
   #of(node: string | null): readonly RecoveryAlert[] {

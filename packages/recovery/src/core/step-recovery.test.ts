@@ -1,9 +1,10 @@
 import { createFault, type Drain, type OpenFault, type RecoveryMemory } from "@ringrift/protocol";
 import { noRecovery } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
+import type { RecoveryFacts } from "./decision.ts";
 import type { RecoveryNode } from "./node-signs.ts";
 import { recoveryLimits } from "./recovery-limits.ts";
-import { type RecoveryFacts, type RecoveryStep, stepRecovery } from "./step-recovery.ts";
+import { type RecoveryStep, stepRecovery } from "./step-recovery.ts";
 
 const now = 1_800_000_000;
 const subject = "gpu:0000:3b:00.0";
@@ -154,9 +155,8 @@ describe("the brakes", () => {
     });
   });
 
-  it("hold for ten minutes after a change of leader", () => {
-    expect(whyNot({ leadsForSeconds: 599 })).toBe("new_leader");
-    expect(step({ leadsForSeconds: 600 }).order).not.toBeNull();
+  it("do not hold after a change of leader", () => {
+    expect(step({ leadsForSeconds: 0 }).order).not.toBeNull();
   });
 
   it("hold for a day after a person let a drained node work again, though the fault is new", () => {
@@ -329,7 +329,7 @@ describe("what became of drained nodes", () => {
     const before = step({ drains: [drainOf("a")] });
     const after = step({ drains: [], memory: before.memory });
     expect(after.events).toMatchObject([
-      { name: "RECOVERY_FINISHED", data: { reason: "Undrained manually." } },
+      { name: "RECOVERY_FINISHED", data: { reason: "Undrained outside of automation." } },
       { name: "RECOVERY_ADVISED" },
     ]);
     expect(after.order).toBeNull();
@@ -414,7 +414,6 @@ describe("a node whose fault a reboot hid before its drain", () => {
   it("is drained immediately, within the safety limits", () => {
     expect(step(held).order).toEqual({ type: "drain", node: "a", alert: alertId, reason: hold.summary });
     expect(whyNot({ ...held, isPaused: true })).toBe("paused");
-    expect(whyNot({ ...held, leadsForSeconds: 60 })).toBe("new_leader");
   });
 
   it("is neither drained nor advised on after an operator's undrain or resume", () => {

@@ -64,7 +64,7 @@ it.each(["hasLease", "isSettled"] as const)("pauses a repair while %s is false",
   await cluster.run(60, () => cluster.memories.at(-1)?.drains[0]?.jobs === 0);
   cluster[flag] = false;
   await cluster.run(60);
-  expect([stageOf(cluster), node.orders]).toEqual(["wait running", []]);
+  expect([stageOf(cluster), node.orders]).toEqual(["evidence waiting", []]);
   cluster[flag] = true;
   await cluster.run(60);
   expect(node.reboots).toBe(1);

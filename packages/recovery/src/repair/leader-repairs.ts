@@ -1,20 +1,19 @@
 import { RingRiftError } from "@ringrift/protocol";
 import { problemText, SchedulerError, schedulerNames } from "@ringrift/protocol/internal";
 import { automationHold } from "../core/automation-hold.ts";
-import { isOpen } from "../core/return-gate.ts";
-import type { LeaderOptions } from "../leader-recovery.ts";
+import type { RepairFacts, RepairOrder } from "../core/decision.ts";
+import type { LeaderOptions, LeaderRecovery } from "../leader-recovery.ts";
 import {
   type EmptyNode,
   findEmptyNode,
   type MaintenanceLinks,
   startValidation,
 } from "../validation/start-validation.ts";
-import { type RepairFacts, type RepairOrder, stepRepairs } from "./step-repairs.ts";
 import type { Attempt } from "./step-rules.ts";
 
 export type LeaderRepairsOptions = LeaderOptions &
   MaintenanceLinks &
-  Pick<RepairFacts, "mayRepair" | "hostsServer" | "rebootPostponement">;
+  Pick<RepairFacts, "hostsServer" | "rebootPostponement">;
 
 interface Outcome extends Pick<Attempt, "result" | "detail"> {
   /** The node is still being inspected, and keeps the result only briefly. */
@@ -28,18 +27,21 @@ const permanentErrors: ReadonlySet<string> = new Set([
   "REBOOT_FAILED",
 ]);
 
-/** Runs the steps between a repair's drain and its undrain. Create one for each term as leader. */
+/** Executes the steps between a repair's drain and its undrain. Create one for each term as leader. */
 export class LeaderRepairs {
   readonly #options: LeaderRepairsOptions;
-  readonly #leadsSince: number;
+  readonly #recovery: LeaderRecovery;
   readonly #attempts = new Map<
     string,
     Attempt & Outcome & { readonly alert: string; readonly retryAt: number }
   >();
 
-  constructor(options: LeaderRepairsOptions) {
+  /** @param recovery Decides the steps, and learns of their results. */
+  constructor(options: LeaderRepairsOptions, recovery: LeaderRecovery) {
+    const { hostsServer, rebootPostponement } = options;
     this.#options = options;
-    this.#leadsSince = options.nowSeconds();
+    this.#recovery = recovery;
+    recovery.enableRepairs({ attempts: this.#attempts, hostsServer, rebootPostponement });
   }
 
   /** Ticks must not overlap. @throws RingRiftError if the leader may not act */
@@ -51,24 +53,9 @@ export class LeaderRepairs {
   }
 
   #step(): readonly RepairOrder[] {
-    const { cluster, nowSeconds, wallSeconds, assertLeader } = this.#options;
-    const memory = cluster.recovery();
-    const hasWork =
-      memory.repairs?.some(isOpen) ||
-      memory.drains.some(({ repairBoot, manualRepair }) => repairBoot ?? manualRepair);
-    if (!hasWork || !cluster.isSettled()) return [];
-    assertLeader();
-    const { repairs, events, orders } = stepRepairs(memory, {
-      ...this.#options,
-      now: Math.round(wallSeconds()),
-      leadsForSeconds: nowSeconds() - this.#leadsSince,
-      nodes: cluster.fleet(),
-      alerts: () => cluster.alerts() ?? [],
-      attempts: this.#attempts,
-      isPaused: this.#options.automation?.() === "paused",
-    });
-    if (JSON.stringify(repairs) !== JSON.stringify(memory.repairs))
-      cluster.setRecovery({ ...memory, repairs }, events);
+    const { nowSeconds, assertLeader } = this.#options;
+    const orders = this.#recovery.decide()?.repairOrders ?? [];
+    if (orders.length > 0) assertLeader();
     for (const [id, { step, alert, result, retryAt }] of this.#attempts) {
       if (result === "postponed" && nowSeconds() < retryAt) continue;
       if (!orders.some((order) => order.step === step && order.alert === alert)) this.#attempts.delete(id);

@@ -11,7 +11,7 @@ import {
 import { holdId, isForeignDrain, type NodeRef } from "@ringrift/scheduler/internal";
 import { clusterOutage } from "../core/brakes.ts";
 import { keepOwn } from "../core/own-drain.ts";
-import type { RecoveryLimits } from "../core/recovery-limits.ts";
+import { maxDrained, type RecoveryLimits } from "../core/recovery-limits.ts";
 import { repeatVeto, serverVeto } from "./reboot-veto.ts";
 
 interface RequestFacts {
@@ -98,7 +98,7 @@ function questionOf({ found, others, nodes, drains, limits }: RequestFacts): str
   const active = new Set(nodes.map(({ id }) => id));
   const drained = drains.map(({ node }) => node).filter((id) => active.has(id));
   const { size } = new Set([...drained, found.id, ...others]);
-  const isOverLimit = size > drained.length && size > Math.max(1, nodes.length / 10);
+  const isOverLimit = size > drained.length && size > maxDrained(nodes.length, limits);
   const outage = clusterOutage(nodes, limits);
   const reasons = [
     isOverLimit && `${size} of ${nodes.length} nodes would be out of service.`,

@@ -122,6 +122,7 @@ it.each<[string, number, string, Stage, Change[]]>([
     const [node, cluster] = await repairAt(from);
     for (const change of changes) change(node, cluster);
     await cluster.run(30, () => stageOf(cluster) === stage);
+    await cluster.tick(0);
     await cluster.tick(minutes * 60 - 1);
     expect(stageOf(cluster)).toBe(stage);
     await cluster.tick(1);

@@ -57,6 +57,9 @@ export interface StepFacts {
 export interface StepVerdict extends Pick<RepairStep, "state" | "detail"> {
   /** The leader should send the step's order. */
   readonly isDue?: boolean;
+  /** The node is observed to be working on the step. */
+  readonly isAdvancing?: boolean;
+  readonly isRebootDeclined?: boolean;
 }
 
 /** The state of each step, derived from the scheduler and the node's report, so that any leader can continue. */
@@ -65,7 +68,12 @@ export const stepRules: Readonly<Record<RepairStepName, (facts: StepFacts) => St
   wait: ({ drain }) =>
     drain.jobs === 0 ? { state: "done", detail: "" } : { state: "running", detail: runOnText(drain) },
   evidence: judgeEvidence,
-  reboot: judgeReboot,
+  reboot: (facts) => {
+    const verdict = judgeReboot(facts);
+    return verdict.state === "running" && facts.node.link !== "alive"
+      ? { ...verdict, isAdvancing: true }
+      : verdict;
+  },
   validate: judgeValidation,
   undrain: (facts) =>
     inspectionHold(facts) ??
@@ -87,7 +95,7 @@ function judgeEvidence(facts: StepFacts): StepVerdict {
   if (isLaterBoot(drain, node.bootId)) return { state: "skipped", detail: "The node has already rebooted." };
   if (evidence !== undefined)
     return now - current.at < stepTimeoutSeconds
-      ? { state: "running", detail: "" }
+      ? { state: "running", detail: "", isAdvancing: true }
       : skipped("It timed out.");
   const verdict = order(facts);
   return verdict.state === "failed" ? skipped(verdict.detail) : verdict;
@@ -113,9 +121,7 @@ function judgeReboot(facts: StepFacts): StepVerdict {
       `The node did not ${missing} within ${durationText(rebootTimeoutSeconds)}. Check its console.`,
     );
   }
-  if (repair.rebootAt !== undefined)
-    return failed("The fault has returned, and each alert allows only one reboot.");
-  if (approval !== undefined)
+  if (approval !== undefined && repair.rebootAt === undefined)
     return {
       state: "running",
       detail: "The reboot request was interrupted and may have been lost. It is never repeated.",
@@ -129,15 +135,19 @@ function judgeRebootError(facts: StepFacts, error: string, mayRetry: boolean = f
 }
 
 function judgeRebootStart(facts: StepFacts): StepVerdict {
-  if (facts.drain.repairBoot === unknownBoot)
-    return failed("The agent did not report a boot ID. Reboot the node manually.");
-  const veto = facts.veto();
-  if (veto !== null) return failed(veto);
+  const veto =
+    facts.drain.repairBoot === unknownBoot
+      ? "The agent did not report a boot ID. Reboot the node manually."
+      : facts.veto();
+  if (veto !== null) return { ...failed(veto), isRebootDeclined: true };
   const emptySince = facts.repair.steps.find(({ step }) => step === "wait")?.at ?? 0;
   if (Math.abs(facts.now - emptySince) < jobRecordSeconds)
     return { state: "waiting", detail: "Waiting for the agent to record the last jobs." };
   const brake = isTesting(facts.node) ? "A validation is running." : facts.brake();
-  return brake === null ? order(facts) : { state: "waiting", detail: brake };
+  // An operator's repairs queue for the rate limit.
+  return brake === null
+    ? order(facts)
+    : { state: "waiting", detail: brake, isAdvancing: !!facts.repair.manual };
 }
 
 function judgeValidation(facts: StepFacts): StepVerdict {

@@ -27,6 +27,8 @@ export interface JobAutomationFacts {
 }
 
 const retrySeconds = 60;
+/** Each new leader starts the grace period again, which must not postpone a page indefinitely. */
+const maxDelaySeconds = 180;
 /** These get one retry. */
 const briefObstacles: readonly string[] = ["unsaved", "slow_scheduler"];
 const paused = notHandling(notice("waiting", { reason: "paused" }).text);
@@ -63,6 +65,8 @@ export function jobAutomation(alert: Alert, facts: JobAutomationFacts): Automati
   const isRetrying = typeof decision === "object" && decision.state === "waiting";
   const graceSeconds = watched?.candidate.fatal === "certain" ? 0 : facts.graceSeconds;
   if (seconds >= graceSeconds + overdueSeconds + (isRetrying ? retrySeconds : 0)) return overdue;
+  if (firingSeconds(alert) >= facts.graceSeconds + maxDelaySeconds)
+    return notHandling("The automatic job restart is overdue, because its grace period has started again.");
   const minutes = Math.max(1, Math.ceil((graceSeconds - seconds) / 60));
   return planned(
     `The job will be restarted automatically within ${minutes} min, unless it resumes. To stop all automation: ringrift automation pause`,

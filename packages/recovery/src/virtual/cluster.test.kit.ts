@@ -148,7 +148,7 @@ export class VirtualCluster<Node extends UnguardedNode> {
     };
     const recovery = new LeaderRecovery(options);
     const validations = new LeaderValidations({ ...options, nodes });
-    const parts = [recovery, new LeaderRepairs(options), validations];
+    const parts = [recovery, new LeaderRepairs(options, recovery), validations];
     recovery.lead(true);
     const busy = new Set<unknown>();
     return {

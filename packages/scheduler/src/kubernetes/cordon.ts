@@ -30,15 +30,22 @@ export const metadataSchema = z.object({
 type Metadata = z.infer<typeof metadataSchema>;
 export type NodeVersion = Readonly<Pick<Metadata, "name" | "uid" | "resourceVersion">>;
 
-/**
- * Reads who cordoned an unschedulable node. `kubectl uncordon` leaves our annotation behind, so a cordon is ours only if
- * we are the sole manager of the field.
- */
-export function readCordon({ name, annotations, managedFields }: Metadata): Drain {
-  const writers = managedFields.filter(({ fieldsV1 }) => fieldsV1?.["f:spec"]["f:unschedulable"]);
-  const other = writers.find(({ manager }) => manager !== fieldManager);
+function cordonWriters({ managedFields }: Metadata): Metadata["managedFields"] {
+  return managedFields.filter(({ fieldsV1 }) => fieldsV1?.["f:spec"]["f:unschedulable"]);
+}
+
+/** `kubectl uncordon` leaves our annotation behind, so a cordon is ours only if we are the sole manager of the field. */
+export function isOwnCordon(metadata: Metadata): boolean {
+  const writers = cordonWriters(metadata);
+  return writers.length > 0 && writers.every(({ manager }) => manager === fieldManager);
+}
+
+/** Reads who cordoned an unschedulable node. */
+export function readCordon(metadata: Metadata): Drain {
+  const { name, annotations } = metadata;
+  const other = cordonWriters(metadata).find(({ manager }) => manager !== fieldManager);
   const [, at = "", text = ""] = /^(\S+) ?(.*)$/s.exec(annotations[markName] ?? "") ?? [];
-  const isOurs = writers.length > 0 && other === undefined;
+  const isOurs = isOwnCordon(metadata);
   const since = Date.parse(isOurs ? at : (other?.time ?? "")) / 1000;
   return {
     node: name,

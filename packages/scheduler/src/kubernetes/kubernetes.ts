@@ -159,15 +159,20 @@ export function createKubernetes(
 
   async function serviceStates(): Promise<ServiceStates> {
     const listed = [...(await availability())];
-    const others = listed.flatMap(([name, isAvailable]) => (isAvailable ? [] : name));
-    const unavailable = new Map<string, string | null>(others.map((name) => [name, null]));
+    const others = new Set(listed.flatMap(([name, isAvailable]) => (isAvailable ? [] : name)));
     // Without a watch, whole Nodes are listed only if they are needed.
-    for (const { name, down, isLeaving, joiningSince } of others.length > 0 ? await nodes.all() : []) {
-      const isJoining = !joined.has(name) && Date.now() / 1000 - (joiningSince ?? 0) < maxJoinSeconds;
-      if (unavailable.has(name) && down !== undefined && !isLeaving && !isJoining)
-        unavailable.set(name, down.reason === "" ? "NotReady" : `NotReady (${down.reason})`);
-    }
-    return { inService: listed.flatMap(([name, isAvailable]) => (isAvailable ? name : [])), unavailable };
+    const whole = others.size > 0 ? await nodes.all() : [];
+    const outOfService = whole
+      .filter(({ name, drain, isDown }) => others.has(name) && (drain !== null || isDown))
+      .map(({ name, drain, down, isLeaving, joiningSince, hasOwnCordon }) => {
+        const isJoining = !joined.has(name) && Date.now() / 1000 - (joiningSince ?? 0) < maxJoinSeconds;
+        const isManual = drain !== null && drain.alert === null && hasOwnCordon;
+        const cordon = drain && (drain.reason || `cordoned${drain.by && ` by ${drain.by}`}`);
+        const reason = cordon ?? `NotReady${down?.reason ? ` (${down.reason})` : ""}`;
+        return { node: name, reason, isPlanned: isLeaving || (isJoining && drain === null) || isManual };
+      });
+    const out = new Set(outOfService.map(({ node }) => node));
+    return { inService: listed.flatMap(([name]) => (out.has(name) ? [] : name)), outOfService };
   }
 
   async function allocations(): Promise<SchedulerAllocations> {

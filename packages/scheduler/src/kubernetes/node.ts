@@ -2,7 +2,7 @@
 import type { TopologyLabels } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import type { ScheduledNode } from "../adapter.ts";
-import { metadataSchema, type NodeVersion, readCordon } from "./cordon.ts";
+import { isOwnCordon, metadataSchema, type NodeVersion, readCordon } from "./cordon.ts";
 
 /** The chart's cleanup hook has the same name. */
 export const conditionType = "RingRiftDrainRecommended";
@@ -30,6 +30,7 @@ export interface KubernetesNode extends ScheduledNode, NodeVersion {
   /** Unlike `isDown`, false for a node that has no Ready condition yet. */
   readonly isNotReady: boolean;
   readonly isLeaving: boolean;
+  readonly hasOwnCordon: boolean;
   /** The creation time of a node whose kubelet has reported no change of readiness since. Otherwise null. */
   readonly joiningSince: number | null;
   /** From GPU Feature Discovery. */
@@ -87,6 +88,7 @@ export function nodeSchemaWith(
       ...(isNotReady &&
         !spec.unschedulable && { down: { ...cordon, state: "not ready", alert: null, by: "", reason } }),
       isNotReady,
+      hasOwnCordon: isOwnCordon(metadata),
       joiningSince: hasChanged ? null : createdAt,
       isLeaving: deletionTimestamp != null || (spec.taints ?? []).some(({ key }) => removalTaints.has(key)),
       gpuLabels: Object.fromEntries(Object.entries(labels).filter(([key]) => gpuLabel.test(key))),

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { acceptsJobs, isLeaving, parseNode, removalReason, type SlurmNode, scheduledNode } from "./node.ts";
+import { acceptsJobs, isLeaving, outOfService, parseNode, type SlurmNode, scheduledNode } from "./node.ts";
 
 const parse = (state: string, text = ""): SlurmNode =>
   parseNode(`NodeName=n1 OS=Linux 6.1 #1 SMP State=${state} NextState=RESUME${text}`, "MARK") ??
@@ -47,19 +47,21 @@ it.each([
 });
 
 it.each([
-  ["IDLE+DRAIN", "Prolog error", true],
-  ["MIXED+DRAIN", "Kill task failed (JobId=7 StepId=0)", true],
-  ["DOWN", "Node unexpectedly rebooted", true],
-  ["DOWN+DRAIN", "Reboot ASAP : reboot timed out", true],
-  ["IDLE+DRAIN", "Prolog error, ask Ann", false],
-  ["IDLE+DRAIN", "new fans : reboot timed out", false],
-  ["IDLE+DRAIN", "none", false],
-  ["DOWN+DRAIN", "Reboot ASAP : reboot issued", false],
-  ["DOWN+REBOOT_ISSUED", "Not responding", false],
-  ["DOWN+CLOUD+POWERED_DOWN", "ResumeTimeout reached", false],
-  ["IDLE", "Not responding", false],
-])("%s with the reason %j is Slurm's own removal: %s", (state, reason, expected) => {
-  expect(removalReason(parse(state, ` Reason=${reason} [root@MARK1]`))).toBe(expected ? reason : null);
+  ["IDLE+DRAIN", "NHC: check_fs_mount", { reason: "NHC: check_fs_mount", isPlanned: false, isBusy: false }],
+  ["MIXED+DRAIN", "Kill task failed", { isPlanned: false, isBusy: true }],
+  ["ALLOCATED+NOT_RESPONDING", "none", { reason: "not responding", isBusy: false }],
+  ["IDLE+COMPLETING+DRAIN", "none", { reason: "no reason given", isBusy: false }],
+  ["IDLE+DRAIN", "new fans (by ann)", { reason: "new fans", isPlanned: true }],
+  ["IDLE+DRAIN", "new fans (via ringrift) : reboot timed out", { isPlanned: true }],
+  ["DOWN+DRAIN", "bad DIMM : also held by ann: RMA", { isPlanned: true }],
+  ["IDLE+DRAIN", "ringrift:abcdefghjk GPU 0 is lost (by ann)", { isPlanned: false }],
+  ["DOWN+REBOOT_ISSUED", "Reboot ASAP", { isPlanned: false, isRebooting: true }],
+  ["DOWN+MAINTENANCE+RESERVED", "Not responding", { isPlanned: true }],
+  ["MIXED+DRAIN+POWER_DOWN", "none", { isPlanned: true }],
+  ["DOWN+CLOUD+POWERED_DOWN", "ResumeTimeout reached", { isPlanned: true }],
+  ["DOWN+POWERED_DOWN", "ResumeTimeout reached", { isPlanned: false }],
+])("%s with the reason %j is out of service as %j", (state, reason, expected) => {
+  expect(outOfService(parse(state, ` Reason=${reason} [root@MARK1]`))).toMatchObject(expected);
 });
 
 it("no reason or comment is parsed as a field", async () => {

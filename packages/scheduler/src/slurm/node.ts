@@ -1,10 +1,10 @@
 // core: pure
 import type { Drain } from "@ringrift/protocol";
+import type { OutOfService } from "@ringrift/protocol/internal";
 import type { ScheduledNode } from "../adapter.ts";
-import { readReason } from "../drain-mark.ts";
+import { isManualReason, readReason } from "../drain-mark.ts";
 import { unknownJobs } from "../job-count.ts";
 import { type Gres, parseGres } from "./gres.ts";
-import { isSlurmFailure } from "./own-reasons.ts";
 
 export interface SlurmNode {
   readonly name: string;
@@ -25,6 +25,9 @@ export interface SlurmNode {
 }
 
 export type SlurmNodes = ReadonlyMap<string, SlurmNode>;
+
+/** Slurm issues a requested reboot within this time, and the clocks can differ. */
+const rebootRequestSeconds = 60;
 
 /** Before version 21.08, these flags are suffixes of the base state. */
 const suffixFlags: Readonly<Record<string, string>> = {
@@ -91,6 +94,12 @@ export function hasPendingReboot(node: SlurmNode): boolean {
   return hasState(node, "REBOOT", "REBOOT_REQUESTED", "REBOOT_ISSUED");
 }
 
+/** After a crash, slurmctld can wait for a boot that is over. A later reboot would have renewed the reason's time. */
+export function hasMissedBoot(node: SlurmNode, finishedRebootAt: number | undefined): boolean {
+  if (finishedRebootAt === undefined || node.since === null) return false;
+  return hasState(node, "REBOOT_ISSUED") && node.since <= finishedRebootAt + rebootRequestSeconds;
+}
+
 export function isUnresponsive(node: SlurmNode): boolean {
   return hasState(node, "NOT_RESPONDING") && !hasState(node, "POWERING_UP", "POWERING_DOWN", "POWERED_DOWN");
 }
@@ -111,11 +120,18 @@ export function isLeaving(node: SlurmNode): boolean {
   );
 }
 
-/** Why Slurm took the node out of service by itself. Null if it did not, or is rebooting or powering the node. */
-export function removalReason(node: SlurmNode): string | null {
-  const isOut = hasState(node, "DRAIN", "DOWN", "FAIL", "INVALID_REG", "INVAL");
-  const isChanging = isLeaving(node) || hasPendingReboot(node) || hasState(node, "POWERING_UP");
-  return isOut && !isChanging && isSlurmFailure(node.reason) ? node.reason : null;
+/** Describes a node that does not accept jobs. */
+export function outOfService(node: SlurmNode): OutOfService {
+  const isScheduled = hasState(node, "MAINT", "MAINTENANCE", "FUTURE", "POWER_DOWN", "POWERING_UP");
+  const { reason } = readReason(node.reason, "");
+  return {
+    node: node.name,
+    reason: (reason !== "none" && reason) || (downState(node) ?? "no reason given"),
+    isPlanned: isScheduled || isLeaving(node) || isManualReason(node.reason),
+    isRebooting: hasPendingReboot(node),
+    isBusy: hasState(node, "ALLOCATED", "MIXED") && !isUnresponsive(node),
+    isUnresponsive: isUnresponsive(node) && !hasPendingReboot(node),
+  };
 }
 
 /** The job count is left unknown. */

@@ -8,5 +8,6 @@ it.each([
 ])("with n2 in the state %s, Slurm cannot reach %j", async (state, names) => {
   const controller = new Controller();
   controller.nodes.n2.state = state;
-  expect((await controller.slurm.serviceStates()).unresponsive).toEqual(names);
+  const { outOfService } = await controller.slurm.serviceStates();
+  expect(outOfService.flatMap(({ node, isUnresponsive }) => (isUnresponsive ? node : []))).toEqual(names);
 });

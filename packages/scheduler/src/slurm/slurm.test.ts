@@ -121,6 +121,16 @@ it.each([
   expect(changes).toEqual(updates.map((update) => `scontrol update nodename=n1 state=${update}`));
 });
 
+it.each([
+  ["DOWN+DRAIN+REBOOT_ISSUED", 1e10, "resume"],
+  ["DOWN+DRAIN+REBOOT_ISSUED", -100, "undrain"],
+  ["MIXED+DRAIN+REBOOT_REQUESTED", 1e10, "undrain"],
+])("undrains %s after a finished reboot from %d with %s", async (state, rebootAt, update) => {
+  const { slurm, changes } = withState(state);
+  await slurm.undrain(node, rebootAt);
+  expect(changes).toEqual([`scontrol update nodename=n1 state=${update}`]);
+});
+
 it("refuses to resume a node with an invalid registration", async () => {
   const { slurm, changes } = withState("IDLE+DRAIN+INVALID_REG");
   await expect(slurm.undrain(node)).rejects.toMatchObject({ code: "SCHEDULER_FAILED" });

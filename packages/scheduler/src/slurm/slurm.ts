@@ -14,12 +14,13 @@ import { JobTracker, type TrackerOptions } from "./job-tracker.ts";
 import {
   acceptsJobs,
   hasJobActivity,
+  hasMissedBoot,
   hasPendingReboot,
   hasState,
   isBusy,
   isLeaving,
   isUnresponsive,
-  removalReason,
+  outOfService,
   type SlurmNode,
   type SlurmNodes,
   scheduledNode,
@@ -39,7 +40,7 @@ const registration = { attempts: 10, delayMs: 500 } as const;
 const recountSeconds = 60;
 /** A node can be undrained without knowing its jobs. */
 const freshJobsWaitMs = 10_000;
-const outOfService = ["DRAIN", "DOWN", "FAIL"];
+const drainStates = ["DRAIN", "DOWN", "FAIL"];
 
 export type SlurmAdapter = Required<Omit<SchedulerAdapter, "isReadOnly">>;
 
@@ -59,7 +60,7 @@ export function createSlurm(
   const tracker = new JobTracker(background, options);
 
   async function drainsAmong(nodes: SlurmNodes): Promise<readonly Drain[]> {
-    const listed = [...nodes.values()].filter((node) => hasState(node, ...outOfService));
+    const listed = [...nodes.values()].filter((node) => hasState(node, ...drainStates));
     const isOutdated = (node: SlurmNode): boolean =>
       hasJobActivity(tracker.latest?.nodes.get(node.name), node) ||
       (jobsOn(node, tracker.latest).jobs !== 0 && tracker.ageSeconds() >= recountSeconds);
@@ -93,7 +94,7 @@ export function createSlurm(
     await runSlurm(call, "scontrol", ...args).finally(() => nodeList.expire());
   }
 
-  async function undrain({ name, drain }: ScheduledNode): Promise<void> {
+  async function undrain({ name, drain }: ScheduledNode, finishedRebootAt?: number): Promise<void> {
     const node = (await nodeList.read()).get(name);
     if (node === undefined) return;
     if (hasState(node, "INVALID_REG", "INVAL"))
@@ -105,11 +106,12 @@ export function createSlurm(
         },
       );
     // A node that is only unresponsive returns by itself.
-    if (!hasState(node, ...outOfService)) return;
+    if (!hasState(node, ...drainStates)) return;
     if (drain !== null && !isSameDrain(scheduledNode(node).drain, drain)) throw nodeChanged(name, "slurm");
     // "resume" would cancel the reboot, and return the drained GPUs. Only versions that can drain GPUs report DEGRADED.
     const resume = hasState(node, "DEGRADED") ? "resume_keep_tres" : "resume";
-    await change("update", `nodename=${name}`, `state=${hasPendingReboot(node) ? "undrain" : resume}`);
+    const isRebooting = hasPendingReboot(node) && !hasMissedBoot(node, finishedRebootAt);
+    await change("update", `nodename=${name}`, `state=${isRebooting ? "undrain" : resume}`);
     for (let attempt = 0; attempt < registration.attempts; attempt += 1) {
       const now = (await nodeList.recheck([name])).get(name);
       if (now === undefined || !isUnresponsive(now) || hasPendingReboot(now)) return;
@@ -163,13 +165,9 @@ export function createSlurm(
     },
     serviceStates: async () => {
       const nodes = [...(await nodeList.recent()).values()];
-      const others = nodes.filter((node) => !acceptsJobs(node));
       return {
         inService: nodes.filter(acceptsJobs).map(({ name }) => name),
-        unavailable: new Map(others.map((node) => [node.name, removalReason(node)])),
-        unresponsive: others
-          .filter((node) => isUnresponsive(node) && !hasPendingReboot(node))
-          .map(({ name }) => name),
+        outOfService: nodes.filter((node) => !acceptsJobs(node)).map(outOfService),
         drainedGpus: nodes.flatMap(({ name, drainedTres, configured }) =>
           drainedTres === undefined
             ? []

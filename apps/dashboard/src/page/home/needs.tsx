@@ -147,7 +147,7 @@ export function NeedBody({ need, isBrief }: { need: LiveNeed; isBrief?: boolean 
       </p>
       <DrainedText nodes={of} drains={drains} schedulable={need.schedulable} />
       <p class="dim">{[fault.user && `User: ${fault.user}`, fault.evidence].filter(Boolean).join(" · ")}</p>
-      <p>{`${recurrenceText(need)} ${need.automation?.text ?? ""}`.trim()}</p>
+      <p>{`${recurrenceText(need)} ${need.condition?.text ?? ""} ${need.automation?.text ?? ""}`.trim()}</p>
       {handled === null ? <ToDo need={need} /> : <p>{handledText(handled)}</p>}
       <Also need={need} />
       {(need.told !== undefined || need.untold === "not_sent") && (

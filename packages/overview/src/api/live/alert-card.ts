@@ -91,9 +91,14 @@ export function alertCardOf(cause: Cause, parts: AlertCardInputs, cluster: Clust
   };
 }
 
-function contextOf(alerts: readonly AlertRow[]): Pick<LiveNeed, "automation" | "recurrence"> {
+function contextOf(alerts: readonly AlertRow[]): Pick<LiveNeed, "automation" | "condition" | "recurrence"> {
   const { automation, recurrence } = alerts.find((alert) => !alert.automation?.isHandling) ?? alerts[0] ?? {};
-  return { ...(automation && { automation }), ...(alerts.length === 1 && recurrence && { recurrence }) };
+  const condition = alerts.find((alert) => alert.condition)?.condition;
+  return {
+    ...(automation && { automation }),
+    ...(condition && { condition }),
+    ...(alerts.length === 1 && recurrence && { recurrence }),
+  };
 }
 
 function effectsOf(

@@ -1,7 +1,7 @@
 import { noRecovery } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { recoveryLimits } from "../core/recovery-limits.ts";
-import { alert, type Change, otherAlert, repairAt, stageOf } from "./stages.test.kit.ts";
+import { alert, type Change, failCall, otherAlert, repairAt, stageOf } from "./stages.test.kit.ts";
 
 describe("a faulty node", () => {
   it.each<[string, number, string, Change]>([
@@ -123,7 +123,8 @@ describe("a reboot that is due", () => {
   ])("waits for %d s after %s", async (seconds, _, change) => {
     const [node, cluster] = await repairAt("reboot waiting", recoveryLimits);
     change(node, cluster);
-    await cluster.tick(seconds - 1);
+    const waited = seconds === 30 ? cluster.now - (cluster.repair()?.steps[1]?.at ?? 0) : 0;
+    await cluster.tick(seconds - waited - 1);
     expect(node.reboots).toBe(0);
     await cluster.tick(1);
     expect(node.reboots).toBe(1);
@@ -201,6 +202,8 @@ describe("a repair", () => {
   it("fails, and is not canceled, if the leader has no scheduler access", async () => {
     const [, cluster] = await repairAt("wait running");
     cluster.memories.push({ ...noRecovery, repairs: cluster.memories.at(-1)?.repairs });
+    failCall(cluster, "list", "SCHEDULER_FAILED");
+    cluster.killLeader();
     await cluster.tick(1);
     expect(cluster.repair()?.state).toBe("failed");
   });

@@ -3,91 +3,99 @@
 import type { Drain, EventOccurrence, RecoveryMemory } from "@ringrift/protocol";
 import {
   asRepairDrain,
+  blocksUndrain,
   clip,
   isRebooting,
+  manualRepairMark,
   type Repair,
   type RepairStep,
   type RepairStepName,
   repairSteps,
+  schedulerNames,
   shellWord,
   validationText,
 } from "@ringrift/protocol/internal";
 import { rebootBrake, rebootRateLimit } from "../core/brakes.ts";
+import type { DecisionFacts } from "../core/decision.ts";
 import type { RecoveryNode } from "../core/node-signs.ts";
-import type { RecoveryLimits } from "../core/recovery-limits.ts";
 import { isLaterBoot, isOpen, isValidated, validationOf } from "../core/return-gate.ts";
 import { sharedRepairEnd } from "../core/shared-drains.ts";
-import { SharedFaults } from "../core/shared-faults.ts";
-import type { RecoveryFacts } from "../core/step-recovery.ts";
-import { repeatVeto, serverVeto } from "./reboot-veto.ts";
-import { type Attempt, type StepVerdict, stepRules } from "./step-rules.ts";
+import { rebootVeto, repeatVeto } from "./reboot-veto.ts";
+import { type StepVerdict, stepRules } from "./step-rules.ts";
 
 /** Older timelines remain available as events. */
 const maxClosedRepairs = 50;
 
-export interface RepairFacts
-  extends Pick<RecoveryFacts, "now" | "leadsForSeconds" | "nodes" | "alerts" | "isPaused"> {
-  readonly limits: RecoveryLimits;
-  /** By node. */
-  readonly attempts: ReadonlyMap<string, Attempt>;
-  readonly mayRepair: (kind: string, node?: string) => boolean;
-  readonly hostsServer: (node: RecoveryNode) => boolean;
-  /** Why an operator's decision, such as a silence, postpones the node's reboot. */
-  readonly rebootPostponement: (node: string) => string | null;
+type Repairs = RecoveryMemory["repairs"];
+
+export interface RepairProgress {
+  readonly repair: Repair;
+  /** The step whose order the leader should send. */
+  readonly due?: RepairStepName | undefined;
+  readonly isAdvancing?: boolean | undefined;
 }
 
-export interface RepairOrder {
-  readonly step: RepairStepName;
-  readonly node: RecoveryNode;
-  readonly alert: string;
+/** Ends the repairs whose drains were removed or replaced. */
+export function closeRepairs(
+  { repairs, drains, isKnown }: RecoveryMemory,
+  nodes: ReadonlyMap<string, RecoveryNode>,
+  now: number,
+): Repairs {
+  const byNode = new Map(drains.map((drain) => [drain.node, asRepairDrain(drain)]));
+  return repairs?.map((repair) => {
+    const drain = byNode.get(repair.node);
+    if (!isOpen(repair) || (drain?.alert === repair.alert && drain.repairBoot !== undefined)) return repair;
+    if (isKnown) return close(repair, drain, nodes.get(repair.node), now);
+    const verdict = { state: "failed", detail: "The leader has no scheduler access." } as const;
+    return repair.state === "running" ? withVerdict(repair, verdict, now) : repair;
+  });
 }
 
-export interface RepairsStep {
-  readonly repairs: readonly Repair[];
-  readonly events: readonly EventOccurrence[];
-  readonly orders: readonly RepairOrder[];
+/**
+ * Opens or continues the repair for which a drain is marked.
+ *
+ * @param undrainProblem Why the node has not been undrained although it is ready.
+ */
+export function advanceRepair(
+  drain: Drain,
+  node: RecoveryNode,
+  facts: DecisionFacts,
+  undrainProblem: string | undefined,
+): RepairProgress | undefined {
+  if (drain.alert === null || drain.repairBoot === undefined || facts.repair === undefined) return undefined;
+  const known = facts.memory.repairs?.find((repair) => repair.node === node.id);
+  // No repair begins for a node that has been drained too often.
+  const isNew = drain.manualRepair === undefined && (known === undefined || !isOpen(known));
+  if (isNew && repeatVeto(node.id, facts.memory, facts.limits) !== null) return undefined;
+  const before = repairFor(drain.alert, drain, node, known, facts);
+  const progress = advance(before, drain, node, facts, undrainProblem);
+  return isDoneInPlace(progress.repair, node)
+    ? { repair: close(progress.repair, drain, node, facts.now) }
+    : progress;
 }
 
-/** Advances the repair of each node whose drain is marked for one. `stepRecovery` performs the drain and the undrain. */
-export function stepRepairs(memory: RecoveryMemory, facts: RepairFacts): RepairsStep {
-  const nodes = new Map(facts.nodes.map((node) => [node.id, node]));
-  const drains = new Map(memory.drains.map((drain) => [drain.node, asRepairDrain(drain)]));
-  const repairs = new Map(memory.repairs?.map((repair) => [repair.node, repair]));
-  const events: EventOccurrence[] = [];
-  const orders: RepairOrder[] = [];
-  function update(before: Repair, after: Repair): void {
-    repairs.set(after.node, after);
-    for (const [index, { step, state, detail }] of after.steps.entries())
-      if (state !== before.steps[index]?.state && state !== "waiting")
-        events.push({
-          name: "REPAIR_STEP",
-          data: { nodeId: after.node, alertId: after.alert, step, state, detail },
-        });
-  }
-  for (const repair of [...repairs.values()].filter(isOpen)) {
-    const drain = drains.get(repair.node);
-    if (drain?.alert === repair.alert && drain.repairBoot !== undefined) continue;
-    if (memory.isKnown) update(repair, close(repair, drain, nodes.get(repair.node), facts.now));
-    else if (repair.state === "running")
-      update(
-        repair,
-        withVerdict(repair, { state: "failed", detail: "The leader has no scheduler access." }, facts.now),
-      );
-  }
-  for (const drain of drains.values()) {
-    const node = nodes.get(drain.node);
-    if (drain.alert === null || drain.repairBoot === undefined || node === undefined) continue;
-    const known = repairs.get(node.id);
-    const before = repairFor(drain.alert, drain, node, known, facts);
-    const { repair, due } = advance(before, drain, node, memory, facts);
-    update(before, isDoneInPlace(repair, node) ? close(repair, drain, node, facts.now) : repair);
-    if (due !== null) orders.push({ step: due, node, alert: repair.alert });
-  }
-  const all = [...repairs.values()];
+/** The latest repair of each node. */
+export function mergeRepairs(before: Repairs, advanced: readonly Repair[]): Repairs {
+  if (before === undefined && advanced.length === 0) return undefined;
+  const all = [...new Map([...(before ?? []), ...advanced].map((repair) => [repair.node, repair])).values()];
   const closed = all
     .filter((repair) => !isOpen(repair))
     .sort((a, b) => currentStep(a).at - currentStep(b).at);
-  return { repairs: [...closed.slice(-maxClosedRepairs), ...all.filter(isOpen)], events, orders };
+  return [...closed.slice(-maxClosedRepairs), ...all.filter(isOpen)];
+}
+
+export function timelineEvents(before: Repairs = [], after: Repairs = []): EventOccurrence[] {
+  const known = new Map(before.map((repair) => [repair.node, repair]));
+  return after.flatMap((repair) => {
+    const last = known.get(repair.node);
+    const isSame = last?.alert === repair.alert && last.steps[0]?.at === repair.steps[0]?.at;
+    return repair.steps
+      .filter(({ state }, index) => state !== "waiting" && !(isSame && state === last.steps[index]?.state))
+      .map(({ step, state, detail }) => ({
+        name: "REPAIR_STEP",
+        data: { nodeId: repair.node, alertId: repair.alert, step, state, detail },
+      }));
+  });
 }
 
 function currentStep({ steps }: Repair): RepairStep {
@@ -99,7 +107,7 @@ function repairFor(
   drain: Drain,
   node: RecoveryNode,
   known: Repair | undefined,
-  facts: RepairFacts,
+  facts: DecisionFacts,
 ): Repair {
   const request = drain.manualRepair;
   // A request remains for a moment after its repair has ended.
@@ -123,7 +131,7 @@ function open(
   drain: Drain,
   node: RecoveryNode,
   previous: Repair | undefined,
-  facts: RepairFacts,
+  facts: DecisionFacts,
 ): Repair {
   const { validation } = node.maintenance ?? {};
   return {
@@ -143,15 +151,14 @@ function advance(
   repair: Repair,
   drain: Drain,
   node: RecoveryNode,
-  memory: RecoveryMemory,
-  facts: RepairFacts,
-): { readonly repair: Repair; readonly due: RepairStepName | null } {
-  if (repair.state !== "running") return { repair, due: null };
-  const { now } = facts;
+  facts: DecisionFacts,
+  undrainProblem: string | undefined,
+): RepairProgress {
+  if (repair.state !== "running") return { repair };
+  const { now, shared, limits } = facts;
+  const { repairs = [] } = facts.memory;
   const current = currentStep(repair);
-  const attempt = facts.attempts.get(node.id);
-  const { repairs = [] } = memory;
-  const shared = new SharedFaults(facts.alerts);
+  const attempt = facts.repair?.attempts.get(node.id);
   const verdict = stepRules[current.step]({
     now,
     repair,
@@ -159,30 +166,28 @@ function advance(
     drain,
     node,
     attempt: attempt?.step === current.step ? attempt : undefined,
-    veto: () => rebootVeto(repair, node, memory, facts),
+    veto: () => rebootVeto(repair, node, facts)?.reason ?? null,
     brake: () =>
       repair.manual
-        ? rebootRateLimit(now, repairs, facts.limits)
-        : (facts.rebootPostponement(node.id) ??
-          shared.rebootHold(node, repair.alert, (kind) => facts.mayRepair(kind, node.id)) ??
-          rebootBrake(facts, repairs, facts.limits)),
+        ? rebootRateLimit(now, repairs, limits)
+        : (facts.repair?.rebootPostponement(node.id) ??
+          shared.rebootHold(node, repair.alert, (kind) => facts.mayRepair?.({ kind }, node.id) === true) ??
+          rebootBrake(facts, repairs, limits)),
     isInSharedIncident: () => shared.affects(node),
-    undrainProblem: memory.undrained.find((each) => each.node === node.id)?.reason,
+    undrainProblem,
   });
   if (facts.isPaused && !repair.manual && awaitsLeader(current.step, verdict)) {
     const detail = `Automation is paused. Resume it, or continue with: ringrift repair ${shellWord(node.id)}`;
-    return {
-      repair: { ...withVerdict({ ...repair, isPaused: false }, { ...verdict, detail }, now), isPaused: true },
-      due: null,
-    };
+    const paused = withVerdict({ ...repair, isPaused: false }, { ...verdict, detail }, now);
+    return { repair: { ...paused, isPaused: true } };
   }
   const judged = withVerdict(repair, verdict, now);
   const next = judged.rebootAt === repair.rebootAt ? judged : { ...judged, rebootFrom: drain.repairBoot };
   const step = repairSteps[next.steps.length];
   if (step === undefined || (verdict.state !== "done" && verdict.state !== "skipped"))
-    return { repair: next, due: verdict.isDue === true ? current.step : null };
+    return { repair: next, due: verdict.isDue ? current.step : undefined, isAdvancing: verdict.isAdvancing };
   const steps = [...next.steps, { step, state: "waiting", at: now, detail: "" } as const];
-  return advance({ ...next, steps }, drain, node, memory, facts);
+  return advance({ ...next, steps }, drain, node, facts, undrainProblem);
 }
 
 /** False for work that the node has already begun, which a pause cannot stop. */
@@ -191,35 +196,20 @@ function awaitsLeader(step: RepairStepName, { state, isDue }: StepVerdict): bool
 }
 
 /** The end of a pause restarts the step's timeout. */
-function withVerdict(repair: Repair, { state, detail }: StepVerdict, now: number): Repair {
+function withVerdict(repair: Repair, { state, detail, isRebootDeclined }: StepVerdict, now: number): Repair {
   const { step, state: before, at } = currentStep(repair);
   const usesReboot = step === "reboot" && (state === "running" || state === "done");
   return {
     ...repair,
     state: state === "failed" ? "failed" : repair.state,
     isPaused: undefined,
+    ...(isRebootDeclined && { isRebootDeclined }),
     rebootAt: repair.rebootAt ?? (usesReboot ? now : undefined),
     steps: [
       ...repair.steps.slice(0, -1),
       { step, state, at: state === before && !repair.isPaused ? at : now, detail: clip(detail, 500) },
     ],
   };
-}
-
-function rebootVeto(
-  { kind, manual }: Repair,
-  node: RecoveryNode,
-  memory: RecoveryMemory,
-  facts: RepairFacts,
-): string | null {
-  const repeated = manual?.keepsDrain ? null : repeatVeto(node.id, memory, facts.limits);
-  if (repeated !== null) return repeated;
-  if (facts.hostsServer(node)) return serverVeto;
-  if (manual) return null;
-  if (kind === null) return "The alert that caused the drain is no longer known. Reboot the node manually.";
-  return facts.mayRepair(kind, node.id)
-    ? null
-    : `The leader's rules file does not enable repairs for ${kind} on this node.`;
 }
 
 /** Ends a repair whose drain was removed or replaced, or stays in place. */
@@ -245,10 +235,13 @@ function close(
     });
     return { ...repair, state: "completed", isPaused: undefined, steps };
   }
-  if (repair.state === "failed") return { ...repair, state: "canceled" };
-  const takeover = "An operator canceled the repair or took over the drain.";
+  // Resuming the node does not fix it.
+  if (repair.state === "failed")
+    return drain === undefined && node && mayBeFaulty(node) ? repair : { ...repair, state: "canceled" };
   const change =
-    drain === undefined ? "The node was undrained." : (sharedRepairEnd(repair.alert, drain) ?? takeover);
+    drain === undefined
+      ? "The node was undrained."
+      : (sharedRepairEnd(repair.alert, drain) ?? replacementText(repair, drain));
   const cause = node === undefined ? "The node was retired or has left the cluster." : change;
   const testing =
     drain && validation?.result === null ? " The validation had already started, and continues." : "";
@@ -256,4 +249,21 @@ function close(
     ? " The reboot had already been requested, and is not canceled."
     : testing;
   return { ...withVerdict(repair, { state: "skipped", detail: cause + pending }, now), state: "canceled" };
+}
+
+/** An outage has its own alert. During an agent's restart, its faults are unknown. */
+function mayBeFaulty({ link, state, faults, pendingChecks }: RecoveryNode): boolean {
+  if (state === "offline") return link === "left" && faults.every(({ kind }) => kind !== "node_not_back");
+  const remains = faults.some((fault) => fault.kind !== "repair_failed" && blocksUndrain(fault));
+  return remains || state === "unknown" || pendingChecks.length > 0;
+}
+
+/** Only a drain's owner is known to be an operator. */
+function replacementText({ manual }: Repair, { scheduler, state, owner, reason, alert }: Drain): string {
+  const name = schedulerNames[scheduler];
+  if (state !== undefined) return `The node is no longer drained, but ${state} in ${name}.`;
+  if (manual && (manual.keepsDrain || reason.startsWith(manualRepairMark))) return "The repair was canceled.";
+  return owner === undefined || alert !== null
+    ? `The drain was replaced in ${name}${reason && `: ${reason}`}.`
+    : `${owner} canceled the repair or took over the drain.`;
 }

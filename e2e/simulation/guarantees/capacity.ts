@@ -1,0 +1,102 @@
+import { now } from "@ringrift/health-server/test-kit";
+import type { AlertRow } from "@ringrift/protocol";
+import type { Host } from "../world/host.ts";
+import type { World } from "../world/world.ts";
+import { mentions } from "./expectations.ts";
+import type { Guarantee, Verdicts } from "./guarantee.ts";
+import { alertsAbout, noticeSeconds, ObservedDurations } from "./observation.ts";
+
+const [warningSeconds, criticalSeconds, strandedSeconds] = [420, 300, 300];
+const deliverySeconds = 70;
+/** A warning can join a notification that was just sent. */
+const updateSeconds = 300;
+
+/** Every node that is out of service without declared work is reported, a stranded one with its next step, and many of them page. */
+export const capacity: Guarantee = (world, verdicts) => {
+  const { hosts, service, scheduler, operator } = world;
+  const [idle, low] = [new ObservedDurations<Host>(world), new ObservedDurations<string>(world)];
+  const reportedAt = new Map<Host, number>();
+  const isSilenced = (host: Host): boolean =>
+    [undefined, "gpu_lost", "node_down"].some(
+      (kind) => operator.silencedUntil(host, kind) > now() - noticeSeconds,
+    );
+  function checkNode(host: Host, seconds: number, alerts: readonly AlertRow[]): void {
+    // An earlier alert, such as that of an outage, has reported the node until it resolved.
+    const hasAlert = alertsAbout(host, alerts).length > 0;
+    if (hasAlert) reportedAt.set(host, now());
+    const isCovered = !hasAlert && now() - (reportedAt.get(host) ?? 0) < warningSeconds;
+    if (seconds > warningSeconds && !isCovered) checkReported(world, host, seconds, alerts, verdicts);
+    if (seconds > strandedSeconds + noticeSeconds && scheduler.hasManagedDrain(host))
+      checkStranded(host, alerts, verdicts);
+  }
+  return {
+    onSample: ({ alerts }) => {
+      const members = hosts.filter(({ isMember, schedulerName }) => isMember && schedulerName !== null);
+      const lost = members.filter(
+        (host) => service.isLost(host) && !service.isAdvancing(host) && !isSilenced(host),
+      );
+      const empty = lost.filter(({ jobs }) => jobs === 0);
+      const isLow =
+        empty.length === members.length || (empty.length >= 2 && empty.length > members.length / 5);
+      const durations = idle.step(lost);
+      const [lowSeconds = 0] = low
+        .step(isLow && empty.length > 0 ? [empty.map(({ id }) => id).join()] : [])
+        .values();
+      if (alerts === null || now() < world.servers.leaderSince) return;
+      for (const [host, seconds] of durations) checkNode(host, seconds, alerts);
+      if (lowSeconds > criticalSeconds + noticeSeconds)
+        checkCritical(world, empty, lowSeconds, alerts, verdicts);
+    },
+  };
+};
+
+function checkReported(
+  { receivers, scheduler }: World,
+  host: Host,
+  seconds: number,
+  alerts: readonly AlertRow[],
+  { exercised, violated }: Verdicts,
+): void {
+  exercised(`nodes out of service (${scheduler.originOf(host) ?? "down"})`, host);
+  const own = alertsAbout(host, alerts);
+  const [chat] = receivers;
+  if (own.length === 0) violated(`${host.id} is out of service without an alert.`);
+  if (own.some(({ acknowledged }) => acknowledged) || now() - (chat?.outage.until ?? 0) < warningSeconds)
+    return;
+  const isOpen = chat?.open.some(({ text }) => mentions(text, host) || text.includes(" cluster:"));
+  if (!isOpen && seconds > warningSeconds + (chat?.open.length ? updateSeconds : 0))
+    violated(`${host.id} is out of service, and no notification says so.`);
+}
+
+function checkStranded(host: Host, alerts: readonly AlertRow[], { exercised, violated }: Verdicts): void {
+  exercised("stranded nodes", host);
+  const own = alertsAbout(host, alerts).filter(({ quietSince }) => quietSince === undefined);
+  if (own.some(({ automation }) => automation?.isHandling))
+    violated(`${host.id} is stranded, but automation is said to be handling it.`);
+}
+
+function checkCritical(
+  { pager }: World,
+  lost: readonly Host[],
+  seconds: number,
+  alerts: readonly AlertRow[],
+  { exercised, violated }: Verdicts,
+): void {
+  exercised("low capacity", lost[0]);
+  const standsForMany = (incident: AlertRow): boolean =>
+    lost.filter((host) => alertsAbout(host, alerts).includes(incident)).length >= 2;
+  const critical = alerts.filter(({ state, severity }) => state === "firing" && severity === "critical");
+  const alert = critical.find(
+    (each) =>
+      each.kind === "nodes_out_of_service" || each.condition?.name === "capacity" || standsForMany(each),
+  );
+  if (alert === undefined) violated(`${lost.length} nodes are out of service without a critical alert.`);
+  else if (!lost.some((host) => mentions(`${alert.evidence} ${alert.condition?.text}`, host)))
+    violated(`"${alert.summary}" names none of the nodes.`);
+  else if (
+    !alert.acknowledged &&
+    seconds > criticalSeconds + noticeSeconds + deliverySeconds &&
+    pager.open.length === 0
+  )
+    violated(`"${alert.summary}" has not reached the pager.`);
+}

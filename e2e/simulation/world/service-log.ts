@@ -1,0 +1,60 @@
+import { now } from "@ringrift/health-server/test-kit";
+import { manualRepairMark } from "@ringrift/protocol/internal";
+import type { Host } from "./host.ts";
+import type { World } from "./world.ts";
+
+/** The rules file lists it as planned. */
+export const plannedReason = "RMA 4711";
+
+/** A period in which a host was out of service without declared work. */
+export interface Loss {
+  readonly host: Host;
+  readonly since: number;
+  until: number | null;
+}
+
+/** Which hosts are really out of service, and why. */
+export class ServiceLog {
+  readonly losses: Loss[] = [];
+  /** The hosts that have been in service after a loss. */
+  readonly resumed: Host[] = [];
+  readonly #world: World;
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  tick(): void {
+    for (const host of this.#world.hosts) {
+      const open = this.losses.find((loss) => loss.host === host && loss.until === null);
+      const isLost = this.isLost(host) && !this.isAdvancing(host);
+      if (isLost && open === undefined) this.losses.push({ host, since: now(), until: null });
+      if (!isLost && open !== undefined) open.until = now();
+      const isBack =
+        !this.#world.scheduler.isOutOfService(host) && this.losses.some((loss) => loss.host === host);
+      if (isBack && !this.resumed.includes(host)) this.resumed.push(host);
+    }
+  }
+
+  /** Out of service without declared work. Silences and retirement are left to the caller. */
+  isLost(host: Host): boolean {
+    const { scheduler } = this.#world;
+    if (!scheduler.isOutOfService(host)) return false;
+    if (scheduler.hasManagedDrain(host)) return true;
+    const { reason = "" } = scheduler.drainOf(host) ?? {};
+    const isDeclared =
+      scheduler.originOf(host) === "operator" ||
+      reason === plannedReason ||
+      reason.startsWith(manualRepairMark);
+    return !isDeclared && !scheduler.reserved.has(host) && !scheduler.leaving.has(host);
+  }
+
+  /** It is rebooting on request, or emptying or being tested for a repair. */
+  isAdvancing(host: Host): boolean {
+    const { scheduler } = this.#world;
+    const isHandled = scheduler.hasManagedDrain(host) || scheduler.manualRepairOf(host) !== undefined;
+    // A node that goes off after it has approved its reboot looks like one that is booting.
+    const isBooting = host.agent.hasApprovedReboot && host.absence !== undefined && host.boots.length === 0;
+    return host.isRebootPending || (isHandled && (isBooting || host.jobs > 0 || host.agent.isTesting));
+  }
+}
