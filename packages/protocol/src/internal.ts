@@ -308,6 +308,7 @@ export {
   type PortMeasurement,
   type PortResult,
 } from "./messages/fabric-test.ts";
+export { type FailureRecord, type FinishedJob, maxFailureRecords } from "./messages/failing-node.ts";
 export { decodeFrame, encodeFrame, isRefused, type RefusedFrame } from "./messages/frame-codec.ts";
 export {
   type AgreedStamp,

@@ -1,6 +1,7 @@
 import type { Drain, Scheduler, SchedulerAccess } from "@ringrift/protocol";
 import type {
   DrainedGpu,
+  FinishedJob,
   JobQuery,
   JobReply,
   OutOfService,
@@ -97,6 +98,8 @@ export interface SchedulerAdapter extends WorkScheduler {
   readonly allocations?: AllocationSource;
   /** Reads a job for an agent. Requests for the same job share one query. Never rejects. */
   queryJob?(query: JobQuery): Promise<JobReply>;
+  /** The jobs that have recently succeeded or failed. The result can be outdated. @throws SchedulerError */
+  finishedJobs?(): Promise<readonly FinishedJob[]>;
   /** By node name, with values of any length. Null if this server has no access. @throws SchedulerError */
   topology?(): Promise<ReadonlyMap<string, TopologyLabels> | null>;
   /** From the listing that polling shares. @throws SchedulerError */

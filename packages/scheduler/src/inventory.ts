@@ -1,5 +1,11 @@
 import type { Drain, Scheduler } from "@ringrift/protocol";
-import type { DrainedGpu, ManualRepair, SchedulerReading, TopologyLabels } from "@ringrift/protocol/internal";
+import type {
+  DrainedGpu,
+  FinishedJob,
+  ManualRepair,
+  SchedulerReading,
+  TopologyLabels,
+} from "@ringrift/protocol/internal";
 import { type DrainOrder, type ScheduledNode, type SchedulerAdapter, uncached } from "./adapter.ts";
 import { isSameDrain, nodeChanged } from "./drain-mark.ts";
 import { labelValue } from "./label-value.ts";
@@ -196,6 +202,14 @@ export class SchedulerInventory {
     const valid = (labels: TopologyLabels = {}): TopologyLabels =>
       Object.fromEntries(Object.entries(labels).map(([name, value]) => [name, labelValue(String(value))]));
     return new Map(Array.from(matches, ([name, id]) => [id, valid(found.get(name))]));
+  }
+
+  /** A scheduler's recent jobs, with node IDs. A node without an agent keeps its name. @throws SchedulerError */
+  async finishedJobs(from: SchedulerReader): Promise<readonly FinishedJob[]> {
+    const ids = matchNodes(await this.#namesIn(from), this.agentIds());
+    // Slurm can be installed and unused, or manage other hosts.
+    const jobs = ids.size === 0 ? [] : ((await from.finishedJobs?.()) ?? []);
+    return jobs.map((job) => ({ ...job, nodes: job.nodes.map((name) => ids.get(name) ?? name) }));
   }
 
   /** A scheduler's node names, from a cache. Empty if they are unknown. */

@@ -36,20 +36,16 @@ export function readNodeSummary(call: SlurmCall, name: string): Promise<string> 
 }
 
 /**
- * The state of each active job by ID, including jobs that PrivateData hides. It transfers about 20 bytes per queued job.
+ * The state of each job in `states` by ID, including jobs that PrivateData hides. It transfers about 20 bytes per queued job.
  *
  * @returns null before Slurm 23.11
  */
-export async function readJobStates(call: SlurmCall): Promise<ReadonlyMap<string, string> | null> {
+export async function readJobStates(
+  call: SlurmCall,
+  states: string = activeStates,
+): Promise<ReadonlyMap<string, string> | null> {
   try {
-    const output = await runSlurm(
-      call,
-      "squeue",
-      "--only-job-state",
-      "--noheader",
-      activeStates,
-      "--format=%A %T",
-    );
+    const output = await runSlurm(call, "squeue", "--only-job-state", "--noheader", states, "--format=%A %T");
     return new Map(Array.from(output.matchAll(/^(\d+) (\S+)$/gm), ([, id = "", state = ""]) => [id, state]));
   } catch (error) {
     if (failedWith(error, unknownOption)) return null;

@@ -8,6 +8,7 @@ import { unlessSlow } from "../query-pacing.ts";
 import { notConfigured, slurmAccess } from "./access.ts";
 import { failedWith, runSlurm, type SlurmCall } from "./commands.ts";
 import { drainedGpus } from "./drained-tres.ts";
+import { createFinishedJobReader } from "./finished-job-reader.ts";
 import { readFreshJobs } from "./fresh-jobs.ts";
 import { type JobList, jobsOn } from "./job-list.ts";
 import { JobTracker, type TrackerOptions } from "./job-tracker.ts";
@@ -181,6 +182,7 @@ export function createSlurm(
     topology: () => readTopology(background),
     jobControl: createJobControl(call),
     queryJob: createSharedJobs(background, options.nowSeconds),
+    finishedJobs: createFinishedJobReader(background, options.nowSeconds),
     look,
     drain: ({ name, resumesAfter }, order) => {
       const timer = resumesAfter === "timer" ? ["resumeafter=-1"] : [];
