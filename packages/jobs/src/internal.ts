@@ -11,6 +11,8 @@ export {
   startOf,
 } from "./attempts.ts";
 export { hangDoubt, isObservedHang } from "./confirmed-hang.ts";
+export { excuseNodes, judgeNodes } from "./failing-nodes/failure-records.ts";
+export { addJobs, type RecentJobs } from "./failing-nodes/recent-jobs.ts";
 export { findJob } from "./find-job.ts";
 export {
   describeHang,
