@@ -49,6 +49,8 @@ export interface OrchestratorOptions {
   readonly heldFaultsOf?: (node: string) => readonly OpenFault[];
   /** @internal The node's GPUs that are drained individually in Slurm. */
   readonly drainedGpusOf?: (node: string) => readonly DrainedGpu[] | undefined;
+  /** @internal The faults that the leader has derived from the node's finished jobs. */
+  readonly jobFaultsOf?: (node: string) => readonly OpenFault[];
   /** @internal Whether the host of an agent that is down is reachable, if the mesh cannot tell. */
   readonly isHostReachable?: (node: string) => boolean;
   /** @internal Whether an automatic repair ended this boot of the node. */
@@ -98,6 +100,7 @@ export class HealthCheckOrchestrator {
   readonly #isInMaintenance: OrchestratorOptions["isInMaintenance"];
   readonly #heldFaultsOf: NonNullable<OrchestratorOptions["heldFaultsOf"]>;
   readonly #drainedGpusOf: OrchestratorOptions["drainedGpusOf"];
+  readonly #jobFaultsOf: NonNullable<OrchestratorOptions["jobFaultsOf"]>;
   readonly #wasRebootOrdered: NonNullable<OrchestratorOptions["wasRebootOrdered"]>;
   readonly #monitor: ClusterMonitor;
   readonly #retired = new RetiredNodes();
@@ -120,6 +123,7 @@ export class HealthCheckOrchestrator {
     this.#isInMaintenance = options.isInMaintenance;
     this.#heldFaultsOf = options.heldFaultsOf ?? (() => []);
     this.#drainedGpusOf = options.drainedGpusOf;
+    this.#jobFaultsOf = options.jobFaultsOf ?? (() => []);
     this.#wasRebootOrdered = options.wasRebootOrdered ?? (() => false);
     this.#monitor = createClusterMonitor({
       onTopologyChange: () => this.#changed(),
@@ -453,7 +457,8 @@ export class HealthCheckOrchestrator {
   #foundFaults(record: NodeRecord): readonly OpenFault[] {
     const ofRules = this.rules.of(record, this.#nowSeconds);
     const differences = this.#likeHosts.of(record.id, this.#nowSeconds);
-    return differences.length === 0 ? ofRules : [...ofRules, ...differences];
+    const ofJobs = this.#jobFaultsOf(record.id).map((fault) => this.rules.changed(fault));
+    return differences.length + ofJobs.length === 0 ? ofRules : [...ofRules, ...differences, ...ofJobs];
   }
 
   #isCompared(id: string): boolean {

@@ -47,7 +47,7 @@ describe("all checks together", () => {
     );
     const found: readonly string[] = checks.flatMap(({ faults }) => faults);
     const others = parts.flatMap(([, faults]) => Object.keys(faults)).filter((kind) => !found.includes(kind));
-    expect(others).toEqual(["check_gave_no_result", "metric_file_stale"]);
+    expect(others).toEqual(["check_gave_no_result", "metric_file_stale", "node_failing_jobs"]);
   });
 
   it("give servers the meaning of each reading, and have no name twice", () => {

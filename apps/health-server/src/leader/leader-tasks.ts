@@ -1,6 +1,7 @@
 import { type DecisionCleanupParts, removeObsoleteDecisions } from "../decisions/operator-decisions.ts";
 import type { NodeDepartures } from "../departures/node-departures.ts";
 import type { BaselineRequests } from "../nodes/baseline-requests.ts";
+import { excuseFailures, type FailingNodeParts, startJobPolling } from "../nodes/failing-nodes.ts";
 import { type DiscoveryParts, startTopologyDiscovery } from "../nodes/topology-discovery.ts";
 import type { OwnerNotifications, OwnerParts } from "../notifications/owner-notifications.ts";
 import type { SchedulerMonitor } from "../recovery/scheduler-monitor.ts";
@@ -12,6 +13,7 @@ import type { Leadership, StartWork } from "./leadership.ts";
 
 type LeaderParts = DecisionCleanupParts &
   DiscoveryParts &
+  FailingNodeParts &
   StackSamplingParts & {
     readonly overview: OwnerParts["overview"];
     readonly baselines: BaselineRequests;
@@ -41,6 +43,8 @@ export function addLeaderTasks(leader: Leadership, parts: LeaderParts): void {
     kubernetes_departures: [1, (term, task) => departures.startQueries("kubernetes", term, task)],
     node_expiry: [1, (_, task) => ({ tick: () => departures.forgetExpired(task) })],
     topology: [1, (term, task) => startTopologyDiscovery(parts, term, task)],
+    failing_nodes: [2, () => ({ tick: () => excuseFailures(parts) })],
+    finished_jobs: [2, (term, task) => startJobPolling(parts, term, task)],
     usage_sampling: [1, (term, task) => usage.startSampling(term, task)],
     drains: [2, (term, task) => recovery.startDrains(term, task)],
     // After the drains, so that they share a listing.

@@ -89,6 +89,7 @@ export class ClusterStore {
       isHostReachable: (node) => options.isHostReachable?.(node) ?? leaderState.isAgentStopped(node),
       heldFaultsOf: (node) => leaderState.heldAlertsOf(node),
       drainedGpusOf: (node) => leaderState.drainedGpusOf(node),
+      jobFaultsOf: (node) => leaderState.jobFaultsOf(node, wallSeconds),
       wasRebootOrdered: (node, boot) => leaderState.wasRebootOrdered(node, boot),
     });
     this.orchestrator = orchestrator;

@@ -15,17 +15,21 @@ import type {
   LeaderView,
   NodeHealth,
   Notification,
+  OpenFault,
   RecoveryMemory,
 } from "@ringrift/protocol";
+import { createFault } from "@ringrift/protocol";
 import {
   asRepairDrain,
   blocksUndrain,
   type DrainedGpu,
+  type FailureRecord,
   holdsHiddenFaults,
   needsInspection,
   noRecovery,
   type OwnerState,
   type Repair,
+  withNodeName,
 } from "@ringrift/protocol/internal";
 import type { DatedView } from "./dated-view.ts";
 import { memoize } from "./memoize.ts";
@@ -66,6 +70,9 @@ export class LeaderState {
   readonly #drainedGpus = memoize((all?: readonly DrainedGpu[]) =>
     Map.groupBy(all ?? [], ({ node }) => node),
   );
+  readonly #jobFaults = memoize(
+    (all?: readonly FailureRecord[]) => new Map(all?.map(({ node, fault }) => [node, fault])),
+  );
   readonly #inMaintenance = memoize((drains: readonly Drain[]) => {
     const own = drains.filter(({ state }) => state === undefined || state === "rebooting");
     return new Set(own.map(({ node }) => node));
@@ -91,6 +98,16 @@ export class LeaderState {
 
   drainedGpusOf(node: string): readonly DrainedGpu[] | undefined {
     return this.#drainedGpus(this.recovery.drainedGpus).get(node);
+  }
+
+  /** The fault of a node that keeps failing jobs, if it has one. */
+  jobFaultsOf(node: string, wallSeconds: () => number): readonly OpenFault[] {
+    const found = this.#jobFaults(this.recovery.failureRecords).get(node);
+    if (found === undefined) return [];
+    const fault = createFault("node_failing_jobs", "node", found.summary, { evidence: found.evidence });
+    return [
+      { ...withNodeName(fault, node), ageSeconds: Math.max(0, Math.round(wallSeconds() - found.since)) },
+    ];
   }
 
   /** The alerts whose faults a reboot has hidden, and that drain the node or keep it drained. */

@@ -240,4 +240,19 @@ export const hostFaults = faultsOfPart({
     lookAgainSeconds: 60,
     alertAfterSeconds: 300,
   },
+  node_failing_jobs: {
+    title: "Node failing jobs",
+    severity: "warning",
+    meaning:
+      "Consecutive Slurm jobs of several users or scripts failed on the node, and not on other nodes. The cause is often one that no check covers, such as a missing mount, library or permission. The fault lasts until a later job succeeds on the node, or the node is undrained.",
+    howToTell:
+      "`squeue --states=FAILED --nodelist=NODE` lists the recent failures. `scontrol show job ID` shows the exit code and the output file of a job.",
+    remedy: [
+      advise.drain(),
+      advise.task("Find the common error in the output of the failed jobs, and fix its cause."),
+      advise.undrain(),
+    ],
+    jobEffect: "none",
+    alertAfterSeconds: 30,
+  },
 });

@@ -3,6 +3,7 @@ import { nodeStates } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
 import { alertAutomationSchema } from "./alert.ts";
 import { recoveryPolicySchema, safetyLimitsSchema } from "./automation.ts";
+import { failureRecordSchema, maxFailureRecords } from "./failing-node.ts";
 import { requeuePolicySchema } from "./job-requeue.ts";
 import { nodeStepSchema } from "./node-step.ts";
 import { manualRepairSchema, repairSchema } from "./repair.ts";
@@ -131,6 +132,7 @@ export const recoveryMemorySchema = z.object({
   drains: z.array(drainSchema).max(1000),
   past: z.array(pastRecovery).max(2000),
   undrained: z.array(undrained).max(200),
+  failureRecords: z.array(failureRecordSchema).max(maxFailureRecords).optional().catch(undefined),
   drainedGpus: z.array(drainedGpu).max(maxDrainedGpus).optional(),
   repairs: z.array(repairSchema).max(1200).optional(),
   /** The next three are current only under the leader that wrote them, so they are not stored. */
