@@ -6,6 +6,7 @@ import type { Host } from "./world/host.ts";
 import { acknowledgeRack } from "./world/rack-acknowledgement.ts";
 import { receiverNames } from "./world/receivers.ts";
 import { plannedReason } from "./world/service-log.ts";
+import { shortJobActions } from "./world/short-job-actions.ts";
 import { TrainingJob } from "./world/training.ts";
 import type { World } from "./world/world.ts";
 
@@ -154,6 +155,7 @@ export const fabricActions: Readonly<Record<string, Action>> = {
 };
 
 export const actions: Readonly<Record<string, Action>> = {
+  ...shortJobActions,
   ...fabricActions,
   ...schedulerActions,
   ...restartActions,

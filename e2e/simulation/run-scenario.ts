@@ -9,6 +9,7 @@ import { delivery } from "./guarantees/delivery.ts";
 import { confirmFaults } from "./guarantees/expectations.ts";
 import { exposure } from "./guarantees/exposure.ts";
 import { fabricTests } from "./guarantees/fabric.ts";
+import { failingNodes } from "./guarantees/failing-nodes.ts";
 import { allOf, type Guarantee, type Sample } from "./guarantees/guarantee.ts";
 import { handover } from "./guarantees/handover.ts";
 import { jobOutcomes } from "./guarantees/job-outcomes.ts";
@@ -37,7 +38,7 @@ export const guarantees: Readonly<Record<string, Guarantee>> = {
   "9 Shared incidents": sharedIncidents,
   "10 Job restarts": jobRestarts,
   "11 Paging": allOf(paging, exposure),
-  "12 Scheduler monitoring": allOf(schedulerMonitoring, capacity),
+  "12 Scheduler monitoring": allOf(schedulerMonitoring, capacity, failingNodes),
   "13 Fabric tests": fabricTests,
 };
 

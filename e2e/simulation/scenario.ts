@@ -2,6 +2,7 @@ import * as fc from "fast-check";
 import { actions, fabricActions, restartActions, schedulerActions } from "./actions.ts";
 import { unmodifiedProblems } from "./world/batch-job.ts";
 import { type Effect, jobEffects, reservationEffects } from "./world/environment.ts";
+import { shortJobActions } from "./world/short-job-actions.ts";
 import type { Setup } from "./world/world.ts";
 
 export interface Step {
@@ -78,7 +79,8 @@ const training = ["train", "ownerOutage"];
 const all = Object.keys(actions)
   .filter(
     (name) =>
-      !training.includes(name) && !(name in { ...fabricActions, ...restartActions, ...schedulerActions }),
+      !training.includes(name) &&
+      !(name in { ...fabricActions, ...restartActions, ...schedulerActions, ...shortJobActions }),
   )
   .join(" ");
 const faults = "loseGpu loseGpu fault fault fault recover recover recover";

@@ -48,6 +48,7 @@ export const automation: Guarantee = (world, { exercised, violated }) => {
       (fault) => allowed(fault, host) !== "advise" && now() - (fault.clearedAt ?? now()) < raceSeconds,
     );
     causes.set(host, faults);
+    if (setup.recovery.node_failing_jobs === "act" && scheduler.shortJobs.wasBroken.has(host)) return false;
     // The end of a drain releases the node from every earlier fault.
     const hasHidden = host.faults.some(
       (fault) =>

@@ -70,6 +70,7 @@ function occurrences(world: World, node: string | null, kind: string): number {
   if (affected.some(({ removedAt }) => removedAt > 0)) return Number.POSITIVE_INFINITY;
   const ofScheduler = schedulerIncidents(world, node, kind);
   if (ofScheduler !== undefined) return ofScheduler;
+  if (kind === "node_failing_jobs") return Number.POSITIVE_INFINITY;
   if (/^(?:node|agent)/.test(kind)) return affected.flatMap(({ absences }) => absences).length;
   return (
     affected.flatMap(({ faults }) => faults).filter(({ type }) => type.kind === kind).length ||
@@ -122,6 +123,7 @@ function lastTrouble(world: World): number {
       (until ?? now()) - since < 120 ? [] : (until ?? now()),
     ),
     ...world.jobs.map(({ current }) => (/hung|diverged/.test(current.state) ? now() : current.at)),
+    world.scheduler.shortJobs.wasBroken.size > 0 ? now() : 0,
     world.servers.leaderlessUntil,
     world.servers.fullUntil,
   );
@@ -194,6 +196,8 @@ function hasCause(world: World, { node, kind, subject }: NotifiedAlert): boolean
     case "node_out_of_service":
     case "nodes_out_of_service":
       return schedulerIncidents(world, node, kind) !== 0;
+    case "node_failing_jobs":
+      return hosts.some((host) => world.scheduler.shortJobs.wasBroken.has(host));
     case "server_cannot_save":
       return world.servers.fullUntil > 0;
     case "no_leader":

@@ -12,6 +12,7 @@ import type { Environment } from "./environment.ts";
 import type { Host } from "./host.ts";
 import { JobQueue, type SlurmClient } from "./job-queue.ts";
 import { ServiceOutage } from "./outage.ts";
+import { ShortJobs } from "./short-jobs.ts";
 
 const responseSeconds = 0.03;
 const timeoutSeconds = 10;
@@ -43,6 +44,7 @@ const unsavedSeconds = 5;
 export class SimulatedScheduler {
   readonly outage: ServiceOutage = new ServiceOutage();
   readonly queue: JobQueue;
+  readonly shortJobs: ShortJobs = new ShortJobs();
   /** Hosts that an autoscaler has powered down. */
   readonly leaving: Set<Host> = new Set();
   /** The host that an operator's request is changing. */
@@ -226,6 +228,7 @@ export class SimulatedScheduler {
             outOfService,
           };
         }),
+      finishedJobs: () => call(() => this.shortJobs.list()),
       look: (name) => call(() => nodes().find((node) => node.name === name) ?? null),
       inService: (names) =>
         call(() =>
