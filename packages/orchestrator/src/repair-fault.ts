@@ -34,10 +34,14 @@ export function withRepairFault(
   const others = faults.filter(({ kind }) => !absences.has(kind));
   const ageSeconds = Math.max(0, Math.round(now - last.at));
   if (repair.state === "failed" && !faults.some(({ kind }) => kind === "inspection_required")) {
+    const [cause] = repair.steps;
     const outcome = repair.isRebootDeclined ? "stopped before the reboot" : `failed at the ${last.step} step`;
     const summary = `${repair.manual ? "manual" : "automatic"} repair ${outcome}`;
     const failure = createFault("repair_failed", "node", summary, {
-      evidence: last.detail,
+      evidence:
+        cause?.step === "drain" && !repair.manual
+          ? `Drained for: ${cause.detail}. ${last.detail}`
+          : last.detail,
       // It replaces the alert of an outage after its reboot.
       ...(repair.rebootAt !== undefined &&
         faults.some(({ kind }) => kind === "node_down") && { severity: "critical" }),
