@@ -106,6 +106,8 @@ function nodeDoubt(alert: Alert, node: AlertNode, facts: AlertFacts): string | n
     return node.faults.some(needsInspection)
       ? "The original fault is reported again."
       : "The hold has ended, and the node is no longer kept drained for it.";
+  if (alert.kind === "node_failing_jobs")
+    return "The node was undrained, a job has succeeded on it, or none has failed for a day.";
   if (alert.kind === "repair_failed")
     return facts.isRepairCompleted?.(node.id)
       ? null

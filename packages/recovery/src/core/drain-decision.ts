@@ -11,7 +11,13 @@ import {
 import { rebootVeto } from "../repair/reboot-veto.ts";
 import { type Brake, brakeOf } from "./brakes.ts";
 import { type Advice, type Decision, type DecisionFacts, declined } from "./decision.ts";
-import { isInspectionHold, isProven, mayHaveCleared, type RecoveryNode } from "./node-signs.ts";
+import {
+  endsWithUndrain,
+  isInspectionHold,
+  isProven,
+  mayHaveCleared,
+  type RecoveryNode,
+} from "./node-signs.ts";
 
 export const inspectionText =
   "The fault needs an inspection, so no automatic repair returns the node to service.";
@@ -110,10 +116,10 @@ function adviceFor(
   return { node: id, ...brake, command: tool && drainCommand(tool, [id], summary) };
 }
 
-/** The fault of an inspection hold outlasts the undrain that ends it by one evaluation. */
+/** Such a fault outlasts the undrain that ends it by a few seconds. */
 function wasReleased({ id }: RecoveryNode, fault: OpenFault, { memory, now }: DecisionFacts): boolean {
   return (
-    isInspectionHold(fault) &&
+    endsWithUndrain(fault) &&
     memory.past.some(({ node, backAt }) => node === id && backAt !== null && now - backAt <= fault.ageSeconds)
   );
 }

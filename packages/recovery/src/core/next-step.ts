@@ -14,7 +14,7 @@ import { isBeforeReboot, rebootVeto, repeatVeto } from "../repair/reboot-veto.ts
 import { advanceRepair, type RepairProgress } from "../repair/repair-timeline.ts";
 import { type Decision, type DecisionFacts, declined } from "./decision.ts";
 import { drainDecision, inspectionText, stopText } from "./drain-decision.ts";
-import type { RecoveryNode } from "./node-signs.ts";
+import { endsWithUndrain, type RecoveryNode } from "./node-signs.ts";
 import { isOpen, isTesting } from "./return-gate.ts";
 import type { RecoveryAlert } from "./shared-faults.ts";
 
@@ -74,8 +74,8 @@ function drainedStep(drain: Drain, node: RecoveryNode, facts: DecisionFacts): St
     const veto = repeatVeto(node.id, facts.memory, facts.limits);
     if (veto !== null)
       return { ...declined(`The node was drained automatically. ${veto}`), hasRelapsed: true };
-    const reason =
-      "The node was drained automatically, but no automatic repair follows for this fault. It returns to service when its checks pass.";
+    const end = node.faults.some(endsWithUndrain) ? "you undrain it" : "its checks pass";
+    const reason = `The node was drained automatically, but no automatic repair follows for this fault. It returns to service when ${end}.`;
     return { action: "wait", reason, resolves: [] };
   }
   if (!facts.shared.ownAlerts(node.id).some((alert) => facts.mayAct(alert, node.id))) return undefined;

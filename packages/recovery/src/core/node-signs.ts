@@ -36,9 +36,13 @@ export function isWell(node: RecoveryNode): boolean {
   );
 }
 
-/** True for the fault that only an operator's undrain clears. */
 export function isInspectionHold({ kind }: OpenFault): boolean {
   return kind === "inspection_required";
+}
+
+/** True for a fault that only an operator's undrain clears on a drained node. */
+export function endsWithUndrain(fault: OpenFault): boolean {
+  return isInspectionHold(fault) || fault.kind === "node_failing_jobs";
 }
 
 /**

@@ -3,7 +3,7 @@
 import { briefAdvice, nodeStateOf, planAdvice } from "@ringrift/presentation/internal";
 import type { Drain, EventOccurrence, RecoveryMemory } from "@ringrift/protocol";
 import { asksForDrain, clip, maxTextLength, type PastRecovery } from "@ringrift/protocol/internal";
-import { isInspectionHold, isWell, type RecoveryNode } from "./node-signs.ts";
+import { endsWithUndrain, isInspectionHold, isWell, type RecoveryNode } from "./node-signs.ts";
 import { keepOwn } from "./own-drain.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 import type { RecoveryAlert } from "./shared-faults.ts";
@@ -138,7 +138,7 @@ function undrained(
   // Automation undrains only a healthy node. An operator, the scheduler or another tool can do so earlier.
   const byPerson = alert !== null && !isWell(health);
   // Releasing an inspected node does not overrule the automation, so it does not suspend it.
-  const faults = health.faults.filter((fault) => !isInspectionHold(fault));
+  const faults = health.faults.filter((fault) => !endsWithUndrain(fault));
   change(past, node, { backAt: now, byPerson: byPerson && !isWell({ ...health, faults }) });
   const data = dataOf({ ...drain, by: "", reason: byPerson ? "Undrained outside of automation." : "" });
   if (alert === null) return { name: "NODE_UNDRAINED", data };

@@ -12,7 +12,7 @@ import {
   unknownBoot,
   validationText,
 } from "@ringrift/protocol/internal";
-import { isInspectionHold, isWell, type RecoveryNode } from "../core/node-signs.ts";
+import { endsWithUndrain, isWell, type RecoveryNode } from "../core/node-signs.ts";
 import {
   isLaterBoot,
   isTesting,
@@ -195,7 +195,7 @@ function plannedWork({ node }: StepFacts): StepVerdict | null {
 }
 
 function inspectionHold({ node }: StepFacts): StepVerdict | null {
-  const hold = node.faults.find(isInspectionHold);
+  const hold = node.faults.find(endsWithUndrain);
   return hold === undefined ? null : failed(hold.action);
 }
 
