@@ -110,7 +110,7 @@ describe.each(["drain", "undrain", "reboot"] as const)("%s", (action) => {
     if (name.includes("another")) drain = { ...drain, reason: "fans" };
     if (name.includes("ambiguous")) ids.push("a.y");
     const [result] = await Promise.allSettled([
-      inventory[action](name.includes("copy") ? { ...node } : node, drain),
+      inventory[action](name.includes("copy") ? { ...node } : node, drain as never),
     ]);
     expect(result.status).toBe(isApplied ? "fulfilled" : "rejected");
     expect(scheduler[action]).toHaveBeenCalledTimes(Number(isApplied));

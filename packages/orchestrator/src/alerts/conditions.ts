@@ -10,7 +10,7 @@ import {
   isSchedulerFault,
   shellWord,
 } from "@ringrift/protocol/internal";
-import { rootOf } from "./lost-gpus.ts";
+import { rootOf } from "./capacity-limit.ts";
 import type { CapacityLoss } from "./service-alerts.ts";
 import type { ServiceStates } from "./service-states.ts";
 import type { AlertNode } from "./visibility.ts";

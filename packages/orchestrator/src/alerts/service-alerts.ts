@@ -11,7 +11,7 @@ import {
 } from "@ringrift/protocol/internal";
 import type { AlertFacts } from "./alert-facts.ts";
 import { delayOf } from "./alert-step.ts";
-import { LostGpus, rootOf } from "./lost-gpus.ts";
+import { CapacityLimit, rootOf } from "./capacity-limit.ts";
 import { removed } from "./resolution.ts";
 import {
   capacityFault,
@@ -179,7 +179,7 @@ export class ServiceAlerts {
     planned: readonly string[],
     agents: AlertFacts["nodes"],
   ): void {
-    const gpus = new LostGpus(agents, this.#states.capacity.criticalShare);
+    const gpus = new CapacityLimit(agents, this.#states.capacity.criticalShare);
     const ids = (members: readonly Member[]): string[] => members.map(({ node }) => node);
     const lossOf = (members: readonly Member[]): CapacityLoss => ({
       text: capacityText(gpus.shareOf(ids(members)), ids(members)),

@@ -64,7 +64,9 @@ it.each([
     return true;
   };
   for (const moment of ["during", "before"])
-    await expect(kubernetes[action](found, order), moment).rejects.toMatchObject({ code: "NODE_CHANGED" });
+    await expect(kubernetes[action](found, order as never), moment).rejects.toMatchObject({
+      code: "NODE_CHANGED",
+    });
   expect(api.patches).toEqual([]);
 });
 

@@ -8,7 +8,7 @@ const minNodes = 2;
 const minLevelShare = 0.1;
 
 /** Measures nodes that are out of service against the capacity limit of one scheduler. */
-export class LostGpus {
+export class CapacityLimit {
   readonly #gpus: ReadonlyMap<string, number>;
   readonly #total: number;
   readonly #share: number;
