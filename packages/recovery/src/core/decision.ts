@@ -35,6 +35,8 @@ export interface RecoveryFacts {
 export interface RepairFacts {
   /** By node. */
   readonly attempts: ReadonlyMap<string, Attempt>;
+  /** The nodes whose order is being executed. Until its result is known, their reports show half of it. */
+  readonly executing: ReadonlySet<string>;
   readonly hostsServer: (node: RecoveryNode) => boolean;
   /** Why an operator's decision, such as a silence, postpones the node's reboot. */
   readonly rebootPostponement: (node: string) => string | null;

@@ -11,7 +11,7 @@ import {
   shellWord,
 } from "@ringrift/protocol/internal";
 import { isBeforeReboot, rebootVeto, repeatVeto } from "../repair/reboot-veto.ts";
-import { advanceRepair, type RepairProgress } from "../repair/repair-timeline.ts";
+import { advanceRepair, type RepairProgress } from "../repair/repair-progress.ts";
 import { type Decision, type DecisionFacts, declined } from "./decision.ts";
 import { drainDecision, inspectionText, stopText } from "./drain-decision.ts";
 import { endsWithUndrain, type RecoveryNode } from "./node-signs.ts";

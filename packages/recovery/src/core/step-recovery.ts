@@ -1,7 +1,7 @@
 // core: pure
 import type { EventOccurrence, RecoveryMemory } from "@ringrift/protocol";
 import { asRepairDrain, clip, isManagedDrain } from "@ringrift/protocol/internal";
-import { closeRepairs, mergeRepairs, timelineEvents } from "../repair/repair-timeline.ts";
+import { closeRepairs, mergeRepairs, timelineEvents } from "../repair/repair-progress.ts";
 import type { Decision, RecoveryFacts, RecoveryOrder, RepairOrder } from "./decision.ts";
 import { nextStep } from "./next-step.ts";
 import { isWell } from "./node-signs.ts";

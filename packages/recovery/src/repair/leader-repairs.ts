@@ -31,6 +31,7 @@ const permanentErrors: ReadonlySet<string> = new Set([
 export class LeaderRepairs {
   readonly #options: LeaderRepairsOptions;
   readonly #recovery: LeaderRecovery;
+  readonly #executing = new Set<string>();
   readonly #attempts = new Map<
     string,
     Attempt & Outcome & { readonly alert: string; readonly retryAt: number }
@@ -41,14 +42,20 @@ export class LeaderRepairs {
     const { hostsServer, rebootPostponement } = options;
     this.#options = options;
     this.#recovery = recovery;
-    recovery.enableRepairs({ attempts: this.#attempts, hostsServer, rebootPostponement });
+    recovery.enableRepairs({
+      attempts: this.#attempts,
+      executing: this.#executing,
+      hostsServer,
+      rebootPostponement,
+    });
   }
 
   /** Ticks must not overlap. @throws RingRiftError if the leader may not act */
   async tick(): Promise<void> {
     const order = this.#nextOrder(this.#step());
     if (order === undefined) return;
-    await this.#attempt(order);
+    this.#executing.add(order.node.id);
+    await this.#attempt(order).finally(() => this.#executing.clear());
     this.#step();
   }
 

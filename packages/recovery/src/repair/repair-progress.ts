@@ -64,6 +64,7 @@ export function advanceRepair(
 ): RepairProgress | undefined {
   if (drain.alert === null || drain.repairBoot === undefined || facts.repair === undefined) return undefined;
   const known = facts.memory.repairs?.find((repair) => repair.node === node.id);
+  if (known !== undefined && facts.repair.executing.has(node.id)) return { repair: known };
   // No repair begins for a node that has been drained too often.
   const isNew = drain.manualRepair === undefined && (known === undefined || !isOpen(known));
   if (isNew && repeatVeto(node.id, facts.memory, facts.limits) !== null) return undefined;
