@@ -128,3 +128,10 @@ describe.each([
     expect(acknowledged()).toBe(left);
   });
 });
+
+it("an acknowledgement of a fault also covers its failed repair", async () => {
+  alerts = [alert("failed", "repair_failed", "n1"), alert("lost", "gpu_lost", "n1", idOf("failed"))];
+  decisions = "";
+  await post("ack", "lost");
+  expect(acknowledged()).toBe("failed lost");
+});

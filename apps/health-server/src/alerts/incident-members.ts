@@ -35,6 +35,14 @@ export function selectAlerts(
     if (isGroupAlert(incident) && all.every((member) => requested.has(member.id) || isDone(member)))
       alerts.add(incident.id);
   }
+  // A notification that a failed repair has continued still shows the ID of its first alert.
+  for (const { id, kind, state } of open)
+    if (
+      kind === "repair_failed" &&
+      state === "firing" &&
+      byParent.get(id)?.some((own) => requested.has(own.id))
+    )
+      alerts.add(id);
   return { alerts: [...alerts], members };
 }
 

@@ -56,6 +56,10 @@ export function adviseOn(
     members.flatMap((member) => (member.state === "firing" ? member.id : [])),
   );
   const firing = alerts.filter((alert) => listed.has(alert.id));
+  // Their evidence says what automation has done.
+  const failedRepairs = new Set<string | null>(
+    firing.flatMap((each) => (each.kind === "repair_failed" ? each.id : [])),
+  );
   const ofGroups = alerts.filter(({ explainedBy, kind }) => listed.has(explainedBy) && kind === "node_down");
   // An alert's own text replaces what the recovery state says about its node.
   const explained = new Set(firing.flatMap(({ node, automation }) => (automation ? node : [])));
@@ -90,7 +94,10 @@ export function adviseOn(
         notification.since + notification.ageSeconds,
       ),
       ...automationLines(
-        firing.filter(({ node, automation }) => automation ?? !nodeStateOf(node ?? "", recovery).repair),
+        firing.filter(
+          ({ node, automation, explainedBy }) =>
+            !failedRepairs.has(explainedBy) && (automation ?? !nodeStateOf(node ?? "", recovery).repair),
+        ),
       ),
       ...repairTexts(affected.some(({ id }) => explained.has(id)) ? [] : affected, recovery),
       ...jobs.map((job) => `${capitalized(job)}.`),
