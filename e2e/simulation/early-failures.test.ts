@@ -94,15 +94,16 @@ describe("a node that crashes before its automatic drain", () => {
     expect(isClosed(text), text).toBe(false);
   });
 
-  test.each<[string, Step[], Partial<Setup>]>([
-    ["a pause", [step(0, "pause"), ...crash(), step(400, "resume")], {}],
-    [
-      "a new leader's suspension",
-      [...crash(), step(30, "crashLeader", { how: "killed", seconds: 20 }), step(500, "resume")],
-      { servers: 3 },
-    ],
-  ])("keeps its alert during %s, and is drained afterward", async (_, steps, setup) => {
-    const text = await run(steps, { ...act, ...setup });
+  test("is drained by a new leader", async () => {
+    const text = await run([...crash(), step(30, "crashLeader", { how: "killed", seconds: 20 })], {
+      ...act,
+      servers: 3,
+    });
+    expect([drains(text), isClosed(text)], text).toEqual([["drain"], false]);
+  });
+
+  test("keeps its alert during a pause, and is drained afterward", async () => {
+    const text = await run([step(0, "pause"), ...crash(), step(400, "resume")], act);
     expect(drains(text), text).toEqual(["drain"]);
     expect(drains(text.slice(text.indexOf("> resume"))), text).toEqual(["drain"]);
     expect(isClosed(text), text).toBe(false);

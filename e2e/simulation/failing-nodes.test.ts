@@ -53,15 +53,17 @@ test.each<[string, Step[], Partial<Setup>, string]>([
     { ...drains, servers: 3 },
     "failing nodes that were cleared",
   ],
-  [
-    "is reported again if an undrain came too early",
-    [...failing, step("drain", "undrain"), step(30, "runShortJobs")],
-    drains,
-    "failing nodes",
-  ],
 ])("a node that fails job after job %s", async (_, steps, setup, situation) => {
   const { exercised, timeline } = await run(steps, setup);
   expect([...exercised.keys()], timeline.join("\n")).toContain(`12 Scheduler monitoring: ${situation}`);
+});
+
+test("a node is drained again if its undrain came too early", async () => {
+  const { timeline } = await run([...failing, step("drain", "undrain"), step(30, "runShortJobs")], drains);
+  expect(
+    timeline.filter((line) => line.endsWith("  drain of gpu-a")),
+    timeline.join("\n"),
+  ).toHaveLength(2);
 });
 
 test.each<[string, Step[]]>([

@@ -28,7 +28,7 @@ test.each<[string, Step[], number, string[], Partial<Setup>?]>([
     "a failed validation across a leader crash",
     [{ after: 0, action: "failUnderLoad", node: 0 }, loseGpu, crash("validation")],
     200,
-    ["new gpu_lost"],
+    ["new repair_failed"],
   ],
   [
     "a missed deadline across two leader crashes",

@@ -230,7 +230,8 @@ test.each<[string, Step[], string[]]>([
   [
     "and a node loses a GPU",
     [failSwitch({ seconds: 1800 }), step(90, "loseGpu")],
-    [incident, "gpu_lost", drain, reboot, undrain],
+    // The validation waits for the port, so the repair stalls.
+    [incident, "gpu_lost", "gpu_lost", drain, reboot, undrain],
   ],
 ])("a rack's switch fails %s", async (_, steps, expected) => {
   const setup = { nodes: 20, recovery: { port_down: "repair", gpu_lost: "repair" } } as const;
