@@ -1,5 +1,5 @@
 import { type FaultKind, faultCatalog, HealthThresholds } from "@ringrift/protocol";
-import { alertAfterSeconds, sharedWindowSeconds } from "@ringrift/protocol/internal";
+import { alertAfterSeconds, conditionSeconds, sharedWindowSeconds } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { reportedSeconds } from "../apps/node-agent/src/own-delay.ts";
 import { crashLoopRestarts, productiveSeconds } from "../packages/jobs/src/restarts.ts";
@@ -11,6 +11,7 @@ import { machineCheckRules } from "../packages/kernel-log/src/core/host-rules/ma
 import { networkCardRules } from "../packages/kernel-log/src/core/host-rules/network-cards.ts";
 import { pcieRules } from "../packages/kernel-log/src/core/host-rules/pcie.ts";
 import { neededPrograms, weekSeconds } from "../packages/kernel-log/src/core/program-failures.ts";
+import { minLostNodes } from "../packages/orchestrator/src/alerts/capacity-limit.ts";
 import { minNodes, minShare } from "../packages/orchestrator/src/alerts/failure-domains.ts";
 import { leastAgents, togetherSeconds } from "../packages/orchestrator/src/alerts/stopped-together.ts";
 import { leastEqual, newerRatio } from "../packages/orchestrator/src/like-hosts/compare-hosts.ts";
@@ -20,6 +21,7 @@ import {
   noFullReportSeconds,
   notBackSeconds,
 } from "../packages/orchestrator/src/node-health.ts";
+import { defaultCapacityRules } from "../packages/orchestrator/src/rules/alert-rule.ts";
 import { leaderStaleSeconds } from "../packages/overview/src/state/latest-view.ts";
 import { bootSeconds } from "../packages/probe-kit/src/boot-grace.ts";
 import { recurrence } from "../packages/probe-kit/src/counter-history.ts";
@@ -153,7 +155,9 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
   agent_stopped: [lastReportSeconds],
   nodes_down_together: [leastAgents, togetherSeconds, sharedWindowSeconds, minShare],
   shared_fault: [minNodes, minShare, sharedWindowSeconds],
-  nodes_out_of_service: [leastAgents, minShare],
+  node_out_of_service: [conditionSeconds.stranded],
+  nodes_out_of_service: [defaultCapacityRules.criticalShare, minLostNodes],
+  validation_failed: [conditionSeconds.exposed],
   node_not_back: [notBackSeconds],
   node_differs: [leastEqual],
   node_outdated: [newerRatio, patienceSeconds.node_outdated, patienceSeconds.node_outdated],

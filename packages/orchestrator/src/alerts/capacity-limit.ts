@@ -3,7 +3,7 @@ import type { Alert } from "@ringrift/protocol";
 import { gpusOf } from "../node-health.ts";
 import type { AlertNode } from "./visibility.ts";
 
-const minNodes = 2;
+export const minLostNodes = 2;
 /** With a lower limit, each further node would page again. */
 const minLevelShare = 0.1;
 
@@ -30,7 +30,7 @@ export class CapacityLimit {
   }
 
   isCritical(nodes: readonly string[]): boolean {
-    return this.areAll(nodes) || (nodes.length >= minNodes && this.shareOf(nodes) > this.#share);
+    return this.areAll(nodes) || (nodes.length >= minLostNodes && this.shareOf(nodes) > this.#share);
   }
 
   /** Rises with each multiple of the limit. */
