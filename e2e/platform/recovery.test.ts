@@ -57,7 +57,9 @@ it("a person's word counts: a drain stays as it is, and a node that a person res
   await all.untilState("agent-4", ours);
   expect(await all.stateOf("agent-3")).toBe("drained|cooling");
   await all.slurm.ask("scontrol", "update", "nodename=agent-4", "state=resume");
-  expect((await eventOf("RECOVERY_FINISHED", "agent-4")).data.reason).toBe("Undrained manually.");
+  expect((await eventOf("RECOVERY_FINISHED", "agent-4")).data.reason).toBe(
+    "Undrained outside of automation.",
+  );
   expect((await eventOf("RECOVERY_ADVISED", "agent-4")).data.reason).toMatch(/^Not drained/);
   for (const server of all.cluster.servers)
     await expect

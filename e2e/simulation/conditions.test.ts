@@ -40,7 +40,18 @@ test.each<[string, Step[], string[], Partial<Setup>?]>([
     [loss, step(15, "acknowledgeNode"), step(5, "drain", { reason: "RMA" })],
     [],
   ],
-  ["a repair that elections keep from its reboot", [elections, loss], [lost], { servers: 3 }],
+  [
+    "a repair under a new leader",
+    [loss, step(5, "stopLeader", { seconds: 20 }), step(400, "resume")],
+    [],
+    { servers: 3 },
+  ],
+  [
+    "a repair that elections keep from its reboot",
+    [elections, loss, step(300, "resume")],
+    [lost],
+    { servers: 3 },
+  ],
   [
     "a drain that the scheduler prevents",
     [step(0, "schedulerOutage", { mode: "refuses", seconds: 170 }), loss],

@@ -7,6 +7,8 @@ import type { Guarantee, Verdicts } from "./guarantee.ts";
 import { alertsAbout, noticeSeconds, ObservedDurations } from "./observation.ts";
 
 const [warningSeconds, criticalSeconds, strandedSeconds] = [420, 300, 300];
+/** A page waits once for a new leader's reboot delay. */
+const rebootDelaySeconds = 720;
 const deliverySeconds = 70;
 /** A warning can join a notification that was just sent. */
 const updateSeconds = 300;
@@ -27,7 +29,7 @@ export const capacity: Guarantee = (world, verdicts) => {
     const isCovered = !hasAlert && now() - (reportedAt.get(host) ?? 0) < warningSeconds;
     if (seconds > warningSeconds && !isCovered) checkReported(world, host, seconds, alerts, verdicts);
     if (seconds > strandedSeconds + noticeSeconds && scheduler.hasManagedDrain(host))
-      checkStranded(host, alerts, verdicts);
+      checkStranded(world, host, seconds, alerts, verdicts);
   }
   return {
     onSample: ({ alerts }) => {
@@ -68,11 +70,21 @@ function checkReported(
     violated(`${host.id} is out of service, and no notification says so.`);
 }
 
-function checkStranded(host: Host, alerts: readonly AlertRow[], { exercised, violated }: Verdicts): void {
+function checkStranded(
+  { servers }: World,
+  host: Host,
+  seconds: number,
+  alerts: readonly AlertRow[],
+  { exercised, violated }: Verdicts,
+): void {
   exercised("stranded nodes", host);
   const own = alertsAbout(host, alerts).filter(({ quietSince }) => quietSince === undefined);
-  if (own.some(({ automation }) => automation?.isHandling))
-    violated(`${host.id} is stranded, but automation is said to be handling it.`);
+  const handled = own.filter(({ automation }) => automation?.isHandling);
+  if (handled.some(({ condition }) => condition === undefined))
+    violated(`${host.id} is stranded, but its alert does not say so.`);
+  const hasNewLeader = servers.crashes.length + servers.handovers.length > 0;
+  if (handled.length > 0 && (!hasNewLeader || seconds > rebootDelaySeconds + noticeSeconds))
+    violated(`${host.id} is stranded, but the pager is still waiting for automation.`);
 }
 
 function checkCritical(

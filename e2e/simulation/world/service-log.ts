@@ -1,7 +1,7 @@
 import { now } from "@ringrift/health-server/test-kit";
 import { manualRepairMark } from "@ringrift/protocol/internal";
 import type { Host } from "./host.ts";
-import type { World } from "./world.ts";
+import type { SimulatedScheduler } from "./scheduler.ts";
 
 /** The rules file lists it as planned. */
 export const plannedReason = "RMA 4711";
@@ -11,6 +11,11 @@ export interface Loss {
   readonly host: Host;
   readonly since: number;
   until: number | null;
+}
+
+interface World {
+  readonly hosts: readonly Host[];
+  readonly scheduler: SimulatedScheduler;
 }
 
 /** Which hosts are really out of service, and why. */

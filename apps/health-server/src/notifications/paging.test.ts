@@ -193,15 +193,17 @@ describe("an automatic repair", () => {
     expect(JSON.stringify(server.overview.alerts())).not.toContain("An operator has started a repair");
   });
 
-  it("drains under a new leader, and pages once the reboot has waited for 5 minutes", async () => {
-    const { server, sentTo } = await withLostGpu(repairs, 100);
-    await server.tick(10, 27);
+  it("waits for one new leader's reboot delay without paging, but not for repeated ones", async () => {
+    const { server, sentTo } = await withLostGpu(repairs, 10);
+    await server.tick(10, 50);
     expect([server.slurm.isDrained("gpu-1"), sentTo("pager")]).toEqual([true, []]);
-    await server.tick(10, 8);
-    expect(sentTo("pager")).toEqual([
-      expect.stringMatching(/not advanced for 5 min.*after a leader change/s),
-    ]);
     expect(server.overview.alerts()).toMatchObject([{ condition: { name: "stranded" } }]);
+    server.elect("server-2");
+    server.elect();
+    await server.tick(10, 25);
+    expect(sentTo("pager")).toEqual([
+      expect.stringMatching(/not advanced for over 5 min.*after a leader change/s),
+    ]);
   });
 
   it("that was announced but does not start is corrected for every receiver, once", async () => {

@@ -129,7 +129,9 @@ function escalated(
 ): Alert {
   const condition = conditionOf(alert, last, node, facts);
   const { state, seconds = 0 } = alert.observed ?? {};
-  const limit = state === "exposed" ? conditionSeconds.exposed : conditionSeconds.stranded;
+  const { maxIdleSeconds = 0 } = facts.service.stepOf(alert.node ?? "") ?? {};
+  const limit =
+    state === "exposed" ? conditionSeconds.exposed : Math.max(conditionSeconds.stranded, maxIdleSeconds);
   const isOverdue =
     alert.automation?.isHandling && state !== "advancing" && seconds >= limit && alert.goneSeconds === null;
   return {
@@ -166,7 +168,7 @@ function conditionOf(
 function overdue(isExposed: boolean, { text }: AlertAutomation): AlertAutomation {
   const problem = isExposed
     ? `Not drained. The automatic drain has not happened within ${durationText(conditionSeconds.exposed)}: the scheduler may not be responding, or the fault is intermittent.`
-    : `The automatic repair has not advanced for ${durationText(conditionSeconds.stranded)}. ${text}`;
+    : `The automatic repair has not advanced for over ${durationText(conditionSeconds.stranded)}. ${text}`;
   return { isHandling: false, text: clip(problem, 1000) };
 }
 

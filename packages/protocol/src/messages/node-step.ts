@@ -13,6 +13,8 @@ export const nodeStepSchema = z.object({
   resolves: z.array(z.string()),
   /** The node is observed to be emptying, saving evidence, booting or running its validation. */
   isAdvancing: z.boolean().optional(),
+  /** For how long the node may be idle before a page stops waiting, if that is longer than usual. */
+  maxIdleSeconds: z.number().optional(),
   /** An operator has drained it or started its repair. */
   isTakenOver: z.boolean().optional(),
   /** Earlier repairs did not last, so another reboot is not advised. */

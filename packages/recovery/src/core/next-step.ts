@@ -18,6 +18,9 @@ import { endsWithUndrain, type RecoveryNode } from "./node-signs.ts";
 import { isOpen, isTesting } from "./return-gate.ts";
 import type { RecoveryAlert } from "./shared-faults.ts";
 
+/** From the end of a delay until the node is observed to be booting. */
+const shutdownSeconds = 120;
+
 type Step = NonNullable<Decision["step"]>;
 
 /** The only place that decides what automation does with a node. The leader's tasks execute it, and alerts report it. */
@@ -119,8 +122,12 @@ function repairStep({ repair, due }: RepairProgress, node: RecoveryNode, facts: 
       action,
       hasRelapsed: veto?.hasRelapsed === true,
     };
+  // Every server upgrade delays the reboots. The idle clock outlasts elections, so repeated delays still page.
+  const delaySeconds = facts.limits.newLeaderSeconds + shutdownSeconds;
+  const isDelayed = step === "reboot" && facts.leadsForSeconds < delaySeconds;
   return {
     action,
+    ...(isDelayed && { maxIdleSeconds: delaySeconds }),
     reason: `An automatic repair is in progress. ${progress} ${stopText(node)}`,
     resolves: alerts.flatMap((alert) => (needsInspection(alert) ? [] : alert.id)),
   };
