@@ -104,7 +104,7 @@ function doneText(alerts: readonly AlertRow[], again: string): string {
     .filter(isGroupAlert)
     .some(({ id }) => alerts.some(({ explainedBy }) => explainedBy === id));
   return [
-    `Acknowledged${by === "" ? "" : ` by ${by}`} until resolved:`,
+    `Acknowledged${by === "" ? "" : ` by ${by}`} until resolved or worse:`,
     ...alerts.map(alertText),
     ...(hasMembers ? ["Acknowledging an incident covers its members only until it ends."] : []),
     `To undo: ringrift ack --undo ${again}`,

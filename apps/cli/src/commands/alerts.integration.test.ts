@@ -185,7 +185,7 @@ describe("ringrift ack", () => {
     expect(code).toBe(0);
     expect(asked.at(-1)?.body).toEqual({ by: "anna", reason: "on my way" });
     expect(stdout).toBe(
-      "Acknowledged by anna until resolved:\n  rack000001  cluster  20 nodes with rack=r12 are down\n  slow000001  gpu-2  GPU 2 is slow\nTo undo: ringrift ack --undo rack000001 slow000001\n",
+      "Acknowledged by anna until resolved or worse:\n  rack000001  cluster  20 nodes with rack=r12 are down\n  slow000001  gpu-2  GPU 2 is slow\nTo undo: ringrift ack --undo rack000001 slow000001\n",
     );
   });
 
