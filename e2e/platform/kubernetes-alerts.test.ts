@@ -13,6 +13,7 @@ const rules = `faults:
   node_out_of_service: { after: 3s }
   nodes_out_of_service: { after: 3s }
   gpu_lost: { recovery: act }
+capacity: { plannedReasons: "cordoned*" }
 `;
 const slowly = { timeout: 120_000, interval: 1000 };
 let kubernetes: Kubernetes;
@@ -58,14 +59,14 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-it("a NotReady node raises a warning, unless it is joining, leaving or cordoned", async () => {
+it("a NotReady node raises a warning, unless it is joining, leaving or cordoned for a planned reason", async () => {
   const taints = [{ key: "ToBeDeletedByClusterAutoscaler", effect: "NoSchedule" }];
   await kubernetes.ask("PATCH", path("scaled"), { spec: { taints } });
   await kubernetes.ask("PATCH", path("cordoned"), { spec: { unschedulable: true } });
   for (const id of ["scaled", "cordoned", "Broken"]) await setReady(id, false);
   await expect
     .poll(openAlerts, slowly)
-    .toEqual(["warning Broken: taken out of service by Kubernetes: NotReady (container runtime is down)"]);
+    .toEqual(["warning Broken: out of service in Kubernetes: NotReady (container runtime is down)"]);
   expect((await runCli(server, "node", "Broken")).output).toContain("kubectl describe node Broken");
   expect((await runCli(server, "check", "node", "Broken")).output).toContain("NODE WARNING");
 });
@@ -75,9 +76,11 @@ it("many NotReady nodes are one critical alert", async () => {
   await expect
     .poll(openAlerts, slowly)
     .toEqual([
-      expect.stringMatching(/^critical cluster: Kubernetes took 3 of 6 nodes out of service: NotReady/),
+      expect.stringMatching(/^critical cluster: 3 of 6 nodes out of service in Kubernetes: NotReady/),
     ]);
-  expect((await runCli(server, "check", "cluster")).output).toMatch(/CLUSTER CRITICAL.*Kubernetes took 3/);
+  expect((await runCli(server, "check", "cluster")).output).toMatch(
+    /CLUSTER CRITICAL.*3 of 6 nodes out of service/,
+  );
 });
 
 it("an API server that hangs raises an alert, resolves none, and is named by commands", async () => {
