@@ -191,12 +191,6 @@ export async function composeServer(
     audit: (record) => access.policy.audit?.(record),
     canSaveHistory: () => store.problem() === null,
   });
-  // Each evaluation is followed by the decisions about its alerts, which the next one reports.
-  overview.onDecision(() => {
-    if (!leader.term?.mayAct()) return;
-    recovery.decide();
-    requeues.publishRestarts();
-  });
   const roomBytes = (): number => budget.roomBytes;
   const usage = new ServerUsage({ ...shared, config, store: storage.usage, roomBytes });
   const notifier = notifications.start(overview, shared.rules);
@@ -217,6 +211,13 @@ export async function composeServer(
     mesh.sendReport({ ...full, storage: handover.report() });
   });
   addEvaluationTask(tasks, overview);
+  // Each evaluation is followed by the decisions about its alerts, which the next one reports.
+  const decisions = tasks.every("automation_steps", tickMs, () => {
+    if (!leader.term?.mayAct()) return;
+    requeues.publishRestarts();
+    recovery.decide();
+  });
+  overview.onDecision(decisions.runNow);
   const lastHour = startHistory({ storage, mesh, overview, budget, tasks });
   const features = {
     baselines,

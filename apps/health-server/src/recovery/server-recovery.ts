@@ -97,7 +97,14 @@ export class ServerRecovery {
 
   /** Decides each node's next step. The tasks execute it. */
   decide(): void {
-    this.#drains?.decide();
+    const { overview } = this.#parts;
+    try {
+      this.#drains?.decide();
+    } catch (error) {
+      // A page must not wait for a step that is no longer renewed.
+      overview.setRecovery({ ...overview.recovery(), steps: undefined }, []);
+      throw error;
+    }
   }
 
   #policyOf(kind: string, node: string = ""): RecoveryMode {
