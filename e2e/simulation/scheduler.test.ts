@@ -56,7 +56,7 @@ test.each<[string, Step[], string[], Partial<Setup>?]>([
   [
     "more removals after an acknowledgement",
     [remove(0, 3), { after: 350, action: "acknowledge", index: 0 }, remove(3, 4, 10)],
-    [`critical ${many}`, `critical ${many}`, `warning ${one}`],
+    [`critical ${many}`, `warning ${one}`, `critical ${many}`],
   ],
   [
     "a node that stays down after its crash",

@@ -10,14 +10,14 @@ const [warningSeconds, criticalSeconds, strandedSeconds] = [420, 300, 300];
 /** A page waits once for a new leader's reboot delay. */
 const rebootDelaySeconds = 720;
 const deliverySeconds = 70;
-/** A warning can join a notification that was just sent. */
-const updateSeconds = 300;
 
 /** Every node that is out of service without declared work is reported, a stranded one with its next step, and many of them page. */
 export const capacity: Guarantee = (world, verdicts) => {
   const { hosts, service, scheduler, operator } = world;
   const [idle, low] = [new ObservedDurations<Host>(world), new ObservedDurations<string>(world)];
-  const reportedAt = new Map<Host, number>();
+  const [reportedAt, notifiedAt] = [new Map<Host, number>(), new Map<Host, number>()];
+  /** When another alert last stood for the lost capacity. */
+  let coveredAt = 0;
   const isSilenced = (host: Host): boolean =>
     [undefined, "gpu_lost", "node_down"].some(
       (kind) => operator.silencedUntil(host, kind) > now() - noticeSeconds,
@@ -27,13 +27,18 @@ export const capacity: Guarantee = (world, verdicts) => {
     const hasAlert = alertsAbout(host, alerts).length > 0;
     if (hasAlert) reportedAt.set(host, now());
     const isCovered = !hasAlert && now() - (reportedAt.get(host) ?? 0) < warningSeconds;
-    if (seconds > warningSeconds && !isCovered) checkReported(world, host, seconds, alerts, verdicts);
+    const isMissing = seconds > warningSeconds && !isCovered && checkReported(world, host, alerts, verdicts);
+    if (!isMissing) notifiedAt.set(host, now());
+    if (now() - Math.max(notifiedAt.get(host) ?? 0, world.servers.leaderSince) > noticeSeconds)
+      verdicts.violated(`${host.id} is out of service, and no notification says so.`);
     if (seconds > strandedSeconds + noticeSeconds && scheduler.hasManagedDrain(host))
       checkStranded(world, host, seconds, alerts, verdicts);
   }
   return {
     onSample: ({ alerts }) => {
-      const members = hosts.filter(({ isMember, schedulerName }) => isMember && schedulerName !== null);
+      const members = hosts.filter(
+        ({ removedAt, schedulerName }) => now() - removedAt > noticeSeconds && schedulerName !== null,
+      );
       const lost = members.filter(
         (host) => service.isLost(host) && !service.isAdvancing(host) && !isSilenced(host),
       );
@@ -46,28 +51,27 @@ export const capacity: Guarantee = (world, verdicts) => {
         .values();
       if (alerts === null || now() < world.servers.leaderSince) return;
       for (const [host, seconds] of durations) checkNode(host, seconds, alerts);
-      if (lowSeconds > criticalSeconds + noticeSeconds)
-        checkCritical(world, empty, lowSeconds, alerts, verdicts);
+      const isCovered = alerts.some((alert) => standsFor(alert, empty, alerts));
+      if (isCovered) coveredAt = now();
+      const seconds = Math.min(lowSeconds, isCovered ? lowSeconds : now() - coveredAt);
+      if (seconds > criticalSeconds + noticeSeconds) checkCritical(world, empty, seconds, alerts, verdicts);
     },
   };
 };
 
+/** @returns whether its notification is missing */
 function checkReported(
-  { receivers, scheduler }: World,
+  { receivers: [chat], scheduler }: World,
   host: Host,
-  seconds: number,
   alerts: readonly AlertRow[],
   { exercised, violated }: Verdicts,
-): void {
+): boolean {
   exercised(`nodes out of service (${scheduler.originOf(host) ?? "down"})`, host);
   const own = alertsAbout(host, alerts);
-  const [chat] = receivers;
   if (own.length === 0) violated(`${host.id} is out of service without an alert.`);
   if (own.some(({ acknowledged }) => acknowledged) || now() - (chat?.outage.until ?? 0) < warningSeconds)
-    return;
-  const isOpen = chat?.open.some(({ text }) => mentions(text, host) || text.includes(" cluster:"));
-  if (!isOpen && seconds > warningSeconds + (chat?.open.length ? updateSeconds : 0))
-    violated(`${host.id} is out of service, and no notification says so.`);
+    return false;
+  return !chat?.open.some(({ text }) => mentions(text, host) || text.includes(" cluster:"));
 }
 
 function checkStranded(
@@ -87,6 +91,14 @@ function checkStranded(
     violated(`${host.id} is stranded, but the pager is still waiting for automation.`);
 }
 
+/** Whether an existing critical alert, or its notification, is about several of the nodes, or the only one. */
+function standsFor(alert: AlertRow, lost: readonly Host[], alerts: readonly AlertRow[]): boolean {
+  if (alert.state !== "firing" || alert.severity !== "critical" || alert.kind === "nodes_out_of_service")
+    return false;
+  const { length } = lost.filter((host) => alertsAbout(host, alerts).includes(alert));
+  return alert.condition?.name === "capacity" || (length > 0 && length >= Math.min(2, lost.length));
+}
+
 function checkCritical(
   { pager }: World,
   lost: readonly Host[],
@@ -95,15 +107,11 @@ function checkCritical(
   { exercised, violated }: Verdicts,
 ): void {
   exercised("low capacity", lost[0]);
-  const standsForMany = (incident: AlertRow): boolean =>
-    lost.filter((host) => alertsAbout(host, alerts).includes(incident)).length >= 2;
-  const critical = alerts.filter(({ state, severity }) => state === "firing" && severity === "critical");
-  const alert = critical.find(
-    (each) =>
-      each.kind === "nodes_out_of_service" || each.condition?.name === "capacity" || standsForMany(each),
-  );
+  const alert =
+    alerts.find(({ kind, state }) => kind === "nodes_out_of_service" && state === "firing") ??
+    alerts.find((each) => standsFor(each, lost, alerts));
   if (alert === undefined) violated(`${lost.length} nodes are out of service without a critical alert.`);
-  else if (!lost.some((host) => mentions(`${alert.evidence} ${alert.condition?.text}`, host)))
+  else if (!lost.some((host) => mentions(`${alert.node} ${alert.evidence} ${alert.condition?.text}`, host)))
     violated(`"${alert.summary}" names none of the nodes.`);
   else if (
     !alert.acknowledged &&

@@ -113,11 +113,14 @@ function observeCapacity(
   const { capacitySeconds, capacityLevel = 0 } = last?.observed ?? {};
   if (loss === undefined)
     return service.readings.some(({ state }) => state === "listed") ? { capacitySeconds: undefined } : {};
-  if (kind !== "nodes_out_of_service")
-    return { capacitySeconds: capacitySeconds === undefined ? 0 : capacitySeconds + elapsedSeconds };
-  return {
-    capacityLevel: state === "firing" && last?.told ? Math.max(capacityLevel, loss.level) : loss.level,
-  };
+  const seconds = capacitySeconds === undefined ? 0 : capacitySeconds + elapsedSeconds;
+  if (kind !== "nodes_out_of_service") return { capacitySeconds: seconds };
+  if (state !== "firing" || !last?.told) return { capacityLevel: loss.level };
+  // A further loss must last as long as the first.
+  if (loss.level <= capacityLevel) return { capacitySeconds: undefined };
+  return seconds < conditionSeconds.capacity
+    ? { capacitySeconds: seconds }
+    : { capacitySeconds: undefined, capacityLevel: loss.level };
 }
 
 /** The alert with its condition. Automation does not count as handling a node that is exposed or idle. */

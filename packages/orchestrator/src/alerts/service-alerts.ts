@@ -33,6 +33,8 @@ interface Member extends Unavailable {
   readonly alert: Alert | undefined;
   /** Another alert that says why it cannot run jobs. */
   readonly cause: Alert | undefined;
+  /** The alert that stands for the cause. */
+  readonly root: Alert | undefined;
 }
 
 /** An alert whose nodes exceed the capacity limit. */
@@ -155,6 +157,7 @@ export class ServiceAlerts {
     );
     const open = this.#before.filter(({ state }) => state !== "resolved");
     const byNode = Map.groupBy(open, ({ node }) => node);
+    const byId = new Map(open.map((alert) => [alert.id, alert]));
     const all = agents.flatMap((node) => this.#states.of(node, scheduler) ?? []);
     const members = all.flatMap((each): Member | [] => {
       const own = byNode.get(each.node) ?? [];
@@ -162,8 +165,13 @@ export class ServiceAlerts {
         ({ kind, subject }) => kind === "node_out_of_service" && subject.endsWith(scheduler),
       );
       const causes = own.filter(explainsRemoval);
-      const cause = causes.find(({ severity }) => severity === "critical") ?? causes[0];
-      return each.isPlanned ? [] : { ...each, alert, cause };
+      // An incident of several nodes stands for more of the lost capacity than a node's own alert.
+      const cause =
+        causes.find((each) => rootOf(each, byId).node === null) ??
+        causes.find(({ severity }) => severity === "critical") ??
+        causes[0];
+      const root = cause && rootOf(cause, byId);
+      return each.isPlanned ? [] : { ...each, alert, cause, root };
     });
     this.#members.push(...members);
     const isSilenced = ({ node, cause }: Member): boolean =>
@@ -193,11 +201,9 @@ export class ServiceAlerts {
       gpus.areAll(ids(members), planned) &&
       (group !== undefined || members.some(({ alert, cause }) => (cause ?? alert)?.state !== "firing"));
     // An incident that exceeds the limit by itself is escalated instead.
-    const byId = new Map(this.#before.map((alert) => [alert.id, alert]));
-    const rootFor = ({ cause }: Member): Alert | undefined => cause && rootOf(cause, byId);
-    const incidents = Map.groupBy(lost, (member) => rootFor(member)?.notification ?? rootFor(member)?.id);
-    const rest = [...incidents].flatMap(([incident, members]) => {
-      const root = incident === undefined ? undefined : members[0] && rootFor(members[0]);
+    const incidents = Map.groupBy(lost, ({ root }) => root?.notification ?? root?.id);
+    const rest = [...incidents.values()].flatMap((members) => {
+      const root = members[0]?.root;
       if (root === undefined || group?.state === "firing" || !gpus.isCritical(ids(members))) return members;
       this.losses.set(root.id, lossOf(members));
       return [];

@@ -55,7 +55,7 @@ const observationSchema = z.object({
   wasContained: z.boolean().optional(),
   /** The time of the acknowledgement that existed when the state began. */
   earlierAck: z.number().optional(),
-  /** For how long its nodes alone have exceeded the capacity limit. */
+  /** For how long its nodes have exceeded the capacity limit, or `capacityLevel`. */
   capacitySeconds: z.number().optional(),
   /** The most multiples of the capacity limit that were out of service. */
   capacityLevel: z.number().optional(),
