@@ -70,9 +70,10 @@ function observeNode(
   alert: Alert,
   node: AlertNode | undefined,
   before: Alert | undefined,
-  { service, acknowledgedAt }: ConditionFacts,
+  facts: ConditionFacts,
   elapsedSeconds: number,
 ): AlertObservation {
+  const { service } = facts;
   if (
     node?.role !== "agent" ||
     isDrill(alert) ||
@@ -89,7 +90,7 @@ function observeNode(
     return { seconds: (last.seconds ?? 0) + (alert.goneSeconds === null ? elapsedSeconds : 0) };
   // The end of an automatic repair is notified as such.
   const wasContained = state === "exposed" && last?.state !== undefined && !before?.automation?.isHandling;
-  return { state, seconds: 0, wasContained, earlierAck: acknowledgedAt(alert.id) };
+  return { state, seconds: 0, wasContained, earlierAck: coveringAck(alert, facts) };
 }
 
 /** An alert of several GPUs continues if one recovers and another fails. */
@@ -185,10 +186,15 @@ function strandedCondition(node: string): Alert["condition"] {
   return { name: "stranded", text };
 }
 
+/** When the alert or its cause was last acknowledged. */
+function coveringAck({ id, explainedBy }: Alert, { acknowledgedAt }: ConditionFacts): number | undefined {
+  return Math.max(acknowledgedAt(id) ?? 0, acknowledgedAt(explainedBy ?? "") ?? 0) || undefined;
+}
+
 /** An acknowledgement covers only the state in which it was given. */
-function hasWorsened(alert: Alert, last: Alert, { service, acknowledgedAt }: ConditionFacts): boolean {
+function hasWorsened(alert: Alert, last: Alert, facts: ConditionFacts): boolean {
   const { wasContained, earlierAck, capacityLevel = 0, gpus = [] } = alert.observed ?? {};
-  const ack = acknowledgedAt(alert.id);
+  const ack = coveringAck(alert, facts);
   const isAcknowledged = ack !== undefined && ack !== last.observed?.lapsedAck;
   const hasOtherGpu = gpus.length > (last.observed?.gpus ?? gpus).length;
   // More GPUs at once are notified by the ordinary rules, and get a new alert after an acknowledgement.
@@ -201,6 +207,6 @@ function hasWorsened(alert: Alert, last: Alert, { service, acknowledgedAt }: Con
   const isAbandoned =
     last.automation?.isHandling === true &&
     !alert.automation?.isHandling &&
-    !service.stepOf(alert.node ?? "")?.isTakenOver;
+    !facts.service.stepOf(alert.node ?? "")?.isTakenOver;
   return isAbandoned || (alert.severity === "critical" && last.severity !== "critical");
 }
