@@ -19,6 +19,22 @@ const [lost, failed] = ["new critical gpu_lost", "new critical repair_failed"];
 
 test.each<[string, Step[], string[], Partial<Setup>?]>([
   ["a repair", [loss], []],
+  [
+    "a failed repair whose node is drained manually and then resumed",
+    [broken, loss, step(400, "drain", { reason: "RMA" }), step(200, "resumeNodes")],
+    [failed, "grown critical repair_failed"],
+  ],
+  [
+    "a failed repair that is acknowledged after its node was resumed",
+    [broken, loss, step(400, "resumeNodes"), step(60, "acknowledgeNode")],
+    [failed],
+  ],
+  ["a failed manual repair", [broken, step(0, "repair")], []],
+  [
+    "a failed manual repair whose node is resumed",
+    [broken, step(0, "repair"), step(400, "resumeNodes")],
+    [failed],
+  ],
   ["a repair that fails", [broken, loss], [failed]],
   [
     "a repair that fails after an acknowledgement",

@@ -221,7 +221,12 @@ function close(
   now: number,
 ): Repair {
   const validation = node && validationOf(repair, node);
-  if (node && validation && (drain === undefined ? isValidated(repair, node) : isDoneInPlace(repair, node))) {
+  const isTakenOver = repair.state === "failed" && !repair.manual && drain?.alert === null;
+  if (
+    node &&
+    validation &&
+    (drain === undefined || isTakenOver ? isValidated(repair, node) : isDoneInPlace(repair, node))
+  ) {
     const kept = `The earlier drain stays in place. To end it, run: ringrift undrain ${shellWord(node.id)}`;
     const undrain = drain
       ? ({ state: "skipped", detail: kept } as const)
@@ -236,9 +241,11 @@ function close(
     });
     return { ...repair, state: "completed", isPaused: undefined, steps };
   }
-  // Resuming the node does not fix it.
+  // Neither resuming the node nor draining it again fixes it.
   if (repair.state === "failed")
-    return drain === undefined && node && mayBeFaulty(node) ? repair : { ...repair, state: "canceled" };
+    return (drain === undefined || isTakenOver) && node && mayBeFaulty(node)
+      ? repair
+      : { ...repair, state: "canceled" };
   const change =
     drain === undefined
       ? "The node was undrained."
