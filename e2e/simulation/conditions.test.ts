@@ -35,6 +35,11 @@ test.each<[string, Step[], string[], Partial<Setup>?]>([
     [broken, step(0, "repair"), step(400, "resumeNodes")],
     [failed],
   ],
+  [
+    "a repair that waits for a silence",
+    [step(0, "silence", { by: "node", seconds: 420 }), loss, step(400, "resume")],
+    [],
+  ],
   ["a repair that fails", [broken, loss], [failed]],
   [
     "a repair that fails after an acknowledgement",
@@ -100,4 +105,13 @@ test.each<[string, Step[], string[], Partial<Setup>?]>([
   });
   const pages = timeline.flatMap((line) => /pager \((\w+)\): (\w+ \w+)/.exec(line)?.slice(1).join(" ") ?? []);
   expect({ violation, pages }, timeline.join("\n")).toEqual({ violation: null, pages: expected });
+});
+
+test("a repair reboots its node only after a maintenance reservation, and pages nobody", async () => {
+  const steps = [step(0, "reserveNodes", { seconds: 500 }), loss];
+  const { violation, timeline } = await runScenario({ setup: cluster, steps, tailSeconds: 900 });
+  const timeOf = (text: string): number =>
+    Number.parseFloat(timeline.find((line) => line.includes(text)) ?? "");
+  expect([violation, timeOf("pager (")], timeline.join("\n")).toEqual([null, Number.NaN]);
+  expect(timeOf("reboot of") - timeOf("reserveNodes")).toBeGreaterThan(500);
 });

@@ -173,8 +173,8 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     edits: [
       [
         "orchestrator/src/alerts/service-states.ts",
-        "entry?.isPlanned === true || isListed",
-        'reason !== "Prolog error"',
+        ": entry?.isPlanned === true || isListed",
+        ': reason !== "Prolog error"',
       ],
     ],
   },

@@ -44,14 +44,14 @@ export class ServiceLog {
   /** Out of service without declared work. Silences and retirement are left to the caller. */
   isLost(host: Host): boolean {
     const { scheduler } = this.#world;
-    if (!scheduler.isOutOfService(host)) return false;
+    if (!scheduler.isOutOfService(host) || scheduler.reserved.has(host)) return false;
     if (scheduler.hasManagedDrain(host)) return true;
     const { reason = "" } = scheduler.drainOf(host) ?? {};
     const isDeclared =
       scheduler.originOf(host) === "operator" ||
       reason === plannedReason ||
       reason.startsWith(manualRepairMark);
-    return !isDeclared && !scheduler.reserved.has(host) && !scheduler.leaving.has(host);
+    return !isDeclared && !scheduler.leaving.has(host);
   }
 
   /** It is rebooting on request, or emptying or being tested for a repair. */

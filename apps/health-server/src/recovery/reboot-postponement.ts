@@ -1,9 +1,12 @@
 import { labelsOf, silenceOf } from "@ringrift/orchestrator/internal";
 import type { ClusterReader } from "@ringrift/overview/internal";
 
-/** Why a node's automatic reboot must wait: a silence covers the whole node, or the silences are unknown. */
+/** Why a node's automatic reboot must wait: its scheduler shows planned work, a silence covers the whole node, or the silences are unknown. */
 export function rebootPostponement(node: string, overview: ClusterReader): string | null {
   if (!overview.areDecisionsCurrent()) return "Waiting for the servers to confirm the current silences.";
+  const listed = overview.recovery().readings?.flatMap(({ nodes }) => nodes?.outOfService ?? []);
+  if (listed?.some((each) => each.node === node && each.isPlanned))
+    return "The node is in a maintenance reservation, or is being powered down. The repair continues afterward.";
   const health = overview.orchestrator.getNodeHealth(node);
   const { silences } = overview.operatorDecisions();
   // Only a silence of every kind matches the empty kind.

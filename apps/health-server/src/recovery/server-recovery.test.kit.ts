@@ -32,7 +32,14 @@ export class RecoveryServer extends ScriptedLeader {
         const names = await server.slurm.nodeNames();
         const inService = await server.slurm.inService(names);
         const others = names.filter((name) => !inService.includes(name));
-        return { inService, outOfService: others.map((node) => ({ node, reason: "", isPlanned: true })) };
+        return {
+          inService,
+          outOfService: others.map((node) => ({
+            node,
+            reason: "",
+            isPlanned: !server.overview.recovery().drains.some((drain) => drain.node === node && drain.alert),
+          })),
+        };
       },
       rebootWarnings: async () => [{ problem: "No RebootProgram.", nextStep: "Set it." }],
       restartWarnings: async () => [{ setting: "MinJobAge", problem: "Too short.", nextStep: "Raise it." }],

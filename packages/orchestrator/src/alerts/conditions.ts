@@ -19,6 +19,7 @@ export interface ConditionFacts {
   readonly nodes: readonly AlertNode[];
   readonly service: ServiceStates;
   readonly losses?: ReadonlyMap<string, CapacityLoss> | undefined;
+  readonly isSilenced?: (node: string, kind: string) => boolean;
   /** When the alert was acknowledged, as a Unix timestamp. */
   acknowledgedAt(id: string): number | undefined;
 }
@@ -86,6 +87,9 @@ function observeNode(
   const isUnread = service.readings.length === 0 && last?.state !== undefined && !service.stepOf(node.id);
   const unlisted = isUnread && last.state !== "exposed" ? "idle" : "exposed";
   const state = out === undefined ? unlisted : out.isAdvancing ? "advancing" : "idle";
+  // Declared work delays a repair on purpose. Only a silence of the whole node matches the empty kind.
+  if (state === "idle" && state === last?.state && (out?.isPlanned || facts.isSilenced?.(node.id, "")))
+    return { seconds: 0 };
   if (state === last?.state)
     return { seconds: (last.seconds ?? 0) + (alert.goneSeconds === null ? elapsedSeconds : 0) };
   // The end of an automatic repair is notified as such.

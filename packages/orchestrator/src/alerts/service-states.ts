@@ -105,7 +105,10 @@ export class ServiceStates {
       node: id,
       scheduler,
       reason,
-      isPlanned: !isManaged && (entry?.isPlanned === true || isListed),
+      // The drain of a manual repair is an operator's, but it is meant to end.
+      isPlanned: isManaged
+        ? !drain.manualRepair && entry?.isPlanned === true
+        : entry?.isPlanned === true || isListed,
       isAdvancing: step?.isAdvancing === true || (entry?.isRebooting === true && (isBusy || isBooting)),
       isBusy,
       step: isManaged || drain?.manualRepair ? (step ?? { reason: "" }) : undefined,

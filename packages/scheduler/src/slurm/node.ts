@@ -126,7 +126,10 @@ export function outOfService(node: SlurmNode): OutOfService {
   const { reason } = readReason(node.reason, "");
   return {
     node: node.name,
-    reason: (reason !== "none" && reason) || (downState(node) ?? "no reason given"),
+    reason:
+      (reason !== "none" && reason) ||
+      (downState(node) ??
+        (hasState(node, "MAINT", "MAINTENANCE") ? "maintenance reservation" : "no reason given")),
     isPlanned: isScheduled || isLeaving(node) || isManualReason(node.reason),
     isRebooting: hasPendingReboot(node),
     isBusy: hasState(node, "ALLOCATED", "MIXED") && !isUnresponsive(node),
