@@ -22,7 +22,10 @@ export function lostCapacity({ counts, recovery }: LeaderView, alerts: readonly 
   // Slurm can have drained a faulty node by itself.
   const manual = drains.filter(({ node, alert }) => alert === null && !faulty.has(node));
   const handled = new Set(open.filter((row) => row.acknowledged ?? row.silenced).map(({ node }) => node));
-  const isAfterMaintenance = ({ since }: Drain): boolean =>
+  const muted = new Set<string | null>(
+    open.flatMap((row) => ((row.acknowledged ?? row.silenced) ? row.id : [])),
+  );
+  const isAfterMaintenance = ({ since }: Pick<Drain, "since">): boolean =>
     manual.every((drain) => (drain.since ?? 0) <= (since ?? 0));
   const counted = (count: number, text: string): string[] => (count === 0 ? [] : [`${count} ${text}`]);
   return {
@@ -31,9 +34,9 @@ export function lostCapacity({ counts, recovery }: LeaderView, alerts: readonly 
       ...counted(automatic.length, "drained for faults"),
       ...counted(removed.size, "out of service in the scheduler"),
     ],
-    // Once it fires, the alert of the scheduler's removals decides.
     isCritical:
-      removals.some((row) => row.state === "pending" && row.explainedBy === null && !handled.has(row.node)) ||
-      automatic.some((drain) => !handled.has(drain.node) && isAfterMaintenance(drain)),
+      removals.some(
+        (row) => !handled.has(row.node) && !muted.has(row.explainedBy) && isAfterMaintenance(row),
+      ) || automatic.some((drain) => !handled.has(drain.node) && isAfterMaintenance(drain)),
   };
 }
