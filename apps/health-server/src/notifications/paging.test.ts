@@ -202,7 +202,9 @@ describe("an automatic repair", () => {
     server.elect();
     await server.tick(10, 25);
     expect(sentTo("pager")).toEqual([
-      expect.stringMatching(/not advanced for over 5 min.*after a leader change/s),
+      expect.stringMatching(
+        /stalled.*after a leader change.*not advanced for over 5 min.*\$ ringrift repair gpu-1/s,
+      ),
     ]);
   });
 

@@ -15,6 +15,11 @@ import type { CapacityLoss } from "./service-alerts.ts";
 import type { ServiceStates } from "./service-states.ts";
 import type { AlertNode } from "./visibility.ts";
 
+const strandedCondition: Alert["condition"] = {
+  name: "stranded",
+  text: `The node is stranded: it is drained, and nothing has worked on it for ${durationText(conditionSeconds.stranded)}.`,
+};
+
 export interface ConditionFacts {
   readonly nodes: readonly AlertNode[];
   readonly service: ServiceStates;
@@ -146,7 +151,7 @@ function escalated(
     ...alert,
     condition,
     severity: condition === undefined || condition.name === "stranded" ? alert.severity : "critical",
-    ...(isOverdue && alert.automation && { automation: overdue(state === "exposed", alert.automation) }),
+    ...(isOverdue && { automation: overdue(state === "exposed") }),
   };
 }
 
@@ -158,7 +163,7 @@ function conditionOf(
 ): Alert["condition"] {
   const { state, seconds = 0, capacitySeconds = 0 } = alert.observed ?? {};
   const out = node && service.of(node);
-  const stranded = out?.step && !out.isAdvancing ? strandedCondition(out.node) : undefined;
+  const stranded = out?.step && !out.isAdvancing ? strandedCondition : undefined;
   // Its own delay is the clock.
   if (alert.kind === "node_out_of_service") return stranded;
   if (alert.state !== "firing" || alert.goneSeconds !== null) return undefined;
@@ -173,21 +178,16 @@ function conditionOf(
   return state === "idle" && seconds >= conditionSeconds.stranded ? stranded : undefined;
 }
 
-function overdue(isExposed: boolean, { text }: AlertAutomation): AlertAutomation {
+function overdue(isExposed: boolean): AlertAutomation {
   const problem = isExposed
     ? `Not drained. The automatic drain has not happened within ${durationText(conditionSeconds.exposed)}: the scheduler may not be responding, or the fault is intermittent.`
-    : `The automatic repair has not advanced for over ${durationText(conditionSeconds.stranded)}. ${text}`;
-  return { isHandling: false, text: clip(problem, 1000) };
+    : `The automatic repair has not advanced for over ${durationText(conditionSeconds.stranded)}.`;
+  return { isHandling: false, text: problem };
 }
 
 function exposedCondition(node: string): Alert["condition"] {
   const text = `The node is faulty, and has been able to receive jobs for over ${durationText(conditionSeconds.exposed)}. To drain it: ringrift drain ${shellWord(node)} --reason fault`;
   return { name: "exposed", text };
-}
-
-function strandedCondition(node: string): Alert["condition"] {
-  const text = `The node is stranded: it is drained, and nothing has worked on it for ${durationText(conditionSeconds.stranded)}. For its next step: ringrift node ${shellWord(node)}`;
-  return { name: "stranded", text };
 }
 
 /** When the alert or its cause was last acknowledged. */

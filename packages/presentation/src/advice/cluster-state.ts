@@ -9,7 +9,7 @@ import {
 } from "@ringrift/protocol/internal";
 
 export type KnownAlert = Fault &
-  Pick<AlertRow, "id" | "node" | "state" | "explainedBy" | "automation" | "recurrence">;
+  Pick<AlertRow, "id" | "node" | "state" | "explainedBy" | "automation" | "condition" | "recurrence">;
 
 /** What the planner knows about the cluster. An absent part is unknown. */
 export interface ClusterState

@@ -1,11 +1,13 @@
 // core: pure
 import type { AdviceStep, Alert, Fault, Scheduler } from "@ringrift/protocol";
 import {
+  advise,
   drainCommand,
   isSharedFault,
   jobOfSubject,
   jobText,
   type RemedyStep,
+  type Repair,
   repairStepLabels,
   shellWord,
 } from "@ringrift/protocol/internal";
@@ -63,7 +65,7 @@ export function repairStep({ nodes: [node], isGroup }: Target): AdviceStep[] {
       type: "repair",
       text:
         node.repair !== undefined
-          ? "To continue it now:"
+          ? "Continue the repair now:"
           : isGroup
             ? `Repair one node first, in case the cause is shared. This ${steps}`
             : text,
@@ -85,6 +87,23 @@ export function repairProgress(repairing: readonly NodeState[], { nodes, isGroup
   const running = repairing.filter(({ repair }) => !repair?.isPaused).map(({ id }) => id);
   if (running.length === nodes.length) return note("A repair is in progress on all of these nodes.");
   return note(`A repair is in progress on ${listText(running)}. The next steps apply to the other nodes.`);
+}
+
+/** For one node whose repair is running, but not advancing. */
+export function stalledRepairSteps({ steps }: Repair, target: Target): AdviceStep[] {
+  const { step = "drain", state, detail = "" } = steps.at(-1) ?? {};
+  const stall =
+    `The repair has stalled at this step: ${repairStepLabels[step].toLowerCase()}. ${detail}`.trim();
+  const next =
+    step !== "reboot"
+      ? advise.task("Clear what it is waiting for. To stop it instead, run `ringrift repair --cancel NODE`.")
+      : advise.task(
+          "Find out why the node has not rebooted, or reboot it yourself. The repair then continues.",
+        );
+  return [
+    { type: "note", text: stall, command: null },
+    ...(step === "reboot" && state === "waiting" ? repairStep(target) : [filledStep(next, target)]),
+  ];
 }
 
 /** A step of a remedy with its placeholders filled in. A command that would be incomplete is only mentioned. */

@@ -30,6 +30,7 @@ import {
   listText,
   repairProgress,
   repairStep,
+  stalledRepairSteps,
   type Target,
 } from "./node-steps.ts";
 
@@ -96,6 +97,9 @@ function stepsFor(target: Target): AdviceStep[] {
     if (isPlanned) return [{ type: "wait", text: "Wait for the automatic repair.", command: null }];
     return manualSteps(remedy, target);
   }
+  const [first] = repairing;
+  const isStalled = !target.isGroup && alerts[0]?.condition?.name === "stranded" && !first?.repair?.isPaused;
+  if (isStalled && first?.repair) return stalledRepairSteps(first.repair, target);
   const progress = repairProgress(repairing, target);
   const others = nodes.filter((node) => !isCovered(node));
   if (others.length > 0) return [progress, ...manualSteps(remedy, { ...target, nodes: others })];
@@ -226,5 +230,6 @@ function returnSteps(steps: Remedy, own: Remedy, { nodes: [node], isGroup, clust
   if (node?.scheduler === undefined || isGroup || cluster.remedies === undefined) return [];
   const isHeld = node.faults.some(({ kind }) => kind === "inspection_required");
   if (isHeld || (node.drain !== undefined && isManagedDrain(node.drain))) return [];
-  return steps.filter((step) => !own.some(({ type }) => type === step.type));
+  // Nothing follows a remedy's own undrain.
+  return steps.filter((step) => !own.some(({ type }) => type === step.type || type === "undrain"));
 }
