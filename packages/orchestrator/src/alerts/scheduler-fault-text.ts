@@ -90,10 +90,10 @@ export function capacityFault(
   lost: readonly Unavailable[],
   total: number,
 ): OpenFault {
-  const reasons = [...new Set(lost.map(({ reason }) => reason))].sort().join("; ");
+  const reasons = [...new Set(lost.map(({ reason }) => reason))].sort();
   const share = `${lost.length} of ${total} ${total === 1 ? "node" : "nodes"}`;
-  const summary = `${share} out of service in ${schedulerNames[scheduler]}: ${reasons}`;
-  const evidence = `Out of service: ${nodeList(lost.map(({ node }) => node))}`;
+  const summary = `${share} out of service in ${schedulerNames[scheduler]}${reasons.length === 1 ? `: ${reasons[0]}` : ""}`;
+  const evidence = `Out of service: ${nodeList(lost.map(({ node }) => node))}${reasons.length === 1 ? "" : `. Reasons: ${reasons.join("; ")}`}`;
   const more = { evidence, remedy: [...remedies[scheduler].group, declare] };
   return { ...createFault("nodes_out_of_service", subject, summary, more), ageSeconds: 0 };
 }

@@ -55,6 +55,6 @@ function automationOf(
   if (step !== undefined)
     return step.resolves.length > 0 ? uncovered : { isHandling: false, text: step.reason };
   if (policy === "advise" && facts.isSettled) return undefined;
-  const text = "The leader has not decided yet whether to drain the node.";
-  return last?.automation ?? { isHandling: policy === "repair", text };
+  const text = "The leader has not decided yet what to do with the node.";
+  return last?.automation ?? { isHandling: policy === "repair" && !facts.service.isOut(node), text };
 }

@@ -48,7 +48,8 @@ function ofPast(
       "person",
       `It was undrained outside of automation, which suspends automatic draining for ${durationText(personSeconds)}`,
     );
-  if (fault.ageSeconds >= agoSeconds) return brake("old_fault", "The fault predates the node's last repair");
+  if (fault.ageSeconds >= agoSeconds)
+    return brake("old_fault", "The fault predates the node's last return to service");
   return null;
 }
 
