@@ -176,7 +176,9 @@ describe("without a usable node", () => {
   const removal = {
     ...createFault("node_out_of_service", "scheduler:slurm", "taken out of service"),
     ...{ id: "x", node: "b", state: "pending", explainedBy: null, acknowledged: null, silenced: null },
+    since: 2,
   } as AlertRow;
+  const firing = { ...removal, state: "firing" } as AlertRow;
   const silenced = { ...removal, silenced: { id: "s" } } as AlertRow;
 
   it.each([
@@ -184,6 +186,8 @@ describe("without a usable node", () => {
     [[drain("a", 1), drain("b", 2, "x")], [], "critical", "1 drained for planned work, 1 drained for faults"],
     [[drain("a", 3), drain("b", 2, "x")], [], "ok", "1 drained for planned work, 1 drained for faults"],
     [[drain("a", 1)], [removal], "critical", "1 drained for planned work, 1 out of service in the scheduler"],
+    [[drain("a", 1)], [firing], "critical", "1 drained for planned work, 1 out of service in the scheduler"],
+    [[drain("a", 3)], [firing], "ok", "1 drained for planned work, 1 out of service in the scheduler"],
     [[drain("a", 1)], [silenced], "ok", "1 drained for planned work, 1 out of service in the scheduler"],
   ])(
     "states the cause, and is critical unless the last node left as planned (%#)",
