@@ -85,7 +85,7 @@ export class ServiceStates {
 
   /** Undefined for a node that is not known to be out of service. @param only Ignores the other scheduler. */
   of(node: AlertNode, only?: Scheduler): Unavailable | undefined {
-    const { id, link, lastSeenSeconds, jobs } = node;
+    const { id, jobs } = node;
     const drain = this.#drains.get(id);
     const [scheduler = only ?? drain?.scheduler, listing] =
       [...this.#listings].find(([name, { out }]) => (only ?? name) === name && out.has(id)) ?? [];
@@ -94,12 +94,7 @@ export class ServiceStates {
       return undefined;
     const reason = entry?.reason ?? drain?.reason ?? "";
     const isManaged = drain !== undefined && isManagedDrain(drain);
-    const isListed = this.capacity.plannedReasons.some((pattern) =>
-      matchesGlob(pattern.toLowerCase(), reason.toLowerCase()),
-    );
     const isBusy = entry?.isBusy ?? (drain?.jobs ?? jobs?.length ?? 0) > 0;
-    // An agent that stays connected shows that the reboot is not happening.
-    const isBooting = link !== "alive" && (lastSeenSeconds ?? 0) < maxBootSeconds;
     const step = this.#steps.get(id);
     return {
       node: id,
@@ -108,12 +103,23 @@ export class ServiceStates {
       // The drain of a manual repair is an operator's, but it is meant to end.
       isPlanned: isManaged
         ? !drain.manualRepair && entry?.isPlanned === true
-        : entry?.isPlanned === true || isListed,
-      isAdvancing: step?.isAdvancing === true || (entry?.isRebooting === true && (isBusy || isBooting)),
+        : entry?.isPlanned === true || this.#isPlannedReason(reason),
+      isAdvancing: step?.isAdvancing === true || (entry?.isRebooting === true && (isBusy || isBooting(node))),
       isBusy,
       step: isManaged || drain?.manualRepair ? (step ?? { reason: "" }) : undefined,
     };
   }
+
+  #isPlannedReason(reason: string): boolean {
+    return this.capacity.plannedReasons.some((pattern) =>
+      matchesGlob(pattern.toLowerCase(), reason.toLowerCase()),
+    );
+  }
+}
+
+/** An agent that stays connected shows that the reboot is not happening. */
+function isBooting({ link, lastSeenSeconds }: AlertNode): boolean {
+  return link !== "alive" && (lastSeenSeconds ?? 0) < maxBootSeconds;
 }
 
 function byNode<Entry extends { readonly node: string }>(

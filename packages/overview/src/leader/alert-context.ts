@@ -46,7 +46,15 @@ function automationOf(
   const { id, node, kind, goneSeconds, explainedBy } = alert;
   if (goneSeconds !== null) return last?.automation?.isHandling ? cleared : undefined;
   if (node === null) return facts.isSettled && facts.restarts ? facts.restarts[id] : last?.automation;
-  if (isShareable(kind) && explainedBy !== null) return undefined;
+  return isShareable(kind) && explainedBy !== null ? undefined : nodeAutomationOf(node, alert, last, facts);
+}
+
+function nodeAutomationOf(
+  node: string,
+  { id, kind }: Alert,
+  last: Alert | undefined,
+  facts: ContextFacts,
+): AlertAutomation | undefined {
   const step = last && facts.service.stepOf(node);
   if (step?.resolves.includes(id))
     return { isHandling: true, ...(!facts.service.isOut(node) && { isPlanned: true }), text: step.reason };
