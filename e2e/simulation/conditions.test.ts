@@ -115,3 +115,18 @@ test("a repair reboots its node only after a maintenance reservation, and pages 
   expect([violation, timeOf("pager (")], timeline.join("\n")).toEqual([null, Number.NaN]);
   expect(timeOf("reboot of") - timeOf("reserveNodes")).toBeGreaterThan(500);
 });
+
+test("a failed repair replaces the PagerDuty incident of its fault, which may be acknowledged there", async () => {
+  const { violation, timeline } = await runScenario({
+    setup: cluster,
+    steps: [broken, loss],
+    tailSeconds: 480,
+  });
+  const events = timeline.flatMap((line) => [...line.matchAll(/pagerduty (\w{6}): (resolved)?/g)]);
+  const keys = [...new Set(events.map(([, key]) => key))];
+  const actions = events.map(([, key = "", action = "triggered"]) => `${keys.indexOf(key)} ${action}`);
+  expect({ violation, actions: actions.slice(0, 3) }, timeline.join("\n")).toEqual({
+    violation: null,
+    actions: ["0 triggered", "1 triggered", "0 resolved"],
+  });
+});

@@ -48,7 +48,7 @@ export interface Message {
   /** @internal What an owner notification reports. */
   readonly events?: readonly (Omit<OwnerEvent, "cause" | "title"> &
     Pick<OwnerEventGroup, "count" | "jobs">)[];
-  /** Further keys under which older versions opened incidents of the same cause. */
+  /** Earlier keys of the same cause, whose incidents this one replaces. */
   readonly olderKeys: readonly string[];
 }
 

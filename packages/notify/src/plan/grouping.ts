@@ -4,6 +4,7 @@ import type { Alert, Fault, Notification } from "@ringrift/protocol";
 import { causeOf, isDrill, isSharedFault } from "@ringrift/protocol/internal";
 import { adviceFields } from "./advice-fields.ts";
 import { isHang } from "./hang-groups.ts";
+import { withReplacedIncident } from "./incident-names.ts";
 import { rankOf } from "./notification-log.ts";
 import { groupOfIncident } from "./shared-faults.ts";
 
@@ -59,7 +60,7 @@ export function groupFor(
       (alert.returns === 0 || ageSeconds <= alert.ageSeconds) &&
       alerts.some((other) => other.severity === alert.severity && isActive(other)),
   );
-  // Continues the notification of the alerts that it stands for, so that a pager has one incident.
+  // Continues the notification of the alerts that it stands for, so that a pager has one open incident.
   const continued = standsForOthers(alert)
     ? alike.find(({ alerts }) => alerts.some((other) => other.explainedBy === alert.id && isActive(other)))
     : undefined;
@@ -124,7 +125,8 @@ export function withIncidentText(notification: Notification, alerts: readonly Al
     return notification;
   if (alerts.some(isHang) || !alerts.some(({ explainedBy }) => explainedBy === incident.id))
     return notification;
-  return { ...notification, ...textOf(incident), node: incident.node };
+  const described = { ...notification, ...textOf(incident), node: incident.node };
+  return incident.kind === "repair_failed" ? withReplacedIncident(described) : described;
 }
 
 /** What a notification takes from the alert that it describes. */

@@ -23,6 +23,13 @@ export function withIncident(notification: Notification, all: readonly Notificat
   return { ...notification, incidents: [isTaken ? `${name} ${notification.id}` : name] };
 }
 
+/** An update does not page for an incident that was acknowledged in PagerDuty, so a new one replaces it, at most once. */
+export function withReplacedIncident(notification: Notification): Notification {
+  const { id, incidents } = notification;
+  if (incidents?.length !== 1) return notification;
+  return { ...notification, incidents: [`${incidentName(notification)} ${id}`, ...incidents] };
+}
+
 /**
  * Names of the incidents of a notification about which people were told; undefined while they were not. Older versions do not
  * write them down. They open one for the first alert, and another one when a more severe alert gives the text.

@@ -41,9 +41,13 @@ export const pagerduty: ReceiverType = {
     url.pathname = "/v2/enqueue";
     return {
       tell: async (message, signal) => {
-        for (const older of message.reason === "over" ? message.olderKeys : [])
-          await post(url.href, { body: { ...eventOf(message, key), dedup_key: hashed(older) } }, signal);
-        return await post(url.href, { body: eventOf(message, key) }, signal);
+        const result = await post(url.href, { body: eventOf(message, key) }, signal);
+        // Only now, so that one incident is always open.
+        for (const older of message.reason === "new" ? [] : message.olderKeys) {
+          const body = { routing_key: key, event_action: "resolve", dedup_key: hashed(older) };
+          await post(url.href, { body }, signal);
+        }
+        return result;
       },
     };
   },
