@@ -57,7 +57,7 @@ function checkComponents({ hosts }: World, payload: WebhookPayload, verdicts: Ve
     verdicts.exercised("notifications about several nodes", payload);
   const statements = [
     title,
-    ...lines,
+    ...lines.flatMap((line) => (line.includes("By reason: ") ? line.split(/By reason: |; /) : line)),
     ...(command?.split(/\n|;|&&/) ?? []),
     ...alerts.map(({ node, summary }) => `${node} ${summary}`),
   ];

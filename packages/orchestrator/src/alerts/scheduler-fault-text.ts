@@ -90,10 +90,13 @@ export function capacityFault(
   lost: readonly Unavailable[],
   total: number,
 ): OpenFault {
-  const reasons = [...new Set(lost.map(({ reason }) => reason))].sort();
+  const byReason = Map.groupBy(lost, ({ reason }) => reason);
+  const reasons = [...byReason.keys()].sort();
+  const names = (nodes: readonly Unavailable[] = []): string => nodeList(nodes.map(({ node }) => node));
+  const details = reasons.map((reason) => `${names(byReason.get(reason))}: ${reason}`).join("; ");
   const share = `${lost.length} of ${total} ${total === 1 ? "node" : "nodes"}`;
   const summary = `${share} out of service in ${schedulerNames[scheduler]}${reasons.length === 1 ? `: ${reasons[0]}` : ""}`;
-  const evidence = `Out of service: ${nodeList(lost.map(({ node }) => node))}${reasons.length === 1 ? "" : `. Reasons: ${reasons.join("; ")}`}`;
+  const evidence = `Out of service: ${names(lost)}${reasons.length === 1 ? "" : `. By reason: ${details}`}`;
   const more = { evidence, remedy: [...remedies[scheduler].group, declare] };
   return { ...createFault("nodes_out_of_service", subject, summary, more), ageSeconds: 0 };
 }
