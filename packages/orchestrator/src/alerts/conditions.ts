@@ -11,8 +11,8 @@ import {
   shellWord,
 } from "@ringrift/protocol/internal";
 import { rootOf } from "./capacity-limit.ts";
-import type { CapacityLoss } from "./service-alerts.ts";
-import type { ServiceStates } from "./service-states.ts";
+import { type CapacityLoss, mayBeStranded } from "./service-alerts.ts";
+import type { ServiceStates, Unavailable } from "./service-states.ts";
 import type { AlertNode } from "./visibility.ts";
 
 const strandedCondition: Alert["condition"] = {
@@ -80,6 +80,8 @@ function observeNode(
   elapsedSeconds: number,
 ): AlertObservation {
   const { service } = facts;
+  if (node && alert.kind === "node_out_of_service")
+    return observeRemoval(service.of(node), before, elapsedSeconds);
   if (
     node?.role !== "agent" ||
     isDrill(alert) ||
@@ -100,6 +102,16 @@ function observeNode(
   // The end of an automatic repair is notified as such.
   const wasContained = state === "exposed" && last?.state !== undefined && !before?.automation?.isHandling;
   return { state, seconds: 0, wasContained, earlierAck: coveringAck(alert, facts) };
+}
+
+/** For an alert that was already firing when a repair took the node, or that a repair has advanced since. */
+function observeRemoval(
+  out: Unavailable | undefined,
+  last: Alert | undefined,
+  elapsedSeconds: number,
+): AlertObservation {
+  const isIdle = out?.step !== undefined && !out.isAdvancing;
+  return { seconds: isIdle ? (last?.observed?.seconds ?? 0) + elapsedSeconds : undefined };
 }
 
 /** An alert of several GPUs continues if one recovers and another fails. */
@@ -164,8 +176,9 @@ function conditionOf(
   const { state, seconds = 0, capacitySeconds = 0 } = alert.observed ?? {};
   const out = node && service.of(node);
   const stranded = out?.step && !out.isAdvancing ? strandedCondition : undefined;
-  // Its own delay is the clock.
-  if (alert.kind === "node_out_of_service") return stranded;
+  // Until it fires, its own delay is the clock.
+  if (alert.kind === "node_out_of_service")
+    return mayBeStranded(last) || seconds >= conditionSeconds.stranded ? stranded : undefined;
   if (alert.state !== "firing" || alert.goneSeconds !== null) return undefined;
   // Without a scheduler, nothing shows that the node can receive jobs.
   const isScheduled =

@@ -1,10 +1,12 @@
-import type { NodeHealth } from "@ringrift/protocol";
-import type { OutOfService, SchedulerReading } from "@ringrift/protocol/internal";
+import type { Alert, Drain, NodeHealth } from "@ringrift/protocol";
+import type { NodeStep, OutOfService, SchedulerReading } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import type { CapacityRules } from "../rules/alert-rule.ts";
 import type { AlertFacts } from "./alert-facts.ts";
 import { down, fault, heard, type Timeline, timeline } from "./alerts.test.kit.ts";
+import { withConditions } from "./conditions.ts";
 import { ServiceStates } from "./service-states.ts";
+import { stepAlerts } from "./step-alerts.ts";
 
 const fleet = (...first: NodeHealth[]): NodeHealth[] =>
   Array.from({ length: 8 }, (_, index) => first[index] ?? heard(`n${index}`));
@@ -173,4 +175,42 @@ it("a brief removal does not delay the resolution of a later one", () => {
     cluster.run(2, healthy, out(0));
   }
   expect(cluster.alerts).toMatchObject([{ state: "resolved", resolution: "recovered" }]);
+});
+
+it("a reported node is stranded only 5 minutes after its manual repair last advanced", () => {
+  const repairing = (isAdvancing: boolean): Partial<AlertFacts> => {
+    const drain = { node: "n0", scheduler: "slurm", reason: "fans", manualRepair: {} } as unknown as Drain;
+    const steps: NodeStep[] = [{ node: "n0", action: "wait", reason: "", resolves: [], isAdvancing }];
+    return { service: new ServiceStates({ drains: [drain], steps, readings: out(1).service?.readings }) };
+  };
+  let alerts: readonly Alert[] = [];
+  const after = (
+    seconds: number,
+    { service = new ServiceStates({ drains: [] }) }: Partial<AlertFacts>,
+  ): string => {
+    const facts = {
+      nodes: fleet(),
+      clusterFaults: [],
+      isSettled: true,
+      wallMs: 0,
+      service,
+      acknowledgedAt: () => undefined,
+    };
+    for (let second = 0; second < seconds; second += 1)
+      alerts = withConditions(stepAlerts(alerts, facts, 1).alerts, alerts, facts, 1);
+    return alerts.map(({ summary, condition }) => `${summary.slice(0, 8)} ${condition?.name}`).join();
+  };
+  expect([
+    after(200, out(1)),
+    after(290, repairing(false)),
+    after(20, repairing(false)),
+    after(2, repairing(true)),
+    after(290, repairing(false)),
+  ]).toEqual([
+    "out of s undefined",
+    "out of s undefined",
+    "stranded stranded",
+    "out of s undefined",
+    "out of s undefined",
+  ]);
 });

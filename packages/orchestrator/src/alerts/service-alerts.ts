@@ -91,7 +91,8 @@ export class ServiceAlerts {
       ({ alert, cause, isAdvancing }) => alert?.state === "firing" || (cause === undefined && !isAdvancing),
     );
     const faultOf = (member: Member): OpenFault => {
-      const fault = this.#changed(withAge(outOfServiceFault(member), member.alert));
+      const step = mayBeStranded(member.alert) && !member.isAdvancing ? member.step : undefined;
+      const fault = this.#changed(withAge(outOfServiceFault({ ...member, step }), member.alert));
       return waiting.has(member)
         ? { ...fault, alertAfterSeconds: Math.max(maxWaitSeconds, delayOf(fault)) }
         : fault;
@@ -236,6 +237,11 @@ export class ServiceAlerts {
 /** A pending alert ends as soon as its node is seen in service, so the time without a leader or a reading counts too. */
 function withAge(fault: OpenFault, alert: Alert | undefined): OpenFault {
   return alert?.state === "pending" ? { ...fault, ageSeconds: alert.ageSeconds } : fault;
+}
+
+/** A firing `node_out_of_service` alert must observe its node as idle before it calls it stranded. */
+export function mayBeStranded(alert: Alert | undefined): boolean {
+  return alert?.state !== "firing" || alert.condition?.name === "stranded";
 }
 
 function isGroup({ kind }: Alert): boolean {
