@@ -28,7 +28,7 @@ export const quiet: Guarantee = (world, { exercised, violated }) => {
       world.operator.acknowledgements.length > 0
     )
       news.push(
-        `${data.alerts.map(({ id }) => id)} ${hosts.map((host) => world.scheduler.changedAt(host))} ${world.operator.acknowledgements.length}`,
+        `${data.alerts.map(({ id }) => id)} ${hosts.map((host) => world.scheduler.changedAt(host))} ${world.service.returns} ${world.operator.acknowledgements.length}`,
       );
     if (news.every((each) => sent.has(each))) violated(`"${data.title}" was sent twice.`);
     for (const each of news) sent.add(each);

@@ -46,7 +46,13 @@ export class NodeCommands {
     const overrideHolds = drain === null ? [] : [holdId(host.id, drain)];
     if ((await this.#post(host, "repair", { confirmed: true, overrideHolds }))?.changed !== true) return;
     const reason = scheduler.drainOf(host)?.reason;
-    scheduler.repairRequests.set(host, { bootId: host.bootId, keepsDrain, reason, isCanceled: false });
+    scheduler.repairRequests.set(host, {
+      bootId: host.bootId,
+      keepsDrain,
+      reason,
+      at: now(),
+      isCanceled: false,
+    });
   }
 
   async cancelRepair(host: Host): Promise<void> {

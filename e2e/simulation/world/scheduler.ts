@@ -25,6 +25,7 @@ export interface RepairRequest {
   readonly keepsDrain: boolean;
   /** The request applies while the node is drained with this reason. */
   readonly reason: string | undefined;
+  readonly at: number;
   isCanceled: boolean;
 }
 

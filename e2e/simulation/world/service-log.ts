@@ -6,6 +6,9 @@ import type { SimulatedScheduler } from "./scheduler.ts";
 /** The rules file lists it as planned. */
 export const plannedReason = "RMA 4711";
 
+/** A repair begins by saving evidence. */
+const evidenceSeconds = 10;
+
 /** A period in which a host was out of service without declared work. */
 export interface Loss {
   readonly host: Host;
@@ -23,6 +26,9 @@ export class ServiceLog {
   readonly losses: Loss[] = [];
   /** The hosts that have been in service after a loss. */
   readonly resumed: Host[] = [];
+  /** How often a host has returned to service. */
+  returns: number = 0;
+  readonly #out = new Set<Host>();
   readonly #world: World;
 
   constructor(world: World) {
@@ -31,6 +37,8 @@ export class ServiceLog {
 
   tick(): void {
     for (const host of this.#world.hosts) {
+      if (this.#world.scheduler.isOutOfService(host)) this.#out.add(host);
+      else if (this.#out.delete(host)) this.returns += 1;
       const open = this.losses.find((loss) => loss.host === host && loss.until === null);
       const isLost = this.isLost(host) && !this.isAdvancing(host);
       if (isLost && open === undefined) this.losses.push({ host, since: now(), until: null });
@@ -60,6 +68,10 @@ export class ServiceLog {
     const isHandled = scheduler.hasManagedDrain(host) || scheduler.manualRepairOf(host) !== undefined;
     // A node that goes off after it has approved its reboot looks like one that is booting.
     const isBooting = host.agent.hasApprovedReboot && host.absence !== undefined && host.boots.length === 0;
-    return host.isRebootPending || (isHandled && (isBooting || host.jobs > 0 || host.agent.isTesting));
+    const isSavingEvidence = now() - (scheduler.manualRepairOf(host)?.at ?? 0) < evidenceSeconds;
+    return (
+      host.isRebootPending ||
+      (isHandled && (isSavingEvidence || isBooting || host.jobs > 0 || host.agent.isTesting))
+    );
   }
 }
