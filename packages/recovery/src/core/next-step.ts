@@ -40,7 +40,7 @@ export function nextStep(node: RecoveryNode, drain: Drain | undefined, facts: De
       ...step,
       ...(release.advice && declined(release.advice.reason)),
       ...(release.order && { action: "undrain" }),
-      isAdvancing: isEmptying || (isTesting(node) && node.link !== "down") || progress?.isAdvancing === true,
+      isAdvancing: isEmptying || (isTesting(node) && node.link === "alive") || progress?.isAdvancing === true,
     },
     repair,
     repairOrder: repair && due ? { step: due, node, alert: repair.alert } : undefined,

@@ -95,7 +95,7 @@ function judgeEvidence(facts: StepFacts): StepVerdict {
   if (isLaterBoot(drain, node.bootId)) return { state: "skipped", detail: "The node has already rebooted." };
   if (evidence !== undefined)
     return now - current.at < stepTimeoutSeconds
-      ? { state: "running", detail: "", isAdvancing: true }
+      ? { state: "running", detail: "", isAdvancing: node.link === "alive" }
       : skipped("It timed out.");
   const verdict = order(facts);
   return verdict.state === "failed" ? skipped(verdict.detail) : verdict;
