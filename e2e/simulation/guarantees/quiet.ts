@@ -22,6 +22,11 @@ export const quiet: Guarantee = (world, { exercised, violated }) => {
     // An announced action that does not start is corrected, once.
     if (data.lines[0]?.startsWith("Automation is not handling"))
       news.push(`${data.alerts.map(({ id }) => id)} declined`);
+    // One GPU has failed in place of another.
+    if (data.alerts.some(({ summary }) => / of 8 GPUs /.test(summary)))
+      news.push(
+        `${data.alerts.map(({ id }) => id)} ${hosts.flatMap(({ faults }) => faults.filter(({ type }) => type.kind === "gpu_lost")).length}`,
+      );
     // An alert that has become worse is notified again.
     if (
       data.lines.some((line) => /able to receive jobs|GPUs are out of service/.test(line)) ||
