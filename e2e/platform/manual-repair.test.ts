@@ -55,7 +55,6 @@ it("keeps a pause across a leader crash, and repairs nodes on request despite it
   await slurm.ask("scontrol", "update", "nodename=agent-1", "state=drain", "reason=new fans");
   await run("silence --node agent-1 --for 1h");
   const [override] = /--override-hold \w+/.exec(await run("repair agent-1 --yes", 1)) ?? [];
-  expect(await run(`repair agent-[1-2] ${override}`, 1)).toContain("add --yes");
   expect(await run(`repair agent-[1-2] ${override} --yes`)).toMatch(/stays in place.*returns to service/);
   await until(reboots, /\n.*\n/);
   for (const node of ["agent-1", "agent-2"]) await agent(node).program.kill("SIGTERM");
