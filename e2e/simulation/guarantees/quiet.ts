@@ -125,7 +125,7 @@ function lastTrouble(world: World): number {
     ...ofHosts.map((until) => until ?? now()),
     ...ofServices,
     ...world.service.losses.flatMap(({ since, until }) =>
-      (until ?? now()) - since < 120 ? [] : (until ?? now()),
+      until !== null && until - since < 120 ? [] : (until ?? now()),
     ),
     ...world.jobs.map(({ current }) => (/hung|diverged/.test(current.state) ? now() : current.at)),
     world.scheduler.shortJobs.wasBroken.size > 0 ? now() : 0,
