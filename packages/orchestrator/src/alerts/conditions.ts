@@ -135,7 +135,7 @@ function observeCapacity(
   const { capacitySeconds, capacityLevel = 0 } = last?.observed ?? {};
   if (loss === undefined)
     return service.readings.some(({ state }) => state === "listed") ? { capacitySeconds: undefined } : {};
-  const seconds = capacitySeconds === undefined ? 0 : capacitySeconds + elapsedSeconds;
+  const seconds = capacitySeconds === undefined ? (loss.seconds ?? 0) : capacitySeconds + elapsedSeconds;
   if (kind !== "nodes_out_of_service") return { capacitySeconds: seconds };
   if (state !== "firing" || !last?.told) return { capacityLevel: loss.level };
   // A further loss must last as long as the first.

@@ -41,6 +41,8 @@ interface Member extends Unavailable {
 export interface CapacityLoss {
   readonly text: string;
   readonly level: number;
+  /** How long a pending capacity alert has observed it. */
+  readonly seconds?: number | undefined;
 }
 
 const unobserved = new ServiceStates({ drains: [] });
@@ -206,7 +208,7 @@ export class ServiceAlerts {
     const rest = [...incidents.values()].flatMap((members) => {
       const root = members[0]?.root;
       if (root === undefined || group?.state === "firing" || !gpus.isCritical(ids(members))) return members;
-      this.losses.set(root.id, lossOf(members));
+      this.losses.set(root.id, { ...lossOf(members), seconds: group?.ageSeconds });
       return [];
     });
     if (!gpus.isCritical(ids(rest)) && !tookLast(rest) && !this.#isRecovering(group, rest)) return;
