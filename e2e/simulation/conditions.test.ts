@@ -116,6 +116,16 @@ test("a repair reboots its node only after a maintenance reservation, and pages 
   expect(timeOf("reboot of") - timeOf("reserveNodes")).toBeGreaterThan(500);
 });
 
+test("a further fault on a stranded node does not wait for automation again", async () => {
+  const steps = [loss, step(5, "fault", { count: 8, fault: "portDown" }), step(440, "acknowledgeNode")];
+  const { violation, timeline } = await runScenario({
+    setup: cluster,
+    steps: [...steps, step(60, "loseGpu", { component: 1 })],
+    tailSeconds: 120,
+  });
+  expect(violation, timeline.join("\n")).toBeNull();
+});
+
 test("a failed repair replaces the PagerDuty incident of its fault, which may be acknowledged there", async () => {
   const { violation, timeline } = await runScenario({
     setup: cluster,

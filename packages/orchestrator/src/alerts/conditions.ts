@@ -43,6 +43,10 @@ export function withConditions(
   const known = new Map(before.map((alert) => [alert.id, alert]));
   const nodes = new Map(facts.nodes.map((node) => [node.id, node]));
   const byId = new Map(alerts.map((alert) => [alert.id, alert]));
+  const idle = Map.groupBy(
+    before.filter(({ state, observed }) => state !== "resolved" && observed?.state === "idle"),
+    ({ node }) => node,
+  );
   const worsened = new Set<string>();
   const current = alerts.map((alert): Alert => {
     const last = known.get(alert.id);
@@ -50,7 +54,7 @@ export function withConditions(
     const node = nodes.get(alert.node ?? "");
     const observed = {
       ...last?.observed,
-      ...observeNode(alert, node, last, facts, elapsedSeconds),
+      ...withIdleClock(observeNode(alert, node, last, facts, elapsedSeconds), idle.get(alert.node)),
       ...observeGpus(alert, node, last),
       ...observeCapacity(alert, last, facts, elapsedSeconds),
     };
@@ -102,6 +106,12 @@ function observeNode(
   // The end of an automatic repair is notified as such.
   const wasContained = state === "exposed" && last?.state !== undefined && !before?.automation?.isHandling;
   return { state, seconds: 0, wasContained, earlierAck: coveringAck(alert, facts) };
+}
+
+/** A further alert on an idle node continues the clock of its other alerts. */
+function withIdleClock(observed: AlertObservation, others: readonly Alert[] = []): AlertObservation {
+  if (observed.state !== "idle") return observed;
+  return { ...observed, seconds: Math.max(0, ...others.map((other) => other.observed?.seconds ?? 0)) };
 }
 
 /** For an alert that was already firing when a repair took the node, or that a repair has advanced since. */
