@@ -28,9 +28,12 @@ export class AlertedFaults {
       (alert) => alert.state === "firing" && alert.quietSince === undefined && !isDrill(alert),
     );
     const groups = new Map(firing.filter(isGroupAlert).map((alert) => [alert.id, alert]));
+    // A cause that has not fired yet counts in no verdict, so it must not hide anything.
+    const pending = new Set(alerts.flatMap(({ id, state }) => (state === "pending" ? id : [])));
     // A group is listed through its nodes, which clients join into one incident.
     const listed = firing.flatMap((alert) => {
-      if (alert.explainedBy === null) return groups.has(alert.id) ? [] : alert;
+      if (alert.explainedBy === null || pending.has(alert.explainedBy))
+        return groups.has(alert.id) ? [] : alert;
       const group = groups.get(alert.explainedBy);
       if (group === undefined) return [];
       const isRaised = alert.kind === "node_not_back" || alert.kind === "node_out_of_service";
