@@ -70,7 +70,7 @@ export function intentRecord(intent: RequeueIntent, now: number): RequeueRecord 
     held: `, and waiting for ${intent.notBefore ? "Slurm to clean up after the crash" : "its processes to exit"}`,
     stalled: ", but still unable to start after 5 minutes",
     released: exclude === null ? "" : exclusion,
-    abandoned: ", and then canceled, held or changed in Slurm",
+    abandoned: ", and then canceled, held or changed, or Slurm no longer lists it",
   }[state];
   const { isUnconfirmed, readmit = [], isDelayed, after, duplicate, runSeconds } = intent;
   const text = [
