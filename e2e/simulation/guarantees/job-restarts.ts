@@ -167,7 +167,7 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
     const isHidden = job.commands.some((command) => command.name.startsWith("requeue") && command.at >= at);
     if (state === undefined && isHidden && wasInterrupted(sentAt)) return;
     exercised("recorded restarts", attempt);
-    if (state !== "released" && !(state === "abandoned" && job.changedAt > 0))
+    if (state !== "released" && !(state === "abandoned" && (job.changedAt > 0 || job.isPurged)))
       violated(`The restart of attempt ${attempt.number} of job ${job.id} is recorded as ${state}.`);
     if (state === "released" && job.attempt === attempt && (heldAt(job) ?? now()) < at + 1)
       violated(`Job ${job.id} is recorded as released, although it was held.`);

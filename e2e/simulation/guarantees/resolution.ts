@@ -105,7 +105,9 @@ async function checkReboots(
   { exercised, violated }: Verdicts,
 ): Promise<void> {
   const path = `/v1/events?name=UNEXPECTED_REBOOT&node=${host.id}`;
-  const { events = [] } = (await operator.request<{ events: ListedEvent[] }>("GET", path)) ?? {};
+  const { events } = (await operator.request<{ events: ListedEvent[] }>("GET", path)) ?? {};
+  // The only server is restarting.
+  if (events === undefined) return;
   for (const [index, boot] of host.boots.entries()) {
     const records = events.filter(({ data }) => data.bootId === boot.id);
     if (!boot.isUnexpected && records.some(({ data }) => data.wasObserved))

@@ -58,7 +58,10 @@ export function schedulerIncidents(
   // The end of a loss can go unnoticed for a poll interval, or while the scheduler cannot be read.
   const isUnknown =
     scheduler.outage.periods.length > 0 || servers.crashes.length + servers.handovers.length > 0;
-  const whole = { since: removals[0]?.since ?? now(), until: removals.at(-1)?.until ?? null };
+  const whole = {
+    since: removals[0]?.since ?? now(),
+    until: Math.max(0, ...removals.map(({ until }) => until ?? now())),
+  };
   if (!isUnknown && !hasLasted(whole)) return 0;
   // Each change of a node's own alerts or silences can end this one and begin another.
   return removals.reduce(
