@@ -173,7 +173,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     edits: [
       [
         "orchestrator/src/alerts/service-states.ts",
-        ": entry?.isPlanned === true || isListed",
+        ": entry?.isPlanned === true || this.#isPlannedReason(reason)",
         ': reason !== "Prolog error"',
       ],
     ],
