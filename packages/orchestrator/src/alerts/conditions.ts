@@ -228,7 +228,9 @@ function hasWorsened(alert: Alert, last: Alert, facts: ConditionFacts): boolean 
   if (hasOtherGpu && alert.parts === last.parts && alert.explainedBy === null) return true;
   if (capacityLevel > (last.observed?.capacityLevel ?? capacityLevel)) return true;
   if (alert.condition?.name === "exposed" && last.condition?.name !== "exposed" && wasContained)
-    return !isAcknowledged || ack === earlierAck || last.severity !== "critical";
+    return (
+      !isAcknowledged || ack === earlierAck || (last.severity !== "critical" && alert.explainedBy === null)
+    );
   // Without an acknowledgement, these are notified by the ordinary rules.
   if (!isAcknowledged || alert.goneSeconds !== null || alert.explainedBy !== null) return false;
   const isAbandoned =
