@@ -48,7 +48,8 @@ function ofPast(
       "person",
       `It was undrained outside of automation, which suspends automatic draining for ${durationText(personSeconds)}`,
     );
-  if (fault.ageSeconds >= agoSeconds)
+  // Both ages are rounded, and a fault that began as the node returned is new.
+  if (fault.ageSeconds > agoSeconds + 1)
     return brake("old_fault", "The fault predates the node's last return to service");
   return null;
 }

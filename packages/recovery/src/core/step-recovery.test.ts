@@ -165,8 +165,8 @@ describe("the brakes", () => {
   });
 
   it("hold where the fault is older than the last repair", () => {
-    expect(whyNot({ memory: past({ backAt: now - 5 }) })).toBe("old_fault");
-    expect(step({ memory: past({ backAt: now - 6 }) }).order).not.toBeNull();
+    expect(whyNot({ memory: past({ backAt: now - 3 }) })).toBe("old_fault");
+    expect(step({ memory: past({ backAt: now - 4 }) }).order).not.toBeNull();
   });
 
   it("hold while more than a fifth of all nodes are ill, and of up to ten nodes more than two", () => {
