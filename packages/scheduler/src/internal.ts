@@ -9,5 +9,5 @@ export { type JobControl, type QueuedJob, type RequeueConflict, reservationSecon
 export type { Condition } from "./kubernetes/node.ts";
 export type { NodeApi, NodeEvent, NodeRequests } from "./kubernetes/node-conditions.ts";
 export { drainClaim, drainFingerprint, holdId, isForeignDrain, manualReason } from "./manual-repair.ts";
-export { isSlurmReason, withoutSlurmText } from "./slurm/own-reasons.ts";
+export { mayReplaceReason, withoutSlurmText } from "./slurm/own-reasons.ts";
 export { createSlurm } from "./slurm/slurm.ts";

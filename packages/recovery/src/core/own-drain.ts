@@ -4,7 +4,7 @@ import type { Drain } from "@ringrift/protocol";
 import { isManagedDrain } from "@ringrift/protocol/internal";
 import {
   isForeignDrain,
-  isSlurmReason,
+  mayReplaceReason,
   type ScheduledNode,
   withoutSlurmText,
 } from "@ringrift/scheduler/internal";
@@ -23,7 +23,7 @@ export function keepOwn(drain: Drain, before: Drain | undefined): Drain {
   if (before?.alert == null || drain.state !== undefined) return drain;
   const isOwn =
     drain.alert === null
-      ? drain.scheduler === "slurm" && isSlurmReason(drain.reason)
+      ? drain.scheduler === "slurm" && mayReplaceReason(drain.reason)
       : drain.alert === before.alert;
   if (!isOwn) return drain;
   const { alert, since, repairBoot } = before;
@@ -48,6 +48,6 @@ export function hasLastingDrain(
 ): boolean {
   if (drain === null || resumesAfter === "timer" || isManagedDrain(drain)) return false;
   // Slurm may have replaced our mark.
-  if (before === null) return isForeignDrain(drain) && !isSlurmReason(drain.reason);
+  if (before === null) return isForeignDrain(drain) && !mayReplaceReason(drain.reason);
   return isForeignDrain(keepOwn(drain, before));
 }

@@ -34,6 +34,11 @@ export function isSlurmReason(reason: string): boolean {
   return (openFrom < 0 ? parts : parts.slice(0, openFrom)).every((part) => fixedReason.test(part));
 }
 
+/** Whether Slurm can have written this over the reason of a drain. It reports a failed prolog only on a node in service. */
+export function mayReplaceReason(reason: string): boolean {
+  return isSlurmReason(reason) && !/^(?:Prolog|Job env setup) error/.test(reason);
+}
+
 /** The reason without what Slurm has appended. */
 export function withoutSlurmText(reason: string): string {
   return reason
