@@ -28,10 +28,11 @@ export const quiet: Guarantee = (world, { exercised, violated }) => {
         `${data.alerts.map(({ id }) => id)} ${hosts.flatMap(({ faults }) => faults.filter(({ type }) => type.kind === "gpu_lost")).length}`,
       );
     // An alert that has become worse is notified again.
-    const hasCondition = data.lines.some((line) => /able to receive jobs|GPUs are out of service/.test(line));
-    if (hasCondition || world.operator.acknowledgements.length > 0)
+    const [condition] =
+      /able to receive jobs|GPUs are out of service|is stranded/.exec(data.lines.join()) ?? [];
+    if (condition !== undefined || world.operator.acknowledgements.length > 0)
       news.push(
-        `${data.alerts.map(({ id }) => id)} ${hosts.map((host) => world.scheduler.changedAt(host))} ${world.service.returns} ${hasCondition} ${world.operator.acknowledgements.length}`,
+        `${data.alerts.map(({ id }) => id)} ${hosts.map((host) => world.scheduler.changedAt(host))} ${world.service.returns} ${condition} ${world.operator.acknowledgements.length}`,
       );
     if (news.every((each) => sent.has(each))) violated(`"${data.title}" was sent twice.`);
     for (const each of news) sent.add(each);
