@@ -173,7 +173,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     edits: [
       [
         "orchestrator/src/alerts/service-states.ts",
-        ": entry?.isPlanned === true || this.#isPlannedReason(reason)",
+        ": (entry?.isPlanned === true && !entry.isManaged) || this.#isPlannedReason(reason)",
         ': reason !== "Prolog error"',
       ],
     ],

@@ -100,10 +100,10 @@ export class ServiceStates {
       node: id,
       scheduler,
       reason,
-      // The drain of a manual repair is an operator's, but it is meant to end.
+      // The drain of a manual repair is an operator's, but it is meant to end. Its entry outlasts it by a poll.
       isPlanned: isManaged
         ? !drain.manualRepair && entry?.isPlanned === true
-        : entry?.isPlanned === true || this.#isPlannedReason(reason),
+        : (entry?.isPlanned === true && !entry.isManaged) || this.#isPlannedReason(reason),
       isAdvancing: step?.isAdvancing === true || (entry?.isRebooting === true && (isBusy || isBooting(node))),
       isBusy,
       step: isManaged || drain?.manualRepair ? (step ?? { reason: "" }) : undefined,
