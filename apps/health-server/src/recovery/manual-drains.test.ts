@@ -101,7 +101,7 @@ it.each([
   [null, true],
 ])("keeps a drain by Slurm only if it cannot have been automatic (leader: %s)", async (leader, changed) => {
   const server = await serverWithFault("");
-  server.slurm.set("gpu-1", "Prolog error");
+  server.slurm.set("gpu-1", "Kill task failed");
   server.elect(leader);
   await server.tick(10);
   const response = drain(server);
