@@ -104,8 +104,8 @@ test.each<[string, Step[], string[], Partial<Setup>?]>([
   expect({ violation, notified }, timeline.join("\n")).toEqual({ violation: null, notified: expected });
 });
 
-test("the scheduler scenarios of seeds 1 to 10 keep every guarantee", async () => {
-  const output = await runCommand("--scheduler --seed 1 --runs 10");
-  expect(output).toContain("10 scenarios passed");
+test("the scheduler scenarios of seeds 1 to 4 keep every guarantee", async () => {
+  const output = await runCommand("--scheduler --seed 1 --runs 4");
+  expect(output).toContain("4 scenarios passed");
   expect(output).toContain("low capacity");
 });
