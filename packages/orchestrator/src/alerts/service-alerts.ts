@@ -2,6 +2,7 @@
 import type { Alert, OpenFault, Scheduler } from "@ringrift/protocol";
 import {
   blocksUndrain,
+  conditionSeconds,
   isDrill,
   isSchedulerFault,
   plainRecovery,
@@ -214,9 +215,11 @@ export class ServiceAlerts {
     if (!gpus.isCritical(ids(rest)) && !tookLast(rest) && !this.#isRecovering(group, rest)) return;
     const subject = group?.subject ?? `scheduler:${scheduler}:1`;
     this.#groups.set(subject, { ...lossOf(rest), members: new Set(rest) });
-    this.clusterFaults.push(
-      this.#changed(withAge(capacityFault(scheduler, subject, rest, agents.length), group)),
-    );
+    const fault = {
+      ...capacityFault(scheduler, subject, rest, agents.length),
+      ageSeconds: countedSeconds(this.#before, ids(rest)),
+    };
+    this.clusterFaults.push(this.#changed(withAge(fault, group)));
   }
 
   /** Operators return nodes one after another, and the last ones need no alerts of their own. */
@@ -239,6 +242,15 @@ export class ServiceAlerts {
 /** A pending alert ends as soon as its node is seen in service, so the time without a leader or a reading counts too. */
 function withAge(fault: OpenFault, alert: Alert | undefined): OpenFault {
   return alert?.state === "pending" ? { ...fault, ageSeconds: alert.ageSeconds } : fault;
+}
+
+/** How long an incident that has split up had been counting toward its own escalation. */
+function countedSeconds(alerts: readonly Alert[], nodes: readonly string[]): number {
+  const lost = new Set<string | null>(nodes);
+  const clocks = alerts.flatMap(({ node, state, observed }) =>
+    lost.has(node) && state !== "resolved" ? (observed?.capacitySeconds ?? []) : [],
+  );
+  return Math.max(0, ...clocks.filter((seconds) => seconds < conditionSeconds.capacity));
 }
 
 /** A firing `node_out_of_service` alert must observe its node as idle before it calls it stranded. */
