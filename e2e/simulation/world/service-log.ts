@@ -66,8 +66,9 @@ export class ServiceLog {
   isAdvancing(host: Host): boolean {
     const { scheduler } = this.#world;
     const isHandled = scheduler.hasManagedDrain(host) || scheduler.manualRepairOf(host) !== undefined;
-    // A node that goes off after it has approved its reboot looks like one that is booting.
-    const isBooting = host.agent.hasApprovedReboot && host.absence !== undefined && host.boots.length === 0;
+    // A node that goes off between the approval of its reboot and its next report looks like one that is booting.
+    const hasReturned = host.boots.some(({ id }) => host.agent.reportedBoots.has(id));
+    const isBooting = host.agent.hasApprovedReboot && host.absence !== undefined && !hasReturned;
     const isSavingEvidence = now() - (scheduler.manualRepairOf(host)?.at ?? 0) < evidenceSeconds;
     return (
       host.isRebootPending ||
