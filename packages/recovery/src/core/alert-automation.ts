@@ -4,7 +4,7 @@ import type { AlertAutomation } from "@ringrift/protocol/internal";
 /** `unchanged`: the facts are briefly incomplete, so the last result still holds. Undefined: no policy applies. */
 export type AutomationVerdict = AlertAutomation | "unchanged" | undefined;
 
-/** Automation that is this late has declined, whatever the cause. Receivers are notified within 90 s. */
+/** Automation that has not decided after this time has declined. Receivers are notified within 90 s. */
 export const overdueSeconds = 70;
 
 export function handling(text: string): AlertAutomation {

@@ -30,15 +30,16 @@ it.each<[string, Partial<JobAutomationFacts>, boolean, RegExp]>([
   ],
   ["a requeued job, even during a pause", { ...requeued("held", 20), isPaused: true }, true, /Requeued/],
   ["a job that cannot be read", watched(undefined, 80), false, /overdue/],
-  ["a restart that does not happen", watched(scheduled, 380), false, /overdue/],
-  ["a second slow response", watched(notice("waiting", { reason: "slow_scheduler" }), 440), false, /overdue/],
+  ["a restart that does not happen", watched(scheduled, 480), false, /overdue/],
+  ["a Slurm that stays slow", watched(notice("waiting", { reason: "slow_scheduler" }), 480), false, /overdue/],
   ["a job without consent", watched("ignore"), false, /not opted in/],
   ["a refusal", watched(notice("refused", { reason: "truncates" })), false, /overwrite its output/],
   ["the cluster's limit", watched(notice("waiting", { reason: "cluster_limit" })), false, /limit of 5/],
   ["a pause", { ...watched(scheduled), isPaused: true }, false, /paused/],
   ["an unconfirmed hang", { hang: "suspected" }, false, /instrumentation/],
   ["a job whose processes do not exit", requeued("held", 300), false, /stalled/],
-  ["a requeue without a response", requeued("planned", 80), false, /overdue/],
+  ["a requeue with a late response", requeued("planned", 170), true, /being restarted/],
+  ["a requeue without a response", requeued("planned", 180), false, /overdue/],
   ["an unconfirmed requeue during a pause", { ...requeued("planned", 5), isPaused: true }, false, /paused/],
 ])("tells whether automation is handling %s", (_, change, isHandling, text) => {
   expect(jobAutomation(alert, { ...facts, ...change })).toMatchObject({
@@ -51,6 +52,11 @@ it("gives a new leader time to read a job whose alert is old", () => {
   const old = { ...alert, ageSeconds: 400 };
   expect(jobAutomation(old, { ...facts, leadsForSeconds: 5 })).toMatchObject({ isHandling: true });
   expect(jobAutomation(old, facts)).toMatchObject({ isHandling: false });
+});
+
+it("adds up the delays before and during a requeue", () => {
+  const late = { ...alert, ageSeconds: 60 + 480 };
+  expect(jobAutomation(late, { ...facts, ...requeued("planned", 20) })).toMatchObject({ isHandling: false });
 });
 
 it("has no verdict unless restarts are enabled, and keeps the last one while a job exits", () => {

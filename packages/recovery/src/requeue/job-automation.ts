@@ -26,10 +26,9 @@ export interface JobAutomationFacts {
   readonly wallSeconds: number;
 }
 
-const retrySeconds = 60;
-/** Each new leader starts the grace period again, which must not postpone a page indefinitely. */
+/** A page waits this long for a decided restart, whether a slow Slurm or a leader change delays it. */
 const maxDelaySeconds = 180;
-/** These get one retry. */
+/** These are retried. */
 const briefObstacles: readonly string[] = ["unsaved", "slow_scheduler"];
 const paused = notHandling(notice("waiting", { reason: "paused" }).text);
 const overdue = notHandling("The automatic job restart is overdue. Check whether Slurm is responding.");
@@ -37,7 +36,7 @@ const overdue = notHandling("The automatic job restart is overdue. Check whether
 /** What the automatic job restart does about the alert of a hung Slurm job. */
 export function jobAutomation(alert: Alert, facts: JobAutomationFacts): AutomationVerdict {
   const { intent, hang, watched } = facts;
-  if (intent !== undefined) return ofIntent(intent, facts);
+  if (intent !== undefined) return ofIntent(alert, intent, facts);
   if (facts.mode !== "act") return undefined;
   if (hang === "over") return "unchanged";
   if (hang === "suspected")
@@ -62,10 +61,9 @@ export function jobAutomation(alert: Alert, facts: JobAutomationFacts): Automati
     return seconds < overdueSeconds
       ? handling("Checking whether the job can be restarted automatically.")
       : overdue;
-  const isRetrying = typeof decision === "object" && decision.state === "waiting";
   const graceSeconds = watched?.candidate.fatal === "certain" ? 0 : facts.graceSeconds;
-  if (seconds >= graceSeconds + overdueSeconds + (isRetrying ? retrySeconds : 0)) return overdue;
-  if (firingSeconds(alert) >= facts.graceSeconds + maxDelaySeconds)
+  if (seconds >= graceSeconds + maxDelaySeconds) return overdue;
+  if (isLate(alert, facts))
     return notHandling("The automatic job restart is overdue, because its grace period has started again.");
   const minutes = Math.max(1, Math.ceil((graceSeconds - seconds) / 60));
   return planned(
@@ -73,13 +71,19 @@ export function jobAutomation(alert: Alert, facts: JobAutomationFacts): Automati
   );
 }
 
+/** Each new leader starts the grace period again, but the alert keeps its age. */
+function isLate(alert: Alert, { graceSeconds }: JobAutomationFacts): boolean {
+  return firingSeconds(alert) >= graceSeconds + maxDelaySeconds;
+}
+
 /** A restart that Slurm has accepted continues during a pause. */
-function ofIntent(intent: RequeueIntent, { isPaused, wallSeconds }: JobAutomationFacts): AutomationVerdict {
+function ofIntent(alert: Alert, intent: RequeueIntent, facts: JobAutomationFacts): AutomationVerdict {
+  const { isPaused, wallSeconds } = facts;
   const record = intentRecord(intent, wallSeconds);
   if (record !== null)
     return record.state === "stalled"
       ? notHandling(`The automatic job restart has stalled. ${record.text}`)
       : handling(record.text);
-  if (wallSeconds - intent.at >= overdueSeconds) return overdue;
+  if (wallSeconds - intent.at >= maxDelaySeconds || isLate(alert, facts)) return overdue;
   return isPaused ? paused : planned("The job is being restarted.");
 }
