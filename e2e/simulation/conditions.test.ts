@@ -68,6 +68,12 @@ test.each<[string, Step[], string[], Partial<Setup>?]>([
     { servers: 3 },
   ],
   [
+    "a repair of the only node under a new leader",
+    [loss, step(5, "stopLeader", { seconds: 20 }), step(1, "resume")],
+    [lost],
+    { servers: 3, nodes: 1 },
+  ],
+  [
     "a repair that elections keep from its reboot",
     [elections, loss, step(300, "resume")],
     [lost],

@@ -155,7 +155,7 @@ function observeCapacity(
     : { capacitySeconds: undefined, capacityLevel: loss.level };
 }
 
-/** The alert with its condition. Automation does not count as handling a node that is exposed or idle. */
+/** The alert with its condition. Automation does not count as handling a node that is exposed, idle or part of a capacity loss. */
 function escalated(
   alert: Alert,
   last: Alert | undefined,
@@ -167,8 +167,9 @@ function escalated(
   const { maxIdleSeconds = 0 } = facts.service.stepOf(alert.node ?? "") ?? {};
   const limit =
     state === "exposed" ? conditionSeconds.exposed : Math.max(conditionSeconds.stranded, maxIdleSeconds);
+  const isDue = seconds >= limit || condition?.name === "capacity";
   const isOverdue =
-    alert.automation?.isHandling && state !== "advancing" && seconds >= limit && alert.goneSeconds === null;
+    alert.automation?.isHandling && state !== "advancing" && isDue && alert.goneSeconds === null;
   return {
     ...alert,
     condition,
