@@ -214,7 +214,8 @@ export class ServiceAlerts {
     });
     if (!gpus.isCritical(ids(rest)) && !tookLast(rest) && !this.#isRecovering(group, rest)) return;
     const subject = group?.subject ?? `scheduler:${scheduler}:1`;
-    this.#groups.set(subject, { ...lossOf(rest), members: new Set(rest) });
+    // It takes in the escalated incidents when it fires, which is no further loss.
+    this.#groups.set(subject, { ...lossOf(rest), level: lossOf(lost).level, members: new Set(rest) });
     const fault = {
       ...capacityFault(scheduler, subject, rest, agents.length),
       ageSeconds: countedSeconds(this.#before, ids(rest)),
