@@ -68,6 +68,22 @@ test.each<[string, Step[], string[], Partial<Setup>?]>([
     [remove(0), { after: 300, action: "scontrol", node: 0, reason: plannedReason }],
     [`warning ${one}`, `removed ${one}`],
   ],
+  [
+    "nodes that are removed just after each other",
+    [{ ...remove(0, 2), gap: 30 }],
+    [`warning ${one}`, `warning ${one}`],
+    { nodes: 20 },
+  ],
+  [
+    "a drain of all nodes, two of which share an incident",
+    [
+      ...[0, 1].map((node) => ({ after: 0, action: "loseGpu", node, component: 0 })),
+      { ...foreign(4), after: 20 },
+      { after: 200, action: "resume" },
+    ],
+    ["critical gpu_lost", `critical ${many}`],
+    { nodes: 4 },
+  ],
   ["a health checker's drain of 1 node in 20", [foreign(1)], [`warning ${one}`], { nodes: 20 }],
   [
     "a health checker's drain of all nodes across elections",

@@ -47,8 +47,8 @@ export interface ReceiverRules {
 /** The first message waits for related alerts, and longer while more keep joining. */
 const groupWaitSeconds = { small: 0.5, growing: 5, max: 30 } as const;
 const smallGroupNodes = 2;
-/** The time between a message and an update with further alerts. */
-const groupIntervalSeconds = { critical: 60, warning: 300 } as const;
+/** The time between a message and an update with further alerts. A node out of service is due within 7 minutes in total. */
+const groupIntervalSeconds = { critical: 60, outOfService: 120, warning: 300 } as const;
 
 /**
  * The message that a receiver should get now, or null.
@@ -93,7 +93,10 @@ function dueWhileFiring(
   const hasEscalated = rankOf({ severity }) > rankOf(last);
   const wasAutomated =
     rules.waitsForAutomation && undelivered.some((each) => each.escalation ?? each.withheldFrom);
-  const interval = groupIntervalSeconds[wasAutomated ? "critical" : severity];
+  const ofWarning = undelivered.some(({ kind }) => kind === "node_out_of_service")
+    ? "outOfService"
+    : "warning";
+  const interval = groupIntervalSeconds[wasAutomated || severity === "critical" ? "critical" : ofWarning];
   return isRepeatDue || hasEscalated || passed >= interval ? "grown" : null;
 }
 
