@@ -109,22 +109,28 @@ function ofJobs(world: World): Candidate[] {
     scheduler: { queue },
     setup,
     operator,
+    pager,
   } = world;
   const isHung = ({ state, training, attempt, isSuspended }: BatchJob): boolean =>
     state === "running" && training.current.state === "hung" && !attempt.host.absence && !isSuspended;
+  // The page for a lost GPU stands for the hangs on its node.
+  const isInhibited = ({ attempt }: BatchJob): boolean =>
+    pager.open.some(({ text }) => text.startsWith("gpu_lost") && mentions(text, attempt.host));
   if (operator.acknowledgements.length > 0) return [];
-  return queue.jobs.filter(isHung).map((job) => ({
-    name: `the hang of job ${job.id}`,
-    identity: job.attempt,
-    isReportedBy: (text) => text.startsWith("job_stuck") && text.includes(job.id),
-    mayBeHandled: () => {
-      const isEligible =
-        job.consent > 0 && job.hold === null && [null, "successor"].includes(job.script.obstacle);
-      // The leader learns of a change from its next read.
-      const isUnread = now() < Math.max(job.changedAt, queue.unavailableUntil) + confirmationSeconds;
-      return setup.requeue === "act" && (isEligible || isUnread);
-    },
-  }));
+  return queue.jobs
+    .filter((job) => isHung(job) && !isInhibited(job))
+    .map((job) => ({
+      name: `the hang of job ${job.id}`,
+      identity: job.attempt,
+      isReportedBy: (text) => text.startsWith("job_stuck") && text.includes(job.id),
+      mayBeHandled: () => {
+        const isEligible =
+          job.consent > 0 && job.hold === null && [null, "successor"].includes(job.script.obstacle);
+        // The leader learns of a change from its next read.
+        const isUnread = now() < Math.max(job.changedAt, queue.unavailableUntil) + confirmationSeconds;
+        return setup.requeue === "act" && (isEligible || isUnread);
+      },
+    }));
 }
 
 function mayBeRepaired({ scheduler, setup }: World, host: Host, { type }: Fault, firedAt: number): boolean {

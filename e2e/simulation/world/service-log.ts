@@ -70,8 +70,11 @@ export class ServiceLog {
     const hasReturned = host.boots.some(({ id }) => host.agent.reportedBoots.has(id));
     const isBooting = host.agent.hasApprovedReboot && host.absence !== undefined && !hasReturned;
     const isSavingEvidence = now() - (scheduler.manualRepairOf(host)?.at ?? 0) < evidenceSeconds;
+    // A repair accepts any boot as its reboot.
+    const hasBooted = scheduler.isInRepair(host) && host.boots.some(({ at }) => now() - at < evidenceSeconds);
     return (
       host.isRebootPending ||
+      hasBooted ||
       (isHandled && (isSavingEvidence || isBooting || host.jobs > 0 || host.agent.isTesting))
     );
   }
