@@ -120,6 +120,16 @@ test.each<[string, Step[], string[], Partial<Setup>?]>([
   expect({ violation, notified }, timeline.join("\n")).toEqual({ violation: null, notified: expected });
 });
 
+test("the capacity clock continues when the alert that counted it resolves", async () => {
+  const faults = [0, 1].map((node) => ({ after: 0, action: "loseGpu", node, component: 0 }));
+  const { timeline } = await runScenario({
+    setup: { ...cluster, nodes: 4 },
+    steps: [...faults, { ...foreign(2), after: 20 }, { after: 200, action: "recover", index: 0 }],
+    tailSeconds: 130,
+  });
+  expect(timeline.join("\n")).toContain(`pager (new): critical ${many}`);
+});
+
 test("the scheduler scenarios of seeds 1 to 4 keep every guarantee", async () => {
   const output = await runCommand("--scheduler --seed 1 --runs 4");
   expect(output).toContain("4 scenarios passed");

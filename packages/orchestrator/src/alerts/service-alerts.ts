@@ -206,20 +206,21 @@ export class ServiceAlerts {
       (group !== undefined || members.some(({ alert, cause }) => (cause ?? alert)?.state !== "firing"));
     // An incident that exceeds the limit by itself is escalated instead.
     const incidents = Map.groupBy(lost, ({ root }) => root?.notification ?? root?.id);
+    const escalated = new Map<string, readonly Member[]>();
     const rest = [...incidents.values()].flatMap((members) => {
       const root = members[0]?.root;
       if (root === undefined || group?.state === "firing" || !gpus.isCritical(ids(members))) return members;
-      this.losses.set(root.id, { ...lossOf(members), seconds: group?.ageSeconds });
+      escalated.set(root.id, members);
       return [];
     });
+    const ageSeconds = countedSeconds(this.#before.filter(({ id }) => !escalated.has(id)));
+    for (const [id, members] of escalated)
+      this.losses.set(id, { ...lossOf(members), seconds: group?.ageSeconds ?? ageSeconds });
     if (!gpus.isCritical(ids(rest)) && !tookLast(rest) && !this.#isRecovering(group, rest)) return;
     const subject = group?.subject ?? `scheduler:${scheduler}:1`;
     // It takes in the escalated incidents when it fires, which is no further loss.
     this.#groups.set(subject, { ...lossOf(rest), level: lossOf(lost).level, members: new Set(rest) });
-    const fault = {
-      ...capacityFault(scheduler, subject, rest, agents.length),
-      ageSeconds: countedSeconds(this.#before, ids(rest)),
-    };
+    const fault = { ...capacityFault(scheduler, subject, rest, agents.length), ageSeconds };
     this.clusterFaults.push(this.#changed(withAge(fault, group)));
   }
 
@@ -245,11 +246,10 @@ function withAge(fault: OpenFault, alert: Alert | undefined): OpenFault {
   return alert?.state === "pending" ? { ...fault, ageSeconds: alert.ageSeconds } : fault;
 }
 
-/** How long an incident that has split up had been counting toward its own escalation. */
-function countedSeconds(alerts: readonly Alert[], nodes: readonly string[]): number {
-  const lost = new Set<string | null>(nodes);
-  const clocks = alerts.flatMap(({ node, state, observed }) =>
-    lost.has(node) && state !== "resolved" ? (observed?.capacitySeconds ?? []) : [],
+/** How long these alerts had counted toward their escalation. The alert that now stands for the loss continues that. */
+function countedSeconds(alerts: readonly Alert[]): number {
+  const clocks = alerts.flatMap(({ goneSeconds, observed }) =>
+    goneSeconds ? [] : (observed?.capacitySeconds ?? []),
   );
   return Math.max(0, ...clocks.filter((seconds) => seconds < conditionSeconds.capacity));
 }
