@@ -118,10 +118,7 @@ export const schedulerActions: Readonly<Record<string, Action>> = {
     for (const host of hostsFrom(world, step)) world.commands.scontrol(host, step.reason);
   }),
   reserveNodes: action({ node, count, seconds }, (world, step) => {
-    for (const host of hostsFrom(world, step)) {
-      world.scheduler.reserved.add(host);
-      after(step.seconds, () => world.scheduler.reserved.delete(host));
-    }
+    for (const host of hostsFrom(world, step)) world.scheduler.reserve(host, step.seconds);
   }),
   crashScheduler: action({ seconds: fc.constantFrom(5, 40, 200) }, ({ scheduler }, { seconds }) =>
     scheduler.crash(seconds),

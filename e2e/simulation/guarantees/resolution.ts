@@ -86,6 +86,7 @@ function checkSchedulerState(
   if (host === undefined || host.schedulerName === null || host.removedAt > 0 || host.absence) return;
   const changes = [
     scheduler.changedAt(host),
+    scheduler.reservedUntil.get(host) ?? 0,
     scheduler.outage.until,
     servers.leaderSince,
     ...host.absences.map(({ until }) => until ?? 0),

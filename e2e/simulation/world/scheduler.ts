@@ -1,4 +1,4 @@
-import { now, sleep } from "@ringrift/health-server/test-kit";
+import { after, now, sleep } from "@ringrift/health-server/test-kit";
 import type { Drain } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
 import {
@@ -58,6 +58,7 @@ export class SimulatedScheduler {
   readonly repairBegunAt: Map<Host, number> = new Map();
   /** Hosts in a maintenance reservation. */
   readonly reserved: Set<Host> = new Set();
+  readonly reservedUntil: Map<Host, number> = new Map();
   /** Hosts whose boot a crash has made the controller forget, so that it still waits for it. */
   readonly forgottenBoots: Set<Host> = new Set();
   readonly #allHosts: readonly Host[];
@@ -133,6 +134,13 @@ export class SimulatedScheduler {
   knownUndrainedSince(host: Host): number {
     if (this.#reasons.has(host)) return Number.POSITIVE_INFINITY;
     return this.#changedAt.has(host) ? Math.max(this.changedAt(host), this.outage.until) : 0;
+  }
+
+  /** A maintenance reservation. */
+  reserve(host: Host, seconds: number): void {
+    this.reserved.add(host);
+    this.reservedUntil.set(host, now() + seconds);
+    after(seconds, () => this.reserved.delete(host));
   }
 
   /** Like `scontrol update`. Null undrains the node. Each change ends the automation's responsibility for hidden faults. */
@@ -218,7 +226,7 @@ export class SimulatedScheduler {
             const text = this.#reasons.get(host)?.text ?? "";
             return {
               node: name,
-              reason: readReason(text, "").reason || (down?.state ?? ""),
+              reason: readReason(text, "").reason || (down?.state ?? "maintenance reservation"),
               isPlanned: isManualReason(text) || this.leaving.has(host) || this.reserved.has(host),
               isRebooting: this.#isRebooting(host),
               isBusy: host.jobs > 0 && host.isPowered,
