@@ -177,7 +177,7 @@ function isUndisturbed(world: World, { kind, node }: NotifiedAlert): boolean {
       consent > 0 && script.obstacle === null && script.completingSeconds < 300 && attempts.length === 1;
     return (
       isEligible &&
-      changedAt + scheduler.queue.unavailableUntil === 0 &&
+      changedAt + scheduler.queue.unavailableUntil + servers.frozenUntil === 0 &&
       scheduler.queue.latencySeconds < 2 &&
       servers.crashes.length + servers.handovers.length < 2 &&
       now() < attempt.startedAt + world.deadlineSeconds
