@@ -1,4 +1,4 @@
-import { type AlertRow, createFault } from "@ringrift/protocol";
+import { type AlertRow, createFault, type LeaderView } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { AlertedFaults } from "./alerted-faults.ts";
 
@@ -13,4 +13,17 @@ it.each([
   ] as AlertRow[];
   const { faults } = new AlertedFaults(alerts, 0).addToNode({ id: "a", state: "offline", faults: [] });
   expect(faults).toMatchObject([{ kind }]);
+});
+
+it.each([
+  [null, ["nodes_out_of_service"]],
+  ["x", []],
+])("with a node's alert explained by %s, the cluster lists %j", (explainedBy, kinds) => {
+  const common = { since: 0, state: "firing" };
+  const alerts = [
+    { ...createFault("nodes_out_of_service", "s", ""), ...common, id: "x", node: null, explainedBy: null },
+    { ...createFault("node_out_of_service", "s", ""), ...common, id: "y", node: "a", explainedBy },
+  ] as AlertRow[];
+  const view = { nodes: [], faults: [] } as unknown as LeaderView;
+  expect(new AlertedFaults(alerts, 0).addToView(view).faults.map(({ kind }) => kind)).toEqual(kinds);
 });

@@ -30,10 +30,11 @@ export class AlertedFaults {
     const groups = new Map(firing.filter(isGroupAlert).map((alert) => [alert.id, alert]));
     // A cause that has not fired yet counts in no verdict, so it must not hide anything.
     const pending = new Set(alerts.flatMap(({ id, state }) => (state === "pending" ? id : [])));
-    // A group is listed through its nodes, which clients join into one incident.
+    // A group is listed through its members, which clients join into one incident. A capacity alert can outlast them.
+    const parents = new Set(firing.map(({ explainedBy }) => explainedBy));
     const listed = firing.flatMap((alert) => {
       if (alert.explainedBy === null || pending.has(alert.explainedBy))
-        return groups.has(alert.id) ? [] : alert;
+        return groups.has(alert.id) && parents.has(alert.id) ? [] : alert;
       const group = groups.get(alert.explainedBy);
       if (group === undefined) return [];
       const isRaised = alert.kind === "node_not_back" || alert.kind === "node_out_of_service";
