@@ -28,6 +28,12 @@ export const paging: Guarantee = (world, { exercised, violated }) => {
   /** By node: when the chat receiver last learned that a repair has failed. */
   const failedAt = new Map<string | null, number>();
   function checkPage({ data }: WebhookPayload): void {
+    const { hosts, scheduler } = world;
+    const hasDrain = (host: Host): boolean =>
+      scheduler.drainOf(host) !== null ||
+      now() - scheduler.knownUndrainedSince(host) < 2 * confirmationSeconds;
+    if (data.lines.some((line) => line.includes("does not repair a node that")) && !hosts.some(hasDrain))
+      violated(`"${data.title}" describes a drain that no longer exists.`);
     for (const alert of data.alerts) {
       if (data.reason !== "over") paged.add(alert.id);
       // A group's closing also lists the members that resolved before they were due.

@@ -63,6 +63,8 @@ function nodeAutomationOf(
   if (step !== undefined)
     return step.resolves.length > 0 ? uncovered : { isHandling: false, text: step.reason };
   if (policy === "advise" && facts.isSettled) return undefined;
+  // The last reason was about a drain that has since been removed.
+  if (last?.automation?.isHandling === false && last.observed?.wasContained) return uncovered;
   const text = "The leader has not decided yet what to do with the node.";
   return last?.automation ?? { isHandling: policy === "repair" && !facts.service.isOut(node), text };
 }
