@@ -112,7 +112,10 @@ function repairStep({ repair, due }: RepairProgress, node: RecoveryNode, facts: 
       resolves: [],
       isTakenOver: true,
     };
-  if (facts.isPaused) return declined("Automation is paused, so the automatic repair does not continue.");
+  if (facts.isPaused)
+    return declined(
+      "Automation is paused, so the automatic repair does not continue. To end the pause: ringrift automation resume",
+    );
   const alerts = facts.shared.ownAlerts(node.id).filter((alert) => covers(repair, alert, facts));
   const veto = isBeforeReboot(repair) ? rebootVeto(repair, node, facts) : null;
   const isHeld = alerts.some((alert) => alert.id === repair.alert && needsInspection(alert));
