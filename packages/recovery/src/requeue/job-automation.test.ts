@@ -31,7 +31,12 @@ it.each<[string, Partial<JobAutomationFacts>, boolean, RegExp]>([
   ["a requeued job, even during a pause", { ...requeued("held", 20), isPaused: true }, true, /Requeued/],
   ["a job that cannot be read", watched(undefined, 80), false, /overdue/],
   ["a restart that does not happen", watched(scheduled, 480), false, /overdue/],
-  ["a Slurm that stays slow", watched(notice("waiting", { reason: "slow_scheduler" }), 480), false, /overdue/],
+  [
+    "a Slurm that stays slow",
+    watched(notice("waiting", { reason: "slow_scheduler" }), 480),
+    false,
+    /overdue/,
+  ],
   ["a job without consent", watched("ignore"), false, /not opted in/],
   ["a refusal", watched(notice("refused", { reason: "truncates" })), false, /overwrite its output/],
   ["the cluster's limit", watched(notice("waiting", { reason: "cluster_limit" })), false, /limit of 5/],
