@@ -27,6 +27,7 @@ export interface Outgoing {
 interface Working {
   readonly settings: ReceiverSettings;
   readonly type: ReceiverType;
+  readonly targetTag: string;
   readonly messageSender: MessageSender | null;
   readonly listSender: AlertListSender | null;
   readonly ownerSender?: OwnerSender;
@@ -188,35 +189,20 @@ export class Notifier {
     // A newer version may know it.
     if (type === undefined) return [];
     const receiver = type.open(settings.target);
-    if (isOwnerReceiver(type)) {
-      const ownerSender = new OwnerSender(type, receiver, this.#nowMs);
-      return [{ settings, type, messageSender: null, listSender: null, ownerSender }];
-    }
+    const common = { settings, type, targetTag: targetTag(settings), messageSender: null, listSender: null };
+    if (isOwnerReceiver(type))
+      return [{ ...common, ownerSender: new OwnerSender(type, receiver, this.#nowMs) }];
     const { keep } = receiver;
     return keep === undefined
-      ? [
-          {
-            settings,
-            type,
-            messageSender: new MessageSender(type, receiver, this.#nowMs, this.#onTry),
-            listSender: null,
-          },
-        ]
-      : [
-          {
-            settings,
-            type,
-            messageSender: null,
-            listSender: new AlertListSender({ ...receiver, keep }, this.#nowMs),
-          },
-        ];
+      ? [{ ...common, messageSender: new MessageSender(type, receiver, this.#nowMs, this.#onTry) }]
+      : [{ ...common, listSender: new AlertListSender({ ...receiver, keep }, this.#nowMs) }];
   }
 
   #rulesOf(item: Working, wallSeconds: number): ReceiverRules {
     const alertmanagers = (this.#isStandby(item) ? this.#working : [])
       .filter(({ type, listSender }) => type.type === "alertmanager" && !listSender?.isDown)
       .map(({ settings }) => settings.name);
-    return { ...rulesOf(item.settings, wallSeconds), alertmanagers };
+    return { ...rulesOf(item, wallSeconds), alertmanagers };
   }
 
   /** An Alertmanager routes alerts itself, so other receivers would duplicate its notifications. */
@@ -255,7 +241,7 @@ function listFor({ name, waitForAutomation }: ReceiverSettings, list: AlertList)
     : { ...list, alerts: list.alerts.filter(({ id }) => !withheld.has(id)) };
 }
 
-function rulesOf(settings: ReceiverSettings, wallSeconds: number): ReceiverRules {
+function rulesOf({ settings, targetTag }: Working, wallSeconds: number): ReceiverRules {
   const { name, severity, remindSeconds, quiet, timeZone } = settings;
   const hours = quiet === null ? null : readQuietHours(quiet);
   return {
@@ -263,7 +249,7 @@ function rulesOf(settings: ReceiverSettings, wallSeconds: number): ReceiverRules
     severity,
     pages: settings.type === "pagerduty",
     waitsForAutomation: settings.waitForAutomation,
-    targetTag: targetTag(settings),
+    targetTag,
     remindSeconds,
     isQuiet: hours !== null && isQuiet(hours, wallSeconds, timeZone),
     timeZone,
