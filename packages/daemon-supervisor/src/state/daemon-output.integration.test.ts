@@ -19,6 +19,7 @@ const talker = (): Record<string, unknown> => ({
 const written = (): number => Number(readFileSync(join(real.folder, "at"), "utf8"));
 /** Two megabytes: more than a pipe holds, also an enlarged one. */
 async function writesOn(): Promise<void> {
+  await until(() => expect(written()).toBeGreaterThan(0));
   const before = written();
   await until(() => expect(written()).toBeGreaterThan(before + 20_000));
 }
