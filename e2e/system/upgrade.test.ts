@@ -47,6 +47,8 @@ async function startRelease(): Promise<void> {
     proxied: true,
     programs: (id) => (id === "agent-3" ? todaysPrograms : release.programs),
     ownEnv: (id) => (id.startsWith("agent-") ? checksOf(id) : {}),
+    // Two of the three nodes get a critical fault. By default, that would close the training gate after 30 s.
+    serverEnv: { RINGRIFT_PAUSE_OFFLINE_RATIO: "0.7" },
     agentEnv: {
       RINGRIFT_HEALTH_CHECK_INTERVAL: "3",
       RINGRIFT_NVIDIA_SMI: join(fixtures, "nvidia-smi-replayer.mjs"),
