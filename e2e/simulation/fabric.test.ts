@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { runCommand } from "./run-command.ts";
 import { runScenario } from "./run-scenario.ts";
 import type { Step } from "./scenario.ts";
 
@@ -36,10 +35,4 @@ test.each<[string, Step[], string]>([
   });
   expect(violation, timeline.join("\n")).toBeNull();
   expect([...exercised.keys()], timeline.join("\n")).toContain(`13 Fabric tests: ${situation}`);
-});
-
-test("the fabric scenarios of seeds 1 to 4 keep every guarantee", async () => {
-  const output = await runCommand("--fabric --seed 1 --runs 4");
-  expect(output).toContain("4 scenarios passed");
-  expect(output).toContain("failed ports");
 });

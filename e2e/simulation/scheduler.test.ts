@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { runCommand } from "./run-command.ts";
 import { runScenario } from "./run-scenario.ts";
 import type { Step } from "./scenario.ts";
 import { plannedReason } from "./world/service-log.ts";
@@ -128,10 +127,4 @@ test("the capacity clock continues when the alert that counted it resolves", asy
     tailSeconds: 130,
   });
   expect(timeline.join("\n")).toContain(`pager (new): critical ${many}`);
-});
-
-test("the scheduler scenarios of seeds 1 to 4 keep every guarantee", async () => {
-  const output = await runCommand("--scheduler --seed 1 --runs 4");
-  expect(output).toContain("4 scenarios passed");
-  expect(output).toContain("low capacity");
 });

@@ -350,6 +350,7 @@ export const suites: readonly Suite[] = [
     needs: ["curl", "ps"],
   },
   { name: "simulator", tier: "full", include: [...soak("simulator"), ...longSimulations], needs: [] },
+  { name: "seeds", tier: "full", include: soak("seeds"), needs: [] },
   { name: "planted-bugs", tier: "full", include: soak("planted-bugs"), needs: [] },
   {
     name: "quiet",
