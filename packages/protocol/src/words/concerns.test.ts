@@ -51,6 +51,20 @@ describe("what a person should know of", () => {
     expect(listed(alert("1", "a", fresh), alert("2", "a", old, { state: "pending" }))).toEqual(["gpu_lost"]);
   });
 
+  it.each([
+    ["firing", ["a"]],
+    ["pending", []],
+  ] as const)("includes a pending member of a %s incident: %j", (state, listed) => {
+    const removed = fault("node_out_of_service");
+    const rows = [
+      alert("1", null, fault("nodes_out_of_service"), { state }),
+      alert("2", "a", removed, { state: "pending", explainedBy: "1" }),
+    ];
+    expect(listConcerns({ nodes: [node("a", removed)], faults: [] }, rows).map(({ id }) => id)).toEqual(
+      listed,
+    );
+  });
+
   it("is the next fault of a node when somebody takes care of the worst one", () => {
     const [lost, full] = [fault("gpu_lost"), fault("disk_filling")];
     const rows = [alert("1", "a", lost, { acknowledged })];

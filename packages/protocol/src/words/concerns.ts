@@ -76,7 +76,8 @@ export function listConcerns({ nodes, faults }: Faulty, alerts: readonly AlertRo
       id,
       role,
       fault: { ...fault, ...text },
-      isNew: id !== null && !hasLasted(fault, alert),
+      // A firing incident has already named its pending members.
+      isNew: id !== null && !hasLasted(fault, alert) && incident?.state !== "firing",
       alert,
       // Acknowledging its members leaves a shared incident unacknowledged.
       handled: (isShared({ incident }) && !alert?.silenced ? null : ifHandled(alert)) ?? ifHandled(cause),
