@@ -534,7 +534,7 @@ export { maskSecrets } from "./untrusted/mask-secrets.ts";
 export { plainText } from "./untrusted/plain-text.ts";
 export { shellWord } from "./untrusted/shell-word.ts";
 export { singleLine } from "./untrusted/single-line.ts";
-export { alertCountText, needsPerson, withoutExplained } from "./words/alert-count.ts";
+export { alertCountText, isAutomated, needsPerson, withoutExplained } from "./words/alert-count.ts";
 export { hangText } from "./words/attempt-text.ts";
 export { commandName, withCommandName } from "./words/command-text.ts";
 export {

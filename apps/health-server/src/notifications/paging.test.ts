@@ -64,6 +64,11 @@ async function withRunningJob(): Promise<Scene> {
   return scene;
 }
 
+/** The first lines of `ringrift status` and `ringrift alerts`. */
+function summaryOf({ overview }: RecoveryServer): string {
+  return `${overview.live(null).headline.title}. ${alertCountText(overview.alerts() ?? []).text}`;
+}
+
 describe("an automatic repair", () => {
   it("is announced to chat, pages nobody, and closes as repaired once the node is back in service", async () => {
     const { server, sentTo } = await withLostGpu();
@@ -129,7 +134,9 @@ describe("an automatic repair", () => {
     server.elect();
     await server.tick(60, 13);
     expect(sentTo("pager")).toEqual([]);
+    expect(summaryOf(server)).toMatch(/1 handled by automation.*Automation is handling it/);
     await server.tick(30, 5);
+    expect(summaryOf(server)).not.toMatch(/automation/i);
     expect(sentTo("pager")).toEqual([expect.stringContaining("within its deadline of 30 min")]);
     expect(sentTo("pager")[0]).toMatch(/Find out what automation is waiting for.*\$ ringrift node gpu-1$/s);
     expect(sentTo("alertmanager").join()).not.toContain("GpuLost");
@@ -144,7 +151,9 @@ describe("an automatic repair", () => {
     await server.tick(2, 2);
     failing.clear();
     await server.tick(10, 4);
-    expect(sentTo("pager")).toEqual([expect.stringContaining("Automation is paused")]);
+    expect(sentTo("pager")).toEqual([
+      expect.stringMatching(/Automation is paused.*ringrift automation resume/),
+    ]);
     expect(sentTo("alertmanager").at(-1)).toContain("GpuLost");
   });
 
@@ -198,6 +207,7 @@ describe("an automatic repair", () => {
     await server.tick(10, 50);
     expect([server.slurm.isDrained("gpu-1"), sentTo("pager")]).toEqual([true, []]);
     expect(server.overview.alerts()).toMatchObject([{ condition: { name: "stranded" } }]);
+    expect(summaryOf(server)).not.toMatch(/automation/i);
     server.elect("server-2");
     server.elect();
     await server.tick(10, 25);

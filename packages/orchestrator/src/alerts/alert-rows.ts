@@ -1,7 +1,7 @@
 // core: pure
 
 import type { Alert, AlertRow, Notification, Silence } from "@ringrift/protocol";
-import { type AlertMessage, isGroupAlert } from "@ringrift/protocol/internal";
+import { type AlertMessage, firingSeconds, isGroupAlert } from "@ringrift/protocol/internal";
 import { acknowledgementOf } from "../decisions/acknowledgements.ts";
 import { type OperatorDecisions, readDecisions } from "../decisions/value.ts";
 import { compareAlerts } from "./alert-limit.ts";
@@ -13,6 +13,7 @@ import { silenceOf } from "./silence-match.ts";
  * The alerts with the decisions of operators, the worst first. A short fault that is over is no
  * alert.
  *
+ * @param deadlineSeconds The shortest time for which a receiver waits for automation.
  * @throws RingRiftError `DECISIONS_UNREADABLE`
  */
 export function alertRows(
@@ -21,6 +22,7 @@ export function alertRows(
   nodes: readonly LabelledNode[],
   nowSeconds: number,
   notifications: readonly Notification[] = [],
+  deadlineSeconds: number = Number.POSITIVE_INFINITY,
 ): readonly AlertRow[] {
   const logs = new Map(notifications.map((item) => [item.id, deliveryLog(item, nowSeconds)]));
   const { acknowledged, silences } = readDecisions(decisions);
@@ -52,6 +54,10 @@ export function alertRows(
       const goneSince = goneSeconds === null ? null : nowSeconds - goneSeconds;
       return {
         ...rest,
+        ...(alert.automation?.isHandling &&
+          (alert.condition !== undefined || firingSeconds(alert) >= deadlineSeconds) && {
+            automation: { ...alert.automation, isOverdue: true },
+          }),
         ...(alert.state === "pending" && alert.explainedBy === null
           ? { firesAt: Math.ceil(nowSeconds + Math.max(0, delayOf(alert) - presentSeconds)) }
           : {}),

@@ -7,6 +7,7 @@ import {
   type Concern,
   capitalized,
   durationText,
+  isAutomated,
   jobOfSubject,
   jobText,
   joinIncidents,
@@ -182,7 +183,7 @@ function emptyTitle({ faults: [fault], counts: { justLeft = 0 }, nodeListRevisio
 /** "2 acknowledged": these need no further attention, but are still shown. */
 function handledTexts(concerns: readonly Concern[]): string[] {
   const automated = concerns.filter(
-    ({ alert, handled, isNew }) => !isNew && !handled && alert?.automation?.isHandling,
+    ({ alert, handled, isNew }) => !isNew && !handled && alert && isAutomated(alert),
   );
   const byOperators = (["acknowledged", "silenced"] as const).flatMap((word) => {
     const count = concerns.filter(({ handled }) => handled !== null && handlingOf(handled) === word).length;

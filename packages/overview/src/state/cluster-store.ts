@@ -168,7 +168,9 @@ export class ClusterStore {
     const { decisions } = this.operators;
     // Only silences need the nodes, which are expensive to list in a large cluster.
     const nodes = alerts.length > 0 && decisions.silences.length > 0 ? this.orchestrator.getNodes() : [];
-    const rows = alertRows(alerts, decisions, nodes, this.wallSeconds(), this.leaderState.notifications);
+    const deadline = Math.min(...(this.#options.deadlines?.().values() ?? []));
+    const { notifications } = this.leaderState;
+    const rows = alertRows(alerts, decisions, nodes, this.wallSeconds(), notifications, deadline);
     // Only a leader acts.
     return this.latestView.fresh(this.nowSeconds()) ? rows : rows.map(({ automation, ...row }) => row);
   }

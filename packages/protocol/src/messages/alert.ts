@@ -23,6 +23,12 @@ export const alertAutomationSchema = z
       .boolean()
       .describe("True while an automatic repair or job restart is expected to resolve the alert."),
     isPlanned: z.boolean().optional().describe("True until the announced repair or restart has started."),
+    isOverdue: z
+      .boolean()
+      .optional()
+      .describe(
+        "True if automation continues, but the node is stranded or a receiver's deadline has passed.",
+      ),
     text: z
       .string()
       .max(1000)

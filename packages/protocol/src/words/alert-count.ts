@@ -8,6 +8,11 @@ export function needsPerson(alert: AlertRow): boolean {
   return isThere && acknowledged === null && silenced === null && explainedBy === null;
 }
 
+/** Whether operators can leave the alert to automation. */
+export function isAutomated({ automation }: Pick<AlertRow, "automation">): boolean {
+  return automation?.isHandling === true && !automation.isOverdue;
+}
+
 /** The alerts that stand for themselves: those that fire, and follow from no other one in the list. */
 export function withoutExplained(alerts: readonly AlertRow[]): readonly AlertRow[] {
   const ids = new Set(alerts.flatMap(({ id, state }) => (state === "firing" ? [id] : [])));
@@ -30,7 +35,7 @@ export function alertCountText(alerts: readonly AlertRow[]): {
   const sentences = (["acknowledged", "silenced", "recovering"] as const)
     .filter((of) => count(of) > 0)
     .map((of) => `${count(of)}${needed === 0 ? "" : " more"} ${count(of) === 1 ? "is" : "are"} ${of}.`);
-  const automated = others.get("needed")?.filter(({ automation }) => automation?.isHandling).length ?? 0;
+  const automated = others.get("needed")?.filter(isAutomated).length ?? 0;
   if (automated > 0)
     sentences.unshift(`Automation is handling ${needed === 1 ? "it" : `${automated} of them`}.`);
   return {

@@ -1,6 +1,7 @@
 import { briefSteps, textBesideCommand } from "@ringrift/presentation/internal";
 import {
   capitalized,
+  isAutomated,
   jobOfSubject,
   type LiveNeed,
   recurrenceText,
@@ -43,7 +44,7 @@ export function Needs(props: {
 function headingOf(needs: readonly LiveNeed[]): string {
   const open = needs.filter(({ handled }) => handled === null);
   if (open.length === 0) return "Acknowledged or silenced";
-  if (open.every(({ automation }) => automation?.isHandling)) return "Handled by automation";
+  if (open.every(isAutomated)) return "Handled by automation";
   return open.some(({ phase }) => phase === undefined) ? "Needs attention" : "Pending or recovering";
 }
 
@@ -93,7 +94,7 @@ function Need({
 }
 
 export function AutomationTag({ need }: { need: LiveNeed }): JSX.Element | null {
-  return need.automation?.isHandling ? (
+  return isAutomated(need) ? (
     <>
       {" "}
       <span class="tag">Automation is handling this</span>

@@ -11,6 +11,7 @@ import {
 import type { AlertRow, JobRow, NodeHealth, OpenFault } from "@ringrift/protocol";
 import {
   type Cause,
+  isAutomated,
   isDrill,
   isGroupAlert,
   isSameFault,
@@ -92,7 +93,7 @@ export function alertCardOf(cause: Cause, parts: AlertCardInputs, cluster: Clust
 }
 
 function contextOf(alerts: readonly AlertRow[]): Pick<LiveNeed, "automation" | "condition" | "recurrence"> {
-  const { automation, recurrence } = alerts.find((alert) => !alert.automation?.isHandling) ?? alerts[0] ?? {};
+  const { automation, recurrence } = alerts.find((alert) => !isAutomated(alert)) ?? alerts[0] ?? {};
   const condition = alerts.find((alert) => alert.condition)?.condition;
   return {
     ...(automation && { automation }),
