@@ -68,9 +68,11 @@ async function killedRepair(
   return { cluster, wasKilled };
 }
 
-test("200 repairs with a killed leader or agent never reboot twice, test beside a job or return an unvalidated node", async () => {
+const runs = process.env.SYSTEM_TEST_LONG ? 200 : 50;
+
+test("repairs with a killed leader or agent never reboot twice, test beside a job or return an unvalidated node", async () => {
   let returned = 0;
-  for (let run = 0; run < 200; run += 1) {
+  for (let run = 0; run < runs; run += 1) {
     const { cluster, wasKilled } = await killedRepair(run);
     const { moment = "", victim } = kills[run % kills.length] ?? {};
     const label = `seed ${run + 1}, ${victim} killed ${moment}: ${JSON.stringify(cluster.repair())}`;
@@ -83,5 +85,5 @@ test("200 repairs with a killed leader or agent never reboot twice, test beside 
     if (run < kills.length && victim === "leader") expect(isDrained, label).toBe(losesReboot);
     returned += Number(!isDrained);
   }
-  expect(returned).toBeGreaterThan(80);
+  expect(returned).toBeGreaterThan(0.4 * runs);
 });

@@ -4,9 +4,8 @@ import { expect, test } from "vitest";
 import { AdviceScenario, type Interfaces, type NodeState, nodeStates } from "./advice-scenario.ts";
 
 const kinds = Object.keys(faultCatalog) as FaultKind[];
-const cases = (Object.keys(nodeStates) as NodeState[]).flatMap((state) =>
-  kinds.map((kind) => [kind, state] as const),
-);
+const states = Object.keys(nodeStates) as NodeState[];
+const cases = states.flatMap((state) => kinds.map((kind) => [kind, state] as const));
 
 interface Outcome extends Interfaces {
   /** What the leader did and how it grouped the alerts. */
@@ -128,11 +127,13 @@ function withoutText({ api, home, alertsPage, nodePage, notifications, decisions
 }
 
 test.each(cases)(
-  "%s on a node that is %s: all interfaces offer the same harmless next step, whatever the catalog's wording",
+  "%s on a node that is %s: all interfaces offer the same harmless next step",
   async (kind, state) => {
     const shown = await run(kind, state);
     expectAgreement(shown, state);
     expectHarmless(shown, kind, state);
-    expect(withoutText(await withPlaceholders(() => run(kind, state)))).toEqual(withoutText(shown));
+    // Each kind runs again with placeholders, in one of the states.
+    if (states[kinds.indexOf(kind) % states.length] === state || process.env.SYSTEM_TEST_LONG)
+      expect(withoutText(await withPlaceholders(() => run(kind, state)))).toEqual(withoutText(shown));
   },
 );

@@ -62,12 +62,6 @@ export const suites: readonly Suite[] = [
     include: system("cluster faults contract-builtin mesh-lost-node returning-server"),
     needs: [],
   },
-  {
-    name: "etcd",
-    tier: "ci",
-    include: system("contract-etcd"),
-    needs: ["etcd", "etcdctl"],
-  },
   { name: "guarantees", tier: "ci", include: ["e2e/simulation/*.test.ts"], needs: [] },
   { name: "upgrade", tier: "ci", include: system("upgrade"), needs: [] },
   { name: "notifications", tier: "ci", include: system("messages"), needs: ["prometheus-alertmanager"] },
@@ -113,6 +107,7 @@ export const suites: readonly Suite[] = [
     include: platform("job-history released-history released-servers usage-servers"),
     needs: ["python3"],
   },
+  { name: "etcd", tier: "full", include: platform("contract-etcd"), needs: ["etcd", "etcdctl"] },
   {
     name: "backends",
     tier: "full",

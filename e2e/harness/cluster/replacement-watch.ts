@@ -53,7 +53,7 @@ export class ReplacementWatch {
         ledAt = performance.now();
       if (performance.now() - ledAt > handOverMs) this.#found.add(`${member.id} knows no leader`);
       if (status?.pipeline.state === "paused") this.#found.add(`${member.id}: ${status.pipeline.text}`);
-      await new Promise((resolve) => setTimeout(resolve, 200));
+      await new Promise((resolve) => setTimeout(resolve, 1000));
     }
   }
 }
