@@ -35,10 +35,10 @@ async function expectResumed(job: string, cause: RegExp): Promise<number> {
   expect(cluster.output(job)).toMatch(
     /attempt 0 resumes from step 0\n.*interrupted.*attempt 1 resumes from step 60\n/s,
   );
-  expect(await cluster.records(job)).toMatchObject([
-    { state: "released", cause: expect.stringMatching(cause) },
-  ]);
-  // Under a rate limit, the agents' records wait for the restarts.
+  // Under a rate limit, the confirmation and the agents' records can follow the end of a short job.
+  await expect
+    .poll(() => cluster.records(job), patiently)
+    .toMatchObject([{ state: "released", cause: expect.stringMatching(cause) }]);
   const firstAttempt = async (): Promise<string | undefined> =>
     (await cluster.get<PastJobList>(`past-jobs?job=${job}`)).jobs.at(-1)?.why;
   await expect.poll(firstAttempt, patiently).toMatch(cause);
