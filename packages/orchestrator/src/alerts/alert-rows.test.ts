@@ -156,3 +156,22 @@ it.each([
   const [parent] = alertRows(time.alerts, { ...readDecisions(""), silences: [silence(fields)] }, nodes, now);
   expect([parent?.kind, parent?.silenced !== null]).toEqual(["shared_fault", isSilenced]);
 });
+
+it.each([
+  [599, null, undefined],
+  [600, null, true],
+  [900, 10, undefined],
+])(
+  "automation of an alert that is %i s old and gone for %s s is overdue: %s",
+  (ageSeconds, goneSeconds, isOverdue) => {
+    const alert = {
+      ...openAlert({ id: "a", node: "a", returns: 0 }, lost, 0),
+      ...{ state: "firing" as const, ageSeconds, goneSeconds, firedAtAge: 0 },
+      automation: { isHandling: true, text: "" },
+    };
+    expect(alertRows([alert], "", [], now, [], 600)[0]?.automation).toEqual({
+      ...alert.automation,
+      isOverdue,
+    });
+  },
+);

@@ -54,10 +54,7 @@ export function alertRows(
       const goneSince = goneSeconds === null ? null : nowSeconds - goneSeconds;
       return {
         ...rest,
-        ...(alert.automation?.isHandling &&
-          (alert.condition !== undefined || firingSeconds(alert) >= deadlineSeconds) && {
-            automation: { ...alert.automation, isOverdue: true },
-          }),
+        ...overdueAutomation(alert, deadlineSeconds),
         ...(alert.state === "pending" && alert.explainedBy === null
           ? { firesAt: Math.ceil(nowSeconds + Math.max(0, delayOf(alert) - presentSeconds)) }
           : {}),
@@ -68,6 +65,14 @@ export function alertRows(
         ...(messages === undefined ? {} : { told: messages }),
       };
     });
+}
+
+/** Empty unless automation continues although the node is stranded or the deadline has passed. */
+function overdueAutomation(alert: Alert, deadlineSeconds: number): Pick<AlertRow, "automation"> {
+  const { automation, condition, goneSeconds } = alert;
+  if (!automation?.isHandling || goneSeconds !== null) return {};
+  const isOverdue = condition !== undefined || firingSeconds(alert) >= deadlineSeconds;
+  return isOverdue ? { automation: { ...automation, isOverdue } } : {};
 }
 
 /** Every repair has short pauses, which are not worth a pending alert. */
