@@ -348,6 +348,9 @@ importers:
       '@ringrift/jobs':
         specifier: workspace:*
         version: link:../../packages/jobs
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../../packages/presentation
       '@ringrift/program':
         specifier: workspace:*
         version: link:../../packages/program
@@ -409,6 +412,9 @@ importers:
       '@ringrift/pipeline':
         specifier: workspace:*
         version: link:../../packages/pipeline
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../../packages/presentation
       '@ringrift/probes':
         specifier: workspace:*
         version: link:../../packages/probes
@@ -611,6 +617,9 @@ importers:
       '@ringrift/jobs':
         specifier: workspace:*
         version: link:../jobs
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -647,6 +656,9 @@ importers:
 
   packages/diagnosis:
     dependencies:
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -884,6 +896,9 @@ importers:
       '@ringrift/http-client':
         specifier: workspace:*
         version: link:../http-client
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -905,6 +920,9 @@ importers:
       '@ringrift/cluster-monitor':
         specifier: workspace:*
         version: link:../cluster-monitor
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit
@@ -971,6 +989,9 @@ importers:
       '@ringrift/jobs':
         specifier: workspace:*
         version: link:../jobs
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -1065,6 +1086,10 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+    devDependencies:
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
 
   packages/program:
     dependencies:
@@ -1074,6 +1099,9 @@ importers:
       '@ringrift/files':
         specifier: workspace:*
         version: link:../files
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -1125,6 +1153,9 @@ importers:
       '@ringrift/kubernetes-client':
         specifier: workspace:*
         version: link:../kubernetes-client
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol

@@ -27,7 +27,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   "wrong-gpu": {
     guarantee: 1,
-    edits: [["protocol/src/words/drain-command.ts", "summaries.get(node) ??", "alerts[0]?.summary ??"]],
+    edits: [["presentation/src/nodes/drain-command.ts", "summaries.get(node) ??", "alerts[0]?.summary ??"]],
   },
   "false-green": {
     guarantee: 2,

@@ -1,5 +1,6 @@
 import { type CliConfig, loadConfig } from "@ringrift/config";
-import { commandName, readSeconds, readServerAddress, withCommandName } from "@ringrift/protocol/internal";
+import { commandName, withCommandName } from "@ringrift/presentation/internal";
+import { readSeconds, readServerAddress } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { ChangeRetries } from "./ask/change-retries.ts";
 import type { ClientOptions } from "./ask/client.ts";

@@ -14,15 +14,14 @@ import {
   ServiceProcess,
   sshTunnel,
 } from "@ringrift/installer/internal";
+import { commandName, withCommandName } from "@ringrift/presentation/internal";
 import type { StatusDocument } from "@ringrift/protocol";
 import {
-  commandName,
   jobDetailSchema,
   jobRequeueAnswerSchema,
   nodeDetailSchema,
   shellWord,
   statusDocumentSchema,
-  withCommandName,
 } from "@ringrift/protocol/internal";
 import { repairedNodeJobs } from "./demo/repair-scene.ts";
 import { awaitManualRepairs, simulateRepairedHosts } from "./demo/repaired-hosts.ts";

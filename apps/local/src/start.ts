@@ -10,7 +10,8 @@ import {
   ServiceProcess,
   sshTunnel,
 } from "@ringrift/installer/internal";
-import { commandName, statusDocumentSchema, withCommandName } from "@ringrift/protocol/internal";
+import { commandName, withCommandName } from "@ringrift/presentation/internal";
+import { statusDocumentSchema } from "@ringrift/protocol/internal";
 import { openToOthers } from "./open-to-others.ts";
 
 /** What is not known by then is told as it is. */

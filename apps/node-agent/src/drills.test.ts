@@ -1,5 +1,5 @@
+import { listConcerns } from "@ringrift/presentation/internal";
 import type { NodeReport } from "@ringrift/protocol";
-import { listConcerns } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { createDrills } from "./drills.ts";
 import { createHostReport } from "./host-report.ts";

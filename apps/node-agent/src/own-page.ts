@@ -1,6 +1,6 @@
 import type { EndpointsApp } from "@ringrift/endpoints";
+import { commandName, withCommandName } from "@ringrift/presentation/internal";
 import type { OpenFault, StatusDocument } from "@ringrift/protocol";
-import { commandName, withCommandName } from "@ringrift/protocol/internal";
 import { html } from "hono/html";
 import type { HtmlEscapedString } from "hono/utils/html";
 

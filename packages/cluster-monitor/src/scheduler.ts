@@ -1,6 +1,7 @@
 // core: pure
+
+import { schedulerOfJobs } from "@ringrift/presentation/internal";
 import type { NodeHealth, Scheduler } from "@ringrift/protocol";
-import { schedulerOfJobs } from "@ringrift/protocol/internal";
 
 /** Whose jobs the nodes run; null while there are none of a known scheduler. */
 export function schedulerOf(nodes: readonly Pick<NodeHealth, "jobs" | "endedJobs">[]): Scheduler | null {

@@ -1,8 +1,8 @@
 // core: pure
 
-import { slowdownText } from "@ringrift/presentation/internal";
+import { heldUpText, rateText, slowdownText } from "@ringrift/presentation/internal";
 import { createFault, type Fault, type FaultKind, type OpenFault } from "@ringrift/protocol";
-import { advise, heldUpText, jobText, jobUser, rateText, stopsWork } from "@ringrift/protocol/internal";
+import { advise, jobText, jobUser, stopsWork } from "@ringrift/protocol/internal";
 import { reachingFaults } from "./reaching-faults.ts";
 import type { RunningJob } from "./running-jobs.ts";
 import { runningJobPlan } from "./runs/job-advice.ts";

@@ -1,6 +1,6 @@
-import { partialExitText } from "@ringrift/presentation/internal";
+import { jobState, partialExitText } from "@ringrift/presentation/internal";
 import { createFault, type EndedJob, type NodeJob } from "@ringrift/protocol";
-import { jobListSchema, jobState } from "@ringrift/protocol/internal";
+import { jobListSchema } from "@ringrift/protocol/internal";
 import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { composeJobs, hitJobs } from "./jobs.ts";

@@ -1,7 +1,8 @@
 // core: pure
 
+import { jobEndText } from "@ringrift/presentation/internal";
 import type { PastJob } from "@ringrift/protocol";
-import { endOrder, type JobDiagnosis, type JobOutcome, jobEndText } from "@ringrift/protocol/internal";
+import { endOrder, type JobDiagnosis, type JobOutcome } from "@ringrift/protocol/internal";
 
 /** An agent sees within this time that a process is gone. */
 const lookSeconds = 10;

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import {
   type Alert,
   createFault,
@@ -12,13 +13,7 @@ import {
   type ReceiverTest,
   type Shape,
 } from "@ringrift/protocol";
-import {
-  advise,
-  isOwnerReceiver,
-  notificationSchema,
-  remedyOf,
-  remedyText,
-} from "@ringrift/protocol/internal";
+import { advise, notificationSchema, remedyOf, remedyText } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { composeMessage, type Message, type MessageContext, testMessage } from "./message.ts";
 import type { Outbox } from "./message-sender.ts";

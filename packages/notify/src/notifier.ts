@@ -1,5 +1,5 @@
+import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import type { ReceiverSettings, ReceiverTest } from "@ringrift/protocol";
-import { isOwnerReceiver } from "@ringrift/protocol/internal";
 import { AlertListSender } from "./alert-list-sender.ts";
 import type { Message } from "./message.ts";
 import { MessageSender, type Outbox } from "./message-sender.ts";

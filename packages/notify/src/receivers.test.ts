@@ -1,6 +1,6 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { isOwnerReceiver } from "@ringrift/protocol/internal";
+import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { composeMessage, type Message, testMessage } from "./message.ts";
 import { alert, began, context, notification } from "./notification.test.kit.ts";

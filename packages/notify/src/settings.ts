@@ -1,5 +1,6 @@
+import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import type { NewReceiver, ReceiverKind, ReceiverSettings } from "@ringrift/protocol";
-import { isOwnerReceiver, nearestName, receiverSettingsSchema } from "@ringrift/protocol/internal";
+import { nearestName, receiverSettingsSchema } from "@ringrift/protocol/internal";
 import { exampleLines } from "./example-message.ts";
 import { mistake } from "./mistake.ts";
 import { readQuietHours } from "./quiet-hours.ts";

@@ -1,4 +1,5 @@
 // core: pure
+
 import type { GpuStatus, NodeFacts, OpenFault, SignalState } from "@ringrift/protocol";
 import {
   byUrgency,

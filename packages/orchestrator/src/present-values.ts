@@ -1,6 +1,8 @@
 // core: pure
+
+import { stateText } from "@ringrift/presentation/internal";
 import type { CheckReport, Fault, GpuStatus, NodeHealth, NodeJob } from "@ringrift/protocol";
-import { gpuIndexOf, maxReasonLength, stateText } from "@ringrift/protocol/internal";
+import { gpuIndexOf, maxReasonLength } from "@ringrift/protocol/internal";
 
 /** Where the measured values of a node are. */
 type NodeValues = Pick<NodeHealth, "gpus" | "jobs" | "resources" | "checks">;

@@ -1,11 +1,8 @@
 // core: pure
+
+import { gpuModelName, type InventoryAttribute } from "@ringrift/presentation/internal";
 import type { GpuStatus, NodeHealth, NodeReport } from "@ringrift/protocol";
-import {
-  type GpuInventory,
-  gpuModelName,
-  type InventoryAttribute,
-  type InventoryEntry,
-} from "@ringrift/protocol/internal";
+import type { GpuInventory, InventoryEntry } from "@ringrift/protocol/internal";
 
 type KnownGpu = Pick<GpuStatus, "index" | "busId" | "uuid" | "serial" | "name">;
 

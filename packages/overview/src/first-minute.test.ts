@@ -1,5 +1,5 @@
+import { listConcerns } from "@ringrift/presentation/internal";
 import { createFault, type OpenFault } from "@ringrift/protocol";
-import { listConcerns } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host } from "./overview.test.kit.ts";

@@ -1,5 +1,6 @@
+import { groupRanks } from "@ringrift/presentation/internal";
 import type { GpuStatus, NodeRank, NodeRun } from "@ringrift/protocol";
-import { groupRanks, type RankProgress } from "@ringrift/protocol/internal";
+import type { RankProgress } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { createHost, type Host, start } from "./overview.test.kit.ts";
 

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { groupRanks } from "@ringrift/presentation/internal";
 import type { NodeRun, PastJob } from "@ringrift/protocol";
-import { groupRanks, type JobOutcome } from "@ringrift/protocol/internal";
+import type { JobOutcome } from "@ringrift/protocol/internal";
 import { jobOutcome } from "@ringrift/protocol/test-kit";
 import { beforeEach, describe, expect, it } from "vitest";
 import { member } from "./mesh-status.test.kit.ts";

@@ -1,6 +1,7 @@
 import { applyProposal, proposalText } from "@ringrift/orchestrator/internal";
+import { needsPerson } from "@ringrift/presentation/internal";
 import type { GpuStatus, NodeReport } from "@ringrift/protocol";
-import { needsPerson, noRecovery } from "@ringrift/protocol/internal";
+import { noRecovery } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host, lostGpu, start } from "./overview.test.kit.ts";

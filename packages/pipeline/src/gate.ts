@@ -1,6 +1,7 @@
 // core: pure
+
+import { pauseReasonText } from "@ringrift/presentation/internal";
 import { type GateDecision, HealthThresholds, type ThresholdValues } from "@ringrift/protocol";
-import { pauseReasonText } from "@ringrift/protocol/internal";
 
 export interface GateInput {
   /** Null when unknown: it neither pauses nor resumes. */

@@ -14,18 +14,57 @@ export {
   type JobAdviceState,
   planJobAdvice,
 } from "./advice/plan-job-advice.ts";
+export { alertCountText, isAutomated, needsPerson, withoutExplained } from "./alerts/alert-count.ts";
+export {
+  type Cause,
+  type Concern,
+  causeOf,
+  joinIncidents,
+  listConcerns,
+  pendingFaultText,
+  worstFaultText,
+} from "./alerts/concerns.ts";
+export { toldText } from "./alerts/delivery-text.ts";
+export { getsText, isOwnerReceiver } from "./alerts/receiver-text.ts";
+export { recurrenceText } from "./alerts/recurrence-text.ts";
+export {
+  drainSilencePrefix,
+  isDrainSilence,
+  isScheduled,
+  maxSilencedLength,
+  recordedSilenceText,
+  silencedNodes,
+  silenceText,
+} from "./alerts/silence-text.ts";
+export { commandName, withCommandName } from "./command-text.ts";
 export { type Cell, csvLine } from "./csv-line.ts";
 export { describeElection, isQuorumAtRisk } from "./election-status.ts";
-export { eventLabel } from "./event-label.ts";
-export { type EventRow, eventRows, membersOf, withoutMembers } from "./incident-rows.ts";
+export { eventLabel } from "./events/event-label.ts";
+export { eventTitle, occurrenceText } from "./events/event-text.ts";
+export { type EventRow, eventRows, membersOf, withoutMembers } from "./events/incident-rows.ts";
+export { joinEvents } from "./events/join-events.ts";
+export { figureText } from "./figure-text.ts";
 export {
   attemptTimeline,
   isAboutAttempt,
   maxTimelineAttempts,
   type TimelineAttempt,
 } from "./jobs/attempt-timeline.ts";
+export { hangText } from "./jobs/hang-text.ts";
 export { arrayHeadline, taskGroupState } from "./jobs/job-array.ts";
 export { logSourceText, partialExitText, restartText, slowdownText } from "./jobs/job-details.ts";
+export { endedJobState, type JobStateName, jobFaultText, jobState, trainingTone } from "./jobs/job-state.ts";
+export {
+  heldUpText,
+  jobEndText,
+  motionText,
+  motionTones,
+  rankText,
+  rateText,
+  runText,
+  stepText,
+} from "./jobs/progress-text.ts";
+export { doingText, groupRanks, type RankGroup, rankRow } from "./jobs/rank-groups.ts";
 export { coverageTones, isRequeued, requeuePath, restartOf, unknownCoverage } from "./jobs/requeue-status.ts";
 export {
   hasCurrentDecision,
@@ -42,6 +81,8 @@ export {
   policyTexts,
   repairAnswerText,
 } from "./nodes/automation.ts";
+export { drainCommand, drainTool, schedulerOfJobs } from "./nodes/drain-command.ts";
+export { drainAnswerText, drainsText, runOnText, schedulerNames } from "./nodes/drain-text.ts";
 export { type FabricMatrix, type FabricRow, fabricLegend, fabricMatrix } from "./nodes/fabric-matrix.ts";
 export {
   type FaultSection,
@@ -58,14 +99,22 @@ export {
   inventoryValues,
   parseInventoryFilter,
 } from "./nodes/inventory.ts";
+export {
+  gpuModelName,
+  type InventoryAttribute,
+  inventoryAttributes,
+  inventoryTitles,
+} from "./nodes/inventory-attributes.ts";
 export { labelTexts } from "./nodes/labels.ts";
 export { loadUndrainWarnings } from "./nodes/load-undrain-warnings.ts";
+export { outcomeLabels, problemText, repairStepLabels, validationText } from "./nodes/maintenance-text.ts";
 export { byNodeSeverity } from "./nodes/node-order.ts";
 export { repairCause, repairTimeline, repairTitle } from "./nodes/repair-timeline.ts";
 export { schedulingText } from "./nodes/scheduler-state.ts";
 export { type MonitoredSource, setupNote, unmonitoredSources } from "./nodes/setup-note.ts";
 export { startFabricRun } from "./nodes/start-fabric-run.ts";
 export { bandwidthText, gigabitText, gpuSpeedText } from "./nodes/test-results.ts";
+export { pauseReasonText } from "./pause-reason.ts";
 export {
   availabilityText,
   openOutagesText,
@@ -77,6 +126,7 @@ export {
   type TextTable,
   tooLittleData,
 } from "./reliability-report.ts";
+export { signs, stateText, stateTone } from "./state-text.ts";
 export {
   amountText,
   costText,

@@ -70,3 +70,4 @@ export {
   validationClaimants,
   withoutTestProcesses,
 } from "./validation-claim.ts";
+export { byVersion } from "./version-order.ts";

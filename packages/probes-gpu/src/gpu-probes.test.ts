@@ -1,7 +1,8 @@
 import { dirname } from "node:path";
+import { runProbe } from "@ringrift/probe-kit";
 import { hostFolder } from "@ringrift/probe-kit/test-kit";
 import { expect, it } from "vitest";
-import { createGpuProbes, runProbe } from "./index.ts";
+import { createGpuProbes } from "./index.ts";
 
 it("returns the probes in an order in which none waits for a later one", async () => {
   const hostRoot = dirname(hostFolder().procRoot);

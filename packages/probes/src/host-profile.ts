@@ -2,8 +2,9 @@
 
 import type { HostParts } from "@ringrift/probe-kit";
 import type { Part } from "@ringrift/probe-kit/internal";
+import { byVersion } from "@ringrift/probe-kit/internal";
 import type { SmiReport } from "@ringrift/probes-gpu/internal";
-import { byVersion, counted, type HostProfile } from "@ringrift/protocol/internal";
+import { counted, type HostProfile } from "@ringrift/protocol/internal";
 
 /** What the firmware and the kernel say of a host. An empty text is unknown. */
 export interface HostIdentity {

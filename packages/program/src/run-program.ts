@@ -5,8 +5,9 @@ import {
   printConfig,
   printConfigJson,
 } from "@ringrift/config";
+import { commandName, withCommandName } from "@ringrift/presentation/internal";
 import { RingRiftError, setProcessThresholds } from "@ringrift/protocol";
-import { commandName, errorText, withCommandName } from "@ringrift/protocol/internal";
+import { errorText } from "@ringrift/protocol/internal";
 import type { Logger } from "pino";
 import { type Clock, createClock } from "./clock.ts";
 import { readCommandLine } from "./command-line.ts";

@@ -42,7 +42,6 @@ export { firstRunSchema } from "./api/first-run.ts";
 export { statusMeshSchema } from "./api/mesh.ts";
 export { clusterReliability } from "./api/reliability.test.kit.ts";
 export { drainAdviceOf } from "./faults/action-text.ts";
-export { xidOf } from "./faults/summary-facts.ts";
 export { alertSchema } from "./messages/alert.ts";
 export { checkReportSchema } from "./messages/check-report.ts";
 export { eventId } from "./messages/events.ts";

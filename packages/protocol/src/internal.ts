@@ -82,6 +82,7 @@ export {
   jobDetailSchema,
 } from "./api/job-detail.ts";
 export { type JobRequeueAnswer, jobRequeueAnswerSchema, type RequeueCoverage } from "./api/job-requeue.ts";
+export type { RankPlace } from "./api/jobs.ts";
 export { type JobMotion, type JobNode, jobListSchema } from "./api/jobs.ts";
 export {
   type LiveGpu,
@@ -151,6 +152,7 @@ export {
   type StackProcess,
   stackLimits,
 } from "./api/stacks.ts";
+export type { StateTone } from "./api/state-tone.ts";
 export { type StatusHeadline, statusDocumentSchema, statusSchemaName } from "./api/status.ts";
 export {
   type LostWork,
@@ -178,6 +180,7 @@ export {
   validationListSchema,
 } from "./api/validations.ts";
 export type { JobEffect } from "./faults/cataloged-fault.ts";
+export { commonSummary } from "./faults/common-summary.ts";
 export {
   asksForDrain,
   blocksUndrain,
@@ -202,6 +205,8 @@ export {
 export { catalogEntry, faultsByPart } from "./faults/fault-catalog.ts";
 export { byUrgency, faultSeverities, worstSeverity } from "./faults/fault-severity.ts";
 export { operatorStep, ownerStep } from "./faults/job-step.ts";
+export { isCausedByLostGpu, isSameFault, joinGpuFaults } from "./faults/joined-faults.ts";
+export { namedAction, withNodeName, withPlaceholders } from "./faults/named-action.ts";
 export { isNvlinkXid } from "./faults/nvlink-xid.ts";
 export { type CatalogedReading, meaningOf, readingCatalog } from "./faults/reading-catalog.ts";
 export { adviceOf, remedyOf } from "./faults/remedy.ts";
@@ -230,7 +235,11 @@ export {
   memberKindOf,
   sharedWindowSeconds,
 } from "./faults/shared-fault.ts";
-export { gpuIndexOf } from "./faults/summary-facts.ts";
+export { shownFault } from "./faults/shown-fault.ts";
+export { gpuIndexOf, xidDescription, xidOf } from "./faults/summary-facts.ts";
+export { durationText } from "./format/duration-text.ts";
+export { capitalized, counted } from "./format/grammar.ts";
+export { naturalOrder } from "./format/natural-order.ts";
 export { type ActivityVerdict, judgeActivity } from "./health/activity.ts";
 export { errorText } from "./health/errors.ts";
 export { EventSubscribers } from "./health/event-subscribers.ts";
@@ -256,6 +265,7 @@ export { hostAndPort } from "./host-and-port.ts";
 export { readSeconds, readSpan, spanText } from "./input/duration.ts";
 export { matchesGlob } from "./input/glob.ts";
 export { parseJson } from "./input/json.ts";
+export { definedNames, nearestName } from "./input/nearest-name.ts";
 export { expandNodeList } from "./input/node-list.ts";
 export { matchNodeList, matchNodes, selectNodes } from "./input/node-selection.ts";
 export { priceFormat, readPrice } from "./input/price.ts";
@@ -344,6 +354,7 @@ export {
 } from "./messages/history-message.ts";
 export { type HostProfile, hostProfileSchema } from "./messages/host-profile.ts";
 export type { JobHang } from "./messages/job-hang.ts";
+export { isJobCalled, jobAliases, jobOfSubject, jobOwnerOf, jobText, jobUser } from "./messages/job-name.ts";
 export {
   type JobOutcome,
   type LinkedFault,
@@ -442,6 +453,7 @@ export {
 export { packReport, unpackReport } from "./messages/packed-readings.ts";
 export { emptyPackedView, packedViewSchema, unpackView } from "./messages/packed-view.ts";
 export { podJobId, podJobName, rendezvousName } from "./messages/pod-job.ts";
+export { endOrder, rankEnds } from "./messages/rank-end.ts";
 export {
   columnsOf,
   minColumnReadings,
@@ -534,74 +546,3 @@ export { maskSecrets } from "./untrusted/mask-secrets.ts";
 export { plainText } from "./untrusted/plain-text.ts";
 export { shellWord } from "./untrusted/shell-word.ts";
 export { singleLine } from "./untrusted/single-line.ts";
-export { alertCountText, isAutomated, needsPerson, withoutExplained } from "./words/alert-count.ts";
-export { hangText } from "./words/attempt-text.ts";
-export { commandName, withCommandName } from "./words/command-text.ts";
-export {
-  type Cause,
-  type Concern,
-  causeOf,
-  joinIncidents,
-  listConcerns,
-  pendingFaultText,
-  worstFaultText,
-} from "./words/concerns.ts";
-export { drainCommand, drainTool, schedulerOfJobs } from "./words/drain-command.ts";
-export { drainAnswerText, drainsText, runOnText, schedulerNames } from "./words/drain-text.ts";
-export { durationText } from "./words/duration.ts";
-export { endOrder, rankEnds } from "./words/end-text.ts";
-export { eventTitle, occurrenceText } from "./words/event-text.ts";
-export { figureText } from "./words/figure-text.ts";
-export { capitalized, counted } from "./words/grammar.ts";
-export {
-  gpuModelName,
-  type InventoryAttribute,
-  inventoryAttributes,
-  inventoryTitles,
-} from "./words/inventory-attributes.ts";
-export {
-  endedJobState,
-  isJobCalled,
-  type JobStateName,
-  jobAliases,
-  jobFaultText,
-  jobOfSubject,
-  jobOwnerOf,
-  jobState,
-  jobText,
-  jobUser,
-  trainingTone,
-} from "./words/job-text.ts";
-export { joinEvents } from "./words/join-events.ts";
-export { isCausedByLostGpu, isSameFault, joinGpuFaults } from "./words/joined-faults.ts";
-export { outcomeLabels, problemText, repairStepLabels, validationText } from "./words/maintenance-text.ts";
-export { withNodeName } from "./words/named-action.ts";
-export { naturalOrder } from "./words/natural-order.ts";
-export { definedNames, nearestName } from "./words/nearest-name.ts";
-export { pauseReasonText } from "./words/pause-reason.ts";
-export {
-  heldUpText,
-  jobEndText,
-  motionText,
-  motionTones,
-  rankText,
-  rateText,
-  runText,
-  stepText,
-} from "./words/progress-text.ts";
-export { doingText, groupRanks, type RankGroup, rankRow } from "./words/rank-groups.ts";
-export { getsText, isOwnerReceiver } from "./words/receiver-text.ts";
-export { recurrenceText } from "./words/recurrence-text.ts";
-export { shownFault } from "./words/shown-fault.ts";
-export {
-  drainSilencePrefix,
-  isDrainSilence,
-  isScheduled,
-  maxSilencedLength,
-  recordedSilenceText,
-  silencedNodes,
-  silenceText,
-} from "./words/silence-text.ts";
-export { type StateTone, signs, stateText, stateTone } from "./words/state-text.ts";
-export { toldText } from "./words/told-text.ts";
-export { byVersion } from "./words/version-order.ts";

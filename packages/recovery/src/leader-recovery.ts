@@ -1,4 +1,5 @@
 import { schedulerOf } from "@ringrift/cluster-monitor/internal";
+import { schedulerNames } from "@ringrift/presentation/internal";
 import type {
   Drain,
   EventOccurrence,
@@ -14,7 +15,6 @@ import {
   errorText,
   isManagedDrain,
   SchedulerError,
-  schedulerNames,
 } from "@ringrift/protocol/internal";
 import type { WorkScheduler } from "@ringrift/scheduler/internal";
 import {

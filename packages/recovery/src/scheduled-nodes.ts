@@ -1,5 +1,6 @@
+import { schedulerNames } from "@ringrift/presentation/internal";
 import type { Scheduler, Shape } from "@ringrift/protocol";
-import { type Departures, errorText, schedulerNames, schedulers } from "@ringrift/protocol/internal";
+import { type Departures, errorText, schedulers } from "@ringrift/protocol/internal";
 import { matchNodes } from "@ringrift/scheduler";
 import type { Presence, SchedulerReader } from "@ringrift/scheduler/internal";
 import { z } from "zod";

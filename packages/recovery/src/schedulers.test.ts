@@ -1,7 +1,8 @@
 import { SchedulerError } from "@ringrift/protocol/internal";
 import type { WorkScheduler } from "@ringrift/scheduler/internal";
+import { findSchedulers } from "@ringrift/scheduler/internal";
 import { expect, it } from "vitest";
-import { findNode, findSchedulers } from "./index.ts";
+import { findNode } from "./index.ts";
 
 /** A job scheduler with these nodes; null for one that does not answer. */
 function scheduler(nodes: readonly string[] | null): WorkScheduler {

@@ -1,6 +1,8 @@
 // core: pure
+
+import { schedulerNames } from "@ringrift/presentation/internal";
 import type { Drain, Scheduler } from "@ringrift/protocol";
-import { manualRepairMark, SchedulerError, schedulerNames } from "@ringrift/protocol/internal";
+import { manualRepairMark, SchedulerError } from "@ringrift/protocol/internal";
 import type { DrainOrder } from "./adapter.ts";
 import { withoutSlurmText } from "./slurm/own-reasons.ts";
 

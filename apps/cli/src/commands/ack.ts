@@ -1,7 +1,7 @@
+import { causeOf } from "@ringrift/presentation/internal";
 import { type AlertRow, RingRiftError } from "@ringrift/protocol";
 import {
   alertListSchema,
-  causeOf,
   isGroupAlert,
   isSharedFault,
   selectNodes,

@@ -1,5 +1,5 @@
-import { withoutMembers } from "@ringrift/presentation/internal";
-import { type AlertList, needsPerson, ruleTestSchema, withoutExplained } from "@ringrift/protocol/internal";
+import { needsPerson, withoutExplained, withoutMembers } from "@ringrift/presentation/internal";
+import { type AlertList, ruleTestSchema } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { fetchAlerts } from "../ask/alert-list.ts";
 import { getAnswer } from "../ask/client.ts";

@@ -1,10 +1,9 @@
+import { drainAnswerText, problemText } from "@ringrift/presentation/internal";
 import { exitCodes } from "@ringrift/program/internal";
 import {
   type DrainAnswer,
   drainAnswerSchema,
-  drainAnswerText,
   isManagedDrain,
-  problemText,
   type SilenceList,
   silenceListSchema,
 } from "@ringrift/protocol/internal";

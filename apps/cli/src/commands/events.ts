@@ -1,11 +1,9 @@
-import { eventLabel } from "@ringrift/presentation/internal";
+import { eventLabel, eventTitle, joinEvents } from "@ringrift/presentation/internal";
 import { exitCodes, listOption } from "@ringrift/program/internal";
 import {
   type CloudEvent,
   type EventList,
   eventSchemas,
-  eventTitle,
-  joinEvents,
   matchNodeList,
   nearestName,
   toCloudEvent,

@@ -1,4 +1,4 @@
-import { isRequeued, maxTimelineAttempts } from "@ringrift/presentation/internal";
+import { isRequeued, jobState, maxTimelineAttempts } from "@ringrift/presentation/internal";
 import {
   type JobOwner,
   type JobRow,
@@ -12,7 +12,6 @@ import {
   isJobCalled,
   jobDetailSchema,
   jobListSchema,
-  jobState,
   jobUser,
   pastJobListSchema,
 } from "@ringrift/protocol/internal";

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { commandName } from "@ringrift/protocol/internal";
+import { commandName } from "@ringrift/presentation/internal";
 import type { Command } from "commander";
 import { examples, typed } from "../command-line.ts";
 

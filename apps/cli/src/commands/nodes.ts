@@ -1,6 +1,6 @@
-import { groupInventory, parseInventoryFilter } from "@ringrift/presentation/internal";
+import { groupInventory, inventoryAttributes, parseInventoryFilter } from "@ringrift/presentation/internal";
 import { exitCodes, listOption } from "@ringrift/program/internal";
-import { errorText, inventoryAttributes, nodeListSchema } from "@ringrift/protocol/internal";
+import { errorText, nodeListSchema } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { filteredNodes } from "../ask/node-names.ts";

@@ -1,6 +1,6 @@
+import { figureText } from "@ringrift/presentation/internal";
 import {
   durationText,
-  figureText,
   type PipelineAnswer,
   pipelineAnswerSchema,
   type StatusStage,

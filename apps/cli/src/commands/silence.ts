@@ -1,3 +1,4 @@
+import { silenceText } from "@ringrift/presentation/internal";
 import { exitCodes, listOption } from "@ringrift/program/internal";
 import {
   errorText,
@@ -7,7 +8,6 @@ import {
   memberKindOf,
   type SilenceList,
   silenceListSchema,
-  silenceText,
   spanText,
 } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";

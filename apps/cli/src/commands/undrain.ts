@@ -1,12 +1,6 @@
-import { loadUndrainWarnings } from "@ringrift/presentation/internal";
+import { drainAnswerText, loadUndrainWarnings } from "@ringrift/presentation/internal";
 import { exitCodes } from "@ringrift/program/internal";
-import {
-  alertListSchema,
-  drainAnswerSchema,
-  drainAnswerText,
-  errorText,
-  nodeListSchema,
-} from "@ringrift/protocol/internal";
+import { alertListSchema, drainAnswerSchema, errorText, nodeListSchema } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { confirmWarnings } from "../ask/confirmation.ts";

@@ -1,6 +1,7 @@
 // core: pure
+
+import { schedulerNames } from "@ringrift/presentation/internal";
 import type { SchedulerAccess } from "@ringrift/protocol";
-import { schedulerNames } from "@ringrift/protocol/internal";
 import { type Finding, finding } from "./finding.ts";
 
 /** What a server says of the job schedulers on its host. */

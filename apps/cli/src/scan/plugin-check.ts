@@ -1,8 +1,14 @@
 // core: pure
 
-import { briefAdvice, planAdvice, schedulingText, withoutRepeats } from "@ringrift/presentation/internal";
+import {
+  briefAdvice,
+  planAdvice,
+  schedulingText,
+  stateText,
+  withoutRepeats,
+} from "@ringrift/presentation/internal";
 import type { AdviceStep, OpenFault, SignalState, StatusDocument } from "@ringrift/protocol";
-import { isDrill, joinGpuFaults, type StatusNode, stateText } from "@ringrift/protocol/internal";
+import { isDrill, joinGpuFaults, type StatusNode } from "@ringrift/protocol/internal";
 import { clusterStateOf } from "../screens/cluster-state.ts";
 
 /** The answer of a monitoring plugin: one line with performance data, and an exit code. */

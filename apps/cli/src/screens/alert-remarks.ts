@@ -1,5 +1,6 @@
+import { recurrenceText, toldText } from "@ringrift/presentation/internal";
 import type { AlertRow } from "@ringrift/protocol";
-import { durationText, isSharedFault, recurrenceText, toldText } from "@ringrift/protocol/internal";
+import { durationText, isSharedFault } from "@ringrift/protocol/internal";
 import { dateTime } from "./table.ts";
 
 /**

@@ -1,13 +1,6 @@
-import { membersOf } from "@ringrift/presentation/internal";
+import { alertCountText, membersOf, needsPerson } from "@ringrift/presentation/internal";
 import type { AlertRow } from "@ringrift/protocol";
-import {
-  type AlertList,
-  alertCountText,
-  durationText,
-  needsPerson,
-  plainRecovery,
-  shellWord,
-} from "@ringrift/protocol/internal";
+import { type AlertList, durationText, plainRecovery, shellWord } from "@ringrift/protocol/internal";
 import { remarksOf } from "./alert-remarks.ts";
 import { namesText } from "./concern-text.ts";
 import { dateTime, glyphs, severityTones, table, tint } from "./table.ts";

@@ -1,7 +1,8 @@
 // core: pure
 
+import type { Cause } from "@ringrift/presentation/internal";
 import type { OpenFault } from "@ringrift/protocol";
-import { type Cause, durationText, joinGpuFaults, type StatusNode } from "@ringrift/protocol/internal";
+import { durationText, joinGpuFaults, type StatusNode } from "@ringrift/protocol/internal";
 
 const mostJobs = 2;
 const mostNamed = 8;

@@ -1,7 +1,8 @@
 // core: pure
 
+import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import type { AlertRow, ReceiverRow } from "@ringrift/protocol";
-import { type AlertMessage, isOwnerReceiver, shellWord } from "@ringrift/protocol/internal";
+import { type AlertMessage, shellWord } from "@ringrift/protocol/internal";
 
 /**
  * What happened to the alert of a drill since it was looked at before, in sentences.

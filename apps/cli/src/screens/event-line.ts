@@ -1,5 +1,5 @@
-import { eventLabel } from "@ringrift/presentation/internal";
-import { type CloudEvent, occurrenceText, readOccurrence } from "@ringrift/protocol/internal";
+import { eventLabel, occurrenceText } from "@ringrift/presentation/internal";
+import { type CloudEvent, readOccurrence } from "@ringrift/protocol/internal";
 import { dateTime, pad, screenWidth, textWidth, tint, wrap } from "./table.ts";
 
 const nameWidth = "PIPELINE_STAGE_OVERDUE".length;

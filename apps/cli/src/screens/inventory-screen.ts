@@ -1,5 +1,11 @@
-import { inventoryFlag, inventoryGroupText, inventoryNodesText } from "@ringrift/presentation/internal";
-import { type InventoryGroup, inventoryAttributes, inventoryTitles } from "@ringrift/protocol/internal";
+import {
+  inventoryAttributes,
+  inventoryFlag,
+  inventoryGroupText,
+  inventoryNodesText,
+  inventoryTitles,
+} from "@ringrift/presentation/internal";
+import type { InventoryGroup } from "@ringrift/protocol/internal";
 import { signed, table } from "./table.ts";
 
 /** The screen of `ringrift nodes --by`: one table per attribute. */

@@ -1,16 +1,6 @@
+import { doingText, groupRanks, jobState, type RankGroup, rankRow } from "@ringrift/presentation/internal";
 import type { JobDetail, JobOwner, JobRow } from "@ringrift/protocol";
-import {
-  counted,
-  doingText,
-  durationText,
-  groupRanks,
-  type JobAdvice,
-  jobState,
-  jobText,
-  jobUser,
-  type RankGroup,
-  rankRow,
-} from "@ringrift/protocol/internal";
+import { counted, durationText, type JobAdvice, jobText, jobUser } from "@ringrift/protocol/internal";
 import { jobNodesTable } from "./jobs-screen.ts";
 import { age, columnTable, glyphs, screenWidth, severityTones, signed, tint, wrap } from "./table.ts";
 

@@ -1,14 +1,14 @@
-import { partialExitText, restartText, slowdownText } from "@ringrift/presentation/internal";
-import type { JobList, JobRow } from "@ringrift/protocol";
 import {
   figureText,
   heldUpText,
-  type JobNode,
   jobFaultText,
   jobState,
-  jobText,
-  jobUser,
-} from "@ringrift/protocol/internal";
+  partialExitText,
+  restartText,
+  slowdownText,
+} from "@ringrift/presentation/internal";
+import type { JobList, JobRow } from "@ringrift/protocol";
+import { type JobNode, jobText, jobUser } from "@ringrift/protocol/internal";
 import { age, columnTable, megabytes, signed, table } from "./table.ts";
 import { unknownNodesText } from "./unknown-nodes.ts";
 

@@ -1,6 +1,6 @@
-import { repairCause, repairTimeline, repairTitle } from "@ringrift/presentation/internal";
+import { repairCause, repairTimeline, repairTitle, validationText } from "@ringrift/presentation/internal";
 import type { NodeHealth } from "@ringrift/protocol";
-import { type Repair, validationText } from "@ringrift/protocol/internal";
+import type { Repair } from "@ringrift/protocol/internal";
 import { dateTime, signed, wrap } from "./table.ts";
 import { validationScreen } from "./validation-screen.ts";
 

@@ -2,6 +2,7 @@ import {
   groupInventory,
   inventoryGroupText,
   labelTexts,
+  runText,
   schedulingText,
   unmonitoredSources,
   withoutRepeats,
@@ -14,7 +15,6 @@ import {
   jobUser,
   joinGpuFaults,
   type NodeDetail,
-  runText,
   shellWord,
   shownFault,
 } from "@ringrift/protocol/internal";

@@ -1,14 +1,6 @@
-import { restartText } from "@ringrift/presentation/internal";
+import { endedJobState, figureText, restartText } from "@ringrift/presentation/internal";
 import type { PastJob, PastJobList } from "@ringrift/protocol";
-import {
-  counted,
-  durationText,
-  endedJobState,
-  figureText,
-  type JobDiagnosis,
-  jobText,
-  jobUser,
-} from "@ringrift/protocol/internal";
+import { counted, durationText, type JobDiagnosis, jobText, jobUser } from "@ringrift/protocol/internal";
 import { adviceText, nameText } from "./job-screen.ts";
 import { age, columnTable, dateTime, signed, wrap } from "./table.ts";
 

@@ -1,5 +1,6 @@
+import { getsText } from "@ringrift/presentation/internal";
 import type { ReceiverRow, ReceiverTest } from "@ringrift/protocol";
-import { getsText, type ReceiverList, shellWord } from "@ringrift/protocol/internal";
+import { type ReceiverList, shellWord } from "@ringrift/protocol/internal";
 import { cleanText } from "./clean-text.ts";
 import { glyphs, type Tone, table, tint } from "./table.ts";
 

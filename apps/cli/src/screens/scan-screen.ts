@@ -1,6 +1,5 @@
-import { unmonitoredSources } from "@ringrift/presentation/internal";
+import { stateText, unmonitoredSources } from "@ringrift/presentation/internal";
 import type { CheckReport, Fault } from "@ringrift/protocol";
-import { stateText } from "@ringrift/protocol/internal";
 import { signalOrder } from "../scan/checks.ts";
 import type { MachineFacts } from "../scan/machine-facts.ts";
 import { scanExitCode } from "../scan/plugin-check.ts";

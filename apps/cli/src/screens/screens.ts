@@ -1,14 +1,12 @@
-import { inventoryValues, schedulingText } from "@ringrift/presentation/internal";
-import type { NodeList, StatusRetirement } from "@ringrift/protocol";
 import {
-  durationText,
   inventoryAttributes,
-  joinGpuFaults,
+  inventoryValues,
   pendingFaultText,
-  type StatusDaemon,
-  type StatusNode,
+  schedulingText,
   worstFaultText,
-} from "@ringrift/protocol/internal";
+} from "@ringrift/presentation/internal";
+import type { NodeList, StatusRetirement } from "@ringrift/protocol";
+import { durationText, joinGpuFaults, type StatusDaemon, type StatusNode } from "@ringrift/protocol/internal";
 import { gpusText } from "./gpu-cells.ts";
 import { worstNodesFirst } from "./node-order.ts";
 import { age, columnTable, dateTime, megabytes, stateWord, table } from "./table.ts";

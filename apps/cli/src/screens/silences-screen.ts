@@ -1,11 +1,5 @@
-import {
-  durationText,
-  isDrainSilence,
-  isScheduled,
-  type SilenceList,
-  shellWord,
-  silenceText,
-} from "@ringrift/protocol/internal";
+import { isDrainSilence, isScheduled, silenceText } from "@ringrift/presentation/internal";
+import { durationText, type SilenceList, shellWord } from "@ringrift/protocol/internal";
 import { dateTime, table, tint } from "./table.ts";
 
 /** The screen of `ringrift silences`. */

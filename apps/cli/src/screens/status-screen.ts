@@ -1,19 +1,15 @@
 import {
   briefSteps,
+  type Cause,
   type ClusterState,
   isQuorumAtRisk,
+  joinIncidents,
+  listConcerns,
   planAdvice,
   schedulingText,
 } from "@ringrift/presentation/internal";
 import type { AdviceStep, AlertRow, OpenFault, StatusDocument } from "@ringrift/protocol";
-import {
-  type Cause,
-  jobOfSubject,
-  joinIncidents,
-  listConcerns,
-  type StatusNode,
-  shellWord,
-} from "@ringrift/protocol/internal";
+import { jobOfSubject, type StatusNode, shellWord } from "@ringrift/protocol/internal";
 import { adviceLines } from "./advice-lines.ts";
 import { automationNotice, policyLines } from "./automation-screen.ts";
 import { clusterStateOf } from "./cluster-state.ts";

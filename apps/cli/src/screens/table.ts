@@ -1,5 +1,6 @@
 import { stripVTControlCharacters, styleText } from "node:util";
-import { durationText, type StateTone, signs, stateText, stateTone } from "@ringrift/protocol/internal";
+import { signs, stateText, stateTone } from "@ringrift/presentation/internal";
+import { durationText, type StateTone } from "@ringrift/protocol/internal";
 import stringWidth from "fast-string-width";
 
 export type Tone = "ok" | "warn" | "bad" | "dim";

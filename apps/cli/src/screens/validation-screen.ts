@@ -1,10 +1,5 @@
-import { bandwidthText, gpuSpeedText } from "@ringrift/presentation/internal";
-import {
-  durationText,
-  outcomeLabels,
-  type ValidationOutcome,
-  type ValidationResult,
-} from "@ringrift/protocol/internal";
+import { bandwidthText, gpuSpeedText, outcomeLabels } from "@ringrift/presentation/internal";
+import { durationText, type ValidationOutcome, type ValidationResult } from "@ringrift/protocol/internal";
 import { columnTable, signed, table, wrap } from "./table.ts";
 
 export const outcomeTones = { passed: "ok", failed: "critical", could_not_test: "warning" } as const;

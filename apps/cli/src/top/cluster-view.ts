@@ -1,17 +1,19 @@
 // core: pure
 import type { ClusterState } from "@ringrift/presentation/internal";
-import type { GpuList, StatusDocument } from "@ringrift/protocol";
 import {
   type Cause,
   type Concern,
+  joinIncidents,
+  listConcerns,
+  worstFaultText,
+} from "@ringrift/presentation/internal";
+import type { GpuList, StatusDocument } from "@ringrift/protocol";
+import {
   type GpuRow,
   isSameFault,
   jobText,
   joinGpuFaults,
-  joinIncidents,
-  listConcerns,
   type StatusNode,
-  worstFaultText,
 } from "@ringrift/protocol/internal";
 import { clusterStateOf } from "../screens/cluster-state.ts";
 import { isOfConcern } from "../screens/concern-text.ts";

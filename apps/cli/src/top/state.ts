@@ -1,5 +1,5 @@
 // core: pure
-import { stateText } from "@ringrift/protocol/internal";
+import { stateText } from "@ringrift/presentation/internal";
 import { type ClusterView, type NodeRow, remarkOf } from "./cluster-view.ts";
 
 const sorts = ["severity", "utilization", "temperature", "name"] as const;

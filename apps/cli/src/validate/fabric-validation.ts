@@ -1,5 +1,4 @@
-import { fabricMatrix, startFabricRun } from "@ringrift/presentation/internal";
-import { problemText } from "@ringrift/protocol/internal";
+import { fabricMatrix, problemText, startFabricRun } from "@ringrift/presentation/internal";
 import { targetNodes } from "../ask/node-names.ts";
 import { type CommandLine, interrupted, notice } from "../command-line.ts";
 import { isNodeError } from "../each-node.ts";

@@ -1,7 +1,7 @@
 import { loadMaintenanceConfig, runLocalValidation, withAgentFaults } from "@ringrift/maintenance/internal";
+import { validationText } from "@ringrift/presentation/internal";
 import { createCustomChecks, type Probe } from "@ringrift/probes";
 import { exitCodes } from "@ringrift/program/internal";
-import { validationText } from "@ringrift/protocol/internal";
 import { type CommandLine, notice } from "../command-line.ts";
 import { validationScreen } from "../screens/validation-screen.ts";
 import { fetchAgentFaults } from "./agent-faults.ts";

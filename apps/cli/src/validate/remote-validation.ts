@@ -1,13 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { bandwidthText } from "@ringrift/presentation/internal";
+import { bandwidthText, outcomeLabels, problemText, validationText } from "@ringrift/presentation/internal";
 import { exitCodes } from "@ringrift/program/internal";
-import {
-  outcomeLabels,
-  problemText,
-  shellWord,
-  type ValidationAnswer,
-  validationText,
-} from "@ringrift/protocol/internal";
+import { shellWord, type ValidationAnswer } from "@ringrift/protocol/internal";
 import { targetNodes } from "../ask/node-names.ts";
 import { type CommandLine, interrupted, notice } from "../command-line.ts";
 import { forEachNode, isNodeError } from "../each-node.ts";

@@ -1,4 +1,4 @@
-import { withCommandName } from "@ringrift/protocol/internal";
+import { withCommandName } from "@ringrift/presentation/internal";
 import type { JSX } from "preact";
 
 /** The text with commands that people can type as they stand. */

@@ -1,4 +1,5 @@
-import { type NamedCheck, stateTone } from "@ringrift/protocol/internal";
+import { stateTone } from "@ringrift/presentation/internal";
+import type { NamedCheck } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { Sign } from "./sign.tsx";
 

@@ -1,10 +1,6 @@
+import { occurrenceText } from "@ringrift/presentation/internal";
 import type { EventOccurrence, ListedEvent } from "@ringrift/protocol";
-import {
-  decodeResolution,
-  occurrenceText,
-  type StateTone,
-  type ValidationResult,
-} from "@ringrift/protocol/internal";
+import { decodeResolution, type StateTone, type ValidationResult } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "./address.ts";
 import { fleet } from "./live.ts";

@@ -1,4 +1,5 @@
-import { isSharedFault, maxSilencedLength, memberKindOf } from "@ringrift/protocol/internal";
+import { maxSilencedLength } from "@ringrift/presentation/internal";
+import { isSharedFault, memberKindOf } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { change } from "./ask.ts";

@@ -1,4 +1,5 @@
-import { type StateTone, signs, stateText, stateTone } from "@ringrift/protocol/internal";
+import { signs, stateText, stateTone } from "@ringrift/presentation/internal";
+import type { StateTone } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import type { Figure } from "./words.ts";
 

@@ -1,6 +1,6 @@
 import type { Proposal } from "@ringrift/orchestrator/internal";
+import { isDrainSilence, silencedNodes } from "@ringrift/presentation/internal";
 import type { Silence } from "@ringrift/protocol";
-import { isDrainSilence, silencedNodes } from "@ringrift/protocol/internal";
 
 /** The proposals that remove nodes from the silences of their drains. A silence without nodes expires. */
 export function releaseProposals(

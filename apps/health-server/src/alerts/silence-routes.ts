@@ -9,13 +9,9 @@ import {
   silenceMistake,
   silenceOf,
 } from "@ringrift/orchestrator/internal";
+import { recordedSilenceText, silencedNodes } from "@ringrift/presentation/internal";
 import { type AlertRow, RingRiftError, type Silence } from "@ringrift/protocol";
-import {
-  recordedSilenceText,
-  type SilenceList,
-  silencedNodes,
-  silenceListSchema,
-} from "@ringrift/protocol/internal";
+import { type SilenceList, silenceListSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/proposals.ts";
 import { type AlertParts, alertsUnknownYet, refuseUnknownAlerts } from "./alert-routes.ts";

@@ -1,4 +1,5 @@
-import { expandNodeList, maxSilencedLength } from "@ringrift/protocol/internal";
+import { maxSilencedLength } from "@ringrift/presentation/internal";
+import { expandNodeList } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { splitSilence } from "./silence-split.ts";
 

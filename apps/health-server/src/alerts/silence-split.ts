@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
+import { drainSilencePrefix, maxSilencedLength } from "@ringrift/presentation/internal";
 import { RingRiftError, type Silence } from "@ringrift/protocol";
-import { drainSilencePrefix, matchNodeList, maxSilencedLength } from "@ringrift/protocol/internal";
+import { matchNodeList } from "@ringrift/protocol/internal";
 
 /** About half of the replicated state, which also holds acknowledgements and receivers. */
 const maxParts = 24;

@@ -1,7 +1,8 @@
 import { readPage } from "@ringrift/dashboard";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { mayRead } from "@ringrift/endpoints/internal";
-import { commandName, isLoopbackAddress } from "@ringrift/protocol/internal";
+import { commandName } from "@ringrift/presentation/internal";
+import { isLoopbackAddress } from "@ringrift/protocol/internal";
 import { cors } from "hono/cors";
 
 /** Serves the dashboard. It may read from the other servers, so that it keeps working when this one stops. */

@@ -1,6 +1,7 @@
 import type { Overview } from "@ringrift/overview";
+import { schedulerNames } from "@ringrift/presentation/internal";
 import type { Scheduler } from "@ringrift/protocol";
-import { errorText, schedulerNames } from "@ringrift/protocol/internal";
+import { errorText } from "@ringrift/protocol/internal";
 import type { SchedulerInventory, SchedulerReader } from "@ringrift/scheduler/internal";
 import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import type { Task } from "../tasks/task-runner.ts";

@@ -4,11 +4,10 @@ import { type EndedAttempt, endedJobAdviceState } from "@ringrift/job-tracker/in
 import type { RunningJob } from "@ringrift/jobs";
 import { crashLoopRestarts, runningJobPlan } from "@ringrift/jobs/internal";
 import type { OwnerFailure, OwnerProblem } from "@ringrift/notify/internal";
-import { planJobAdvice } from "@ringrift/presentation/internal";
+import { endedJobState, planJobAdvice } from "@ringrift/presentation/internal";
 import type { JobOwner, OpenFault, PastJob } from "@ringrift/protocol";
 import {
   arrayIdOf,
-  endedJobState,
   type JobAdvice,
   jobText,
   type OwnerEvent,

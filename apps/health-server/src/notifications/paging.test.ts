@@ -1,6 +1,6 @@
 import { member } from "@ringrift/overview/test-kit";
+import { alertCountText } from "@ringrift/presentation/internal";
 import { createFault, type OpenFault } from "@ringrift/protocol";
-import { alertCountText } from "@ringrift/protocol/internal";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { interceptHttp, now } from "../../sim/index.ts";
 import { RecoveryServer, repairUntil } from "../recovery/server-recovery.test.kit.ts";

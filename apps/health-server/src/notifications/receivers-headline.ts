@@ -1,6 +1,8 @@
 // core: pure
+
+import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import type { ReceiverRow } from "@ringrift/protocol";
-import { isOwnerReceiver, type ReceiverList } from "@ringrift/protocol/internal";
+import type { ReceiverList } from "@ringrift/protocol/internal";
 
 const and = new Intl.ListFormat("en-GB");
 

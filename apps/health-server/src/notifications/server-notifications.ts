@@ -4,9 +4,10 @@ import { AlertMessages, type SavedOutage } from "@ringrift/notify";
 import { targetTag } from "@ringrift/notify/internal";
 import type { AlertRules } from "@ringrift/orchestrator";
 import { memoize, type NotificationSource, notifierFacts, type Overview } from "@ringrift/overview/internal";
+import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import type { Clock, StateFile } from "@ringrift/program";
 import type { OpenFault, ReceiverSettings } from "@ringrift/protocol";
-import { isLoopbackAddress, isOwnerReceiver } from "@ringrift/protocol/internal";
+import { isLoopbackAddress } from "@ringrift/protocol/internal";
 import { OwnerNotifications, type OwnerParts } from "./owner-notifications.ts";
 
 type Source = OwnerParts["overview"] &

@@ -1,5 +1,6 @@
+import { problemText, schedulerNames } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
-import { type DrainAnswer, problemText, schedulerNames, shellWord } from "@ringrift/protocol/internal";
+import { type DrainAnswer, shellWord } from "@ringrift/protocol/internal";
 import { hasLastingDrain, isRebootPending, keepOwn } from "@ringrift/recovery/internal";
 import {
   type DrainOrder,

@@ -2,13 +2,12 @@ import { randomBytes } from "node:crypto";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import { applyProposal, type Proposal, proposalText } from "@ringrift/orchestrator/internal";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
+import { problemText, schedulerNames } from "@ringrift/presentation/internal";
 import { type Drain, type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import {
   type ManualRepair,
   manualRepairMark,
-  problemText,
   type RepairAnswer,
-  schedulerNames,
   shellWord,
 } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "@ringrift/recovery";

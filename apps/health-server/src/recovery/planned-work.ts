@@ -1,7 +1,8 @@
 import { labelsOf, silenceOf } from "@ringrift/orchestrator/internal";
 import type { ClusterReader, Overview } from "@ringrift/overview/internal";
+import { isDrainSilence, silencedNodes } from "@ringrift/presentation/internal";
 import { RingRiftError, type Silence } from "@ringrift/protocol";
-import { type DrainAnswer, isDrainSilence, silencedNodes } from "@ringrift/protocol/internal";
+import type { DrainAnswer } from "@ringrift/protocol/internal";
 import type { RecoveryCluster } from "@ringrift/recovery";
 import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { releaseProposals } from "../alerts/drain-silences.ts";

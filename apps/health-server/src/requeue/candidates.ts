@@ -12,8 +12,9 @@ import {
   isObservedHang,
   rasDoubt,
 } from "@ringrift/jobs/internal";
+import { hangText } from "@ringrift/presentation/internal";
 import type { AlertRow, NodeHealth, OpenFault } from "@ringrift/protocol";
-import { hangText, isGroupAlert, jobOwnerOf, memberKindOf } from "@ringrift/protocol/internal";
+import { isGroupAlert, jobOwnerOf, memberKindOf } from "@ringrift/protocol/internal";
 import type { Candidate, ObservedAttempt } from "@ringrift/recovery/internal";
 
 /** By then, the agents have linked any fault to the failure. */

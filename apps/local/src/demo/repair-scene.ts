@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type RepairStep, repairStepLabels } from "@ringrift/protocol/internal";
+import { repairStepLabels } from "@ringrift/presentation/internal";
+import type { RepairStep } from "@ringrift/protocol/internal";
 import { actor, type Scene } from "./stage.ts";
 
 const node = "gpu-10";

@@ -1,5 +1,6 @@
 // core: pure
-import { hangText, type JobHang, type JobOutcome, rankEnds, type Verdict } from "@ringrift/protocol/internal";
+import { hangText } from "@ringrift/presentation/internal";
+import { type JobHang, type JobOutcome, rankEnds, type Verdict } from "@ringrift/protocol/internal";
 import { describeFinding, describeLead, findingKind } from "../core/description.ts";
 import { diagnoseLogs } from "../core/judge/diagnosis.ts";
 import { leadSuspect } from "../core/judge/lead-suspect.ts";

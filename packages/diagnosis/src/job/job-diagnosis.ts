@@ -1,7 +1,8 @@
 // core: pure
+
+import { hangText } from "@ringrift/presentation/internal";
 import {
   durationText,
-  hangText,
   type JobDiagnosis,
   type JobHang,
   type JobOutcome,

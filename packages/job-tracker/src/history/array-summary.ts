@@ -1,14 +1,8 @@
 // core: pure
+
+import { endedJobState, type JobStateName, jobState } from "@ringrift/presentation/internal";
 import type { JobOwner, JobRow } from "@ringrift/protocol";
-import {
-  type ArrayOutcome,
-  arrayIdOf,
-  arrayOutcomes,
-  endedJobState,
-  type JobArray,
-  type JobStateName,
-  jobState,
-} from "@ringrift/protocol/internal";
+import { type ArrayOutcome, arrayIdOf, arrayOutcomes, type JobArray } from "@ringrift/protocol/internal";
 import type { StoredJob } from "./job-records.ts";
 
 const maxExamples = 3;

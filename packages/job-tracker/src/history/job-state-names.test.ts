@@ -1,8 +1,8 @@
 import { diagnoseJob } from "@ringrift/diagnosis/internal";
 import { composePastJob } from "@ringrift/jobs/internal";
-import { arrayHeadline, attemptTimeline } from "@ringrift/presentation/internal";
+import { arrayHeadline, attemptTimeline, endedJobState, jobState } from "@ringrift/presentation/internal";
 import type { JobProgress, JobRow } from "@ringrift/protocol";
-import { endedJobState, type JobOutcome, jobState } from "@ringrift/protocol/internal";
+import type { JobOutcome } from "@ringrift/protocol/internal";
 import { jobOutcome } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
 import { ArraySummary } from "./array-summary.ts";

@@ -1,7 +1,7 @@
 // core: pure
 
+import { heldUpText } from "@ringrift/presentation/internal";
 import type { JobProgress } from "@ringrift/protocol";
-import { heldUpText } from "@ringrift/protocol/internal";
 import { oddStacks, oddStackText } from "./compare-stacks.ts";
 import { isLost, isSeveralRuns, type JobRun, type PlacedRank, phaseOf, stillSince } from "./placed-rank.ts";
 import { aheadSeconds, ownReason, type Sign, signsOf } from "./rank-signs.ts";

@@ -1,4 +1,5 @@
-import { motionText, type RankPhase } from "@ringrift/protocol/internal";
+import { motionText } from "@ringrift/presentation/internal";
+import type { RankPhase } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { judgeRun } from "./judge-run.ts";
 import type { JobRun } from "./placed-rank.ts";

@@ -1,5 +1,6 @@
 // core: pure
-import { heldUpText, type RasFinding } from "@ringrift/protocol/internal";
+import { heldUpText } from "@ringrift/presentation/internal";
+import type { RasFinding } from "@ringrift/protocol/internal";
 import { heldBy, type StandingOut } from "./held-up-by.ts";
 import { type JobRun, type PlacedRas, stepsToStart } from "./placed-rank.ts";
 

@@ -1,5 +1,7 @@
 // core: pure
-import { type JobMotion, type RankWork, rankText } from "@ringrift/protocol/internal";
+
+import { rankText } from "@ringrift/presentation/internal";
+import type { JobMotion, RankWork } from "@ringrift/protocol/internal";
 import type { PlacedRank } from "./placed-rank.ts";
 
 /** A run may work without a step for so long, or for so many times its longest such stop. */

@@ -1,5 +1,6 @@
 // core: pure
-import { heldUpText, type SlowdownCause } from "@ringrift/protocol/internal";
+import { heldUpText } from "@ringrift/presentation/internal";
+import type { SlowdownCause } from "@ringrift/protocol/internal";
 import type { PlacedRank } from "../runs/placed-rank.ts";
 import { median, type Signal } from "./speed-windows.ts";
 

@@ -1,21 +1,23 @@
 // core: pure
 
-import { bandwidthText } from "@ringrift/presentation/internal";
+import {
+  bandwidthText,
+  eventTitle,
+  occurrenceText,
+  outcomeLabels,
+  validationText,
+} from "@ringrift/presentation/internal";
 import { partsMemorySchema } from "@ringrift/probe-kit/internal";
 import { parseSmi, type SmiReport } from "@ringrift/probes-gpu/internal";
 import type { EventOccurrence } from "@ringrift/protocol";
 import {
   eventListSchema,
-  eventTitle,
   listedEventSchema,
   maintenanceSchema,
-  occurrenceText,
-  outcomeLabels,
   parseJson,
   readOccurrence,
   singleLine,
   type Validation,
-  validationText,
 } from "@ringrift/protocol/internal";
 import { type BundleEntry, bundleFiles, entryStatusText, type Manifest, textOfEntry } from "./manifest.ts";
 

@@ -1,10 +1,9 @@
+import { problemText, schedulerNames } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import {
   clip,
   type MaintenanceAnswer,
   type MaintenanceOrder,
-  problemText,
-  schedulerNames,
   type ValidationRequest,
   validationLimits,
 } from "@ringrift/protocol/internal";

@@ -1,7 +1,8 @@
 // core: pure
 
+import { causeOf } from "@ringrift/presentation/internal";
 import type { Alert, Fault, Notification } from "@ringrift/protocol";
-import { causeOf, isDrill, isSharedFault } from "@ringrift/protocol/internal";
+import { isDrill, isSharedFault } from "@ringrift/protocol/internal";
 import { adviceFields } from "./advice-fields.ts";
 import { isHang } from "./hang-groups.ts";
 import { withReplacedIncident } from "./incident-names.ts";

@@ -1,11 +1,12 @@
 // core: pure
+
+import { schedulerNames } from "@ringrift/presentation/internal";
 import { createFault, type OpenFault, type Scheduler } from "@ringrift/protocol";
 import {
   advise,
   conditionSeconds,
   naturalOrder,
   type Remedy,
-  schedulerNames,
   withNodeName,
 } from "@ringrift/protocol/internal";
 import { shortNodeList } from "./outage-text.ts";

@@ -1,4 +1,6 @@
 // core: pure
+
+import { schedulerNames } from "@ringrift/presentation/internal";
 import type { Alert, OpenFault, Scheduler } from "@ringrift/protocol";
 import {
   blocksUndrain,
@@ -7,7 +9,6 @@ import {
   isSchedulerFault,
   plainRecovery,
   type Resolution,
-  schedulerNames,
   schedulers,
 } from "@ringrift/protocol/internal";
 import type { AlertFacts } from "./alert-facts.ts";

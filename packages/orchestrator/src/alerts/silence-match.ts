@@ -1,6 +1,8 @@
 // core: pure
+
+import { silencedNodes } from "@ringrift/presentation/internal";
 import { type Alert, type FaultKind, faultCatalog, type Silence } from "@ringrift/protocol";
-import { matchesGlob, nearestName, silencedNodes } from "@ringrift/protocol/internal";
+import { matchesGlob, nearestName } from "@ringrift/protocol/internal";
 import { fitsConvertedLabel, fitsLabel } from "../pattern.ts";
 import { type LabelledNode, labelsOf } from "./node-labels.ts";
 

@@ -1,6 +1,7 @@
 // core: pure
+
+import { recordedSilenceText } from "@ringrift/presentation/internal";
 import type { AlertRow, EventOccurrence } from "@ringrift/protocol";
-import { recordedSilenceText } from "@ringrift/protocol/internal";
 import { type OperatorDecisions, readDecisions } from "./value.ts";
 
 /**

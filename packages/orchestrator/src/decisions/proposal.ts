@@ -1,9 +1,9 @@
 // core: pure
 
+import { maxSilencedLength } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import {
   manualRepairSchema,
-  maxSilencedLength,
   parseJson,
   receiverSettingsSchema,
   requeueIntentSchema,

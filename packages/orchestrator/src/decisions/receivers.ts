@@ -1,6 +1,8 @@
 // core: pure
+
+import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import { type ReceiverSettings, RingRiftError } from "@ringrift/protocol";
-import { isOwnerReceiver, receiverSettingsSchema } from "@ringrift/protocol/internal";
+import { receiverSettingsSchema } from "@ringrift/protocol/internal";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
 /** Most receivers of messages; each takes up to 600 characters of what the servers agree on. */

@@ -1,6 +1,7 @@
 // core: pure
+
+import { silencedNodes } from "@ringrift/presentation/internal";
 import { RingRiftError, type Silence } from "@ringrift/protocol";
-import { silencedNodes } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import type { StoredDecisions } from "./stored-decisions.ts";
 

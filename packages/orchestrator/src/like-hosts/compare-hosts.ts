@@ -1,5 +1,6 @@
 // core: pure
-import { byVersion, type HostProfile } from "@ringrift/protocol/internal";
+import { byVersion } from "@ringrift/probe-kit/internal";
+import type { HostProfile } from "@ringrift/protocol/internal";
 
 export interface Difference {
   /** The component or software that differs, and the host's value for it. */

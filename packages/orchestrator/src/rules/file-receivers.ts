@@ -1,5 +1,6 @@
+import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import { type NewReceiver, type ReceiverSettings, RingRiftError } from "@ringrift/protocol";
-import { isOwnerReceiver, readBoolean, readSpan } from "@ringrift/protocol/internal";
+import { readBoolean, readSpan } from "@ringrift/protocol/internal";
 import type { YamlEntry, YamlPlaces } from "./yaml-places.ts";
 
 /** Checks a receiver and adds what was left out. @throws RingRiftError that says what is wrong */

@@ -1,14 +1,8 @@
 // core: pure
 
+import { needsPerson } from "@ringrift/presentation/internal";
 import type { AlertRow, LeaderView, OpenFault, ViewNode } from "@ringrift/protocol";
-import {
-  adviceOf,
-  byUrgency,
-  isDrill,
-  isGroupAlert,
-  isSameFault,
-  needsPerson,
-} from "@ringrift/protocol/internal";
+import { adviceOf, byUrgency, isDrill, isGroupAlert, isSameFault } from "@ringrift/protocol/internal";
 
 /** No verdict may be OK while this is true of an alert. */
 export function isUnhandledCritical(alert: AlertRow): boolean {

@@ -1,17 +1,21 @@
 // core: pure
 
-import { briefAdvice, type ClusterState, planAdvice } from "@ringrift/presentation/internal";
-import type { AlertRow, Fault, JobOwner, LeaderView, OpenFault, ViewNode } from "@ringrift/protocol";
 import {
+  briefAdvice,
   type Cause,
+  type ClusterState,
   type Concern,
-  capitalized,
-  durationText,
   isAutomated,
-  jobOfSubject,
-  jobText,
   joinIncidents,
   listConcerns,
+  planAdvice,
+} from "@ringrift/presentation/internal";
+import type { AlertRow, Fault, JobOwner, LeaderView, OpenFault, ViewNode } from "@ringrift/protocol";
+import {
+  capitalized,
+  durationText,
+  jobOfSubject,
+  jobText,
   type StatusHeadline,
 } from "@ringrift/protocol/internal";
 import { blocksTraining } from "../state/gate-queries.ts";

@@ -2,15 +2,9 @@
 
 import type { PlacedRank, RunningJob } from "@ringrift/jobs";
 import { concernsJob, isListed, runningJobPlan, waitingBetweenBatches } from "@ringrift/jobs/internal";
-import { partialExitText, restartText } from "@ringrift/presentation/internal";
+import { motionTones, partialExitText, restartText } from "@ringrift/presentation/internal";
 import type { AlertRow, GpuStatus, JobDetail, JobProgress } from "@ringrift/protocol";
-import {
-  type JobRank,
-  motionTones,
-  type RankPhase,
-  type RankWork,
-  type StateTone,
-} from "@ringrift/protocol/internal";
+import type { JobRank, RankPhase, RankWork, StateTone } from "@ringrift/protocol/internal";
 import { type HeadlineFacts, jobHeadline } from "./job-headline.ts";
 
 const shownSeconds = 1800;

@@ -1,17 +1,17 @@
 // core: pure
 
 import type { RunningJob } from "@ringrift/jobs";
-import { logSourceText, slowdownText } from "@ringrift/presentation/internal";
-import type { JobDetail, JobProgress, JobRow, NodeHealth } from "@ringrift/protocol";
 import {
-  capitalized,
-  durationText,
   endedJobState,
+  logSourceText,
   motionText,
   motionTones,
+  slowdownText,
   stepText,
   trainingTone,
-} from "@ringrift/protocol/internal";
+} from "@ringrift/presentation/internal";
+import type { JobDetail, JobProgress, JobRow, NodeHealth } from "@ringrift/protocol";
+import { capitalized, durationText } from "@ringrift/protocol/internal";
 import { jobParts } from "./without-steps/job-parts.ts";
 import { lossHeadline, utilizationHeadline } from "./without-steps/known-headline.ts";
 import { composeWithoutSteps } from "./without-steps/without-steps.ts";

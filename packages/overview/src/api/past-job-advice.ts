@@ -4,9 +4,8 @@ import {
   pastAttempts,
   type StoredJob,
 } from "@ringrift/job-tracker/internal";
-import { type JobAdviceState, planJobAdvice } from "@ringrift/presentation/internal";
+import { drainTool, type JobAdviceState, planJobAdvice } from "@ringrift/presentation/internal";
 import type { PastJob } from "@ringrift/protocol";
-import { drainTool } from "@ringrift/protocol/internal";
 import type { ClusterStore } from "../state/cluster-store.ts";
 
 /** A failure can be the only sign of a node's fault. After this time, a node without faults is assumed to be fixed. */

@@ -1,14 +1,13 @@
 import { type EndpointsApp, routeAdder, wholeNumber } from "@ringrift/endpoints";
 import { QueryError } from "@ringrift/endpoints/internal";
 import { maxPastJobs } from "@ringrift/job-tracker/internal";
-import { groupInventory, parseInventoryFilter } from "@ringrift/presentation/internal";
+import { groupInventory, inventoryAttributes, parseInventoryFilter } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import {
   daemonListSchema,
   expandNodeList,
   gateAnswerSchema,
   gpuListSchema,
-  inventoryAttributes,
   jobDetailSchema,
   jobListSchema,
   jobUser,

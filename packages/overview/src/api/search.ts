@@ -1,12 +1,10 @@
 import { findPastJobs } from "@ringrift/job-tracker/internal";
-import { groupInventory, hasValue } from "@ringrift/presentation/internal";
+import { endedJobState, groupInventory, hasValue, jobState } from "@ringrift/presentation/internal";
 import type { JobOwner } from "@ringrift/protocol";
 import {
   arrayIdOf,
-  endedJobState,
   gpuIdentities,
   jobAliases,
-  jobState,
   jobText,
   jobUser,
   type SearchHit,

@@ -7,19 +7,14 @@ import {
   type ClusterState,
   nextStepOf,
   nodeStateOf,
+  pauseReasonText,
   planAdvice,
   schedulingText,
+  stateText,
   textBesideCommand,
 } from "@ringrift/presentation/internal";
 import type { Alert, GateDecision, NodeHealth, Notification, RecoveryMemory } from "@ringrift/protocol";
-import {
-  capitalized,
-  type GroupMember,
-  isSharedFault,
-  noRecovery,
-  pauseReasonText,
-  stateText,
-} from "@ringrift/protocol/internal";
+import { capitalized, type GroupMember, isSharedFault, noRecovery } from "@ringrift/protocol/internal";
 import { blocksTraining } from "../state/gate-queries.ts";
 import { automationLines, conditionLines, historyLines, timeText } from "./notification-context.ts";
 

@@ -1,15 +1,8 @@
 // core: pure
+
+import { drainsText, recurrenceText, schedulerNames } from "@ringrift/presentation/internal";
 import type { Alert, Notification, RecoveryMemory } from "@ringrift/protocol";
-import {
-  asksForDrain,
-  catalogEntry,
-  drainsText,
-  isDrill,
-  isGroupAlert,
-  isSameFault,
-  recurrenceText,
-  schedulerNames,
-} from "@ringrift/protocol/internal";
+import { asksForDrain, catalogEntry, isDrill, isGroupAlert, isSameFault } from "@ringrift/protocol/internal";
 
 type ByNode = ReadonlyMap<string | null, readonly Alert[]>;
 

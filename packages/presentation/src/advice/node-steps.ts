@@ -2,15 +2,15 @@
 import type { AdviceStep, Alert, Fault, Scheduler } from "@ringrift/protocol";
 import {
   advise,
-  drainCommand,
   isSharedFault,
   jobOfSubject,
   jobText,
   type RemedyStep,
   type Repair,
-  repairStepLabels,
   shellWord,
 } from "@ringrift/protocol/internal";
+import { drainCommand } from "../nodes/drain-command.ts";
+import { repairStepLabels } from "../nodes/maintenance-text.ts";
 import type { ClusterState, NodeState } from "./cluster-state.ts";
 
 /** What a step applies to. */

@@ -1,13 +1,9 @@
 // core: pure
 import type { JobRow, PastJob } from "@ringrift/protocol";
-import {
-  endedJobState,
-  heldUpText,
-  jobState,
-  type RequeueRecord,
-  type StateTone,
-} from "@ringrift/protocol/internal";
+import type { RequeueRecord, StateTone } from "@ringrift/protocol/internal";
+import { endedJobState, jobState } from "./job-state.ts";
 import { type LostTime, lostByEnded, lostByRunning, unknownLoss } from "./lost-time.ts";
+import { heldUpText } from "./progress-text.ts";
 import { isRequeued } from "./requeue-status.ts";
 
 /** How many ended attempts the CLI and the dashboard request, so that both number them alike. */

@@ -1,7 +1,8 @@
 // core: pure
 
-import type { JobArray, JobStateName, StateTone } from "@ringrift/protocol/internal";
+import type { JobArray, StateTone } from "@ringrift/protocol/internal";
 import { amountText } from "../usage-report.ts";
+import type { JobStateName } from "./job-state.ts";
 
 type TaskGroup = Pick<JobArray["groups"][number], "outcome" | "state" | "tasks">;
 

@@ -1,6 +1,7 @@
 // core: pure
 import type { JobProgress, PastJob } from "@ringrift/protocol";
-import { durationText, figureText } from "@ringrift/protocol/internal";
+import { durationText } from "@ringrift/protocol/internal";
+import { figureText } from "../figure-text.ts";
 
 /** What an interruption cost. A part is null if it is unknown, and absent if it does not apply. */
 export interface LostTime {

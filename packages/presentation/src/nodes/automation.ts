@@ -6,7 +6,8 @@ import type {
   RepairAnswer,
   SafetyLimits,
 } from "@ringrift/protocol/internal";
-import { durationText, runOnText, shellWord } from "@ringrift/protocol/internal";
+import { durationText, shellWord } from "@ringrift/protocol/internal";
+import { runOnText } from "./drain-text.ts";
 
 /** The display names of the three automations. Settings and JSON keep `recovery` and `requeue`. */
 export const automationNames = {

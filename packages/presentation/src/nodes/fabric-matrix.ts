@@ -1,14 +1,13 @@
 // core: pure
 import {
   naturalOrder,
-  outcomeLabels,
   type PortResult,
-  signs,
   type Validation,
   type ValidationOutcome,
-  validationText,
 } from "@ringrift/protocol/internal";
 import { listText } from "../advice/node-steps.ts";
+import { signs } from "../state-text.ts";
+import { outcomeLabels, validationText } from "./maintenance-text.ts";
 
 /** One node of a fabric test. */
 export interface FabricMember {

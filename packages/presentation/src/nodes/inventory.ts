@@ -3,12 +3,12 @@ import { RingRiftError } from "@ringrift/protocol";
 import {
   type InventoryEntry,
   type InventoryGroup,
-  inventoryAttributes,
   matchesGlob,
   type NodeInventory,
   naturalOrder,
 } from "@ringrift/protocol/internal";
 import { hostRanges } from "./host-ranges.ts";
+import { inventoryAttributes } from "./inventory-attributes.ts";
 
 /** Servers and retired nodes have no inventory. */
 interface ListedNode {

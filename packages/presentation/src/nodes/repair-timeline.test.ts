@@ -1,5 +1,6 @@
-import { type Repair, repairStepLabels, repairSteps } from "@ringrift/protocol/internal";
+import { type Repair, repairSteps } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
+import { repairStepLabels } from "./maintenance-text.ts";
 import { repairTimeline } from "./repair-timeline.ts";
 
 const repair: Repair = {

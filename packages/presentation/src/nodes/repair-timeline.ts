@@ -1,11 +1,7 @@
 // core: pure
 
-import {
-  type Repair,
-  type RepairStepName,
-  repairStepLabels,
-  type StateTone,
-} from "@ringrift/protocol/internal";
+import type { Repair, RepairStepName, StateTone } from "@ringrift/protocol/internal";
+import { repairStepLabels } from "./maintenance-text.ts";
 
 export interface TimelineRow {
   readonly label: string;

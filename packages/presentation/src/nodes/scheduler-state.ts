@@ -1,6 +1,7 @@
 // core: pure
 import type { RecoveryMemory } from "@ringrift/protocol";
-import { drainsText, type SchedulableNode, schedulerNames } from "@ringrift/protocol/internal";
+import type { SchedulableNode } from "@ringrift/protocol/internal";
+import { drainsText, schedulerNames } from "./drain-text.ts";
 
 /**
  * The scheduler state of the nodes of one fault: which are drained, and which can still get jobs. It is empty if no

@@ -1,6 +1,6 @@
+import { joinIncidents, listConcerns } from "@ringrift/presentation/internal";
 import { concluded } from "@ringrift/probe-kit/test-kit";
 import type { OpenFault } from "@ringrift/protocol";
-import { joinIncidents, listConcerns } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { answerOfError, type NetworkAnswer, parseSpace } from "./mount-answer.ts";
 import type { NetworkMount } from "./network-file-systems.ts";

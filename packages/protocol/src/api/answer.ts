@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { stateTones } from "../words/state-text.ts";
+import { stateTones } from "./state-tone.ts";
 
 /** The first line of a screen of the page, and the one below it. */
 export const pageHeadline = z.object({ tone: z.enum(stateTones), title: z.string(), text: z.string() });

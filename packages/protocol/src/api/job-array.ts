@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
-import { stateTones } from "../words/state-text.ts";
 import { arrayOutcomes } from "./array-tasks.ts";
+import { stateTones } from "./state-tone.ts";
 
 const taskGroup = z.object({
   outcome: z.enum(arrayOutcomes).catch("unknown"),

@@ -2,11 +2,11 @@ import { z } from "zod";
 import { faultSeverities } from "../faults/fault-severity.ts";
 import { nodeRunSchema } from "../messages/node-run.ts";
 import type { Shape } from "../shape.ts";
-import { stateTones } from "../words/state-text.ts";
 import { adviceStepSchema } from "./advice.ts";
 import { answer } from "./answer.ts";
 import { jobRowSchema, savedStepSchema } from "./jobs.ts";
 import { liveHostSchema } from "./live-host.ts";
+import { stateTones } from "./state-tone.ts";
 
 const maybeNumber = z.number().nullable();
 const text = z.string();

@@ -4,7 +4,6 @@ import { daemonHealthSchema, gpuStatusSchema } from "../messages/node-report.ts"
 import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
 import { repairSchema } from "../messages/repair.ts";
 import type { Shape } from "../shape.ts";
-import { stateTones } from "../words/state-text.ts";
 import { answer } from "./answer.ts";
 import { namedCheckSchema, nextStepSchema } from "./first-run.ts";
 import { jobDetailSchema } from "./job-detail.ts";
@@ -12,6 +11,7 @@ import { jobRowSchema } from "./jobs.ts";
 import { liveNeedSchema } from "./live.ts";
 import { liveHostSchema } from "./live-host.ts";
 import { setupNoteSchema } from "./setup-note.ts";
+import { stateTones } from "./state-tone.ts";
 
 const text = z.string();
 const value = z.number().nullable();

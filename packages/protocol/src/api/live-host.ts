@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { nodeStates } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
-import { stateTones } from "../words/state-text.ts";
+import { stateTones } from "./state-tone.ts";
 
 const text = z.string();
 const value = z.number().nullable();

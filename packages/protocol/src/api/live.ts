@@ -7,10 +7,10 @@ import { clusterScoreSchema, nodeCountsSchema } from "../messages/leader-view.ts
 import { jobOwnerSchema } from "../messages/node-job.ts";
 import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
-import { stateTones } from "../words/state-text.ts";
 import { adviceStepSchema } from "./advice.ts";
 import { alertRowSchema } from "./alerts.ts";
 import { firstRunSchema } from "./first-run.ts";
+import { stateTones } from "./state-tone.ts";
 
 const text = z.string();
 const seconds = z.number();

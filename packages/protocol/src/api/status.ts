@@ -7,7 +7,6 @@ import { drainSchema, remediesSchema, schedulableSchema } from "../messages/reco
 import { repairSchema } from "../messages/repair.ts";
 import { schedulers } from "../messages/scheduler-reading.ts";
 import type { Shape } from "../shape.ts";
-import { stateTones } from "../words/state-text.ts";
 import { alertRowSchema } from "./alerts.ts";
 import { statusClusterSchema } from "./cluster.ts";
 import { statusDaemonSchema } from "./daemons.ts";
@@ -15,6 +14,7 @@ import { firstRunSchema } from "./first-run.ts";
 import { statusNodeSchema } from "./nodes.ts";
 import { statusPipelineSchema } from "./pipeline.ts";
 import { setupNoteSchema } from "./setup-note.ts";
+import { stateTones } from "./state-tone.ts";
 
 /** Version of the `/status` document; a reader refuses another major. */
 export const statusSchemaName = "ringrift.status/1";

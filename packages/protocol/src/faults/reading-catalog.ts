@@ -1,5 +1,5 @@
 // core: pure
-import { capitalized } from "../words/grammar.ts";
+import { capitalized } from "../format/grammar.ts";
 import { readingsOfChecks } from "./readings-of-checks.ts";
 
 /** One reading that a check brings; as a metric its name has `ringrift_` before it. */

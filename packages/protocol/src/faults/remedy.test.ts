@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { shownFault } from "../words/shown-fault.ts";
 import { asksForDrain, isRepairable } from "./drain-advice.ts";
 import { createCustomFault, createFault, faultSchema } from "./fault.ts";
 import { type FaultKind, faultCatalog } from "./fault-catalog.ts";
 import { remedyOf } from "./remedy.ts";
+import { shownFault } from "./shown-fault.ts";
 
 const lost = createFault("gpu_lost", "gpu:0000:3b:00.0", "GPU 5 fell off the bus");
 

@@ -1,5 +1,5 @@
 // core: pure
-import { durationText } from "../words/duration.ts";
+import { durationText } from "../format/duration-text.ts";
 import type { CatalogedFault } from "./cataloged-fault.ts";
 import { alertAfterSeconds, alertDelaySeconds } from "./fault.ts";
 import { catalogEntry, type FaultKind, faultCatalog } from "./fault-catalog.ts";

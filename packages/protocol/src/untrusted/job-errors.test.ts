@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createFault } from "../faults/fault.ts";
-import { endOrder } from "../words/end-text.ts";
+import { endOrder } from "../messages/rank-end.ts";
 import { maskEvent, maskJobError, maskReport, maskView } from "./job-errors.ts";
 
 it.each([

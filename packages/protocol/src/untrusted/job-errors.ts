@@ -3,7 +3,7 @@ import type { Fault } from "../faults/fault.ts";
 import type { LeaderView } from "../messages/leader-view.ts";
 import type { SomeFacts } from "../messages/node-report.ts";
 import type { NodeRun } from "../messages/node-run.ts";
-import { endOrder, rankEnds } from "../words/end-text.ts";
+import { endOrder, rankEnds } from "../messages/rank-end.ts";
 import { maskSecrets } from "./mask-secrets.ts";
 
 /** How much of a job's error is published: its text with credentials masked, or only its exception class. */

@@ -1,13 +1,8 @@
 // core: pure
+
+import { drainCommand } from "@ringrift/presentation/internal";
 import type { OpenFault } from "@ringrift/protocol";
-import {
-  asksForDrain,
-  bootTag,
-  drainCommand,
-  isSameFault,
-  needsInspection,
-  shellWord,
-} from "@ringrift/protocol/internal";
+import { asksForDrain, bootTag, isSameFault, needsInspection, shellWord } from "@ringrift/protocol/internal";
 import { rebootVeto } from "../repair/reboot-veto.ts";
 import { type Brake, brakeOf } from "./brakes.ts";
 import { type Advice, type Decision, type DecisionFacts, declined } from "./decision.ts";

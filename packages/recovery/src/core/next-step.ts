@@ -1,4 +1,6 @@
 // core: pure
+
+import { repairStepLabels, schedulerNames } from "@ringrift/presentation/internal";
 import type { Drain } from "@ringrift/protocol";
 import {
   asRepairDrain,
@@ -6,8 +8,6 @@ import {
   isRepairable,
   needsInspection,
   type Repair,
-  repairStepLabels,
-  schedulerNames,
   shellWord,
 } from "@ringrift/protocol/internal";
 import { isBeforeReboot, rebootVeto, repeatVeto } from "../repair/reboot-veto.ts";

@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { problemText, type Validation } from "@ringrift/protocol/internal";
+import { problemText } from "@ringrift/presentation/internal";
+import type { Validation } from "@ringrift/protocol/internal";
 import type { MaintenanceLinks } from "../validation/start-validation.ts";
 import { type Dispatch, type FabricMember, FabricRun } from "./fabric-run.ts";
 

@@ -1,5 +1,6 @@
+import { problemText, schedulerNames } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
-import { problemText, SchedulerError, schedulerNames } from "@ringrift/protocol/internal";
+import { SchedulerError } from "@ringrift/protocol/internal";
 import { automationHold } from "../core/automation-hold.ts";
 import type { RepairFacts, RepairOrder } from "../core/decision.ts";
 import type { LeaderOptions, LeaderRecovery } from "../leader-recovery.ts";

@@ -1,10 +1,11 @@
 // core: pure
+
+import { schedulerNames } from "@ringrift/presentation/internal";
 import { type Drain, type NodeHealth, type RecoveryMemory, RingRiftError } from "@ringrift/protocol";
 import {
   bootTag,
   type ManualRepair,
   NodeHeldError,
-  schedulerNames,
   shellWord,
   unknownBoot,
 } from "@ringrift/protocol/internal";

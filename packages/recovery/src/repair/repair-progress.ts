@@ -1,5 +1,6 @@
 // core: pure
 
+import { schedulerNames, validationText } from "@ringrift/presentation/internal";
 import type { Drain, EventOccurrence, RecoveryMemory } from "@ringrift/protocol";
 import {
   asRepairDrain,
@@ -11,9 +12,7 @@ import {
   type RepairStep,
   type RepairStepName,
   repairSteps,
-  schedulerNames,
   shellWord,
-  validationText,
 } from "@ringrift/protocol/internal";
 import { rebootBrake, rebootRateLimit } from "../core/brakes.ts";
 import type { DecisionFacts } from "../core/decision.ts";

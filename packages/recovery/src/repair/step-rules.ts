@@ -1,5 +1,6 @@
 // core: pure
 
+import { runOnText, validationText } from "@ringrift/presentation/internal";
 import type { Drain } from "@ringrift/protocol";
 import {
   blocksUndrain,
@@ -8,9 +9,7 @@ import {
   type RepairStep,
   type RepairStepName,
   repairStallSeconds,
-  runOnText,
   unknownBoot,
-  validationText,
 } from "@ringrift/protocol/internal";
 import { endsWithUndrain, isWell, type RecoveryNode } from "../core/node-signs.ts";
 import {

@@ -1,11 +1,10 @@
 import { randomBytes } from "node:crypto";
+import { runOnText, schedulerNames } from "@ringrift/presentation/internal";
 import { type Drain, type Fault, type FaultKind, RingRiftError } from "@ringrift/protocol";
 import {
   asRepairDrain,
   type MaintenanceAnswer,
   type MaintenanceOrder,
-  runOnText,
-  schedulerNames,
   shellWord,
   type ValidationRequest,
   validationLimits,

@@ -1,10 +1,6 @@
+import { problemText, schedulerNames } from "@ringrift/presentation/internal";
 import type { Scheduler } from "@ringrift/protocol";
-import {
-  type ClusterAllocations,
-  type NodeAllocations,
-  problemText,
-  schedulerNames,
-} from "@ringrift/protocol/internal";
+import type { ClusterAllocations, NodeAllocations } from "@ringrift/protocol/internal";
 import type { SchedulerAdapter } from "../adapter.ts";
 import { matchNodes } from "../node-matches.ts";
 import { unlessSlow } from "../query-pacing.ts";

@@ -1,6 +1,7 @@
 // core: pure
+
+import { gpuModelName } from "@ringrift/presentation/internal";
 import type { NodeHealth } from "@ringrift/protocol";
-import { gpuModelName } from "@ringrift/protocol/internal";
 
 /** What a reliability report groups by. A text is empty if it is unknown. */
 export interface NodeProfile {

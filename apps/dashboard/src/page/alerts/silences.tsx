@@ -1,4 +1,5 @@
-import { isDrainSilence, isScheduled, type SilenceList, silenceText } from "@ringrift/protocol/internal";
+import { isDrainSilence, isScheduled, silenceText } from "@ringrift/presentation/internal";
+import type { SilenceList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { change, useAnswer } from "../ask.ts";

@@ -1,12 +1,6 @@
+import { stateText, stateTone } from "@ringrift/presentation/internal";
 import type { LiveHome, LiveNodePage, LiveSummary } from "@ringrift/protocol";
-import {
-  capitalized,
-  type LiveHost,
-  type LiveNeed,
-  type StateTone,
-  stateText,
-  stateTone,
-} from "@ringrift/protocol/internal";
+import { capitalized, type LiveHost, type LiveNeed, type StateTone } from "@ringrift/protocol/internal";
 import { count, counted, jobName, timeText } from "../words.ts";
 
 /** How things are, in a title and a line below it. What stands between two stars is bold. */

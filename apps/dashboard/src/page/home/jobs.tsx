@@ -1,5 +1,6 @@
+import { figureText } from "@ringrift/presentation/internal";
 import type { LiveHome } from "@ringrift/protocol";
-import { figureText, jobUser, type LiveJob } from "@ringrift/protocol/internal";
+import { jobUser, type LiveJob } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { jobLink, link } from "../address.ts";
 import { Plot } from "../curve/plot.tsx";

@@ -1,13 +1,11 @@
-import { briefSteps, textBesideCommand } from "@ringrift/presentation/internal";
 import {
-  capitalized,
+  briefSteps,
   isAutomated,
-  jobOfSubject,
-  type LiveNeed,
   recurrenceText,
-  type StateTone,
+  textBesideCommand,
   toldText,
-} from "@ringrift/protocol/internal";
+} from "@ringrift/presentation/internal";
+import { capitalized, jobOfSubject, type LiveNeed, type StateTone } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { jobLink, link, nodeLink } from "../address.ts";
 import { Advice } from "../advice.tsx";

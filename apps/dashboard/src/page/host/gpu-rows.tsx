@@ -1,6 +1,8 @@
 // biome-ignore-all lint/a11y/useSemanticElements: the rows are grids, in which screen readers lose a table's own elements.
 // biome-ignore-all lint/a11y/useFocusableInteractive: rows and headers of a table take no focus.
-import { type LiveHost, type LiveJob, signs } from "@ringrift/protocol/internal";
+
+import { signs } from "@ringrift/presentation/internal";
+import type { LiveHost, LiveJob } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { lengthText } from "../curve/history.ts";
 import { Plot } from "../curve/plot.tsx";

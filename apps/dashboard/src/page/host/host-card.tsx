@@ -1,4 +1,5 @@
-import { type LiveHost, type LiveJob, stateText, stateTone } from "@ringrift/protocol/internal";
+import { stateText, stateTone } from "@ringrift/presentation/internal";
+import type { LiveHost, LiveJob } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { home, summary } from "../live.ts";

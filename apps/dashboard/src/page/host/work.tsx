@@ -1,5 +1,5 @@
-import { slowdownText } from "@ringrift/presentation/internal";
-import { figureText, jobText, type LiveJob, signs, stateText } from "@ringrift/protocol/internal";
+import { figureText, signs, slowdownText, stateText } from "@ringrift/presentation/internal";
+import { jobText, type LiveJob } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { jobLink } from "../address.ts";
 import { Plot } from "../curve/plot.tsx";

@@ -1,5 +1,6 @@
+import { figureText, signs } from "@ringrift/presentation/internal";
 import type { JobDetail } from "@ringrift/protocol";
-import { figureText, type JobPoint, signs } from "@ringrift/protocol/internal";
+import type { JobPoint } from "@ringrift/protocol/internal";
 import type { ComponentChildren, JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { lengthText } from "../curve/history.ts";

@@ -1,4 +1,5 @@
-import { type JobRank, signs } from "@ringrift/protocol/internal";
+import { signs } from "@ringrift/presentation/internal";
+import type { JobRank } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { counted } from "../words.ts";

@@ -1,6 +1,5 @@
-import { logSourceText } from "@ringrift/presentation/internal";
+import { figureText, logSourceText } from "@ringrift/presentation/internal";
 import type { JobProgress } from "@ringrift/protocol";
-import { figureText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { dataTime } from "../live.ts";
 

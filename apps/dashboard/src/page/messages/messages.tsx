@@ -1,5 +1,6 @@
+import { getsText } from "@ringrift/presentation/internal";
 import type { ReceiverKind, ReceiverRow } from "@ringrift/protocol";
-import { capitalized, getsText, type ReceiverKinds, type ReceiverList } from "@ringrift/protocol/internal";
+import { capitalized, type ReceiverKinds, type ReceiverList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { Advice } from "../advice.tsx";

@@ -1,7 +1,7 @@
 import { type Signal, signal } from "@preact/signals";
-import { loadUndrainWarnings } from "@ringrift/presentation/internal";
+import { drainsText, loadUndrainWarnings } from "@ringrift/presentation/internal";
 import type { Drain, NodeList } from "@ringrift/protocol";
-import { type AlertList, drainsText } from "@ringrift/protocol/internal";
+import type { AlertList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { go, nodeLink } from "../address.ts";
 import { getAsOperator } from "../ask.ts";

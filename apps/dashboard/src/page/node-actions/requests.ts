@@ -1,12 +1,7 @@
 import { signal } from "@preact/signals";
-import { startFabricRun } from "@ringrift/presentation/internal";
+import { drainAnswerText, startFabricRun } from "@ringrift/presentation/internal";
 import type { Drain } from "@ringrift/protocol";
-import {
-  type DrainAnswer,
-  drainAnswerText,
-  isManagedDrain,
-  type SilenceList,
-} from "@ringrift/protocol/internal";
+import { type DrainAnswer, isManagedDrain, type SilenceList } from "@ringrift/protocol/internal";
 import { change, Refusal } from "../ask.ts";
 import { counted, timeText } from "../words.ts";
 

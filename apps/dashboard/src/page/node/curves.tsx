@@ -1,5 +1,5 @@
+import { signs } from "@ringrift/presentation/internal";
 import type { AlertRow, LiveNodePage } from "@ringrift/protocol";
-import { signs } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { view } from "../address.ts";

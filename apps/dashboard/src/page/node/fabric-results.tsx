@@ -1,5 +1,11 @@
-import { type FabricRow, fabricLegend, fabricMatrix } from "@ringrift/presentation/internal";
-import { outcomeLabels, signs, type Validation, type ValidationList } from "@ringrift/protocol/internal";
+import {
+  type FabricRow,
+  fabricLegend,
+  fabricMatrix,
+  outcomeLabels,
+  signs,
+} from "@ringrift/presentation/internal";
+import type { Validation, ValidationList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { nodeLink } from "../address.ts";

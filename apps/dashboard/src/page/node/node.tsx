@@ -1,11 +1,6 @@
+import { signs, stateTone } from "@ringrift/presentation/internal";
 import type { LiveNodePage } from "@ringrift/protocol";
-import {
-  type AlertList,
-  type EventList,
-  type NamedCheck,
-  signs,
-  stateTone,
-} from "@ringrift/protocol/internal";
+import type { AlertList, EventList, NamedCheck } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { link } from "../address.ts";

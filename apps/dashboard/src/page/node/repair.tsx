@@ -1,5 +1,5 @@
-import { repairCause, repairTimeline, repairTitle } from "@ringrift/presentation/internal";
-import { type Repair, signs } from "@ringrift/protocol/internal";
+import { repairCause, repairTimeline, repairTitle, signs } from "@ringrift/presentation/internal";
+import type { Repair } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { Advice } from "../advice.tsx";

@@ -1,13 +1,11 @@
-import { bandwidthText, gpuSpeedText } from "@ringrift/presentation/internal";
-import {
-  type EventList,
-  type GpuResult,
-  type LiveHost,
-  outcomeLabels,
-  type TestResult,
-  type Validation,
-  type ValidationOutcome,
-  validationText,
+import { bandwidthText, gpuSpeedText, outcomeLabels, validationText } from "@ringrift/presentation/internal";
+import type {
+  EventList,
+  GpuResult,
+  LiveHost,
+  TestResult,
+  Validation,
+  ValidationOutcome,
 } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { Advice } from "../advice.tsx";

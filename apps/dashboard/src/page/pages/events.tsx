@@ -1,6 +1,6 @@
-import { type EventRow, eventLabel, eventRows } from "@ringrift/presentation/internal";
+import { type EventRow, eventLabel, eventRows, eventTitle } from "@ringrift/presentation/internal";
 import type { ListedEvent } from "@ringrift/protocol";
-import { type EventList, eventTitle } from "@ringrift/protocol/internal";
+import type { EventList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { setQuery, view } from "../address.ts";
 import { Advice } from "../advice.tsx";

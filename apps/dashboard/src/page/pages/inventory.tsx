@@ -1,15 +1,13 @@
 import {
   hasValue,
+  inventoryAttributes,
   inventoryFlag,
   inventoryGroupText,
   inventoryNodesText,
-} from "@ringrift/presentation/internal";
-import {
-  type InventoryGroup,
-  inventoryAttributes,
   inventoryTitles,
   signs,
-} from "@ringrift/protocol/internal";
+} from "@ringrift/presentation/internal";
+import type { InventoryGroup } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { link, view } from "../address.ts";
 import { DownloadButton } from "../download-button.tsx";

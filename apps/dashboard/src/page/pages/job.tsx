@@ -1,10 +1,17 @@
 import {
   arrayHeadline,
   attemptTimeline,
+  doingText,
+  endedJobState,
+  groupRanks,
   isRequeued,
+  jobState,
   maxTimelineAttempts,
+  type RankGroup,
+  rankRow,
   requeuePath,
   restartText,
+  signs,
   type TimelineAttempt,
   usageHints,
 } from "@ringrift/presentation/internal";
@@ -12,18 +19,11 @@ import type { JobDetail, JobOwner, PastJob, PastJobList } from "@ringrift/protoc
 import {
   arrayIdOf,
   capitalized,
-  doingText,
-  endedJobState,
-  groupRanks,
   type JobArray,
   type JobRequeueAnswer,
-  jobState,
   jobText,
   jobUser,
   type LiveHost,
-  type RankGroup,
-  rankRow,
-  signs,
   type Usage,
 } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";

@@ -1,15 +1,16 @@
-import { partialExitText, restartText, slowdownText } from "@ringrift/presentation/internal";
-import type { JobList, JobOwner, JobRow, PastJob, PastJobList } from "@ringrift/protocol";
 import {
   endedJobState,
   figureText,
   heldUpText,
   jobFaultText,
   jobState,
-  jobText,
-  jobUser,
+  partialExitText,
+  restartText,
   signs,
-} from "@ringrift/protocol/internal";
+  slowdownText,
+} from "@ringrift/presentation/internal";
+import type { JobList, JobOwner, JobRow, PastJob, PastJobList } from "@ringrift/protocol";
+import { jobText, jobUser } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { jobLink, nodeLink, setQuery, view } from "../address.ts";

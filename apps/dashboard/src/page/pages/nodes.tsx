@@ -1,7 +1,7 @@
 import { computed } from "@preact/signals";
-import { byNodeSeverity } from "@ringrift/presentation/internal";
+import { byNodeSeverity, stateText } from "@ringrift/presentation/internal";
 import type { NodeList } from "@ringrift/protocol";
-import { type LiveNode, stateText } from "@ringrift/protocol/internal";
+import type { LiveNode } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { nodeLink, view } from "../address.ts";

@@ -1,4 +1,5 @@
-import { figureText, type PipelineAnswer, type StatusStage } from "@ringrift/protocol/internal";
+import { figureText } from "@ringrift/presentation/internal";
+import type { PipelineAnswer, StatusStage } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { useAnswer } from "../ask.ts";

@@ -1,5 +1,6 @@
+import { joinIncidents, listConcerns } from "@ringrift/presentation/internal";
 import type { OpenFault } from "@ringrift/protocol";
-import { advise, joinIncidents, listConcerns, type Repair, withRemedy } from "@ringrift/protocol/internal";
+import { advise, type Repair, withRemedy } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { lostGpu } from "../../overview.test.kit.ts";
 import { alertCardOf } from "./alert-card.ts";

@@ -3,15 +3,15 @@
 import { hitJobs } from "@ringrift/jobs/internal";
 import {
   briefAdvice,
+  type Cause,
   type ClusterState,
+  isAutomated,
   nextStepOf,
   planAdvice,
   withoutRepeats,
 } from "@ringrift/presentation/internal";
 import type { AlertRow, JobRow, NodeHealth, OpenFault } from "@ringrift/protocol";
 import {
-  type Cause,
-  isAutomated,
   isDrill,
   isGroupAlert,
   isSameFault,

@@ -1,6 +1,6 @@
 import { applyProposal, proposalText } from "@ringrift/orchestrator/internal";
+import { withoutExplained } from "@ringrift/presentation/internal";
 import type { AlertRow, LiveAlerts, OpenFault } from "@ringrift/protocol";
-import { withoutExplained } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { member } from "../../mesh-status.test.kit.ts";
 import { createHost, lostGpu, start } from "../../overview.test.kit.ts";

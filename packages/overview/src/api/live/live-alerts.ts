@@ -1,15 +1,15 @@
 // core: pure
-import type { AlertRow, LiveAlerts } from "@ringrift/protocol";
+
 import {
   alertCountText,
   type Cause,
   type Concern,
   joinIncidents,
-  type LiveNeed,
-  naturalOrder,
   needsPerson,
   withoutExplained,
-} from "@ringrift/protocol/internal";
+} from "@ringrift/presentation/internal";
+import type { AlertRow, LiveAlerts } from "@ringrift/protocol";
+import { type LiveNeed, naturalOrder } from "@ringrift/protocol/internal";
 import { type AlertCardInputs, alertCardOf } from "./alert-card.ts";
 
 /** Longer lists are not useful to an operator; search finds the rest. */

@@ -3,9 +3,15 @@
 import { isGpuBusy } from "@ringrift/cluster-monitor/internal";
 import { jobKey } from "@ringrift/jobs";
 import type { JobCurves } from "@ringrift/jobs/internal";
-import { setupNote, unmonitoredSources } from "@ringrift/presentation/internal";
+import {
+  jobState,
+  needsPerson,
+  setupNote,
+  trainingTone,
+  unmonitoredSources,
+} from "@ringrift/presentation/internal";
 import type { AlertRow, GpuStatus, JobRow, LiveHome, NodeHealth } from "@ringrift/protocol";
-import { jobState, type LiveJob, naturalOrder, needsPerson, trainingTone } from "@ringrift/protocol/internal";
+import { type LiveJob, naturalOrder } from "@ringrift/protocol/internal";
 import { homeSteps, type OwnHost } from "../first-run/next-steps.ts";
 import { liveHost } from "./live-host.ts";
 import { isSilent } from "./live-node.ts";

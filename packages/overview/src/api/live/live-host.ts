@@ -1,14 +1,9 @@
 // core: pure
 import { isAvailable, isGpuBusy } from "@ringrift/cluster-monitor/internal";
 import { jobKey } from "@ringrift/jobs";
+import { stateTone, worstFaultText } from "@ringrift/presentation/internal";
 import type { GpuStatus, NodeHealth, Reading } from "@ringrift/protocol";
-import {
-  gpuNumbers,
-  joinGpuFaults,
-  type LiveHost,
-  stateTone,
-  worstFaultText,
-} from "@ringrift/protocol/internal";
+import { gpuNumbers, joinGpuFaults, type LiveHost } from "@ringrift/protocol/internal";
 import { namedChecks } from "../first-run/named-checks.ts";
 import { isSilent } from "./live-node.ts";
 

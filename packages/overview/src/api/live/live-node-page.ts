@@ -1,14 +1,14 @@
 // core: pure
 
-import { labelTexts, setupNote, unmonitoredSources } from "@ringrift/presentation/internal";
-import type { JobRow, LiveNodePage, NodeHealth } from "@ringrift/protocol";
 import {
-  isDrill,
-  isSharedFault,
-  joinGpuFaults,
   joinIncidents,
+  labelTexts,
   listConcerns,
-} from "@ringrift/protocol/internal";
+  setupNote,
+  unmonitoredSources,
+} from "@ringrift/presentation/internal";
+import type { JobRow, LiveNodePage, NodeHealth } from "@ringrift/protocol";
+import { isDrill, isSharedFault, joinGpuFaults } from "@ringrift/protocol/internal";
 import { namedChecks } from "../first-run/named-checks.ts";
 import { type AlertCardInputs, alertCardOf } from "./alert-card.ts";
 import { type JobFacts, liveJob } from "./live-home.ts";

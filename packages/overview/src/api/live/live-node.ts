@@ -1,14 +1,8 @@
 // core: pure
+
+import { pendingFaultText, worstFaultText } from "@ringrift/presentation/internal";
 import type { GpuStatus, NodeHealth, NodeState, SignalState } from "@ringrift/protocol";
-import {
-  isDrill,
-  jobText,
-  joinGpuFaults,
-  type LiveGpu,
-  type LiveNode,
-  pendingFaultText,
-  worstFaultText,
-} from "@ringrift/protocol/internal";
+import { isDrill, jobText, joinGpuFaults, type LiveGpu, type LiveNode } from "@ringrift/protocol/internal";
 
 const maxJobs = 3;
 const states: Readonly<Record<SignalState, LiveGpu[4]>> = {

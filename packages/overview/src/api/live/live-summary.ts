@@ -1,5 +1,5 @@
 // core: pure
-import { isQuorumAtRisk } from "@ringrift/presentation/internal";
+import { isQuorumAtRisk, joinIncidents, listConcerns } from "@ringrift/presentation/internal";
 import type {
   LeaderView,
   LiveSummary,
@@ -8,14 +8,7 @@ import type {
   StatusCluster,
   ViewNode,
 } from "@ringrift/protocol";
-import {
-  type ElectionStatus,
-  type FirstRun,
-  joinIncidents,
-  listConcerns,
-  type StatusHeadline,
-  type StatusPipeline,
-} from "@ringrift/protocol/internal";
+import type { ElectionStatus, FirstRun, StatusHeadline, StatusPipeline } from "@ringrift/protocol/internal";
 import type { Identity } from "../../options.ts";
 import { type AlertCardInputs, alertCardOf } from "./alert-card.ts";
 

@@ -1,7 +1,8 @@
 // core: pure
 
+import { stateTone } from "@ringrift/presentation/internal";
 import type { JobDetail, JobRow } from "@ringrift/protocol";
-import { counted, durationText, type StateTone, stateTone } from "@ringrift/protocol/internal";
+import { counted, durationText, type StateTone } from "@ringrift/protocol/internal";
 import { gpusText, isIdle, type JobPart, nodesText, plural } from "./job-parts.ts";
 
 type Headline = Omit<JobDetail["headline"], "more">;

@@ -1,8 +1,9 @@
 // core: pure
 import type { RunningJob } from "@ringrift/jobs";
 import { gpusShowHang } from "@ringrift/jobs/internal";
+import { jobFaultText, stateText, stateTone } from "@ringrift/presentation/internal";
 import type { JobDetail, JobRow } from "@ringrift/protocol";
-import { counted, jobFaultText, type LiveHost, stateText, stateTone } from "@ringrift/protocol/internal";
+import { counted, type LiveHost } from "@ringrift/protocol/internal";
 import { fetchModule, watchLines } from "../first-run/next-steps.ts";
 import { liveHost, modelText } from "../live/live-host.ts";
 import { gpusText, isIdle, type JobGpu, type JobPart, plural } from "./job-parts.ts";

@@ -1,0 +1,59 @@
+// core: pure
+import type { AlertRow } from "@ringrift/protocol";
+
+/** True for an alert whose fault is there now, that nobody takes care of, and that no other one explains. */
+export function needsPerson(alert: AlertRow): boolean {
+  const { state, quietSince, acknowledged, silenced, explainedBy } = alert;
+  const isThere = state === "firing" && quietSince === undefined;
+  return isThere && acknowledged === null && silenced === null && explainedBy === null;
+}
+
+/** Whether operators can leave the alert to automation. */
+export function isAutomated({ automation }: Pick<AlertRow, "automation">): boolean {
+  return automation?.isHandling === true && !automation.isOverdue;
+}
+
+/** The alerts that stand for themselves: those that fire, and follow from no other one in the list. */
+export function withoutExplained(alerts: readonly AlertRow[]): readonly AlertRow[] {
+  const ids = new Set(alerts.flatMap(({ id, state }) => (state === "firing" ? [id] : [])));
+  return alerts.filter(
+    ({ state, explainedBy }) => state !== "pending" && (explainedBy === null || !ids.has(explainedBy)),
+  );
+}
+
+/** How many alerts need a person, and what is with the other open ones. The page and `ringrift alerts` both say it. */
+export function alertCountText(alerts: readonly AlertRow[]): {
+  title: string;
+  text: string;
+  pending: string;
+} {
+  const open = withoutExplained(alerts).filter(({ state }) => state === "firing");
+  const others = Map.groupBy(open, standing);
+  const count = (of: Standing): number => others.get(of)?.length ?? 0;
+  const needed = count("needed");
+  const none = open.length === 0 ? "No open alerts" : "No alerts need attention";
+  const sentences = (["acknowledged", "silenced", "recovering"] as const)
+    .filter((of) => count(of) > 0)
+    .map((of) => `${count(of)}${needed === 0 ? "" : " more"} ${count(of) === 1 ? "is" : "are"} ${of}.`);
+  const automated = others.get("needed")?.filter(isAutomated).length ?? 0;
+  if (automated > 0)
+    sentences.unshift(`Automation is handling ${needed === 1 ? "it" : `${automated} of them`}.`);
+  return {
+    title: needed === 0 ? none : `${needed} ${needed === 1 ? "alert needs" : "alerts need"} attention`,
+    text: sentences.join(" "),
+    pending: pendingText(alerts.filter(({ state }) => state === "pending").length),
+  };
+}
+
+function pendingText(count: number): string {
+  if (count === 1) return "1 pending alert";
+  return count === 0 ? "" : `${count} pending alerts`;
+}
+
+type Standing = "needed" | "acknowledged" | "silenced" | "recovering";
+
+function standing(alert: AlertRow): Standing {
+  if (needsPerson(alert)) return "needed";
+  if (alert.acknowledged !== null) return "acknowledged";
+  return alert.silenced === null ? "recovering" : "silenced";
+}

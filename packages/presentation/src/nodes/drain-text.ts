@@ -1,0 +1,118 @@
+// core: pure
+
+import type { Drain, Scheduler } from "@ringrift/protocol";
+import type { DrainAnswer } from "@ringrift/protocol/internal";
+import { isManagedDrain, manualRepairMark, shellWord } from "@ringrift/protocol/internal";
+
+const notTakenOver = "The drain was not taken over, so automation can still reboot or undrain the node.";
+
+export const schedulerNames: Readonly<Record<Scheduler, string>> = {
+  slurm: "Slurm",
+  kubernetes: "Kubernetes",
+};
+
+/**
+ * "Drained by anna in Slurm at 02:14: new fans. 1 job runs on."
+ *
+ * @param timeText Writes a time, in seconds since 1970, as the reader has it.
+ */
+export function drainText(drain: Drain, timeText: (seconds: number) => string): string {
+  const { scheduler, by, since, alert } = drain;
+  const isForRepair = drain.reason.startsWith(manualRepairMark);
+  const reason = withoutRepairMark(drain.reason);
+  if (drain.state !== undefined) return downText({ ...drain, reason }, drain.state, timeText);
+  const who = alert !== null ? " by RingRift Health" : by === "" ? "" : ` by ${by}`;
+  const when = since === null ? "" : ` at ${timeText(since)}`;
+  const why = alert !== null || reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
+  const purpose = isForRepair ? " for a manual repair" : drain.repairBoot ? " for an automatic repair" : "";
+  return `Drained${who} in ${schedulerNames[scheduler]}${when}${purpose}${why}. ${runOnText(drain)}`;
+}
+
+/** A drain reason without the marker by which the servers recognize a manual repair. */
+export function withoutRepairMark(reason: string): string {
+  return reason.startsWith(manualRepairMark)
+    ? reason.slice(manualRepairMark.length).replace(/^[ :]+/, "")
+    : reason;
+}
+
+/** "Slurm has it as down since 02:14: Node unexpectedly rebooted." */
+function downText(
+  { scheduler, reason, since }: Drain,
+  state: string,
+  timeText: (seconds: number) => string,
+): string {
+  const when = since === null ? "" : ` since ${timeText(since)}`;
+  const why = reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
+  return `Marked ${state} in ${schedulerNames[scheduler]}${when}${why}.`;
+}
+
+/**
+ * What became of an order to drain a node, or to give it new jobs again.
+ *
+ * @param timeText As in {@link drainText}.
+ */
+export function drainAnswerText(
+  {
+    changed,
+    drain,
+    unsilenced,
+    silence,
+    canceledRepair,
+    warnings = [],
+  }: Omit<DrainAnswer, "schema" | "node">,
+  order: "drain" | "undrain",
+  timeText: (seconds: number) => string,
+): string {
+  if (drain === null) {
+    if (order === "drain") return "The scheduler accepted the request, but the node is still schedulable.";
+    if (unsilenced) return `${changed ? "Returned to" : "Already in"} service. Its silence has ended.`;
+    const state = changed ? "Returned to service." : "Already in service; no changes made.";
+    if (silence === undefined) return state;
+    return `${state} Its alerts are still silenced until ${timeText(silence.until)}. To expire the silence: ringrift unsilence ${shellWord(silence.id)}`;
+  }
+  const text = drainText(drain, timeText);
+  if (order === "undrain")
+    return `Still out of service. ${text}${unsilenced ? " Its silence has ended." : ""}`;
+  const result = changed ? text : `Already drained; no changes made. ${text}`;
+  const stillManaged = isManagedDrain(drain) ? [notTakenOver] : [];
+  return [canceledRepair ? `Repair canceled. ${result}` : result, ...stillManaged, ...warnings].join("\n");
+}
+
+/**
+ * What to say of the drained ones among the nodes of a fault: of a single node its drain, of several how many
+ * there are. Empty for none.
+ *
+ * @param timeText As in {@link drainText}.
+ */
+export function drainsText(
+  nodes: readonly string[],
+  drains: readonly Drain[],
+  timeText: (seconds: number) => string,
+): string {
+  const own = drains.filter(
+    ({ node, state }) => nodes.includes(node) && (state === undefined || nodes.length === 1),
+  );
+  const [first] = own;
+  if (first === undefined) return "";
+  if (nodes.length === 1) return drainText(first, timeText);
+  const jobs = own.reduce<number | null>(
+    (sum, drain) => (sum === null || drain.jobs === null ? null : sum + drain.jobs),
+    0,
+  );
+  return `${own.length} of them ${own.length === 1 ? "is" : "are"} drained. ${runOnText({ jobs, jobIds: [] }, own.length === 1 ? "it" : "them")}`;
+}
+
+/**
+ * What still runs on a drained node: "Jobs 88121 and 88122 run on."
+ *
+ * @param it What to call the node, or the nodes.
+ */
+export function runOnText(
+  { jobs, jobIds }: Pick<Drain, "jobs" | "jobIds">,
+  it: "it" | "them" = "it",
+): string {
+  if (jobs === null) return `The number of jobs running on ${it} is unknown.`;
+  if (jobs === 0) return `No jobs are running on ${it}.`;
+  if (jobs > jobIds.length) return `${jobs} ${jobs === 1 ? "job is" : "jobs are"} still running.`;
+  return `${jobs === 1 ? "Job" : "Jobs"} ${jobIds.join(", ").replace(/, ([^,]*)$/, " and $1")} ${jobs === 1 ? "is" : "are"} still running.`;
+}
