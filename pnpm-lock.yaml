@@ -227,15 +227,27 @@ importers:
 
   apps/health-server:
     dependencies:
+      '@ringrift/alerts':
+        specifier: workspace:*
+        version: link:../../packages/alerts
+      '@ringrift/api':
+        specifier: workspace:*
+        version: link:../../packages/api
       '@ringrift/cluster-monitor':
         specifier: workspace:*
         version: link:../../packages/cluster-monitor
+      '@ringrift/cluster-state':
+        specifier: workspace:*
+        version: link:../../packages/cluster-state
       '@ringrift/config':
         specifier: workspace:*
         version: link:../../packages/config
       '@ringrift/dashboard':
         specifier: workspace:*
         version: link:../dashboard
+      '@ringrift/decisions':
+        specifier: workspace:*
+        version: link:../../packages/decisions
       '@ringrift/elector-etcd':
         specifier: workspace:*
         version: link:../../packages/elector-etcd
@@ -260,12 +272,12 @@ importers:
       '@ringrift/metrics':
         specifier: workspace:*
         version: link:../../packages/metrics
+      '@ringrift/node-state':
+        specifier: workspace:*
+        version: link:../../packages/node-state
       '@ringrift/notify':
         specifier: workspace:*
         version: link:../../packages/notify
-      '@ringrift/orchestrator':
-        specifier: workspace:*
-        version: link:../../packages/orchestrator
       '@ringrift/overview':
         specifier: workspace:*
         version: link:../../packages/overview
@@ -281,6 +293,9 @@ importers:
       '@ringrift/recovery':
         specifier: workspace:*
         version: link:../../packages/recovery
+      '@ringrift/rules':
+        specifier: workspace:*
+        version: link:../../packages/rules
       '@ringrift/scheduler':
         specifier: workspace:*
         version: link:../../packages/scheduler
@@ -370,6 +385,9 @@ importers:
 
   apps/node-agent:
     dependencies:
+      '@ringrift/api':
+        specifier: workspace:*
+        version: link:../../packages/api
       '@ringrift/config':
         specifier: workspace:*
         version: link:../../packages/config
@@ -403,9 +421,9 @@ importers:
       '@ringrift/metrics':
         specifier: workspace:*
         version: link:../../packages/metrics
-      '@ringrift/orchestrator':
+      '@ringrift/node-state':
         specifier: workspace:*
-        version: link:../../packages/orchestrator
+        version: link:../../packages/node-state
       '@ringrift/overview':
         specifier: workspace:*
         version: link:../../packages/overview
@@ -485,15 +503,24 @@ importers:
 
   e2e:
     devDependencies:
+      '@ringrift/api':
+        specifier: workspace:*
+        version: link:../packages/api
       '@ringrift/cli':
         specifier: workspace:*
         version: link:../apps/cli
+      '@ringrift/cluster-state':
+        specifier: workspace:*
+        version: link:../packages/cluster-state
       '@ringrift/daemon-supervisor':
         specifier: workspace:*
         version: link:../packages/daemon-supervisor
       '@ringrift/dashboard':
         specifier: workspace:*
         version: link:../apps/dashboard
+      '@ringrift/decisions':
+        specifier: workspace:*
+        version: link:../packages/decisions
       '@ringrift/elector-etcd':
         specifier: workspace:*
         version: link:../packages/elector-etcd
@@ -533,12 +560,12 @@ importers:
       '@ringrift/node-agent':
         specifier: workspace:*
         version: link:../apps/node-agent
+      '@ringrift/node-state':
+        specifier: workspace:*
+        version: link:../packages/node-state
       '@ringrift/notify':
         specifier: workspace:*
         version: link:../packages/notify
-      '@ringrift/orchestrator':
-        specifier: workspace:*
-        version: link:../packages/orchestrator
       '@ringrift/overview':
         specifier: workspace:*
         version: link:../packages/overview
@@ -554,6 +581,9 @@ importers:
       '@ringrift/recovery':
         specifier: workspace:*
         version: link:../packages/recovery
+      '@ringrift/rules':
+        specifier: workspace:*
+        version: link:../packages/rules
       '@ringrift/scheduler':
         specifier: workspace:*
         version: link:../packages/scheduler
@@ -612,6 +642,79 @@ importers:
         specifier: workspace:*
         version: link:../packages/scorer
 
+  packages/alerts:
+    dependencies:
+      '@ringrift/decisions':
+        specifier: workspace:*
+        version: link:../decisions
+      '@ringrift/node-state':
+        specifier: workspace:*
+        version: link:../node-state
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ringrift/rules':
+        specifier: workspace:*
+        version: link:../rules
+
+  packages/api:
+    dependencies:
+      '@ringrift/alerts':
+        specifier: workspace:*
+        version: link:../alerts
+      '@ringrift/cluster-monitor':
+        specifier: workspace:*
+        version: link:../cluster-monitor
+      '@ringrift/cluster-state':
+        specifier: workspace:*
+        version: link:../cluster-state
+      '@ringrift/endpoints':
+        specifier: workspace:*
+        version: link:../endpoints
+      '@ringrift/history':
+        specifier: workspace:*
+        version: link:../history
+      '@ringrift/job-tracker':
+        specifier: workspace:*
+        version: link:../job-tracker
+      '@ringrift/jobs':
+        specifier: workspace:*
+        version: link:../jobs
+      '@ringrift/mesh':
+        specifier: workspace:*
+        version: link:../mesh
+      '@ringrift/metrics':
+        specifier: workspace:*
+        version: link:../metrics
+      '@ringrift/node-state':
+        specifier: workspace:*
+        version: link:../node-state
+      '@ringrift/pipeline':
+        specifier: workspace:*
+        version: link:../pipeline
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ringrift/rules':
+        specifier: workspace:*
+        version: link:../rules
+      hono:
+        specifier: 'catalog:'
+        version: 5.0.8
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@ringrift/decisions':
+        specifier: workspace:*
+        version: link:../decisions
+
   packages/cluster-monitor:
     dependencies:
       '@ringrift/jobs':
@@ -623,6 +726,54 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
+
+  packages/cluster-state:
+    dependencies:
+      '@ringrift/alerts':
+        specifier: workspace:*
+        version: link:../alerts
+      '@ringrift/cluster-monitor':
+        specifier: workspace:*
+        version: link:../cluster-monitor
+      '@ringrift/decisions':
+        specifier: workspace:*
+        version: link:../decisions
+      '@ringrift/history':
+        specifier: workspace:*
+        version: link:../history
+      '@ringrift/job-tracker':
+        specifier: workspace:*
+        version: link:../job-tracker
+      '@ringrift/jobs':
+        specifier: workspace:*
+        version: link:../jobs
+      '@ringrift/mesh':
+        specifier: workspace:*
+        version: link:../mesh
+      '@ringrift/node-state':
+        specifier: workspace:*
+        version: link:../node-state
+      '@ringrift/notify':
+        specifier: workspace:*
+        version: link:../notify
+      '@ringrift/pipeline':
+        specifier: workspace:*
+        version: link:../pipeline
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ringrift/rules':
+        specifier: workspace:*
+        version: link:../rules
+      '@ringrift/scorer':
+        specifier: workspace:*
+        version: link:../scorer
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   packages/config:
     dependencies:
@@ -653,6 +804,22 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+
+  packages/decisions:
+    dependencies:
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@ringrift/rules':
+        specifier: workspace:*
+        version: link:../rules
 
   packages/diagnosis:
     dependencies:
@@ -736,9 +903,9 @@ importers:
       '@ringrift/jobs':
         specifier: workspace:*
         version: link:../jobs
-      '@ringrift/orchestrator':
+      '@ringrift/node-state':
         specifier: workspace:*
-        version: link:../orchestrator
+        version: link:../node-state
       '@ringrift/presentation':
         specifier: workspace:*
         version: link:../presentation
@@ -891,6 +1058,30 @@ importers:
         specifier: 'catalog:'
         version: 15.1.3
 
+  packages/node-state:
+    dependencies:
+      '@ringrift/cluster-monitor':
+        specifier: workspace:*
+        version: link:../cluster-monitor
+      '@ringrift/decisions':
+        specifier: workspace:*
+        version: link:../decisions
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
+      '@ringrift/probe-kit':
+        specifier: workspace:*
+        version: link:../probe-kit
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ringrift/rules':
+        specifier: workspace:*
+        version: link:../rules
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+
   packages/notify:
     dependencies:
       '@ringrift/http-client':
@@ -917,18 +1108,27 @@ importers:
 
   packages/orchestrator:
     dependencies:
+      '@ringrift/alerts':
+        specifier: workspace:*
+        version: link:../alerts
       '@ringrift/cluster-monitor':
         specifier: workspace:*
         version: link:../cluster-monitor
-      '@ringrift/presentation':
+      '@ringrift/decisions':
         specifier: workspace:*
-        version: link:../presentation
+        version: link:../decisions
+      '@ringrift/node-state':
+        specifier: workspace:*
+        version: link:../node-state
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@ringrift/rules':
+        specifier: workspace:*
+        version: link:../rules
       '@ringrift/scorer':
         specifier: workspace:*
         version: link:../scorer
@@ -938,15 +1138,19 @@ importers:
 
   packages/overview:
     dependencies:
-      '@ringrift/cluster-monitor':
+      '@ringrift/api':
         specifier: workspace:*
-        version: link:../cluster-monitor
-      '@ringrift/endpoints':
+        version: link:../api
+      '@ringrift/cluster-state':
         specifier: workspace:*
-        version: link:../endpoints
-      '@ringrift/history':
+        version: link:../cluster-state
+    devDependencies:
+      '@ringrift/alerts':
         specifier: workspace:*
-        version: link:../history
+        version: link:../alerts
+      '@ringrift/decisions':
+        specifier: workspace:*
+        version: link:../decisions
       '@ringrift/job-tracker':
         specifier: workspace:*
         version: link:../job-tracker
@@ -959,30 +1163,15 @@ importers:
       '@ringrift/metrics':
         specifier: workspace:*
         version: link:../metrics
-      '@ringrift/notify':
-        specifier: workspace:*
-        version: link:../notify
-      '@ringrift/orchestrator':
-        specifier: workspace:*
-        version: link:../orchestrator
-      '@ringrift/pipeline':
-        specifier: workspace:*
-        version: link:../pipeline
       '@ringrift/presentation':
         specifier: workspace:*
         version: link:../presentation
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@ringrift/scorer':
+      '@ringrift/rules':
         specifier: workspace:*
-        version: link:../scorer
-      hono:
-        specifier: 'catalog:'
-        version: 5.0.8
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
+        version: link:../rules
 
   packages/pipeline:
     dependencies:
@@ -1147,6 +1336,15 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+
+  packages/rules:
+    dependencies:
+      '@ringrift/presentation':
+        specifier: workspace:*
+        version: link:../presentation
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
 
   packages/scheduler:
     dependencies:

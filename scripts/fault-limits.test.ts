@@ -2,6 +2,10 @@ import { type FaultKind, faultCatalog, HealthThresholds } from "@ringrift/protoc
 import { alertAfterSeconds, conditionSeconds, sharedWindowSeconds } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { reportedSeconds } from "../apps/node-agent/src/own-delay.ts";
+import { minLostNodes } from "../packages/alerts/src/capacity-limit.ts";
+import { minNodes, minShare } from "../packages/alerts/src/failure-domains.ts";
+import { leastAgents, togetherSeconds } from "../packages/alerts/src/stopped-together.ts";
+import { leaderStaleSeconds } from "../packages/cluster-state/src/state/latest-view.ts";
 import { crashLoopRestarts, productiveSeconds } from "../packages/jobs/src/restarts.ts";
 import { gpusAloneSeconds } from "../packages/jobs/src/runs/motion-by-gpus.ts";
 import { stopsOfPatience, workingSeconds } from "../packages/jobs/src/runs/run-work.ts";
@@ -11,18 +15,13 @@ import { machineCheckRules } from "../packages/kernel-log/src/core/host-rules/ma
 import { networkCardRules } from "../packages/kernel-log/src/core/host-rules/network-cards.ts";
 import { pcieRules } from "../packages/kernel-log/src/core/host-rules/pcie.ts";
 import { neededPrograms, weekSeconds } from "../packages/kernel-log/src/core/program-failures.ts";
-import { minLostNodes } from "../packages/orchestrator/src/alerts/capacity-limit.ts";
-import { minNodes, minShare } from "../packages/orchestrator/src/alerts/failure-domains.ts";
-import { leastAgents, togetherSeconds } from "../packages/orchestrator/src/alerts/stopped-together.ts";
-import { leastEqual, newerRatio } from "../packages/orchestrator/src/like-hosts/compare-hosts.ts";
-import { patienceSeconds } from "../packages/orchestrator/src/like-hosts/like-hosts.ts";
 import {
   lastReportSeconds,
   noFullReportSeconds,
   notBackSeconds,
-} from "../packages/orchestrator/src/node-health.ts";
-import { defaultCapacityRules } from "../packages/orchestrator/src/rules/alert-rule.ts";
-import { leaderStaleSeconds } from "../packages/overview/src/state/latest-view.ts";
+} from "../packages/node-state/src/node-health.ts";
+import { leastEqual, newerRatio } from "../packages/node-state/src/peers/compare-hosts.ts";
+import { patienceSeconds } from "../packages/node-state/src/peers/peer-comparison.ts";
 import { bootSeconds } from "../packages/probe-kit/src/boot-grace.ts";
 import { recurrence } from "../packages/probe-kit/src/counter-history.ts";
 import { minAlike } from "../packages/probe-kit/src/parts/known-parts.ts";
@@ -62,6 +61,7 @@ import { linksEverySeconds } from "../packages/probes-host/src/parts/parts-probe
 import { silentSeconds } from "../packages/probes-host/src/storage/network-mounts.ts";
 import { leastSeconds } from "../packages/protocol/src/health/rank-patience.ts";
 import { stallSeconds } from "../packages/recovery/src/requeue/intent-steps.ts";
+import { defaultCapacityRules } from "../packages/rules/src/alert-rule.ts";
 
 const [minute, hour, day] = [60, 3600, 86_400];
 const numberWords: Readonly<Record<string, number>> = { a: 1, an: 1, three: 3, four: 4, five: 5, ten: 10 };

@@ -54,7 +54,18 @@ describe("the floor plan", () => {
 
   it("refuses a dependency on an app", () => {
     addPackage("packages/orchestrator", "@ringrift/orchestrator", ["@ringrift/cli"], { "index.ts": "" });
-    expect(found()).toEqual([expect.stringContaining("may not depend on @ringrift/cli (rank 8)")]);
+    expect(found()).toEqual([expect.stringContaining("may not depend on @ringrift/cli (rank 10)")]);
+  });
+
+  it("refuses an import against the flow of data", () => {
+    addPackage("packages/cluster-state", "@ringrift/cluster-state", [], {
+      "state/store.ts": 'import "../evaluation/step.ts";\n',
+      "evaluation/step.ts": "",
+      "notifications/text.ts": 'import "../evaluation/step.ts";\n',
+    });
+    expect(found()).toEqual([
+      expect.stringContaining("store.ts:1 data flows from the cluster state to the evaluation"),
+    ]);
   });
 
   it("refuses a package without a rank", () => {

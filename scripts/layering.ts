@@ -1,5 +1,6 @@
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
+import { flowViolation } from "./data-flow.ts";
 import { importCycles } from "./import-cycles.ts";
 import { impurities } from "./impurities.ts";
 import { lineAt, type ScannedSource, scanSource } from "./source-scan.ts";
@@ -26,8 +27,10 @@ export const ranks: Readonly<Record<string, number>> = {
   "@ringrift/jobs": 2,
   "@ringrift/metrics": 2,
   "@ringrift/probe-kit": 2,
+  "@ringrift/rules": 2,
   "@ringrift/scorer": 2,
   "@ringrift/cluster-monitor": 3,
+  "@ringrift/decisions": 3,
   "@ringrift/kubernetes-client": 3,
   "@ringrift/mesh-link": 3,
   "@ringrift/pipeline": 3,
@@ -35,27 +38,31 @@ export const ranks: Readonly<Record<string, number>> = {
   "@ringrift/probes-host": 3,
   "@ringrift/program": 3,
   "@ringrift/scheduler": 4,
+  "@ringrift/node-state": 4,
+  "@ringrift/alerts": 5,
   "@ringrift/endpoints": 5,
   "@ringrift/history": 5,
   "@ringrift/job-watch": 5,
   "@ringrift/kernel-log": 5,
   "@ringrift/mesh": 5,
   "@ringrift/notify": 5,
-  "@ringrift/orchestrator": 5,
   "@ringrift/recovery": 5,
   "@ringrift/elector-etcd": 6,
   "@ringrift/job-tracker": 6,
+  "@ringrift/orchestrator": 6,
   "@ringrift/probes": 6,
   "@ringrift/usage": 6,
+  "@ringrift/cluster-state": 7,
   "@ringrift/maintenance": 7,
-  "@ringrift/overview": 7,
-  "@ringrift/cli": 8,
-  "@ringrift/health-server": 8,
-  "@ringrift/installer": 8,
-  "@ringrift/node-agent": 8,
-  "@ringrift/local": 9,
-  "@ringrift/e2e": 10,
-  "@ringrift/bench": 11,
+  "@ringrift/api": 8,
+  "@ringrift/overview": 9,
+  "@ringrift/cli": 10,
+  "@ringrift/health-server": 10,
+  "@ringrift/installer": 10,
+  "@ringrift/node-agent": 10,
+  "@ringrift/local": 11,
+  "@ringrift/e2e": 12,
+  "@ringrift/bench": 13,
 };
 
 /** Packages that may reach less than their rank allows: the CLI asks servers over HTTP, and knocks at the mesh's door. */
@@ -99,11 +106,11 @@ export function checkLayering(root: string): readonly Violation[] {
   const workspace = workspacePackages(root);
   const names = new Set(workspace.flatMap(({ manifest }) => publicNames(manifest)));
   return workspace
-    .flatMap((item) => checkPackage(item, names))
+    .flatMap((item) => checkPackage(item, names, root))
     .map((violation) => ({ ...violation, file: relative(root, violation.file).split(sep).join("/") }));
 }
 
-function checkPackage(item: WorkspacePackage, names: ReadonlySet<string>): Violation[] {
+function checkPackage(item: WorkspacePackage, names: ReadonlySet<string>, root: string): Violation[] {
   const manifestPath = join(item.directory, "package.json");
   const name = item.manifest.name;
   if (ranks[name] === undefined) {
@@ -122,6 +129,7 @@ function checkPackage(item: WorkspacePackage, names: ReadonlySet<string>): Viola
       })),
     ),
     ...files.flatMap((file) => checkImports(item, file, names)),
+    ...files.filter(({ production }) => production).flatMap((file) => checkFlow(file, root)),
     ...checkCycles(item, files),
     ...checkPurity(files),
   ];
@@ -184,6 +192,16 @@ function refuseImport(
   if (refused !== null) return refused;
   if (declared[name] === undefined) return `"${specifier}" is not declared in package.json`;
   return null;
+}
+
+function checkFlow({ path, scanned }: SourceFile, root: string): Violation[] {
+  return scanned.imports.flatMap(({ specifier, line }) => {
+    const imported = specifier.startsWith(".")
+      ? relative(root, resolve(dirname(path), specifier))
+      : `${specifier.replace(scope, "packages/")}/`;
+    const why = flowViolation(relative(root, path), imported);
+    return why === null ? [] : [{ file: path, line, why }];
+  });
 }
 
 // The ranks already exclude cycles between packages.

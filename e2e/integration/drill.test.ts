@@ -18,7 +18,7 @@ describe("a drill", () => {
     const status = await cluster.servers[0]?.status();
     const node = status?.nodes.find(({ id }) => id === "agent-2");
     return {
-      needsPerson: /needs? attention/.test(status?.headline.title ?? ""),
+      needsAttention: /needs? attention/.test(status?.headline.title ?? ""),
       gate: status?.pipeline.state,
       takesWork: node?.state === "healthy" || node?.state === "degraded",
       gpus: node?.gpus,

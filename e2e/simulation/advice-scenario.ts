@@ -1,7 +1,7 @@
 import { checkCluster, checkNode, nodeScreen, statusScreen } from "@ringrift/cli/test-kit";
+import { member } from "@ringrift/cluster-state/test-kit";
+import { applyProposal } from "@ringrift/decisions/internal";
 import { interceptHttp, now, ScriptedLeader } from "@ringrift/health-server/test-kit";
-import { applyProposal } from "@ringrift/orchestrator/internal";
-import { member } from "@ringrift/overview/test-kit";
 import { createFault, type FaultKind } from "@ringrift/protocol";
 import {
   faultsByPart,
@@ -40,7 +40,7 @@ export class AdviceScenario extends ScriptedLeader {
         },
         propose: async (proposal) => {
           const agreed = {
-            value: applyProposal(this.overview.agreedValue(), proposal),
+            value: applyProposal(this.overview.serializedDecisions(), proposal),
             stamp: "1.2",
             confirmed: true,
           };
@@ -108,7 +108,7 @@ export class AdviceScenario extends ScriptedLeader {
     const status = statusDocumentSchema.parse(await get("/status"));
     const detail = nodeDetailSchema.parse(await get("/v1/nodes/gpu-1"));
     const notifications = overview.notifications().filter(({ isOver }) => !isOver);
-    const alerts = overview.toldAlerts().filter(({ state }) => state === "firing");
+    const alerts = overview.notifiedAlerts().filter(({ state }) => state === "firing");
     return {
       api: detail.advice?.[0]?.steps ?? [],
       home: overview.live(null).needs[0],

@@ -33,7 +33,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     guarantee: 2,
     edits: [
       [
-        "overview/src/api/responses.ts",
+        "api/src/responses.ts",
         "view,\n            ownFaults: own,\n            alerts,",
         "view: decided, ownFaults: own, alerts: [],",
       ],
@@ -51,7 +51,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   "unrecorded-reboot": {
     guarantee: 3,
-    edits: [["orchestrator/src/orchestrator.ts", "this.#emit(reboot)", ""]],
+    edits: [["node-state/src/orchestrator.ts", "this.#emit(reboot)", ""]],
   },
   "wrong-host": {
     guarantee: 4,
@@ -69,7 +69,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   "ignored-scope": {
     guarantee: 4,
-    edits: [["orchestrator/src/rules/alert-rule.ts", "return scope.elsewhere", ""]],
+    edits: [["rules/src/alert-rule.ts", "return scope.elsewhere", ""]],
   },
   "ignored-drain": {
     guarantee: 4,
@@ -94,7 +94,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   "failed-job-recovered": {
     guarantee: 8,
-    edits: [["orchestrator/src/alerts/resolution.ts", "facts.jobResolution?.(alert)", "undefined"]],
+    edits: [["alerts/src/resolution.ts", "facts.jobResolution?.(alert)", "undefined"]],
   },
   "repeated-notification": {
     guarantee: 6,
@@ -162,7 +162,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     needsExposure: true,
     edits: [
       [
-        "orchestrator/src/alerts/conditions.ts",
+        "alerts/src/conditions.ts",
         "const lapsedAck = facts.acknowledgedAt(alert.id);",
         "const lapsedAck = undefined;",
       ],
@@ -172,7 +172,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     guarantee: 12,
     edits: [
       [
-        "orchestrator/src/alerts/service-states.ts",
+        "alerts/src/service-states.ts",
         ": (entry?.isPlanned === true && !entry.isManaged) || this.#isPlannedReason(reason)",
         ': reason !== "Prolog error"',
       ],
@@ -180,9 +180,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   "unreadable-scheduler-is-healthy": {
     guarantee: 12,
-    edits: [
-      ["orchestrator/src/alerts/service-alerts.ts", "wouldList: () => isKnown", "wouldList: () => true"],
-    ],
+    edits: [["alerts/src/service-alerts.ts", "wouldList: () => isKnown", "wouldList: () => true"]],
   },
 };
 

@@ -1,7 +1,7 @@
+import { member, meshStatus } from "@ringrift/cluster-state/test-kit";
 import type { MemberView, MeshEvent } from "@ringrift/mesh";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { Overview } from "@ringrift/overview";
-import { member, meshStatus } from "@ringrift/overview/test-kit";
 import type { LeaderView, NodeReport } from "@ringrift/protocol";
 import { tickMs } from "../src/tasks/task-runner.ts";
 import { SimulatedDisk } from "./simulated-disk.ts";

@@ -1,7 +1,7 @@
+import type { SavedOverview } from "@ringrift/cluster-state/internal";
+import { savedOverviewSchema } from "@ringrift/cluster-state/internal";
 import { EventLog, MemoryStore, type SqliteStore } from "@ringrift/history";
 import { savedOutageSchema } from "@ringrift/notify/internal";
-import type { SavedOverview } from "@ringrift/overview";
-import { savedOverviewSchema } from "@ringrift/overview/internal";
 import type { StateFile } from "@ringrift/program";
 import { savedScheduledNodesSchema } from "@ringrift/recovery/internal";
 import type { UsageStore } from "@ringrift/usage/internal";

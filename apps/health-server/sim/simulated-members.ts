@@ -1,5 +1,5 @@
+import { member } from "@ringrift/cluster-state/test-kit";
 import type { MemberView, MeshEvent, MeshStatus } from "@ringrift/mesh";
-import { member } from "@ringrift/overview/test-kit";
 import type { LinkState, NodeRole } from "@ringrift/protocol";
 import { after, now } from "./virtual-clock.ts";
 

@@ -1,7 +1,7 @@
+import { meshStatus } from "@ringrift/cluster-state/test-kit";
+import { applyProposal } from "@ringrift/decisions/internal";
 import type { AgreedView, MeshEvent, MeshStatus } from "@ringrift/mesh";
 import type { ServerMesh } from "@ringrift/mesh/internal";
-import { applyProposal } from "@ringrift/orchestrator/internal";
-import { meshStatus } from "@ringrift/overview/test-kit";
 import {
   type AgentAnswer,
   type AgentQuestion,

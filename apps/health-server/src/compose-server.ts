@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { SavedOverview } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import { serverEntries } from "@ringrift/config/internal";
 import type { EndpointsApp } from "@ringrift/endpoints";
 import type { MeshStatus } from "@ringrift/mesh";
 import { asServerMesh } from "@ringrift/mesh/internal";
-import { createOverview, type Overview, type SavedOverview } from "@ringrift/overview";
+import { createOverview, type Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import type { NodeHealth } from "@ringrift/protocol";
 import type { RecoveryLimits } from "@ringrift/recovery";
@@ -146,12 +147,12 @@ export async function composeServer(
     deadlines: notifications.deadlines,
     targetTags: notifications.targetTags,
     criticalOnly: notifications.criticalOnly,
-    moreFaults: () => [
-      ...notifications.faults(),
-      ...leader.faults(),
-      ...stalledFaults(overview.operatorDecisions().requeues ?? [], clock.wallSeconds()),
-    ],
   });
+  overview.addFaultSource(() => notifications.faults());
+  overview.addFaultSource(() => leader.faults());
+  overview.addFaultSource(() =>
+    stalledFaults(overview.operatorDecisions().requeues ?? [], clock.wallSeconds()),
+  );
   mesh.syncNodes(overview.nodeTable);
   const baselines = new BaselineRequests({ mesh, overview });
   mesh.onEvent((event) => {
@@ -205,7 +206,7 @@ export async function composeServer(
   });
   // The following tasks read the results of these two.
   tasks.every("server_report", tickMs, () => {
-    report.gateAsked = overview.wasGateAsked();
+    report.gateAsked = overview.wasGateQueried();
     const full = report.full();
     overview.applyReport(nodeId, full);
     mesh.sendReport({ ...full, storage: handover.report() });

@@ -1,5 +1,6 @@
 import { networkInterfaces } from "node:os";
 import type { HealthServerConfig } from "@ringrift/config";
+import { applyProposal, missingProposals } from "@ringrift/decisions/internal";
 import { createEtcdElector, loadEtcdAccess } from "@ringrift/elector-etcd";
 import {
   type Credentials,
@@ -11,7 +12,6 @@ import {
   type ServerAddress,
 } from "@ringrift/mesh";
 import type { SelfFacts } from "@ringrift/mesh/internal";
-import { applyProposal, missingProposals } from "@ringrift/orchestrator/internal";
 import type { ProgramContext } from "@ringrift/program";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import { advertisedHost, isWildcard } from "./servers/advertised-address.ts";

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { addLiveRoute, addReadingRoutes } from "@ringrift/api/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import { serverEntries } from "@ringrift/config/internal";
 import {
@@ -14,7 +15,7 @@ import { asServerMesh } from "@ringrift/mesh/internal";
 import { MetricsPage, ReadingsExporter } from "@ringrift/metrics";
 import { ProcessMetrics } from "@ringrift/metrics/internal";
 import type { AlertMessages } from "@ringrift/notify";
-import { addLiveRoute, addReadingRoutes, type Overview } from "@ringrift/overview";
+import type { Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import { faultCatalog, HealthCheckResult } from "@ringrift/protocol";
 import { hostAndPort } from "@ringrift/protocol/internal";

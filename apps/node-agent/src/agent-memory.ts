@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { NodeAgentConfig } from "@ringrift/config";
 import { EventLog, FileStore } from "@ringrift/history";
-import { conditionTimes, type SavedCondition, savedConditionSchema } from "@ringrift/orchestrator/internal";
+import { conditionTimes, type SavedCondition, savedConditionSchema } from "@ringrift/node-state/internal";
 import { createStages, loadStages, type Stages } from "@ringrift/pipeline";
 import { stageMemorySchema, stageTimes } from "@ringrift/pipeline/internal";
 import type { ProgramContext } from "@ringrift/program";

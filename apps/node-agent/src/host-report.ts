@@ -1,6 +1,6 @@
 // core: pure
 
-import { NodeCondition, type SavedCondition, withoutLostGpus } from "@ringrift/orchestrator/internal";
+import { NodeCondition, type SavedCondition, withoutLostGpus } from "@ringrift/node-state/internal";
 import type { ProbeOutcome } from "@ringrift/probes";
 import {
   type CheckReport,

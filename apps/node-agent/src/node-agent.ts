@@ -91,7 +91,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     host.tick();
     accepts.tick();
     maintenance.tick();
-    report.set({ gateAsked: overview.wasGateAsked() });
+    report.set({ gateAsked: overview.wasGateQueried() });
     publish();
     overview.tick();
     serving.beat.renew();

@@ -1,3 +1,4 @@
+import { addReadingRoutes } from "@ringrift/api/internal";
 import type { NodeAgentConfig } from "@ringrift/config";
 import {
   createEndpoints,
@@ -11,7 +12,7 @@ import { readTrainerModule } from "@ringrift/job-watch";
 import { hostUserName } from "@ringrift/job-watch/internal";
 import { MetricsPage, ReadingsExporter } from "@ringrift/metrics";
 import { ProcessMetrics } from "@ringrift/metrics/internal";
-import { addReadingRoutes, type Overview } from "@ringrift/overview";
+import type { Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import type { ReloadedFiles } from "@ringrift/program/internal";
 import { createFault, HealthCheckResult } from "@ringrift/protocol";

@@ -1,8 +1,9 @@
+import { addLiveRoute, addReadingRoutes } from "@ringrift/api/internal";
 import { readPage } from "@ringrift/dashboard";
 import { createEndpoints, createLoopWatchdog, type Listening, listen } from "@ringrift/endpoints";
 import { EventLog, LastHour, MemoryStore } from "@ringrift/history";
 import type { MeshStatus } from "@ringrift/mesh";
-import { addLiveRoute, addReadingRoutes, createOverview, type Overview } from "@ringrift/overview";
+import { createOverview, type Overview } from "@ringrift/overview";
 import { HealthCheckResult, HealthThresholds, type NodeReport, type OpenFault } from "@ringrift/protocol";
 import { quietMember, quietMesh } from "../cluster/quiet-mesh.ts";
 import { gpuRun } from "../hosts/gpu-run.ts";

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
-import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
+import { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
 import { createProbes, runProbe } from "@ringrift/probes";
 import type { NodeReport } from "@ringrift/protocol";
 

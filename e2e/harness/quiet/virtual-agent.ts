@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NodeCondition } from "@ringrift/orchestrator/internal";
+import { NodeCondition } from "@ringrift/node-state/internal";
 import {
   createProbes,
   createSchedule,

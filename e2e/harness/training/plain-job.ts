@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { waitFor } from "../cluster/program.ts";
 import type { BusyPartition } from "./busy-partition.ts";
 
-interface Attempt {
+interface PlainRun {
   /** By rank. */
   readonly nodes: readonly string[];
   /** When its last rank started, in seconds since the epoch. */
@@ -15,10 +15,10 @@ interface Attempt {
 export interface PlainJob {
   readonly id: string;
   /** Waits until all ranks of the attempt have started. The first attempt is 0. */
-  attempt(index: number): Promise<Attempt>;
+  attempt(index: number): Promise<PlainRun>;
   lastStep(): number;
   /** Waits until the attempt has trained for long enough that the agents know its GPUs and a checkpoint. */
-  warmUp(index: number): Promise<Attempt>;
+  warmUp(index: number): Promise<PlainRun>;
   /** See `plain.py`. @returns The time, in seconds since the epoch. */
   inject(index: number, fault: "lost" | "crash" | "reset"): number;
 }
@@ -32,7 +32,7 @@ export async function startPlainJob({ cluster, start }: BusyPartition, nodeCount
   const id = await start(script, nodeCount, "--ntasks-per-node=2");
   const output = (): string => (existsSync(join(cluster.directory, `${id}.out`)) ? cluster.output(id) : "");
   const lastStep = (): number => Number([...output().matchAll(/^iter (\d+):/gm)].at(-1)?.[1] ?? 0);
-  const readAttempt = (index: number): Attempt | null => {
+  const readAttempt = (index: number): PlainRun | null => {
     const line = new RegExp(`attempt ${index} rank (\\d+) on (\\S+) at (\\S+) resumes from (\\d+)`, "g");
     const ranks = [...output().matchAll(line)].sort((a, b) => Number(a[1]) - Number(b[1]));
     if (ranks.length < 2 * nodeCount) return null;
@@ -43,7 +43,7 @@ export async function startPlainJob({ cluster, start }: BusyPartition, nodeCount
     };
   };
   const lastSeen = (): string => output().slice(-500);
-  const attempt = (index: number): Promise<Attempt> =>
+  const attempt = (index: number): Promise<PlainRun> =>
     waitFor(`attempt ${index} of job ${id}`, async () => readAttempt(index), lastSeen, 400_000);
   return {
     id,

@@ -1,6 +1,6 @@
 import { now } from "@ringrift/health-server/test-kit";
 import type { JobRequeueAnswer } from "@ringrift/protocol/internal";
-import type { Attempt, BatchJob } from "../world/batch-job.ts";
+import type { BatchJob, BatchRun } from "../world/batch-job.ts";
 import type { JobEffect } from "../world/environment.ts";
 import { raceSeconds } from "./automation.ts";
 import type { Guarantee } from "./guarantee.ts";
@@ -17,7 +17,7 @@ const clusterLimit = { restarts: 5, seconds: 600 };
 
 interface Restart {
   readonly job: BatchJob;
-  readonly attempt: Attempt;
+  readonly attempt: BatchRun;
   readonly sentAt: number;
   readonly at: number;
 }
@@ -35,10 +35,10 @@ export const jobRestarts: Guarantee = (world, { exercised, violated }) => {
   const { operator, servers, setup } = world;
   const { queue } = world.scheduler;
   const hangSeconds = stuckSeconds + (setup.hangGraceSeconds ?? 300);
-  const delayOf = ({ cause }: NonNullable<Attempt["interruption"]>): number =>
+  const delayOf = ({ cause }: NonNullable<BatchRun["interruption"]>): number =>
     cause === "lostGpuHang" ? fatalSeconds : hangSeconds;
   const restarts: Restart[] = [];
-  const resumed = new Set<Attempt>();
+  const resumed = new Set<BatchRun>();
   /** When a server last decided to restart each job. */
   const plannedAt = new Map<BatchJob, number>();
   const restartsOf = (job: BatchJob): Restart[] => restarts.filter((each) => each.job === job);

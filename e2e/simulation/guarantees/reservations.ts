@@ -1,5 +1,5 @@
 import { now } from "@ringrift/health-server/test-kit";
-import type { Attempt, BatchJob } from "../world/batch-job.ts";
+import type { BatchJob, BatchRun } from "../world/batch-job.ts";
 import type { Reservation } from "../world/job-queue.ts";
 import type { Guarantee } from "./guarantee.ts";
 
@@ -7,7 +7,7 @@ const endSeconds = 60;
 /** Run times are rounded, and a request takes time. */
 const slackSeconds = 10;
 
-type Restarts = readonly { readonly attempt: Attempt; readonly at: number }[];
+type Restarts = readonly { readonly attempt: BatchRun; readonly at: number }[];
 
 interface ReservationChecks {
   checkCreation(job: BatchJob, earlier: Restarts, sentAt: number): string | false;

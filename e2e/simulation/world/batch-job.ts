@@ -47,7 +47,7 @@ export interface JobScript {
   readonly epilogSeconds?: number;
 }
 
-export interface Attempt {
+export interface BatchRun {
   /** Slurm's restart count. */
   readonly number: number;
   readonly host: Host;
@@ -79,7 +79,7 @@ type OwnerCommand = (typeof ownerCommands)[number];
 export class BatchJob {
   readonly script: JobScript;
   readonly training: TrainingJob;
-  readonly attempts: Attempt[] = [];
+  readonly attempts: BatchRun[] = [];
   readonly excludedNodes: Set<string> = new Set();
   state: "running" | "pending" | "failed" | "ended" = "pending";
   hold: "hold" | "requeuehold" | null = null;
@@ -125,8 +125,8 @@ export class BatchJob {
   }
 
   /** The latest one. */
-  get attempt(): Attempt {
-    return this.attempts.at(-1) as Attempt;
+  get attempt(): BatchRun {
+    return this.attempts.at(-1) as BatchRun;
   }
 
   get isPurged(): boolean {

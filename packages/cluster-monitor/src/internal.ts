@@ -8,7 +8,7 @@ export {
   gpuCounts,
   isAvailable,
   isOverloaded,
+  isSchedulable,
   isUnderutilized,
-  takesWork,
 } from "./resources.ts";
 export { schedulerOf } from "./scheduler.ts";

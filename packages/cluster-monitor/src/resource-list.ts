@@ -9,7 +9,7 @@ import {
   type ResourceGroup,
   type ResourceRemark,
 } from "@ringrift/protocol/internal";
-import { countedAgents, gpuCounts, overloaded, takesWork, underutilized } from "./resources.ts";
+import { countedAgents, gpuCounts, isSchedulable, overloaded, underutilized } from "./resources.ts";
 
 /** A label may have another value on each node. */
 const maxGroups = 500;
@@ -33,7 +33,7 @@ interface Use {
 
 /** How much the nodes have, what of it is used, and which of them idle or have too much to do. */
 export function composeResources(facts: ResourceFacts): ResourceList {
-  const uses = countedAgents(facts.nodes).map((node) => useOf(node, takesWork(node, facts.drained)));
+  const uses = countedAgents(facts.nodes).map((node) => useOf(node, isSchedulable(node, facts.drained)));
   const [everything, ...others] = groupsOf(uses);
   const sorted = others.sort((a, b) => b.gpus.total - a.gpus.total || b.nodes.total - a.nodes.total);
   const usable = uses.filter(({ isUsable }) => isUsable);

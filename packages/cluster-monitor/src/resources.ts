@@ -16,7 +16,7 @@ export function countedAgents(nodes: readonly NodeHealth[]): NodeHealth[] {
 }
 
 /** @param drained Nodes that get no new work from Slurm or Kubernetes. */
-export function takesWork(node: NodeHealth, drained: ReadonlySet<string>): boolean {
+export function isSchedulable(node: NodeHealth, drained: ReadonlySet<string>): boolean {
   // Whether a node that has just stopped answering still works is not known.
   return isAvailable(node) && node.link !== "suspect" && !drained.has(node.id);
 }

@@ -1,5 +1,5 @@
 import { EventLog, MemoryStore } from "@ringrift/history";
-import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
+import { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
 import { expect, it, vi } from "vitest";
 import { jobProjection } from "./history/job-records.ts";
 import { JobTracker } from "./job-tracker.ts";

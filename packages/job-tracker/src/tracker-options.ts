@@ -1,4 +1,4 @@
-import type { HealthCheckOrchestrator } from "@ringrift/orchestrator";
+import type { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
 import type { EventOccurrence, NodeHealth } from "@ringrift/protocol";
 import type { RequeueIntent, RequeuePolicy, SchedulerReading } from "@ringrift/protocol/internal";
 import type { JobHistorySources } from "./history/job-history.ts";

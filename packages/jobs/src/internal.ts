@@ -39,13 +39,13 @@ export { lostParts } from "./lost-parts.ts";
 export { composePastJob, hasFailed } from "./past-jobs.ts";
 export { requeuedRuns } from "./requeued-runs.ts";
 export {
-  type Attempt as RecordedAttempt,
   crashLoopFault,
   crashLoopRestarts,
   hasProgressed,
   isInCrashLoop,
   type Launch,
   nextLaunchDeadline,
+  type RecordedAttempt,
   restartedAttempt,
   withRestarts,
 } from "./restarts.ts";

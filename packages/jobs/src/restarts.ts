@@ -22,7 +22,7 @@ const maxGapSeconds: Readonly<Record<JobOwner["kind"], number>> = {
 const overlapSeconds = 15;
 
 /** An ended attempt, with what the next one inherits. */
-export interface Attempt {
+export interface RecordedAttempt {
   readonly job: PastJob;
   readonly command?: string | undefined;
   /** True if all its nodes went down, so that nobody saw it end. */
@@ -45,7 +45,7 @@ export interface Launch extends Pick<PastJob, "startedAt" | "nodes" | "step" | "
  *
  * @param earlier Attempts of the same job, by the time of their end.
  */
-export function restartedAttempt<Item extends Attempt>(
+export function restartedAttempt<Item extends RecordedAttempt>(
   earlier: readonly Item[],
   next: Omit<Launch, "step" | "checkpoint">,
 ): Item | undefined {
@@ -64,7 +64,7 @@ export function restartedAttempt<Item extends Attempt>(
 
 /** Whether `next` has got further than the attempts before it. */
 export function hasProgressed(
-  before: Attempt,
+  before: RecordedAttempt,
   { step, checkpoint, startedAt, log }: Launch,
   until: number,
 ): boolean {
@@ -78,7 +78,7 @@ export function hasProgressed(
   return step > bestStepOf(before) + 1;
 }
 
-function bestStepOf({ bestStep = 0, job }: Attempt): number {
+function bestStepOf({ bestStep = 0, job }: RecordedAttempt): number {
   return Math.max(bestStep, job.step ?? 0);
 }
 
@@ -87,7 +87,10 @@ function hasCrashed({ failed, diagnosis }: PastJob): boolean {
 }
 
 /** Adds the restart counts and the checkpoint that an attempt inherits. */
-export function withRestarts<Item extends Attempt>(attempt: Item, earlier: readonly Attempt[]): Item {
+export function withRestarts<Item extends RecordedAttempt>(
+  attempt: Item,
+  earlier: readonly RecordedAttempt[],
+): Item {
   const { job, command } = attempt;
   const before = restartedAttempt(earlier, { ...job, command });
   if (before === undefined) return attempt;
@@ -117,16 +120,16 @@ export function withRestarts<Item extends Attempt>(attempt: Item, earlier: reado
   };
 }
 
-export function isInCrashLoop({ job }: Attempt): boolean {
+export function isInCrashLoop({ job }: RecordedAttempt): boolean {
   return (job.restartsWithoutProgress ?? 0) >= crashLoopRestarts;
 }
 
 /** Until when a crash loop is expected to launch again. Backoffs double. */
-export function nextLaunchDeadline({ job, gapSeconds = 0 }: Attempt): number {
+export function nextLaunchDeadline({ job, gapSeconds = 0 }: RecordedAttempt): number {
   return job.endedAt + minHoldSeconds + Math.min(retrySeconds, 2 * gapSeconds);
 }
 
-export function crashLoopFault({ job }: Attempt, wallSeconds: number): OpenFault {
+export function crashLoopFault({ job }: RecordedAttempt, wallSeconds: number): OpenFault {
   const { kind, id, arrayId, restartsWithoutProgress, diagnosis, endedAt } = job;
   const user = jobUser(job);
   const summary = `${jobText(job)} is in a crash loop: ${restartsWithoutProgress} restarts without progress`;

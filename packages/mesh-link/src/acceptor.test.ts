@@ -51,7 +51,7 @@ function peer(role: NodeRole, nodeId: string, fields: Partial<LocalPeer> = {}): 
   };
 }
 
-interface Attempt {
+interface Handshake {
   readonly server?: Partial<LocalPeer>;
   readonly client?: Partial<LocalPeer>;
   /** How the connection appears to the server. Default: unencrypted, from another host. */
@@ -67,7 +67,7 @@ interface Attempt {
 }
 
 /** Starts an acceptor on loopback. The result connects to it, and resolves with `linked` or its reason to refuse. */
-async function serve(attempt: Attempt): Promise<() => Promise<string>> {
+async function serve(attempt: Handshake): Promise<() => Promise<string>> {
   const { socket = { remoteAddress: "192.0.2.7" }, origin, refusal = null } = attempt;
   const [local, client] = [
     peer("server", "server-1", attempt.server),
@@ -108,7 +108,7 @@ async function serve(attempt: Attempt): Promise<() => Promise<string>> {
 function certified(
   name: string,
   { authorized = true, issuedAtMs = nowMs, server = {}, client = {} } = {},
-): Attempt {
+): Handshake {
   const certificate = {
     subjectAltName: `URI:ringrift://${name}`,
     validFrom: new Date(issuedAtMs).toUTCString(),
@@ -123,14 +123,15 @@ function certified(
 }
 const keyless = { server: holding(), client: holding() };
 const loopback = { socket: { remoteAddress: "127.0.0.1" } };
-const voting = (voter: string): Attempt => certified("lab/server/gpu-1", { client: { ...asServer, voter } });
+const voting = (voter: string): Handshake =>
+  certified("lab/server/gpu-1", { client: { ...asServer, voter } });
 const revokeDuringHandshake = (server: LocalPeer): object => {
   server.revocations = revoked(true).revocations;
   return {};
 };
 
 // The client checks the server's proof first, so it is the one that detects a different secret.
-it.each<[string, string, Attempt]>([
+it.each<[string, string, Handshake]>([
   ["a node key", "linked", {}],
   ["a shared agent key", "linked", { client: holding(shared) }],
   ["a server with the cluster key", "linked", { client: { ...asServer, ...holding(shared, cluster) } }],
@@ -207,7 +208,7 @@ it("does not accept a proof twice", async () => {
   expect([await connect(), await connect()]).toEqual(["linked", "key"]);
 });
 
-it.each<[string, string, Attempt]>([
+it.each<[string, string, Handshake]>([
   ["no key", "address_blocked", { client: holding() }],
   ["a revoked key", "revoked", { server: revoked(true) }],
 ])("refuses repeated attempts with %s as %s", async (_, outcome, attempt) => {

@@ -37,7 +37,7 @@ export interface AlertSource {
   notifications(): readonly Notification[];
   changeNotification(id: string, next: (notification: Notification) => Notification): void;
   /** Whether operators take care of all its open alerts, or none is open. */
-  isTakenCareOf(notification: Notification): boolean;
+  isHandled(notification: Notification): boolean;
   adviseOn(notification: Notification): Pick<MessageContext, "effects" | "action" | "command">;
   /** @internal */
   closingLines?(notification: Notification): readonly string[];
@@ -46,9 +46,9 @@ export interface AlertSource {
   /** @internal */
   currentActions?(): (alert: ListedAlert) => string;
   /** The alerts with messages to people, and those that ended in the last minutes. */
-  toldAlerts(): readonly Alert[];
+  notifiedAlerts(): readonly Alert[];
   /** The leader's last decision; null without one. */
-  decided(): { readonly faults: readonly OpenFault[] } | null;
+  leaderView(): { readonly faults: readonly OpenFault[] } | null;
 }
 
 /** What this server knows of the others. */
@@ -58,7 +58,7 @@ export interface ServerFacts {
   /** It stood still, and has not heard the others since. They may have sent what is due here. */
   readonly isWaking?: boolean;
   /** It is not in the list of servers, or differs from the others. They may have a leader that it does not see. */
-  readonly standsAside?: boolean;
+  readonly isExcluded?: boolean;
   /** Texts for the `no_leader` notification. */
   readonly outage?: {
     readonly summary?: string;
@@ -184,7 +184,7 @@ export class AlertMessages extends HealthCheckBase {
   run(): void {
     this.#listen();
     const servers = this.#options.servers();
-    if (servers.isWaking === true || servers.standsAside === true) {
+    if (servers.isWaking === true || servers.isExcluded === true) {
       // That it saw no leader meanwhile does not mean that there was none.
       if (this.#outage?.isOver !== false) this.#leaderSeenAt = this.#options.nowSeconds();
       return;
@@ -269,7 +269,7 @@ export class AlertMessages extends HealthCheckBase {
   }: ReceiverState): Pick<ReceiverState, "works" | "answer" | "advice"> {
     const { isLeader, leaderId } = this.#options.servers();
     if (works !== null && (isLeader || leaderId === null)) return { works, answer, advice };
-    const faults = this.#options.alerts().decided()?.faults;
+    const faults = this.#options.alerts().leaderView()?.faults;
     const fault = faults?.find(({ subject }) => subject === subjectOf(settings.name));
     if (fault !== undefined)
       return {
@@ -343,7 +343,7 @@ export class AlertMessages extends HealthCheckBase {
     const { servers, alerts, wait = sleep } = this.#options;
     return {
       notifications: () => alerts().notifications(),
-      isHandled: (notification) => alerts().isTakenCareOf(notification),
+      isHandled: (notification) => alerts().isHandled(notification),
       change: (id, next) => alerts().changeNotification(id, next),
       isShared: async () => {
         const others = servers().members.filter(({ role, link }) => role === "server" && link === "alive");
@@ -384,7 +384,7 @@ export class AlertMessages extends HealthCheckBase {
     how: Pick<MessageContext, "isRepeat" | "timeZone" | "receiver">,
   ): Message {
     const { cluster, pageUrl, alerts, wallSeconds } = this.#options;
-    const content = messageContent(notification, how.receiver ?? "", reason, alerts().toldAlerts());
+    const content = messageContent(notification, how.receiver ?? "", reason, alerts().notifiedAlerts());
     const { deadlineSeconds } = this.settingsOf(how.receiver ?? "") ?? {};
     const advice = alerts().adviseOn(content);
     const message = composeMessage(content, reason, {
@@ -409,7 +409,7 @@ export class AlertMessages extends HealthCheckBase {
     const outage = this.#outage === null || this.#outage.isOver ? null : this.#outage;
     if (!isLeader && outage === null) return null;
     const { cluster, pageUrl, alerts, wallSeconds } = this.#options;
-    const notified = alerts().toldAlerts();
+    const notified = alerts().notifiedAlerts();
     const missing: readonly ListedAlert[] =
       outage === null ? [] : [{ ...outage, state: "firing", goneSeconds: null }];
     const open = isLeader ? notified : notified.filter(({ state }) => state === "firing");

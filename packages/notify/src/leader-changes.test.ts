@@ -68,10 +68,10 @@ class Cluster {
         changeNotification: (id, next) => {
           this.notifications = this.notifications.map((item) => (item.id === id ? next(item) : item));
         },
-        isTakenCareOf: () => false,
+        isHandled: () => false,
         adviseOn: () => ({ effects: [], command: null }),
-        toldAlerts: () => [],
-        decided: () => null,
+        notifiedAlerts: () => [],
+        leaderView: () => null,
       }),
       owners: {
         state: () => this.owners,

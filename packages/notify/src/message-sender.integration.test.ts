@@ -92,10 +92,10 @@ class Server {
       changeNotification: (id, next) => {
         this.notifications = this.notifications.map((item) => (item.id === id ? next(item) : item));
       },
-      isTakenCareOf: () => false,
+      isHandled: () => false,
       adviseOn: () => ({ effects: [], command: null }),
-      toldAlerts: () => [],
-      decided: () => null,
+      notifiedAlerts: () => [],
+      leaderView: () => null,
     };
     this.messages = new AlertMessages({
       cluster: "test",
@@ -307,9 +307,9 @@ describe("without a leader for a minute", () => {
     const server = new Server();
     const target = await service();
     server.add("ops", target.url);
-    Object.assign(server.facts, { isLeader: false, leaderId: null, standsAside: true });
+    Object.assign(server.facts, { isLeader: false, leaderId: null, isExcluded: true });
     await server.until(() => server.now > 1600, 30);
-    Object.assign(server.facts, { standsAside: false });
+    Object.assign(server.facts, { isExcluded: false });
     const joinedAt = server.now;
     await server.until(() => server.now > joinedAt + 50);
     expect(target.titles).toEqual([]);

@@ -1,15 +1,21 @@
+export type { AlertFacts, AlertNode } from "@ringrift/alerts/internal";
+export { type AlertStep, stepAlerts } from "@ringrift/alerts/internal";
+export type { Retirement } from "@ringrift/decisions/internal";
+export type { PeerComparison } from "@ringrift/node-state/internal";
+export {
+  HealthCheckOrchestrator,
+  type OrchestratorOptions,
+  type ServerListing,
+} from "@ringrift/node-state/internal";
 export type { Schedule, ScheduledCheck, ScheduleOptions, Timers } from "@ringrift/probe-kit";
-export type { AlertFacts } from "./alerts/alert-facts.ts";
-export type { LabelledNode } from "./alerts/node-labels.ts";
-export { type AlertStep, stepAlerts } from "./alerts/step-alerts.ts";
-export type { AlertNode } from "./alerts/visibility.ts";
-export type { Retirement } from "./decisions/retirements.ts";
-export type { OperatorDecisions } from "./decisions/value.ts";
-export type { CheckResults } from "./default/check-results.ts";
-export { type DefaultOrchestrator, getHealthOrchestrator } from "./default/default-orchestrator.ts";
-export type { LikeHosts } from "./like-hosts/like-hosts.ts";
-export { HealthCheckOrchestrator, type OrchestratorOptions, type ServerStanding } from "./orchestrator.ts";
-export type { AlertRule, AlertRules, EventCondition, ReadingCondition } from "./rules/alert-rule.ts";
-export type { NodeEvent } from "./rules/event-faults.ts";
-export type { RuleFaults } from "./rules/rule-faults.ts";
-export type { StoppedNodes } from "./stopped-nodes.ts";
+export type {
+  AlertRule,
+  AlertRules,
+  EventCondition,
+  LabeledNode,
+  NodeEvent,
+  ReadingCondition,
+  RuleFaults,
+} from "@ringrift/rules/internal";
+export type { CheckResults } from "./check-results.ts";
+export { type DefaultOrchestrator, getHealthOrchestrator } from "./default-orchestrator.ts";

@@ -1,11 +1,11 @@
+import { pastAlerts } from "@ringrift/alerts/internal";
+import { createHost, type Host, type HostPlan } from "@ringrift/api/test-kit";
+import { savedOverviewSchema } from "@ringrift/cluster-state/internal";
+import { member, start } from "@ringrift/cluster-state/test-kit";
 import type { MemberView } from "@ringrift/mesh";
-import { pastAlerts } from "@ringrift/orchestrator/internal";
 import { createFault } from "@ringrift/protocol";
 import { plainRecovery } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, type Host, type HostPlan, start } from "./overview.test.kit.ts";
-import { savedOverviewSchema } from "./state/saved-overview-schema.ts";
 
 const address = "10.0.0.1";
 const endpoint = { host: address, port: 8791 };

@@ -1,10 +1,11 @@
+import { pastAlerts } from "@ringrift/alerts/internal";
+import { createHost, type Host } from "@ringrift/api/test-kit";
+import { savedOverviewSchema } from "@ringrift/cluster-state/internal";
+import { lostGpu, member, start } from "@ringrift/cluster-state/test-kit";
 import type { MemberView } from "@ringrift/mesh";
-import { noRules, pastAlerts } from "@ringrift/orchestrator/internal";
 import { type AlertRow, type CheckReport, createFault, type NodeReport } from "@ringrift/protocol";
+import { noRules } from "@ringrift/rules/internal";
 import { expect, it } from "vitest";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, type Host, lostGpu, start } from "./overview.test.kit.ts";
-import { savedOverviewSchema } from "./state/saved-overview-schema.ts";
 
 function wait(host: Host, seconds: number): void {
   for (let passed = 0; passed < seconds; passed += 1) host.at(host.overview.wallSeconds() - start + 1);
@@ -78,7 +79,7 @@ it.each(["one", "two"])(
     const first = running();
     link(first, { link: "down" }, 60);
     const next = createHost({ id: "server-2", members: [] });
-    next.overview.onMeshEvent({ type: "view", view: first.overview.decided() ?? expect.unreachable() });
+    next.overview.onMeshEvent({ type: "view", view: first.overview.leaderView() ?? expect.unreachable() });
     for (const host of [first, next]) {
       link(host, {}, 3);
       report(host, bootId);

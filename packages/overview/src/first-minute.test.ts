@@ -1,8 +1,8 @@
+import { createHost, type Host } from "@ringrift/api/test-kit";
+import { member } from "@ringrift/cluster-state/test-kit";
 import { listConcerns } from "@ringrift/presentation/internal";
 import { createFault, type OpenFault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, type Host } from "./overview.test.kit.ts";
 
 const ids = ["a", "b", "c", "d"];
 const open = (...fault: Parameters<typeof createFault>): OpenFault => ({
@@ -118,7 +118,7 @@ it("A repaired node is not called broken while that is confirmed, by any server,
     title: "3 of 4 nodes are usable, 1 is recovering",
     text: "3 of 4 nodes are usable, 1 is recovering. a: recovering, clear for 20 s (was: GPU 5 is lost).",
   });
-  const view = host.overview.decided();
+  const view = host.overview.leaderView();
   expect(view?.nodes[0]?.faults[0]?.backSeconds).toBe(20);
   expect(view?.alerts).toMatchObject([{ summary: "GPU 5 is lost", state: "firing" }]);
   expect(view?.alerts[0]).not.toHaveProperty("backSeconds");
@@ -175,12 +175,12 @@ describe("a closed gate", () => {
   it("counts a question for 10 minutes", () => {
     const host = createSingle();
     host.overview.gate();
-    expect(host.overview.wasGateAsked()).toBe(false);
-    expect(host.overview.askGate().state).toBe("paused");
+    expect(host.overview.wasGateQueried()).toBe(false);
+    expect(host.overview.queryGate().state).toBe("paused");
     host.at(635);
-    expect(host.overview.wasGateAsked()).toBe(true);
+    expect(host.overview.wasGateQueried()).toBe(true);
     host.at(636);
-    expect(host.overview.wasGateAsked()).toBe(false);
+    expect(host.overview.wasGateQueried()).toBe(false);
   });
 });
 
@@ -222,7 +222,7 @@ describe("a leader that stood still", () => {
 
   it("records nothing later of what its successor has seen", () => {
     const { host, state } = createWaking();
-    const view = host.overview.decided();
+    const view = host.overview.leaderView();
     if (view === null) throw new Error("no decision");
     host.overview.onMeshEvent({ type: "view", view });
     const events = wake(host);

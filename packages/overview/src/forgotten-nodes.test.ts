@@ -1,7 +1,7 @@
+import { createHost, type Host, type HostPlan } from "@ringrift/api/test-kit";
+import { member, start } from "@ringrift/cluster-state/test-kit";
 import type { LeaderView } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, type Host, type HostPlan, start } from "./overview.test.kit.ts";
 
 const revision = { origin: "test", number: 7 };
 const ids = ({ overview }: Host): string[] => overview.orchestrator.getNodes().map(({ id }) => id);
@@ -31,14 +31,14 @@ it.each([[["a"]], [["a", "b", "c"]]])(
     host.at(51);
     host.at(52);
     expect(firing()).toBe(0);
-    expect(host.overview.decided()?.counts.total).toBe(1);
+    expect(host.overview.leaderView()?.counts.total).toBe(1);
     expect(host.names().filter((name) => name === "NODE_FORGOTTEN")).toHaveLength(dead.length);
   },
 );
 
 it("an outdated view does not restore the node, whether received or saved", () => {
   const host = withDeadNodes(["a"]);
-  const view = host.overview.decided() as LeaderView;
+  const view = host.overview.leaderView() as LeaderView;
   forget(host, ["a"]);
   host.overview.onMeshEvent({ type: "view", view });
   expect(ids(host)).toEqual(["live"]);

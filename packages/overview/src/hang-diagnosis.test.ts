@@ -1,9 +1,9 @@
 import { setImmediate } from "node:timers/promises";
+import { createHost } from "@ringrift/api/test-kit";
+import { member, start } from "@ringrift/cluster-state/test-kit";
 import { rankAt } from "@ringrift/jobs/test-kit";
 import type { NodeRank } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, start } from "./overview.test.kit.ts";
 
 /** What a rank shows at a second after 150, until which all have been stalled since 0. */
 type Change = (rank: number, second: number) => { readonly stepAt?: number; readonly exits?: boolean };

@@ -1,8 +1,8 @@
+import { createHost } from "@ringrift/api/test-kit";
+import { member, start } from "@ringrift/cluster-state/test-kit";
 import { createFault, type NodeRank, type Notification, type OpenFault } from "@ringrift/protocol";
 import { notificationSchema } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, start } from "./overview.test.kit.ts";
 
 interface Job {
   /** The second of its last step. */

@@ -1,8 +1,8 @@
+import { homeSteps } from "@ringrift/api/internal";
+import { createHost, type Host } from "@ringrift/api/test-kit";
+import { member } from "@ringrift/cluster-state/test-kit";
 import { createFault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { homeSteps } from "./api/first-run/next-steps.ts";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, type Host } from "./overview.test.kit.ts";
 
 const ownHost = { address: null, joinOptions: "--servers ws://10.0.0.5:8790/mesh", isInPod: true };
 const find = "kubectl get pods -A -l app.kubernetes.io/name=ringrift --field-selector spec.nodeName=";

@@ -1,5 +1,3 @@
-export { addLiveRoute } from "./api/live/live-route.ts";
-export { addReadingRoutes } from "./api/routes.ts";
-export type { Identity, OverviewOptions } from "./options.ts";
-export { createOverview, type Overview } from "./overview.ts";
-export type { SavedOverview } from "./state/saved-overview-schema.ts";
+export { addLiveRoute, addReadingRoutes, type Overview } from "@ringrift/api/internal";
+export type { Identity, OverviewOptions, SavedOverview } from "@ringrift/cluster-state/internal";
+export { createOverview } from "./overview.ts";

@@ -1,8 +1,9 @@
+import { createHost, type Host } from "@ringrift/api/test-kit";
+import { start } from "@ringrift/cluster-state/test-kit";
 import { groupRanks } from "@ringrift/presentation/internal";
 import type { GpuStatus, NodeRank, NodeRun } from "@ringrift/protocol";
 import type { RankProgress } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
-import { createHost, type Host, start } from "./overview.test.kit.ts";
 
 const rank = (
   number: number,

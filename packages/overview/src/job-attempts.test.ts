@@ -1,11 +1,11 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { createHost, type Host } from "@ringrift/api/test-kit";
+import { member, start } from "@ringrift/cluster-state/test-kit";
 import { groupRanks } from "@ringrift/presentation/internal";
 import type { NodeRun, PastJob } from "@ringrift/protocol";
 import type { JobOutcome } from "@ringrift/protocol/internal";
 import { jobOutcome } from "@ringrift/protocol/test-kit";
 import { beforeEach, describe, expect, it } from "vitest";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, type Host, start } from "./overview.test.kit.ts";
 
 const { job } = jobOutcome("a", 0);
 let host: Host;
@@ -169,7 +169,7 @@ describe("a job that ended with a node fault", () => {
 
 describe("a crash loop", () => {
   const isFaulty = (): boolean =>
-    host.overview.decided()?.faults.some(({ kind }) => kind === "job_crash_loop") === true;
+    host.overview.leaderView()?.faults.some(({ kind }) => kind === "job_crash_loop") === true;
   beforeEach(async () => {
     for (const from of [0, 100, 200]) end(from, from + 90, { step: 50 });
     await train(320, 10, { from: 300 });

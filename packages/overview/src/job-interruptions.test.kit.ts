@@ -1,10 +1,11 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type { Host } from "@ringrift/api/test-kit";
+import { start } from "@ringrift/cluster-state/test-kit";
 import { jobProjection, type StoredJob } from "@ringrift/job-tracker/internal";
 import { rankAt } from "@ringrift/jobs/test-kit";
 import type { NodeRank, NodeRun } from "@ringrift/protocol";
 import type { JobOutcome, LogFinding } from "@ringrift/protocol/internal";
 import { jobOutcome } from "@ringrift/protocol/test-kit";
-import { type Host, start } from "./overview.test.kit.ts";
 
 export const safety = { appends: true, uid: 1000 } as const;
 const startedAt = start - 3600;

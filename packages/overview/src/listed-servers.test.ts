@@ -1,10 +1,9 @@
+import { createHost, type Host, type HostPlan } from "@ringrift/api/test-kit";
+import { isServerExcluded, savedOverviewSchema } from "@ringrift/cluster-state/internal";
+import { member, start } from "@ringrift/cluster-state/test-kit";
 import type { MeshStatus } from "@ringrift/mesh";
 import { createFault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, type Host, type HostPlan, start } from "./overview.test.kit.ts";
-import { standsAside } from "./state/listed-servers.ts";
-import { savedOverviewSchema } from "./state/saved-overview-schema.ts";
 
 type Row = NonNullable<MeshStatus["servers"]>[number];
 
@@ -128,7 +127,7 @@ describe("a server that differs or is not in the list, on itself", () => {
     const host = createAside(differs);
     list(host, { s1: { state: "differs" }, s2: down, s3: differs });
     pass(host, 2, 202);
-    expect(standsAside(host.mesh)).toBe(false);
+    expect(isServerExcluded(host.mesh)).toBe(false);
     expect(host.overview.status().faults.map(({ kind }) => kind)).toEqual(["server_differs", "no_leader"]);
     expect(host.overview.alerts()?.flatMap(({ node }) => node ?? [])).toEqual(["s2"]);
   });
@@ -149,7 +148,7 @@ describe("a server that differs or is not in the list, on itself", () => {
     list(leader, { s1: {}, s2: {}, s3: differs });
     pass(leader, 0, 0);
     const host = createAside(differs);
-    const view = leader.overview.decided();
+    const view = leader.overview.leaderView();
     if (view !== null) host.overview.onMeshEvent({ type: "view", view });
     expect(host.overview.status().faults).toHaveLength(1);
     expect(host.overview.live(null).needs).toHaveLength(1);

@@ -1,9 +1,9 @@
+import { createHost, type Host } from "@ringrift/api/test-kit";
+import { member, start } from "@ringrift/cluster-state/test-kit";
 import type { MemberView } from "@ringrift/mesh";
 import type { JobOutcome } from "@ringrift/protocol/internal";
 import { beforeEach, expect, it } from "vitest";
 import { end, logged, recordOf, report, safety, tick } from "./job-interruptions.test.kit.ts";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, type Host, start } from "./overview.test.kit.ts";
 
 const peerLost = logged("peer_lost");
 const interruption = { since: start + 20, faultyNode: null, isCrash: true, ...safety };

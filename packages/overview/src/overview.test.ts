@@ -1,10 +1,10 @@
+import { createHost, type Host, type HostPlan } from "@ringrift/api/test-kit";
+import { lostGpu, member, start } from "@ringrift/cluster-state/test-kit";
+import { applyProposal, proposalText } from "@ringrift/decisions/internal";
 import { writeExposition } from "@ringrift/metrics";
-import { applyProposal, proposalText } from "@ringrift/orchestrator/internal";
 import type { DaemonHealth, LeaderView, StageReport } from "@ringrift/protocol";
 import { leaderViewSchema, statusDocumentSchema } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, type Host, type HostPlan, lostGpu, start } from "./overview.test.kit.ts";
 
 const title = ({ overview }: Host): string => {
   const { severity, title: text } = overview.status().headline;

@@ -1,8 +1,8 @@
+import { createHost, type Host } from "@ringrift/api/test-kit";
+import { savedOverviewSchema } from "@ringrift/cluster-state/internal";
+import { member, start } from "@ringrift/cluster-state/test-kit";
 import { createFault, type Fault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, type Host, start } from "./overview.test.kit.ts";
-import { savedOverviewSchema } from "./state/saved-overview-schema.ts";
 
 const ids = ["a", "b", "c"];
 const addressOf = (id: string): string => `10.0.0.${ids.indexOf(id) + 1}`;

@@ -1,9 +1,9 @@
-import { noRules } from "@ringrift/orchestrator/internal";
+import { createHost, type Host } from "@ringrift/api/test-kit";
+import { member, start } from "@ringrift/cluster-state/test-kit";
 import { createFault } from "@ringrift/protocol";
 import { noRecovery, type Repair, type RepairStep } from "@ringrift/protocol/internal";
+import { noRules } from "@ringrift/rules/internal";
 import { expect, it } from "vitest";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, type Host, start } from "./overview.test.kit.ts";
 
 function setRepair({ overview }: Host, state: Repair["state"], step: RepairStep["step"]): void {
   const rebootAt = step === "evidence" ? undefined : start;

@@ -1,10 +1,10 @@
-import { applyProposal, proposalText } from "@ringrift/orchestrator/internal";
-import { needsPerson } from "@ringrift/presentation/internal";
+import { createHost, type Host } from "@ringrift/api/test-kit";
+import { lostGpu, member, start } from "@ringrift/cluster-state/test-kit";
+import { applyProposal, proposalText } from "@ringrift/decisions/internal";
+import { needsAttention } from "@ringrift/presentation/internal";
 import type { GpuStatus, NodeReport } from "@ringrift/protocol";
 import { noRecovery } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
-import { member } from "./mesh-status.test.kit.ts";
-import { createHost, type Host, lostGpu, start } from "./overview.test.kit.ts";
 
 const gpu: GpuStatus = {
   index: 0,
@@ -69,7 +69,7 @@ class Cluster {
   }
 
   acknowledge(): void {
-    const alerts = this.status.alerts.filter(needsPerson).map(({ id }) => id);
+    const alerts = this.status.alerts.filter(needsAttention).map(({ id }) => id);
     this.decide({ type: "acknowledge", alerts, by: "anna", reason: "", at: start });
   }
 
@@ -88,7 +88,9 @@ class Cluster {
   }
 
   get unhandled(): string[] {
-    return this.status.alerts.filter(needsPerson).map(({ severity, summary }) => `${severity}: ${summary}`);
+    return this.status.alerts
+      .filter(needsAttention)
+      .map(({ severity, summary }) => `${severity}: ${summary}`);
   }
 
   get events(): string[] {
@@ -229,7 +231,7 @@ describe("a critical alert whose fault is no longer reported", () => {
     const { overview } = cluster.run(10).host;
     const follower = createHost({ id: "server-2", members: [] });
     follower.mesh.isLeader = false;
-    const view = overview.decided();
+    const view = overview.leaderView();
     if (view !== null) follower.overview.onMeshEvent({ type: "view", view });
     for (const server of [overview, follower.overview]) {
       expect(server.status().headline).toMatchObject({

@@ -1,8 +1,9 @@
+import { createHost, type Host } from "@ringrift/api/test-kit";
+import { start } from "@ringrift/cluster-state/test-kit";
 import type { NodeRank } from "@ringrift/protocol";
 import type { JobOutcome } from "@ringrift/protocol/internal";
 import { beforeEach, describe, expect, it } from "vitest";
 import { end, logged, recordOf, report, safety, tick } from "./job-interruptions.test.kit.ts";
-import { createHost, type Host, start } from "./overview.test.kit.ts";
 
 type Ranks = readonly [Partial<NodeRank>, Partial<NodeRank>];
 const gpu = (kind: "full" | "weak" | "idle"): Partial<NodeRank> => ({

@@ -14,7 +14,7 @@ export {
   type JobAdviceState,
   planJobAdvice,
 } from "./advice/plan-job-advice.ts";
-export { alertCountText, isAutomated, needsPerson, withoutExplained } from "./alerts/alert-count.ts";
+export { alertCountText, isAutomated, needsAttention, withoutExplained } from "./alerts/alert-count.ts";
 export {
   type Cause,
   type Concern,
@@ -24,8 +24,8 @@ export {
   pendingFaultText,
   worstFaultText,
 } from "./alerts/concerns.ts";
-export { toldText } from "./alerts/delivery-text.ts";
-export { getsText, isOwnerReceiver } from "./alerts/receiver-text.ts";
+export { deliveryText } from "./alerts/delivery-text.ts";
+export { isOwnerReceiver, subscriptionText } from "./alerts/receiver-text.ts";
 export { recurrenceText } from "./alerts/recurrence-text.ts";
 export {
   drainSilencePrefix,

@@ -12,7 +12,7 @@ export { planManualRepair } from "./repair/plan-manual-repair.ts";
 export { allowedRestarts } from "./requeue/consent.ts";
 export { describeCoverage } from "./requeue/coverage.ts";
 export { type Candidate, clusterObstacle, failureAgeSeconds } from "./requeue/decide-requeue.ts";
-export type { JobFacts, ObservedAttempt } from "./requeue/eligibility.ts";
+export type { ObservedAttempt, RequeueFacts } from "./requeue/eligibility.ts";
 export { stalledFaults } from "./requeue/intent-steps.ts";
 export { jobAutomation } from "./requeue/job-automation.ts";
 export { LeaderRequeues } from "./requeue/leader-requeues.ts";

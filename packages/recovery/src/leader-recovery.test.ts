@@ -78,7 +78,7 @@ function startWith(
     fleet: () => [{ ...node, state: state(), faults }],
     alerts: () => [{ id: alertId, node: "a", kind: "gpu_lost", subject: "gpu:1", state: "firing" }],
     isSettled: () => flags.isSettled,
-    decided: () => ({ nodes: [{ id: "a", role: "agent", state: state(), faults }] }),
+    leaderView: () => ({ nodes: [{ id: "a", role: "agent", state: state(), faults }] }),
   };
   const recovery = new LeaderRecovery({
     cluster,

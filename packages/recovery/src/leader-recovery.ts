@@ -49,7 +49,7 @@ export interface RecoveryCluster {
   alerts(): ReturnType<RecoveryFacts["alerts"]> | null;
   isSettled(): boolean;
   /** The nodes that are not healthy, as far as the leader has decided it. */
-  decided(): { readonly nodes: readonly (Pick<ViewNode, "faults"> & Partial<ViewNode>)[] } | null;
+  leaderView(): { readonly nodes: readonly (Pick<ViewNode, "faults"> & Partial<ViewNode>)[] } | null;
 }
 
 export interface LeaderRecoveryOptions {
@@ -188,7 +188,7 @@ export class LeaderRecovery {
   async #shareSchedulable(): Promise<void> {
     const { cluster, inventory, nowSeconds } = this.#options;
     const drained = new Set(this.#drains?.map(({ node }) => node));
-    const faulty = (cluster.decided()?.nodes ?? []).flatMap(({ id, role, state = "unknown", faults }) =>
+    const faulty = (cluster.leaderView()?.nodes ?? []).flatMap(({ id, role, state = "unknown", faults }) =>
       id !== undefined && role === "agent" && !drained.has(id) && endangersJobs({ state, faults })
         ? [{ node: id, state }]
         : [],
@@ -320,7 +320,7 @@ export class LeaderRecovery {
     if (this.#drains !== this.#stepped && (!isKnown || drains.length + (this.#drains?.length ?? 0) > 0))
       return false;
     if (this.#options.inventory.schedulers.length === 0 && (isKnown || drains.length > 0)) return false;
-    return !(cluster.decided()?.nodes ?? []).some(({ id, faults }) =>
+    return !(cluster.leaderView()?.nodes ?? []).some(({ id, faults }) =>
       faults.some(
         (fault) => (fault.severity === "critical" && asksForDrain(fault)) || this.#mayAct(fault, id),
       ),

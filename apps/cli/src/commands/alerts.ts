@@ -1,4 +1,4 @@
-import { needsPerson, withoutExplained, withoutMembers } from "@ringrift/presentation/internal";
+import { needsAttention, withoutExplained, withoutMembers } from "@ringrift/presentation/internal";
 import { type AlertList, ruleTestSchema } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { fetchAlerts } from "../ask/alert-list.ts";
@@ -50,7 +50,7 @@ export function addAlerts(program: Command, line: CommandLine): void {
           ? await fetchPerNode(line, ofCluster, `?since=${since}`, selected)
           : ofCluster;
       const wanted = filterRows(value.alerts, { ...filter, selected }, (alert) => ({
-        isBad: needsPerson(alert),
+        isBad: needsAttention(alert),
         nodes: alert.node === null ? [] : [alert.node],
       })).rows;
       const listed = all || line.asJson ? wanted : withoutMembers(withoutExplained(wanted));

@@ -1,4 +1,4 @@
-import { recurrenceText, toldText } from "@ringrift/presentation/internal";
+import { deliveryText, recurrenceText } from "@ringrift/presentation/internal";
 import type { AlertRow } from "@ringrift/protocol";
 import { durationText, isSharedFault } from "@ringrift/protocol/internal";
 import { dateTime } from "./table.ts";
@@ -14,7 +14,7 @@ export function remarksOf(alert: AlertRow, followers: number, now: number): stri
   const soon = firesAt === undefined ? "" : ` in ${durationText(Math.max(1, firesAt - now))}`;
   // An incident's steps depend on the state of its nodes, which this list does not have.
   const advice = isSharedFault(alert) ? "For the next steps, run: ringrift status" : action;
-  const told = toldText(alert, now);
+  const told = deliveryText(alert, now);
   return [
     ...(alert.user === undefined ? [] : [`User: ${alert.user}`]),
     // Those of a node are on its own screen.

@@ -1,4 +1,4 @@
-import { alertCountText, membersOf, needsPerson } from "@ringrift/presentation/internal";
+import { alertCountText, membersOf, needsAttention } from "@ringrift/presentation/internal";
 import type { AlertRow } from "@ringrift/protocol";
 import { type AlertList, durationText, plainRecovery, shellWord } from "@ringrift/protocol/internal";
 import { remarksOf } from "./alert-remarks.ts";
@@ -22,7 +22,7 @@ export function alertsScreen(
   const listed = alerts.filter(({ resolvedAt }) => resolvedAt === null);
   const past = alerts.filter(({ resolvedAt }) => resolvedAt !== null);
   const isPendingListed = listed.some(({ state }) => state === "pending");
-  const first = listed.find(needsPerson);
+  const first = listed.find(needsAttention);
   const { title, text, pending } = alertCountText(open);
   const blocks = [
     listed.length === 0 ? "No open alerts." : openTable(listed, open, timestamp),
@@ -95,6 +95,6 @@ function resolvedSummary({ summary, resolution, resolutionReason }: AlertRow): s
 
 function severityWord(alert: AlertRow): string {
   const { severity } = alert;
-  const tone = needsPerson(alert) ? severityTones[severity] : "dim";
+  const tone = needsAttention(alert) ? severityTones[severity] : "dim";
   return tint(`${glyphs[tone]} ${severity}`, tone);
 }

@@ -1,4 +1,4 @@
-import { getsText } from "@ringrift/presentation/internal";
+import { subscriptionText } from "@ringrift/presentation/internal";
 import type { ReceiverRow, ReceiverTest } from "@ringrift/protocol";
 import { type ReceiverList, shellWord } from "@ringrift/protocol/internal";
 import { cleanText } from "./clean-text.ts";
@@ -11,7 +11,7 @@ export function receiversScreen({ receivers }: ReceiverList): string {
   if (receivers.length === 0) return `No notification receivers configured. To add one:\n  ${howToAdd}`;
   const list = table(
     ["RECEIVER", "TYPE", "STATE", "ALERTS", "TARGET"],
-    receivers.map((row) => [row.name, row.type, stateCell(row), getsText(row), row.target]),
+    receivers.map((row) => [row.name, row.type, stateCell(row), subscriptionText(row), row.target]),
   );
   const failures = receivers
     .filter(({ state }) => state === "fails")
@@ -25,7 +25,7 @@ export function newReceiverText({ receivers, replaced }: ReceiverList): string {
   return receivers
     .map((row) =>
       [
-        `Receiver ${row.name} ${verb}: ${getsText(row)}.`,
+        `Receiver ${row.name} ${verb}: ${subscriptionText(row)}.`,
         ...(replaced?.hasNewTarget
           ? ["Its previous target gets no further notifications, so close any open incidents there manually."]
           : []),

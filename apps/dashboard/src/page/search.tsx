@@ -49,10 +49,10 @@ function localHits(term: string): readonly SearchHit[] {
   for (const { node, fault } of summary.value?.needs ?? [])
     if (node === null && fits(fault.summary))
       add("cluster", fault.summary, link(["alerts"], { q: fault.summary }));
-  const isAbout = (terms: readonly string[]): boolean =>
+  const matchesScope = (terms: readonly string[]): boolean =>
     text.split(" ").every((part) => terms.some((each) => each.startsWith(part)));
-  if (isAbout(usageTerms)) add("Usage", "GPU-hours, losses and cost", link(["usage"]));
-  if (isAbout(reliabilityTerms))
+  if (matchesScope(usageTerms)) add("Usage", "GPU-hours, losses and cost", link(["usage"]));
+  if (matchesScope(reliabilityTerms))
     add("Reliability", "Availability and fault rates", link(["usage", "reliability"]));
   return hits;
 }

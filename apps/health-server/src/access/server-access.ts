@@ -4,7 +4,7 @@ import type { HealthServerConfig } from "@ringrift/config";
 import type { EndpointsApp } from "@ringrift/endpoints";
 import { type AccessPolicy, addSignIn, TokenFiles, type TrustedProxy } from "@ringrift/endpoints/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
-import type { Overview } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
 import { createStateFile, type ProgramContext, WatchedFiles } from "@ringrift/program";
 import { AuditLog, auditFilesSchema } from "../audit/audit-log.ts";
 import { addAuditRoute } from "../audit/audit-route.ts";

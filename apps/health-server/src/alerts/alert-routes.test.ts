@@ -1,11 +1,11 @@
-import { type Listening, listen } from "@ringrift/endpoints";
 import {
   acknowledgements,
   applyProposal,
   type Proposal,
   proposalText,
   readDecisions,
-} from "@ringrift/orchestrator/internal";
+} from "@ringrift/decisions/internal";
+import { type Listening, listen } from "@ringrift/endpoints";
 import { type AlertRow, RingRiftError } from "@ringrift/protocol";
 import { alertListSchema, silenceListSchema } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";

@@ -1,6 +1,6 @@
+import { operatorSchema, type Proposal, reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { operatorName, pastSeconds } from "@ringrift/endpoints/internal";
-import { operatorSchema, type Proposal, reasonSchema } from "@ringrift/orchestrator/internal";
 import { type Acknowledgement, type AlertRow, RingRiftError } from "@ringrift/protocol";
 import { type AlertList, alertListSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";

@@ -1,4 +1,4 @@
-import type { Proposal } from "@ringrift/orchestrator/internal";
+import type { Proposal } from "@ringrift/decisions/internal";
 import { isDrainSilence, silencedNodes } from "@ringrift/presentation/internal";
 import type { Silence } from "@ringrift/protocol";
 

@@ -1,4 +1,5 @@
-import { alertRows, applyProposal, type Proposal, proposalText } from "@ringrift/orchestrator/internal";
+import { alertRows } from "@ringrift/alerts/internal";
+import { applyProposal, type Proposal, proposalText } from "@ringrift/decisions/internal";
 import { type Alert, createFault, type FaultKind } from "@ringrift/protocol";
 import type { AlertList } from "@ringrift/protocol/internal";
 import { beforeEach, describe, expect, it } from "vitest";

@@ -1,5 +1,5 @@
+import { pastAlerts } from "@ringrift/alerts/internal";
 import type { EventFilter, EventLog } from "@ringrift/history";
-import { pastAlerts } from "@ringrift/orchestrator/internal";
 import type { AlertRow } from "@ringrift/protocol";
 
 const maxEvents = 10_000;

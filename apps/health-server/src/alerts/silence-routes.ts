@@ -1,17 +1,14 @@
 import { randomBytes } from "node:crypto";
+import { silenceOf, silenceProblem } from "@ringrift/alerts/internal";
+import type { OperatorDecisions } from "@ringrift/decisions/internal";
+import { operatorSchema, reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { maxBodyBytes, operatorName } from "@ringrift/endpoints/internal";
-import type { LabelledNode, OperatorDecisions } from "@ringrift/orchestrator";
-import {
-  labelsOf,
-  operatorSchema,
-  reasonSchema,
-  silenceMistake,
-  silenceOf,
-} from "@ringrift/orchestrator/internal";
 import { recordedSilenceText, silencedNodes } from "@ringrift/presentation/internal";
 import { type AlertRow, RingRiftError, type Silence } from "@ringrift/protocol";
 import { type SilenceList, silenceListSchema } from "@ringrift/protocol/internal";
+import type { LabeledNode } from "@ringrift/rules/internal";
+import { labelsOf } from "@ringrift/rules/internal";
 import { z } from "zod";
 import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/proposals.ts";
 import { type AlertParts, alertsUnknownYet, refuseUnknownAlerts } from "./alert-routes.ts";
@@ -63,7 +60,7 @@ const silenceBody = z
 export interface SilenceParts extends Omit<AlertParts, "resolvedAlerts"> {
   /** The replicated operator decisions. */
   decisions(): Pick<OperatorDecisions, "silences">;
-  nodes(): readonly LabelledNode[];
+  nodes(): readonly LabeledNode[];
 }
 
 /** Adds the routes that list, create and expire silences. */
@@ -121,7 +118,7 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
       const silence = { ...requested, node: fields.node && silences.map(({ node }) => node).join(",") };
       // A mistyped silence would mute nothing. One that matches an alert is valid,
       // even if only newer versions know its fault kind.
-      const mistake = silenceMistake(silence, parts.nodes());
+      const mistake = silenceProblem(silence, parts.nodes());
       if (mistake !== null && countSilenced([silence], alerts, parts.nodes(), at)[0]?.alerts === 0)
         throw new RingRiftError(`${mistake} Nothing was silenced.`, { code: "SILENCE_FITS_NONE" });
       await proposeAll(silences, parts);
@@ -191,7 +188,7 @@ async function proposeAll(silences: readonly Silence[], parts: SilenceParts): Pr
 function countSilenced(
   found: readonly Silence[],
   alerts: readonly AlertRow[],
-  nodes: readonly LabelledNode[],
+  nodes: readonly LabeledNode[],
   now: number,
 ): SilenceList["silences"] {
   const labels = new Map<string | null, ReturnType<typeof labelsOf>>(

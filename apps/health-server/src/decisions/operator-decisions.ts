@@ -1,9 +1,11 @@
+import { FormerAlerts } from "@ringrift/alerts/internal";
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import { cleanupProposal, type Proposal } from "@ringrift/decisions/internal";
 import type { EndpointsApp } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
 import type { AlertMessages } from "@ringrift/notify";
-import type { AlertRules } from "@ringrift/orchestrator";
-import { FormerAlerts, type Proposal, tidyProposal } from "@ringrift/orchestrator/internal";
-import type { ClusterReader, Overview } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
+import type { AlertRules } from "@ringrift/rules/internal";
 import { addAlertRoutes } from "../alerts/alert-routes.ts";
 import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";
 import { addSilenceRoutes } from "../alerts/silence-routes.ts";
@@ -42,7 +44,7 @@ export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts
   const former = new FormerAlerts(alerts() ?? []);
   const until = wallSeconds() + transferWindowSeconds;
   tasks.every("acknowledgement_transfer", tickMs, async (task) => {
-    if (wallSeconds() > until || overview.decided() === null) return;
+    if (wallSeconds() > until || overview.leaderView() === null) return;
     const proposal = former.next(decisions(), alerts() ?? []);
     if (proposal !== null) await shared.propose(proposal).catch(task.reportFailure);
   });
@@ -52,7 +54,7 @@ export type DecisionCleanupParts = Pick<DecisionParts, "mesh" | "overview">;
 
 /** Removes the decisions about resolved alerts, and those that have expired. @throws RingRiftError */
 export async function removeObsoleteDecisions(parts: DecisionCleanupParts): Promise<void> {
-  const { isSettled, agreedValue, alerts, wallSeconds } = parts.overview;
-  const proposal = isSettled() ? tidyProposal(agreedValue(), alerts() ?? [], wallSeconds()) : null;
+  const { isSettled, serializedDecisions, alerts, wallSeconds } = parts.overview;
+  const proposal = isSettled() ? cleanupProposal(serializedDecisions(), alerts() ?? [], wallSeconds()) : null;
   if (proposal !== null) await propose(parts, proposal);
 }

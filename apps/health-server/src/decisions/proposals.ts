@@ -1,6 +1,6 @@
+import { type Proposal, proposalText } from "@ringrift/decisions/internal";
 import type { Refusals } from "@ringrift/endpoints";
 import type { AgreedView, Mesh } from "@ringrift/mesh";
-import { type Proposal, proposalText } from "@ringrift/orchestrator/internal";
 import type { Overview } from "@ringrift/overview";
 import { RingRiftError } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";

@@ -1,6 +1,6 @@
+import { reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
-import { reasonSchema } from "@ringrift/orchestrator/internal";
 import type { Overview } from "@ringrift/overview";
 import { type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import {

@@ -1,6 +1,7 @@
 import { setImmediate } from "node:timers/promises";
+import { createHost } from "@ringrift/api/test-kit";
+import { member, start } from "@ringrift/cluster-state/test-kit";
 import type { MeshEvent } from "@ringrift/mesh";
-import { createHost, member, start } from "@ringrift/overview/test-kit";
 import { createFault } from "@ringrift/protocol";
 import { noRecovery } from "@ringrift/protocol/internal";
 import { expect, it, vi } from "vitest";

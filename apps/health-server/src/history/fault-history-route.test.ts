@@ -1,4 +1,4 @@
-import { member } from "@ringrift/overview/test-kit";
+import { member } from "@ringrift/cluster-state/test-kit";
 import { createFault } from "@ringrift/protocol";
 import { expect, it, onTestFinished } from "vitest";
 import { ScriptedLeader } from "../../sim/scripted-leader.ts";

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { unknownNode } from "@ringrift/api/internal";
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import type { ClusterReader, Overview } from "@ringrift/overview/internal";
-import { unknownNode } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
 import type { AlertRow } from "@ringrift/protocol";
 import { faultHistorySchema, gpuIdentities, isShareable } from "@ringrift/protocol/internal";
 import { offenderEvidence, type UsageStore } from "@ringrift/usage/internal";

@@ -1,4 +1,4 @@
-import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
+import { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
 import { expect, it, vi } from "vitest";
 import { hardwareRestorer } from "./restore-hardware.ts";
 

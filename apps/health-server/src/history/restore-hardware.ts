@@ -1,4 +1,4 @@
-import type { ClusterReader } from "@ringrift/overview/internal";
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
 import { readOccurrence } from "@ringrift/protocol/internal";
 
 const maxQueriesPerRun = 50;

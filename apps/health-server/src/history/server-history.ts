@@ -1,7 +1,7 @@
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
 import { EventExchange, LastHour } from "@ringrift/history";
 import { HistoryRepair } from "@ringrift/history/internal";
 import type { Mesh, MeshEvent } from "@ringrift/mesh";
-import type { ClusterReader } from "@ringrift/overview/internal";
 import { droppedNote } from "../storage/budget-status.ts";
 import type { DiskBudget } from "../storage/disk-budget.ts";
 import type { ServerStorage } from "../storage/server-storage.ts";
@@ -73,7 +73,7 @@ export function startHistory({ storage, mesh, overview, budget, tasks }: History
   tasks.every("hardware_history", sampleIntervalMs, hardwareRestorer(overview));
   tasks.every("metric_history", sampleIntervalMs, () => {
     const nodes = overview.orchestrator.getNodes();
-    const minute = averages.sample(nodes, overview.decided(), wallSeconds());
+    const minute = averages.sample(nodes, overview.leaderView(), wallSeconds());
     if (minute !== null) store.addMinute(minute);
     lastHour.keepOnly(new Set(nodes.map(({ id }) => id)), wallSeconds());
   });

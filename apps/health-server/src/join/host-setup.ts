@@ -1,6 +1,6 @@
 import { networkInterfaces } from "node:os";
+import type { OverviewOptions } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
-import type { OverviewOptions } from "@ringrift/overview";
 import { isLoopbackAddress, shellWord } from "@ringrift/protocol/internal";
 
 type HostSetup = ReturnType<NonNullable<OverviewOptions["ownHost"]>>;

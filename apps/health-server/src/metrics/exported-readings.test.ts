@@ -1,4 +1,4 @@
-import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
+import { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
 import type { LinkState } from "@ringrift/protocol";
 import type { NodeEndpoint } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";

@@ -1,5 +1,6 @@
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import type { ClusterReader, Overview } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
 import { type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import { isLoopbackAddress } from "@ringrift/protocol/internal";
 import { z } from "zod";

@@ -1,8 +1,8 @@
 import { setImmediate } from "node:timers/promises";
+import { applyProposal, readDecisions } from "@ringrift/decisions/internal";
 import { type Listening, listen } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
-import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
-import { applyProposal, readDecisions } from "@ringrift/orchestrator/internal";
+import { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
 import { afterEach, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { leadWith } from "../leader/leadership.test.kit.ts";

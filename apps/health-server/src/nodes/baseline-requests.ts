@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { proposalText } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
-import { proposalText } from "@ringrift/orchestrator/internal";
 import type { Overview } from "@ringrift/overview";
 import { type AcceptAnswer, acceptAnswerSchema } from "@ringrift/protocol/internal";
 import {

@@ -1,6 +1,6 @@
 import { type Listening, listen } from "@ringrift/endpoints";
 import { MeshError } from "@ringrift/mesh";
-import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
+import { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
 import type { AgentQuestion, LinkState } from "@ringrift/protocol";
 import { afterEach, describe, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";

@@ -1,5 +1,6 @@
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
 import { addJobs, excuseNodes, judgeNodes, type RecentJobs } from "@ringrift/jobs/internal";
-import type { ClusterReader, Overview } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
 import type { FailureRecord } from "@ringrift/protocol/internal";
 import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
@@ -44,7 +45,7 @@ export function excuseFailures({ overview, inventory }: FailingNodeParts): void 
   const out = isKnown ? drains : (failureRecords ?? []).filter(({ fault, isExcused }) => fault && isExcused);
   const outOfService = new Set(out.map(({ node }) => node));
   const withCriticalAlert = new Set(
-    (overview.decided()?.alerts ?? []).flatMap(({ node, kind, severity, goneSeconds }) =>
+    (overview.leaderView()?.alerts ?? []).flatMap(({ node, kind, severity, goneSeconds }) =>
       severity === "critical" && goneSeconds === null && kind !== "node_failing_jobs" ? (node ?? []) : [],
     ),
   );

@@ -1,7 +1,7 @@
+import { applyProposal, readDecisions } from "@ringrift/decisions/internal";
 import { type Listening, listen } from "@ringrift/endpoints";
 import { type AgreedView, type Mesh, MeshError } from "@ringrift/mesh";
-import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
-import { applyProposal, readDecisions } from "@ringrift/orchestrator/internal";
+import { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addRetireRoutes } from "./retire-routes.ts";

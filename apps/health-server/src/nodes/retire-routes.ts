@@ -1,5 +1,5 @@
+import { reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import { reasonSchema } from "@ringrift/orchestrator/internal";
 import type { Overview } from "@ringrift/overview";
 import { type RetirementAnswer, retirementAnswerSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";

@@ -1,5 +1,5 @@
+import { member } from "@ringrift/cluster-state/test-kit";
 import { deflateView, inflateView } from "@ringrift/mesh/internal";
-import { member } from "@ringrift/overview/test-kit";
 import type { CheckReport, LeaderView } from "@ringrift/protocol";
 import { nodeDetailSchema, type TopologyLabels } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
@@ -82,7 +82,7 @@ it("a new server has all labels before it leads, also after a view without label
   links.b = "down";
   await wait(1);
   const view = inflateView(
-    (await deflateView(leader.overview.decided() as LeaderView)) as Buffer,
+    (await deflateView(leader.overview.leaderView() as LeaderView)) as Buffer,
   ) as LeaderView;
   topology.mockRejectedValue(new Error("timeout"));
   await start(view);
@@ -91,7 +91,7 @@ it("a new server has all labels before it leads, also after a view without label
   expect(leader.overview.toSave().decided?.whole?.topology).toEqual(view.topology);
   leader.elect();
   await wait(1);
-  expect(leader.overview.decided()?.topology).toEqual(view.topology);
+  expect(leader.overview.leaderView()?.topology).toEqual(view.topology);
 });
 
 it("keeps the NVLink domain of either source while the fabric is down, also after a reboot", async () => {
@@ -121,7 +121,7 @@ it("drops the labels of a forgotten node", async () => {
   links = {};
   leader.overview.orchestrator.forget(["a", "b"]);
   await wait(1);
-  expect(leader.overview.decided()?.topology).toEqual([]);
+  expect(leader.overview.leaderView()?.topology).toEqual([]);
 });
 
 it("discards a response that arrives after its term", async () => {

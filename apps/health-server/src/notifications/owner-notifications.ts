@@ -1,3 +1,4 @@
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
 import type { JobSnapshot, StoredJob } from "@ringrift/job-tracker/internal";
 import { causingFault, jobProblem } from "@ringrift/jobs/internal";
 import {
@@ -6,7 +7,7 @@ import {
   ownerWindowSeconds,
   stepOwners,
 } from "@ringrift/notify/internal";
-import type { ClusterReader, Overview } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
 import type { JobOwner, OpenFault } from "@ringrift/protocol";
 import { alertDelaySeconds, jobUser, ownerProblemKinds } from "@ringrift/protocol/internal";
 import { ownerFailure, ownerProblem, ownerRequeue, type Recipient } from "./owner-events.ts";

@@ -1,4 +1,4 @@
-import { member } from "@ringrift/overview/test-kit";
+import { member } from "@ringrift/cluster-state/test-kit";
 import { alertCountText } from "@ringrift/presentation/internal";
 import { createFault, type OpenFault } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished, vi } from "vitest";

@@ -1,5 +1,5 @@
+import { applyProposal, proposalText, receivers } from "@ringrift/decisions/internal";
 import { AlertMessages, completeReceiver } from "@ringrift/notify";
-import { applyProposal, proposalText, receivers } from "@ringrift/orchestrator/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import type { ReceiverList } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
@@ -16,10 +16,10 @@ function setUp(isLeaderOld = false) {
     alerts: () => ({
       notifications: () => [],
       changeNotification: () => undefined,
-      isTakenCareOf: () => true,
+      isHandled: () => true,
       adviseOn: () => ({ effects: [], command: null }),
-      toldAlerts: () => [],
-      decided: () => null,
+      notifiedAlerts: () => [],
+      leaderView: () => null,
     }),
     receivers: () => [ofFile, ...receivers(agreed)],
     pageUrl: null,

@@ -1,7 +1,7 @@
+import { assertAddable } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { type AlertMessages, completeReceiver } from "@ringrift/notify";
 import { receiverForms, targetTag } from "@ringrift/notify/internal";
-import { assertAddable } from "@ringrift/orchestrator/internal";
 import { type ReceiverSettings, RingRiftError } from "@ringrift/protocol";
 import {
   type ReceiverList,

@@ -1,5 +1,5 @@
-import { applyProposal } from "@ringrift/orchestrator/internal";
-import { member } from "@ringrift/overview/test-kit";
+import { member } from "@ringrift/cluster-state/test-kit";
+import { applyProposal } from "@ringrift/decisions/internal";
 import { createFault, type JobOwner, type NodeRun, type OpenFault } from "@ringrift/protocol";
 import type { JobOutcome } from "@ringrift/protocol/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -32,7 +32,7 @@ class Scene extends ScriptedLeader {
       mesh: {
         isWaking: () => scene.isWaking,
         propose: async (proposal) => ({
-          value: applyProposal(scene.overview.agreedValue(), proposal),
+          value: applyProposal(scene.overview.serializedDecisions(), proposal),
           stamp: "1.2",
           confirmed: true,
         }),
@@ -251,7 +251,7 @@ describe("a receiver that is stored, but not confirmed", () => {
       type: "webhook",
       target: "http://new/",
     });
-    const value = scene.overview.agreedValue();
+    const value = scene.overview.serializedDecisions();
     scene.emit({ type: "agreed", agreed: { value: "", stamp: "1.3", confirmed: true } });
     scene.emit({ type: "agreed", agreed: { value, stamp: "1.4", confirmed: false } });
     return scene;

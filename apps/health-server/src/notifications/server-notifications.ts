@@ -1,13 +1,14 @@
+import { memoize, type NotificationSource, notifierFacts } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import { AlertMessages, type SavedOutage } from "@ringrift/notify";
 import { targetTag } from "@ringrift/notify/internal";
-import type { AlertRules } from "@ringrift/orchestrator";
-import { memoize, type NotificationSource, notifierFacts, type Overview } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
 import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import type { Clock, StateFile } from "@ringrift/program";
 import type { OpenFault, ReceiverSettings } from "@ringrift/protocol";
 import { isLoopbackAddress } from "@ringrift/protocol/internal";
+import type { AlertRules } from "@ringrift/rules/internal";
 import { OwnerNotifications, type OwnerParts } from "./owner-notifications.ts";
 
 type Source = OwnerParts["overview"] &

@@ -1,5 +1,5 @@
 import { type Listening, listen } from "@ringrift/endpoints";
-import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
+import { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
 import type { Drain, NodeHealth } from "@ringrift/protocol";
 import { noRecovery } from "@ringrift/protocol/internal";
 import type { WorkScheduler } from "@ringrift/recovery";
@@ -26,7 +26,7 @@ async function served(schedulers: readonly WorkScheduler[], jobs: NodeHealth["jo
     orchestrator,
     fleet: () => orchestrator.getNodes().map((node) => ({ ...node, jobs })),
     recovery: () => noRecovery,
-    decided: () => null,
+    leaderView: () => null,
   };
   addDrainRoutes(app, {
     overview,

@@ -1,6 +1,6 @@
+import { operatorSchema, reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, type Refusals, routeAdder } from "@ringrift/endpoints";
 import { operatorName } from "@ringrift/endpoints/internal";
-import { operatorSchema, reasonSchema } from "@ringrift/orchestrator/internal";
 import { type NodeHealth, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
 import { type DrainAnswer, drainAnswerSchema, drainListSchema } from "@ringrift/protocol/internal";
 import { finishedRebootAt } from "@ringrift/recovery/internal";

@@ -36,7 +36,7 @@ it("counts no drained GPU as usable until Slurm resumes it, even across an outag
     const resources = (await server.request("GET", "resources")) as {
       groups?: { gpus: { usable: number } }[];
     };
-    return [resources.groups?.[0]?.gpus.usable, server.overview.decided()?.counts.usableGpus];
+    return [resources.groups?.[0]?.gpus.usable, server.overview.leaderView()?.counts.usableGpus];
   };
   expect(await usableAfter([{ node: "gpu-1", position: 1, reason: "ecc" }])).toEqual([3, 3]);
   expect(await server.request("GET", "nodes/gpu-1")).toMatchObject({

@@ -1,5 +1,5 @@
-import { noRules } from "@ringrift/orchestrator/internal";
 import { recoveryLimits } from "@ringrift/recovery/internal";
+import { noRules } from "@ringrift/rules/internal";
 import { expect, it } from "vitest";
 import { liveLimits } from "./live-limits.ts";
 import { RecoveryServer } from "./server-recovery.test.kit.ts";
@@ -53,6 +53,6 @@ it("replicates the effective limits without storing them", async () => {
   };
   expect(await server.request("GET", "automation")).toMatchObject({ limits });
   expect(server.overview.live(null).automation?.limits).toEqual(limits);
-  expect(server.overview.decided()?.recovery?.limits).toEqual(limits);
+  expect(server.overview.leaderView()?.recovery?.limits).toEqual(limits);
   expect(JSON.stringify(server.overview.toSave())).not.toContain("maxDrained");
 });

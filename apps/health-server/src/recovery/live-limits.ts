@@ -1,7 +1,7 @@
-import type { AlertRules } from "@ringrift/orchestrator";
 import type { SafetyLimits } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "@ringrift/recovery";
 import { recoveryLimits } from "@ringrift/recovery/internal";
+import type { AlertRules } from "@ringrift/rules/internal";
 
 const fields = Object.entries({
   maxDrainedRatio: "drainedShare",

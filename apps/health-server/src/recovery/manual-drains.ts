@@ -105,7 +105,10 @@ async function writeDrain(parts: ManualDrainParts, first: NodeRef, request: Drai
   const { overview, inventory } = parts;
   const { id } = first;
   const isLasting = (found: NodeRef): boolean =>
-    hasLastingDrain(found, overview.decided() && overview.recovery().drains.find(({ node }) => node === id));
+    hasLastingDrain(
+      found,
+      overview.leaderView() && overview.recovery().drains.find(({ node }) => node === id),
+    );
   let found = first;
   for (let writes = 0; !isLasting(found); writes += 1) {
     if (writes === maxWrites) {

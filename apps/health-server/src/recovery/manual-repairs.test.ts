@@ -1,4 +1,4 @@
-import { applyProposal, proposalText } from "@ringrift/orchestrator/internal";
+import { applyProposal, proposalText } from "@ringrift/decisions/internal";
 import { createFault } from "@ringrift/protocol";
 import type { Repair } from "@ringrift/protocol/internal";
 import { expect, it, vi } from "vitest";
@@ -218,7 +218,7 @@ it("continues after a new leader has briefly lacked the request", async () => {
   const server = await serverWithFault("");
   await repair(server);
   await server.tick(2, 2);
-  const value = server.overview.agreedValue();
+  const value = server.overview.serializedDecisions();
   for (const confirmed of [true, false]) server.confirmDecisions(confirmed, "");
   server.elect();
   await server.tick(10, 3);

@@ -1,7 +1,8 @@
 import { randomBytes } from "node:crypto";
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import { applyProposal, type Proposal, proposalText } from "@ringrift/decisions/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
-import { applyProposal, type Proposal, proposalText } from "@ringrift/orchestrator/internal";
-import type { ClusterReader, Overview } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
 import { problemText, schedulerNames } from "@ringrift/presentation/internal";
 import { type Drain, type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import {
@@ -82,7 +83,7 @@ export async function startManualRepair(
 ): Promise<Result> {
   const { overview } = parts;
   const found = await nodeToChange(parts, node);
-  if (overview.decided() === null)
+  if (overview.leaderView() === null)
     throw new RingRiftError("A repair needs a leader. No changes were made.", { code: "NO_LEADER" });
   const health = overview.orchestrator.getNodeHealth(node);
   if (health?.link === "alive" && overview.orchestrator.awaitsFullReport(node))
@@ -109,7 +110,7 @@ export async function startManualRepair(
     replaces,
   });
   // A full state must refuse the request before the node is drained.
-  applyProposal(overview.agreedValue(), proposalText(proposalFor("-".repeat(8), "-".repeat(8))));
+  applyProposal(overview.serializedDecisions(), proposalText(proposalFor("-".repeat(8), "-".repeat(8))));
   // An identical drain would revive the previous request.
   if (found.drain === null && replaces !== undefined)
     await propose(parts, { type: "end_repair", node, id: replaces });

@@ -1,9 +1,11 @@
-import { labelsOf, silenceOf } from "@ringrift/orchestrator/internal";
-import type { ClusterReader, Overview } from "@ringrift/overview/internal";
+import { silenceOf } from "@ringrift/alerts/internal";
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import type { Overview } from "@ringrift/overview";
 import { isDrainSilence, silencedNodes } from "@ringrift/presentation/internal";
 import { RingRiftError, type Silence } from "@ringrift/protocol";
 import type { DrainAnswer } from "@ringrift/protocol/internal";
 import type { RecoveryCluster } from "@ringrift/recovery";
+import { labelsOf } from "@ringrift/rules/internal";
 import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { releaseProposals } from "../alerts/drain-silences.ts";
 import { type ProposalParts, propose } from "../decisions/proposals.ts";

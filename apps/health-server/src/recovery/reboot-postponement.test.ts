@@ -1,4 +1,4 @@
-import { applyProposal, proposalText } from "@ringrift/orchestrator/internal";
+import { applyProposal, proposalText } from "@ringrift/decisions/internal";
 import type { Silence } from "@ringrift/protocol";
 import { expect, it, vi } from "vitest";
 import { type RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";

@@ -1,5 +1,6 @@
-import { labelsOf, silenceOf } from "@ringrift/orchestrator/internal";
-import type { ClusterReader } from "@ringrift/overview/internal";
+import { silenceOf } from "@ringrift/alerts/internal";
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import { labelsOf } from "@ringrift/rules/internal";
 
 /** Why a node's automatic reboot must wait: its scheduler shows planned work, a silence covers the whole node, or the silences are unknown. */
 export function rebootPostponement(node: string, overview: ClusterReader): string | null {

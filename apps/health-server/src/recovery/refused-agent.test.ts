@@ -1,4 +1,4 @@
-import { member } from "@ringrift/overview/test-kit";
+import { member } from "@ringrift/cluster-state/test-kit";
 import { createFault } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { RequeueScene } from "../requeue/server-requeues.test.kit.ts";

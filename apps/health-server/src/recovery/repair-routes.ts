@@ -1,6 +1,6 @@
+import { operatorSchema, reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { operatorName } from "@ringrift/endpoints/internal";
-import { operatorSchema, reasonSchema } from "@ringrift/orchestrator/internal";
 import { repairAnswerSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { decisionRefusals, refusedOrUndecided } from "../decisions/proposals.ts";

@@ -1,4 +1,5 @@
-import type { ClusterReader, Overview } from "@ringrift/overview/internal";
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import type { Overview } from "@ringrift/overview";
 import type { RecoveryMemory, Scheduler } from "@ringrift/protocol";
 import {
   clip,

@@ -1,9 +1,4 @@
-import {
-  applyProposal,
-  missingProposals,
-  proposalText,
-  readDecisions,
-} from "@ringrift/orchestrator/internal";
+import { applyProposal, missingProposals, proposalText, readDecisions } from "@ringrift/decisions/internal";
 import { createFault, RingRiftError } from "@ringrift/protocol";
 import { expect, it, vi } from "vitest";
 import { actionCount, RecoveryServer, repairUntil, serverWithFault } from "./server-recovery.test.kit.ts";
@@ -123,10 +118,10 @@ it("drains once a pause has expired, although no majority can remove its record"
   server.hasQuorum = false;
   await server.tick(10, 3);
   expect([server.slurm.isDrained("gpu-1"), await shown()]).toEqual([true, [undefined, undefined, 0]]);
-  expect(server.overview.agreedValue()).toContain("pause");
+  expect(server.overview.serializedDecisions()).toContain("pause");
   server.hasQuorum = true;
   await server.tick(30, 2);
-  expect(server.overview.agreedValue()).not.toContain("pause");
+  expect(server.overview.serializedDecisions()).not.toContain("pause");
 });
 
 it.each([

@@ -1,11 +1,11 @@
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import { listPolicies, shownRepairs } from "@ringrift/cluster-state/internal";
+import { operatorSchema, pauseEnd, readDecisions, reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { operatorName } from "@ringrift/endpoints/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
-import type { AlertRules } from "@ringrift/orchestrator";
-import { operatorSchema, pauseEnd, readDecisions, reasonSchema } from "@ringrift/orchestrator/internal";
-import type { ClusterReader, Overview } from "@ringrift/overview/internal";
-import { listPolicies, shownRepairs } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
 import { RingRiftError } from "@ringrift/protocol";
 import {
   type AutomationAnswer,
@@ -16,6 +16,7 @@ import {
 } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "@ringrift/recovery";
 import { suspension } from "@ringrift/recovery/internal";
+import type { AlertRules } from "@ringrift/rules/internal";
 import { z } from "zod";
 import { decisionRefusals, emptyBody, propose, refusedOrUndecided } from "../decisions/proposals.ts";
 import type { Leadership } from "../leader/leadership.ts";

@@ -1,6 +1,6 @@
+import { member } from "@ringrift/cluster-state/test-kit";
+import { applyProposal } from "@ringrift/decisions/internal";
 import type { MemberView } from "@ringrift/mesh";
-import { applyProposal } from "@ringrift/orchestrator/internal";
-import { member } from "@ringrift/overview/test-kit";
 import { RingRiftError } from "@ringrift/protocol";
 import type { ScheduledNode } from "@ringrift/recovery";
 import { UnguardedNode, VirtualSlurm } from "@ringrift/recovery/test-kit";
@@ -57,7 +57,7 @@ export class RecoveryServer extends ScriptedLeader {
         propose: async (proposal) => {
           assert(server.hasQuorum, "NO_LEADER");
           const agreed = {
-            value: server.applyProposal(server.overview.agreedValue(), proposal),
+            value: server.applyProposal(server.overview.serializedDecisions(), proposal),
             stamp: "1.2",
             confirmed: true,
           };
@@ -82,7 +82,7 @@ export class RecoveryServer extends ScriptedLeader {
   }
 
   /** False as just after an election, when the replicated state may be outdated. */
-  confirmDecisions(confirmed: boolean, value: string = this.overview.agreedValue()): void {
+  confirmDecisions(confirmed: boolean, value: string = this.overview.serializedDecisions()): void {
     this.emit({ type: "agreed", agreed: { value, stamp: "1.2", confirmed } });
   }
 

@@ -1,4 +1,4 @@
-import { member } from "@ringrift/overview/test-kit";
+import { member } from "@ringrift/cluster-state/test-kit";
 import { SchedulerConnection } from "@ringrift/scheduler/internal";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";

@@ -1,8 +1,7 @@
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
 import type { EndpointsApp } from "@ringrift/endpoints";
 import type { ServerMesh } from "@ringrift/mesh/internal";
-import type { AlertRules } from "@ringrift/orchestrator";
-import { type RecoveryMode, recoveryOf } from "@ringrift/orchestrator/internal";
-import type { ClusterReader, Overview } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import { type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import { errorText, type MaintenanceAnswer, type MaintenanceOrder } from "@ringrift/protocol/internal";
@@ -14,6 +13,8 @@ import {
   ProblemPublisher,
   recoveryLimits,
 } from "@ringrift/recovery/internal";
+import type { AlertRules } from "@ringrift/rules/internal";
+import { type RecoveryMode, recoveryOf } from "@ringrift/rules/internal";
 import type { SchedulerConnection } from "@ringrift/scheduler/internal";
 import type { Leadership, LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import { sendAgentRequest } from "../nodes/daemon-routes.ts";

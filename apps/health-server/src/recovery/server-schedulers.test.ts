@@ -1,4 +1,5 @@
-import { createHost, member } from "@ringrift/overview/test-kit";
+import { createHost } from "@ringrift/api/test-kit";
+import { member } from "@ringrift/cluster-state/test-kit";
 import { expect, it } from "vitest";
 import { slurmJobsOn } from "./server-schedulers.ts";
 

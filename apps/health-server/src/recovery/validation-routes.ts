@@ -1,6 +1,6 @@
+import { operatorSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { operatorName } from "@ringrift/endpoints/internal";
-import { operatorSchema } from "@ringrift/orchestrator/internal";
 import type { Overview } from "@ringrift/overview";
 import { RingRiftError } from "@ringrift/protocol";
 import {

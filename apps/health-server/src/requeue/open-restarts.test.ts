@@ -125,7 +125,7 @@ describe("a requeued job", () => {
       ({ server }) =>
         server.emit({
           type: "agreed",
-          agreed: { value: server.overview.agreedValue(), stamp: "1.2", confirmed: false },
+          agreed: { value: server.overview.serializedDecisions(), stamp: "1.2", confirmed: false },
         }),
     ],
   ])("is left alone by a leader that %s", async (_, change) => {

@@ -1,7 +1,8 @@
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { currentDecisions } from "@ringrift/job-tracker/internal";
 import type { RunningJob } from "@ringrift/jobs";
-import type { ClusterReader, Overview } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
 import {
   errorText,
   type JobRequeueAnswer,
@@ -11,7 +12,7 @@ import {
 import {
   clusterObstacle,
   describeCoverage,
-  type JobFacts,
+  type RequeueFacts,
   type RequeueLinks,
 } from "@ringrift/recovery/internal";
 import { runningAttempt } from "./candidates.ts";
@@ -29,7 +30,7 @@ export function addRequeueRoute(
   links: Pick<RequeueLinks, "readJob" | "nowSeconds" | "wallSeconds">,
 ): void {
   const { requeues: records } = overview.jobTracker;
-  const reads = new Map<string, { readonly at: number; readonly facts: Promise<JobFacts | null> }>();
+  const reads = new Map<string, { readonly at: number; readonly facts: Promise<RequeueFacts | null> }>();
 
   async function coverageOf(job: RunningJob): Promise<RequeueCoverage> {
     const policy = overview.recovery().requeue;

@@ -1,5 +1,5 @@
 // Each table has a control that is restarted, and then makes one input of a guard false at a time.
-import { member } from "@ringrift/overview/test-kit";
+import { member } from "@ringrift/cluster-state/test-kit";
 import { type AlertRow, createFault, type FaultKind, type NodeRun, type OpenFault } from "@ringrift/protocol";
 import type { RequeueIntent } from "@ringrift/protocol/internal";
 import { describe, expect, it, vi } from "vitest";

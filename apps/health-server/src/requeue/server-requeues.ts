@@ -17,11 +17,11 @@ import {
   type AutomationVerdict,
   allowedRestarts,
   type Candidate,
-  type JobFacts,
   jobAutomation,
   LeaderRequeues,
   type ObservedAttempt,
   OpenRequeues,
+  type RequeueFacts,
   type RequeueLinks,
   ReservationCleanup,
 } from "@ringrift/recovery/internal";
@@ -106,7 +106,7 @@ export class ServerRequeues {
     const { overview } = this.#parts;
     if (!overview.isSettled()) return;
     const open = overview
-      .decided()
+      .leaderView()
       ?.alerts.filter(({ node, state }) => node === null && state !== "resolved");
     const entries = (open ?? []).flatMap((alert) => {
       const verdict = this.#automationOf(alert);
@@ -196,7 +196,7 @@ export class ServerRequeues {
     return { scheduler, jobControl: scheduler.jobControl };
   }
 
-  async #readJob({ job, nodes }: ObservedAttempt): Promise<JobFacts | null> {
+  async #readJob({ job, nodes }: ObservedAttempt): Promise<RequeueFacts | null> {
     const { scheduler, jobControl } = this.#slurm();
     const { inventory } = this.#parts.schedulers;
     const queued = await jobControl.read(job.id);

@@ -1,7 +1,7 @@
 import { rootCertificates } from "node:tls";
+import { applyProposal, readDecisions } from "@ringrift/decisions/internal";
 import { bearer, outcomeOf, send } from "@ringrift/endpoints/test-kit";
 import { caFingerprints } from "@ringrift/mesh/internal";
-import { applyProposal, readDecisions } from "@ringrift/orchestrator/internal";
 import { expect, it, vi } from "vitest";
 import { addTokenRoutes } from "../access/token-routes.ts";
 import { createApp } from "../api/routes.test.kit.ts";

@@ -1,6 +1,6 @@
 // core: pure
-import type { ReadingCondition } from "@ringrift/orchestrator";
-import { spanOf } from "@ringrift/orchestrator/internal";
+import type { ReadingCondition } from "@ringrift/rules/internal";
+import { spanOf } from "@ringrift/rules/internal";
 
 /** For how many minutes of the time each value would have raised an alert, as a PromQL query. */
 export function prometheusQuery(

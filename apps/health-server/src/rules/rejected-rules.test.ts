@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { completeReceiver } from "@ringrift/notify";
-import { loadRulesFile } from "@ringrift/orchestrator/internal";
 import { Reloads } from "@ringrift/program/internal";
 import type { Fault } from "@ringrift/protocol";
+import { loadRulesFile } from "@ringrift/rules/internal";
 import { expect, it, onTestFinished } from "vitest";
 
 async function faultOf(

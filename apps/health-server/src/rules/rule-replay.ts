@@ -1,8 +1,9 @@
+import { eventSpans, replayAlerts, type Span } from "@ringrift/alerts/internal";
 import type { EventLog, NodeSeriesName, SqliteStore } from "@ringrift/history";
-import type { AlertRule, EventCondition, LabelledNode, ReadingCondition } from "@ringrift/orchestrator";
-import { eventSpans, isAbout, replayAlerts, type Span } from "@ringrift/orchestrator/internal";
 import type { AlertRow, ListedEvent } from "@ringrift/protocol";
 import { alertDelaySeconds, type RuleTest, type RuleTestNode } from "@ringrift/protocol/internal";
+import type { AlertRule, EventCondition, LabeledNode, ReadingCondition } from "@ringrift/rules/internal";
+import { matchesScope } from "@ringrift/rules/internal";
 import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";
 import { prometheusQuery } from "./prometheus-query.ts";
 import { describeRule, type TestedRule } from "./tested-rule.ts";
@@ -12,7 +13,7 @@ export interface ReplayParts {
   readonly events: Pick<EventLog, "query" | "coverage">;
   /** The open alerts; null while this server does not know them. */
   readonly alerts: () => readonly AlertRow[] | null;
-  readonly nodes: () => readonly LabelledNode[];
+  readonly nodes: () => readonly LabeledNode[];
 }
 
 type Found = Pick<RuleTest, "note" | "prometheus"> & {
@@ -165,11 +166,11 @@ function alertsOf(
   spans: ReadonlyMap<string, readonly Span[]>,
   rule: AlertRule,
   delaySeconds: number,
-  nodes: readonly LabelledNode[],
+  nodes: readonly LabeledNode[],
 ): ReadonlyMap<string, readonly Span[]> {
   const known = new Map(nodes.map((node) => [node.id, node]));
   const wanted = [...spans].filter(([id]) =>
-    isAbout(rule, known.get(id) ?? { id, labels: {}, provider: null, version: "" }),
+    matchesScope(rule, known.get(id) ?? { id, labels: {}, provider: null, version: "" }),
   );
   return new Map(wanted.map(([id, present]) => [id, replayAlerts(present, delaySeconds)]));
 }

@@ -1,6 +1,6 @@
 import { EventLog, MemoryStore, type MinuteRun, type RunsQuery } from "@ringrift/history";
-import { noRules, readCondition } from "@ringrift/orchestrator/internal";
 import type { RuleTest } from "@ringrift/protocol/internal";
+import { noRules, readCondition } from "@ringrift/rules/internal";
 import { describe, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addRuleTest } from "./rule-test-route.ts";

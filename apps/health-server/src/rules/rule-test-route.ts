@@ -1,8 +1,8 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { pastSeconds, QueryError } from "@ringrift/endpoints/internal";
-import type { AlertRules } from "@ringrift/orchestrator";
 import { RingRiftError } from "@ringrift/protocol";
 import { ruleTestSchema } from "@ringrift/protocol/internal";
+import type { AlertRules } from "@ringrift/rules/internal";
 import { type ReplayParts, replayRule } from "./rule-replay.ts";
 import { findRule } from "./tested-rule.ts";
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { EventLog, MemoryStore } from "@ringrift/history";
-import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
+import { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
 import { afterAll, describe, expect, it } from "vitest";
 import { ServerRules } from "./server-rules.ts";
 

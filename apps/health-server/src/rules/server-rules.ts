@@ -1,9 +1,10 @@
 import type { EventLog } from "@ringrift/history";
+import type { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
 import { completeReceiver } from "@ringrift/notify";
-import type { AlertRules, HealthCheckOrchestrator, NodeEvent } from "@ringrift/orchestrator";
-import { loadRulesFile, noRules } from "@ringrift/orchestrator/internal";
 import type { Clock } from "@ringrift/program";
 import type { RecordedEvent } from "@ringrift/protocol";
+import type { AlertRules, NodeEvent } from "@ringrift/rules/internal";
+import { loadRulesFile, noRules } from "@ringrift/rules/internal";
 
 export interface ServerRulesOptions {
   /** Null where the user has no rules. */

@@ -1,8 +1,9 @@
 // core: pure
-import type { AlertRule, AlertRules } from "@ringrift/orchestrator";
-import { conditionText, readCondition } from "@ringrift/orchestrator/internal";
+
 import { faultCatalog } from "@ringrift/protocol";
 import { nearestName } from "@ringrift/protocol/internal";
+import type { AlertRule, AlertRules } from "@ringrift/rules/internal";
+import { conditionText, readCondition } from "@ringrift/rules/internal";
 
 /** What somebody tests: a rule, or a kind of fault whose alerts the history has. */
 export type TestedRule = { readonly rule: AlertRule } | { readonly kind: string };

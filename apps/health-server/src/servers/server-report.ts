@@ -2,7 +2,7 @@
 
 import type { MeshStatus } from "@ringrift/mesh";
 import { credentialFaults, credentialsReport } from "@ringrift/mesh/internal";
-import { NodeCondition } from "@ringrift/orchestrator/internal";
+import { NodeCondition } from "@ringrift/node-state/internal";
 import type { Clock } from "@ringrift/program";
 import {
   type CheckReport,

@@ -1,7 +1,7 @@
 // core: pure
 import type { MetricFamily } from "@ringrift/metrics";
-import { bytesText } from "@ringrift/orchestrator/internal";
 import type { CheckReport } from "@ringrift/protocol";
+import { bytesText } from "@ringrift/rules/internal";
 import type { Detail } from "./budget-plan.ts";
 import type { StoredBytes } from "./data-volume.ts";
 

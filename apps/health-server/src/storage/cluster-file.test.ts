@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { SavedOverview } from "@ringrift/overview";
+import type { SavedOverview } from "@ringrift/cluster-state/internal";
 import { createFault, type LeaderView } from "@ringrift/protocol";
 import { emptyPackedView, packedViewSchema } from "@ringrift/protocol/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";

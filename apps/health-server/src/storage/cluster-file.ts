@@ -1,6 +1,6 @@
+import type { SavedOverview } from "@ringrift/cluster-state/internal";
+import { overviewTimes, savedOverviewSchema } from "@ringrift/cluster-state/internal";
 import { deflateView, inflateView } from "@ringrift/mesh/internal";
-import type { SavedOverview } from "@ringrift/overview";
-import { overviewTimes, savedOverviewSchema } from "@ringrift/overview/internal";
 import { createStateFile, type StateFile } from "@ringrift/program";
 import type { Shape } from "@ringrift/protocol";
 import { z } from "zod";

@@ -1,12 +1,13 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import type { SavedOverview } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import { createSqliteStore, EventLog, type SqliteStore } from "@ringrift/history";
 import type { HistorySpace, JobIndex } from "@ringrift/history/internal";
 import { jobProjection, type StoredJob } from "@ringrift/job-tracker/internal";
 import type { SavedOutage } from "@ringrift/notify";
 import { savedOutageSchema } from "@ringrift/notify/internal";
-import type { Overview, SavedOverview } from "@ringrift/overview";
+import type { Overview } from "@ringrift/overview";
 import { type Clock, createStateFile, type ProgramContext, type StateFile } from "@ringrift/program";
 import { type SavedScheduledNodes, savedScheduledNodesSchema } from "@ringrift/recovery/internal";
 import { type UsageSpace, UsageStore, usageSpace } from "@ringrift/usage/internal";

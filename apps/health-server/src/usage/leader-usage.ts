@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ClusterReader, Overview } from "@ringrift/overview/internal";
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import type { Overview } from "@ringrift/overview";
 import type { Clock } from "@ringrift/program";
 import type { ClusterAllocations } from "@ringrift/protocol/internal";
 import { type BlockStore, sampleNodes, UsageRecorder } from "@ringrift/usage/internal";

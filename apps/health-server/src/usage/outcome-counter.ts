@@ -1,4 +1,4 @@
-import type { Overview } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
 import type { Clock } from "@ringrift/program";
 import { HourOutcomes, hourOf, hourSeconds } from "@ringrift/usage/internal";
 import { readRestartedJobs } from "./restarted-jobs.ts";

@@ -1,9 +1,10 @@
+import type { ClusterReader } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import type { EndpointsApp } from "@ringrift/endpoints";
 import { HistoryError } from "@ringrift/history/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
-import type { ClusterReader, Overview } from "@ringrift/overview/internal";
+import type { Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import { errorText, type UsageNote } from "@ringrift/protocol/internal";
 import type { SchedulerConnection } from "@ringrift/scheduler/internal";

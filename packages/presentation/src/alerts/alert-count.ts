@@ -2,7 +2,7 @@
 import type { AlertRow } from "@ringrift/protocol";
 
 /** True for an alert whose fault is there now, that nobody takes care of, and that no other one explains. */
-export function needsPerson(alert: AlertRow): boolean {
+export function needsAttention(alert: AlertRow): boolean {
   const { state, quietSince, acknowledged, silenced, explainedBy } = alert;
   const isThere = state === "firing" && quietSince === undefined;
   return isThere && acknowledged === null && silenced === null && explainedBy === null;
@@ -53,7 +53,7 @@ function pendingText(count: number): string {
 type Standing = "needed" | "acknowledged" | "silenced" | "recovering";
 
 function standing(alert: AlertRow): Standing {
-  if (needsPerson(alert)) return "needed";
+  if (needsAttention(alert)) return "needed";
   if (alert.acknowledged !== null) return "acknowledged";
   return alert.silenced === null ? "recovering" : "silenced";
 }

@@ -8,7 +8,7 @@ export function isOwnerReceiver({ type }: Pick<ReceiverRow, "type">): boolean {
 }
 
 /** What a receiver gets: "critical alerts, reminders every 4 h". */
-export function getsText(receiver: ReceiverRow): string {
+export function subscriptionText(receiver: ReceiverRow): string {
   const { type, severity, remindSeconds, quiet, timeZone, deadlineSeconds } = receiver;
   const wait =
     deadlineSeconds === undefined ? [] : [`waits up to ${durationText(deadlineSeconds)} for automation`];

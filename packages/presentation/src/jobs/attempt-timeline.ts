@@ -28,7 +28,7 @@ export interface TimelineAttempt extends Pick<PastJob, "startedAt" | "nodes" | "
   readonly lost: LostTime | null;
 }
 
-type Attempt = Omit<TimelineAttempt, "number"> & Pick<PastJob, "restarts">;
+type UnnumberedAttempt = Omit<TimelineAttempt, "number"> & Pick<PastJob, "restarts">;
 
 /** All about the same job. */
 interface JobHistory {
@@ -65,7 +65,7 @@ function isSameLaunch({ startedAt, endedAt, restarts }: PastJob, running: JobRow
   return running.startedAt < endedAt && Math.abs(running.startedAt - startedAt) < sameStartSeconds;
 }
 
-function endedAttempt(job: PastJob): Attempt {
+function endedAttempt(job: PastJob): UnnumberedAttempt {
   const { startedAt, endedAt, nodes, step, checkpoint, failed, why, diagnosis, restarts } = job;
   const { tone, text } = endedJobState(job);
   return {
@@ -85,7 +85,7 @@ function endedAttempt(job: PastJob): Attempt {
   };
 }
 
-function runningAttempt(job: JobRow, now: number): Attempt {
+function runningAttempt(job: JobRow, now: number): UnnumberedAttempt {
   const { startedAt, nodes, progress, restarts } = job;
   const { tone, text } = jobState(job);
   const isStuck = progress?.motion === "stuck";
@@ -108,7 +108,7 @@ function runningAttempt(job: JobRow, now: number): Attempt {
 }
 
 /** An attempt enters the history some time after its ranks exit. */
-function unrecordedAttempt(decision: RequeueRecord): Attempt {
+function unrecordedAttempt(decision: RequeueRecord): UnnumberedAttempt {
   return {
     state: "interrupted",
     stateName: "interrupted",
@@ -134,12 +134,16 @@ export function isAboutAttempt(
   return hasStarted && (attempt.endedAt === null || attempt.endedAt > startedAt);
 }
 
-function attemptOf(record: RequeueRecord, attempts: readonly Attempt[]): Attempt | undefined {
-  const distance = (attempt: Attempt): number => Math.abs((attempt.startedAt ?? 0) - record.startedAt);
+function attemptOf(
+  record: RequeueRecord,
+  attempts: readonly UnnumberedAttempt[],
+): UnnumberedAttempt | undefined {
+  const distance = (attempt: UnnumberedAttempt): number =>
+    Math.abs((attempt.startedAt ?? 0) - record.startedAt);
   return attempts.filter((each) => isAboutAttempt(record, each)).sort((a, b) => distance(a) - distance(b))[0];
 }
 
-function withDecision(attempt: Attempt, decision: RequeueRecord): Attempt {
+function withDecision(attempt: UnnumberedAttempt, decision: RequeueRecord): UnnumberedAttempt {
   // The coverage is more recent for a running job, and irrelevant to one that completed.
   if (decision.state === "not_covered" && attempt.state !== "failed") return attempt;
   if (!isRequeued(decision)) return { ...attempt, decision };
@@ -153,7 +157,10 @@ function withDecision(attempt: Attempt, decision: RequeueRecord): Attempt {
   };
 }
 
-function waitAfter({ endedAt, decision }: Attempt, next: Attempt | undefined): Pick<LostTime, "waitSeconds"> {
+function waitAfter(
+  { endedAt, decision }: UnnumberedAttempt,
+  next: UnnumberedAttempt | undefined,
+): Pick<LostTime, "waitSeconds"> {
   // A later launch under the same ID need not be a restart.
   if (next === undefined || !(next.restarts || isRequeued(decision))) return {};
   return {

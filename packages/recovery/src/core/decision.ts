@@ -1,7 +1,7 @@
 // core: pure
 import type { Drain, OpenFault, RecoveryMemory, Scheduler } from "@ringrift/protocol";
 import type { NodeStep, Repair, RepairStepName, Undrained } from "@ringrift/protocol/internal";
-import type { Attempt } from "../repair/step-rules.ts";
+import type { OrderResult } from "../repair/step-rules.ts";
 import type { HeldOrder } from "./failed-orders.ts";
 import type { RecoveryNode } from "./node-signs.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
@@ -34,7 +34,7 @@ export interface RecoveryFacts {
 
 export interface RepairFacts {
   /** By node. */
-  readonly attempts: ReadonlyMap<string, Attempt>;
+  readonly attempts: ReadonlyMap<string, OrderResult>;
   /** The nodes whose order is being executed. Until its result is known, their reports show half of it. */
   readonly executing: ReadonlySet<string>;
   readonly hostsServer: (node: RecoveryNode) => boolean;

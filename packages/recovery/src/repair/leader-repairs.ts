@@ -10,13 +10,13 @@ import {
   type MaintenanceLinks,
   startValidation,
 } from "../validation/start-validation.ts";
-import type { Attempt } from "./step-rules.ts";
+import type { OrderResult } from "./step-rules.ts";
 
 export type LeaderRepairsOptions = LeaderOptions &
   MaintenanceLinks &
   Pick<RepairFacts, "hostsServer" | "rebootPostponement">;
 
-interface Outcome extends Pick<Attempt, "result" | "detail"> {
+interface Outcome extends Pick<OrderResult, "result" | "detail"> {
   /** The node is still being inspected, and keeps the result only briefly. */
   readonly isPending?: boolean;
 }
@@ -35,7 +35,7 @@ export class LeaderRepairs {
   readonly #executing = new Set<string>();
   readonly #attempts = new Map<
     string,
-    Attempt & Outcome & { readonly alert: string; readonly retryAt: number }
+    OrderResult & Outcome & { readonly alert: string; readonly retryAt: number }
   >();
 
   /** @param recovery Decides the steps, and learns of their results. */

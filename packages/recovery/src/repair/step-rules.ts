@@ -26,7 +26,7 @@ const jobRecordSeconds = 30;
 const revalidationPauseSeconds = 60;
 
 /** The result of the leader's latest order for a node. */
-export interface Attempt {
+export interface OrderResult {
   readonly step: RepairStepName;
   /** `refused`: it can be retried. `postponed`: likewise, and the agent has canceled its approval. */
   readonly result: "accepted" | "refused" | "postponed" | "failed";
@@ -42,7 +42,7 @@ export interface StepFacts {
   readonly drain: Drain;
   readonly node: RecoveryNode;
   /** For the current step. */
-  readonly attempt: Attempt | undefined;
+  readonly attempt: OrderResult | undefined;
   /** Why this node must never be rebooted automatically. */
   readonly veto: () => string | null;
   /** Why reboots must wait. */

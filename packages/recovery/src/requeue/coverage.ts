@@ -2,10 +2,10 @@
 import type { JobAdvice, RequeueCoverage, RequeuePolicy } from "@ringrift/protocol/internal";
 import { allowedRestarts } from "./consent.ts";
 import {
-  type JobFacts,
   jobObstacles,
   lacksNewCheckpoint,
   type ObservedAttempt,
+  type RequeueFacts,
   usedRestarts,
   withdrawalAdvice,
 } from "./eligibility.ts";
@@ -14,7 +14,7 @@ import { type Obstacle, obstacleAdvice, obstacleText } from "./obstacles.ts";
 /** Whether a running job would be restarted, and what its owner can change. */
 export function describeCoverage(
   attempt: ObservedAttempt & { readonly isInstrumented: boolean },
-  facts: JobFacts,
+  facts: RequeueFacts,
   cluster: Pick<RequeuePolicy, "mode" | "warnings"> & { readonly obstacle: Obstacle | null },
 ): RequeueCoverage {
   const { queued } = facts;

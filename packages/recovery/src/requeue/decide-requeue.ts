@@ -9,11 +9,11 @@ import {
 import type { QueuedJob, RequeueConflict } from "@ringrift/scheduler/internal";
 import { allowedRestarts } from "./consent.ts";
 import {
-  type JobFacts,
   jobObstacles,
   lacksNewCheckpoint,
   type ObservedAttempt,
   ownExclusions,
+  type RequeueFacts,
   withdrawalAdvice,
 } from "./eligibility.ts";
 import { type Obstacle, obstacleAdvice, obstacleText } from "./obstacles.ts";
@@ -57,7 +57,7 @@ export interface Candidate extends ObservedAttempt {
   readonly obstacle: Obstacle["reason"] | null;
 }
 
-export interface DecisionFacts extends JobFacts {
+export interface DecisionFacts extends RequeueFacts {
   readonly mode: RequeuePolicy["mode"];
   readonly clusterObstacle: Obstacle | null;
   /** What is left of a hang's grace period. */
@@ -142,7 +142,7 @@ function isCurrentAttempt({ kind, uid, startedAt, since }: Candidate, queued: Qu
   return startedAt >= queued.startedAt - clockSkewSeconds && (kind === "start" || since >= queued.startedAt);
 }
 
-export function excludedNode({ faultyNode }: Candidate, { names }: JobFacts): string | null {
+export function excludedNode({ faultyNode }: Candidate, { names }: RequeueFacts): string | null {
   return names.get(faultyNode ?? "") ?? null;
 }
 
@@ -192,7 +192,7 @@ export function notice(state: keyof typeof openings, obstacle: Obstacle): Notice
 export function conflictNotice(
   conflict: RequeueConflict,
   candidate: Candidate,
-  facts: JobFacts,
+  facts: RequeueFacts,
   stillFaulty: readonly string[],
   now: number,
 ): Notice {

@@ -18,7 +18,7 @@ export interface ObservedAttempt {
   readonly uid: number | undefined;
 }
 
-export interface JobFacts {
+export interface RequeueFacts {
   readonly queued: QueuedJob;
   /** Slurm's names for the attempt's nodes, by node ID. */
   readonly names: ReadonlyMap<string, string>;
@@ -35,17 +35,17 @@ export interface JobFacts {
 }
 
 /** Whether the records include the job's latest restart, if it has one. */
-export function knowsLastRestart({ queued, restarts, isHistoryComplete }: JobFacts): boolean {
+export function knowsLastRestart({ queued, restarts, isHistoryComplete }: RequeueFacts): boolean {
   return isHistoryComplete || (restarts.at(-1)?.attempt ?? -1) === queued.restarts - 1;
 }
 
 /** Without a complete history, every requeue in Slurm may have been ours. */
-export function usedRestarts({ queued, restarts, isHistoryComplete }: JobFacts): number {
+export function usedRestarts({ queued, restarts, isHistoryComplete }: RequeueFacts): number {
   return isHistoryComplete ? restarts.length : queued.restarts;
 }
 
 /** The entries of the job's exclusion list that its restarts added. In doubt, an entry is the owner's. */
-export function ownExclusions(facts: JobFacts): readonly string[] {
+export function ownExclusions(facts: RequeueFacts): readonly string[] {
   const { queued, restarts } = facts;
   if (!knowsLastRestart(facts)) return [];
   // Version 0.3.0 recorded no list, and never removed an entry.
@@ -57,7 +57,7 @@ export function ownExclusions(facts: JobFacts): readonly string[] {
 }
 
 /** What rules out a restart of this attempt, whatever interrupts it. */
-export function jobObstacles(attempt: ObservedAttempt, facts: JobFacts): readonly Obstacle[] {
+export function jobObstacles(attempt: ObservedAttempt, facts: RequeueFacts): readonly Obstacle[] {
   const { queued, names } = facts;
   const limit = allowedRestarts(queued.comment, facts.limit);
   const allocated = new Set(queued.nodes);
@@ -84,13 +84,13 @@ export function jobObstacles(attempt: ObservedAttempt, facts: JobFacts): readonl
 }
 
 /** Compares times, because a resumed script can count its steps from 0. */
-export function lacksNewCheckpoint(attempt: ObservedAttempt, { restarts }: JobFacts): boolean {
+export function lacksNewCheckpoint(attempt: ObservedAttempt, { restarts }: RequeueFacts): boolean {
   const savedAt = Math.max(...[attempt, ...restarts].map(({ checkpointAt }) => checkpointAt ?? 0));
   // A job can hang in the same second in which it saves.
   return restarts.filter(({ since }) => since + 1 >= savedAt).length >= maxRestartsPerCheckpoint;
 }
 
-export function withdrawalAdvice({ queued: { target }, missingNodes: [missing] }: JobFacts): JobAdvice {
+export function withdrawalAdvice({ queued: { target }, missingNodes: [missing] }: RequeueFacts): JobAdvice {
   if (missing !== undefined)
     return {
       text: `To prevent restarts, cancel the job. Slurm can reject a change to its comment, because it no longer lists the node ${missing}.`,

@@ -16,7 +16,7 @@ import {
   notice,
   purgedNotice,
 } from "./decide-requeue.ts";
-import { type JobFacts, ownExclusions, usedRestarts } from "./eligibility.ts";
+import { ownExclusions, type RequeueFacts, usedRestarts } from "./eligibility.ts";
 import { isOpen, nextStep } from "./intent-steps.ts";
 import type { Obstacle } from "./obstacles.ts";
 import { auditSummary } from "./open-requeues.ts";
@@ -134,7 +134,7 @@ export class LeaderRequeues {
   }
 
   /** The queue is downloaded once per announcement, which the job's own successor would make false. */
-  async #checkAnnouncement(watched: WatchedJob, facts: JobFacts, decision: Decision): Promise<Decision> {
+  async #checkAnnouncement(watched: WatchedJob, facts: RequeueFacts, decision: Decision): Promise<Decision> {
     if (!isScheduled(decision) || isScheduled(watched.decision)) return decision;
     const successor = await this.#links.slurm().queuedSuccessor(facts.queued);
     return successor === null ? decision : notice("refused", { reason: "chain", detail: successor });
@@ -154,7 +154,11 @@ export class LeaderRequeues {
     return clusterObstacle(links.policy(), links.automation() === "paused", others, links.wallSeconds());
   }
 
-  #decide({ candidate, steadySince, activeAt }: WatchedJob, facts: JobFacts, own?: RequeueIntent): Decision {
+  #decide(
+    { candidate, steadySince, activeAt }: WatchedJob,
+    facts: RequeueFacts,
+    own?: RequeueIntent,
+  ): Decision {
     const links = this.#links;
     const state = this.#lastRecord(candidate, facts.queued.restarts)?.state;
     return decideRequeue(
@@ -171,7 +175,7 @@ export class LeaderRequeues {
     );
   }
 
-  async #restart(watched: WatchedJob, facts: JobFacts, readAt: number): Promise<Decision> {
+  async #restart(watched: WatchedJob, facts: RequeueFacts, readAt: number): Promise<Decision> {
     const links = this.#links;
     const { candidate } = watched;
     const { queued } = facts;
@@ -217,7 +221,7 @@ export class LeaderRequeues {
   /** An exclusion uses up a spare node, and makes Slurm reject every update of the job once its node is deleted. */
   async #planExclusions(
     candidate: Candidate,
-    facts: JobFacts,
+    facts: RequeueFacts,
   ): Promise<Pick<RequeueIntent, "exclude" | "exclusions" | "readmit">> {
     const links = this.#links;
     const faulty = excludedNode(candidate, facts);
@@ -258,7 +262,7 @@ export class LeaderRequeues {
     return "restart";
   }
 
-  #isStillDue(before: WatchedJob, facts: JobFacts, intent: RequeueIntent): boolean {
+  #isStillDue(before: WatchedJob, facts: RequeueFacts, intent: RequeueIntent): boolean {
     const links = this.#links;
     const candidate = links.candidates().find(({ job }) => job.id === intent.job.id);
     return (

@@ -1,7 +1,7 @@
 // core: pure
 import type { RequeueIntent } from "@ringrift/protocol/internal";
 import { type QueuedJob, reservationSeconds } from "@ringrift/scheduler/internal";
-import { type JobFacts, knowsLastRestart } from "./eligibility.ts";
+import { knowsLastRestart, type RequeueFacts } from "./eligibility.ts";
 
 const prefix = "ringrift-";
 
@@ -22,7 +22,7 @@ export function hasOwnReservation({ reservation }: QueuedJob): boolean {
 
 /** A reservation lets a job bypass the queue, so a job gets one only within the time for which it has queued. */
 export function planReservation(
-  facts: JobFacts,
+  facts: RequeueFacts,
   isEnabled: boolean,
   now: number,
 ): Pick<RequeueIntent, "runSeconds" | "reservation" | "unreserved"> {

@@ -3,7 +3,7 @@ import type { AuditRecord, RequeueIntent, RequeuePolicy, RequeueRecord } from "@
 import type { JobControl } from "@ringrift/scheduler/internal";
 import type { AutomationState } from "../core/automation-hold.ts";
 import type { Candidate } from "./decide-requeue.ts";
-import type { JobFacts, ObservedAttempt } from "./eligibility.ts";
+import type { ObservedAttempt, RequeueFacts } from "./eligibility.ts";
 
 /** What a leader needs to restart jobs. */
 export interface RequeueLinks {
@@ -17,7 +17,7 @@ export interface RequeueLinks {
   /** At most one per job. */
   candidates(): readonly Candidate[];
   /** Reads the job from Slurm. Null if it does not exist. */
-  readJob(attempt: ObservedAttempt): Promise<JobFacts | null>;
+  readJob(attempt: ObservedAttempt): Promise<RequeueFacts | null>;
   /** The job's restart count when this server last read it, if it had consent then. */
   consentedAttempt(job: string): number | undefined;
   /** Takes a node ID. False if that is unknown. */

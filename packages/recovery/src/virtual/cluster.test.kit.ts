@@ -120,7 +120,7 @@ export class VirtualCluster<Node extends UnguardedNode> {
             )
             .concat(this.otherAlerts),
         isSettled: () => this.isSettled,
-        decided: () => ({ nodes: fleet() }),
+        leaderView: () => ({ nodes: fleet() }),
       },
       inventory: new SchedulerInventory({
         adapters: () => adapters,

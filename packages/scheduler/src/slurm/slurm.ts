@@ -6,12 +6,12 @@ import type { SchedulerAllocations } from "../allocations/allocation-source.ts";
 import { isSameDrain, markedReason, nodeChanged } from "../drain-mark.ts";
 import { unlessSlow } from "../query-pacing.ts";
 import { notConfigured, slurmAccess } from "./access.ts";
+import { ActiveJobs, type ActiveJobsOptions } from "./active-jobs.ts";
 import { failedWith, runSlurm, type SlurmCall } from "./commands.ts";
 import { drainedGpus } from "./drained-tres.ts";
 import { createFinishedJobReader } from "./finished-job-reader.ts";
 import { readFreshJobs } from "./fresh-jobs.ts";
 import { type JobList, jobsOn } from "./job-list.ts";
-import { JobTracker, type TrackerOptions } from "./job-tracker.ts";
 import {
   acceptsJobs,
   hasJobActivity,
@@ -48,7 +48,7 @@ export type SlurmAdapter = Required<Omit<SchedulerAdapter, "isReadOnly">>;
 /** Slurm through its commands, as the user of this process. */
 export function createSlurm(
   base: SlurmCall,
-  options: TrackerOptions = { ...uncached, readsAllocations: false },
+  options: ActiveJobsOptions = { ...uncached, readsAllocations: false },
 ): SlurmAdapter {
   const readConfig = (): Promise<string> => runSlurm(base, "scontrol", "show", "config");
   // Without polling, nothing runs in the background.
@@ -58,7 +58,7 @@ export function createSlurm(
       : { ...base, budget: new RequestBudget(readConfig, options.nowSeconds) };
   const background = { ...call, isBackground: true };
   const nodeList = new NodeList(call, options);
-  const tracker = new JobTracker(background, options);
+  const tracker = new ActiveJobs(background, options);
 
   async function drainsAmong(nodes: SlurmNodes): Promise<readonly Drain[]> {
     const listed = [...nodes.values()].filter((node) => hasState(node, ...drainStates));

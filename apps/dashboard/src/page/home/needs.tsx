@@ -1,9 +1,9 @@
 import {
   briefSteps,
+  deliveryText,
   isAutomated,
   recurrenceText,
   textBesideCommand,
-  toldText,
 } from "@ringrift/presentation/internal";
 import { capitalized, jobOfSubject, type LiveNeed, type StateTone } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
@@ -193,7 +193,7 @@ export function Told({ need }: { need: LiveNeed }): JSX.Element {
   return (
     <>
       {untold === undefined
-        ? toldText(need, dataTime.value)
+        ? deliveryText(need, dataTime.value)
         : `No notification ${need.phase === "new" ? "will be" : "was"} delivered. ${whyUntold[untold]}`}
     </>
   );

@@ -1,4 +1,4 @@
-import { getsText } from "@ringrift/presentation/internal";
+import { subscriptionText } from "@ringrift/presentation/internal";
 import type { ReceiverKind, ReceiverRow } from "@ringrift/protocol";
 import { capitalized, type ReceiverKinds, type ReceiverList } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
@@ -86,7 +86,7 @@ function Receiver(props: {
     ));
   };
   const facts = [
-    capitalized(getsText(row)),
+    capitalized(subscriptionText(row)),
     state === "off" && "standby: Alertmanager sends the notifications",
     lastMessageAt !== undefined && `last notification ${timeText(lastMessageAt)}`,
     waiting > 0 && counted(waiting, "notification queued", "notifications queued"),

@@ -28,7 +28,7 @@ const reservedPerRule = 4;
 const maxCompared = 64;
 
 /** The findings of a log's latest attempt that training did not survive. */
-export interface Attempt {
+export interface LogAttempt {
   add(finding: ScannedFinding): void;
   /** Returns the finding with the suspects that it has gained. */
   remove(finding: ScannedFinding): ScannedFinding;
@@ -73,7 +73,7 @@ function keyOf(finding: ScannedFinding): string {
   return `${finding.rule} ${finding.rank} ${finding.severity} ${signalOf(finding)}`;
 }
 
-export function createAttempt({ onBoundary, isSingleRun }: AttemptOptions): Attempt {
+export function createAttempt({ onBoundary, isSingleRun }: AttemptOptions): LogAttempt {
   const live = new Map<string, ScannedFinding>();
   const countsByRule = new Map<string, number>();
   const positions = new Map<string, Set<string>>();

@@ -1,6 +1,6 @@
 import { isInitialization } from "../rules/call-sites.ts";
 import { ruleOf } from "../rules/catalog.ts";
-import type { Attempt } from "./attempt.ts";
+import type { LogAttempt } from "./attempt.ts";
 import { classifyException } from "./classification.ts";
 import { createContinuations } from "./continuations.ts";
 import { mergeChain } from "./exception-chains.ts";
@@ -34,7 +34,7 @@ export interface ExceptionRecorder {
 
 /** @param followsNativeError Whether a native library has just logged an error that no rule knows. */
 export function createExceptionRecorder(
-  attempt: Attempt,
+  attempt: LogAttempt,
   followsNativeError: () => boolean,
 ): ExceptionRecorder {
   const latest = new Map<string, Recorded>();

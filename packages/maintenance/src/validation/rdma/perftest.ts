@@ -64,7 +64,7 @@ export class Perftest {
       const unreachable = {
         problem: `Failed to connect to ${address} on TCP port ${target.tcpPort}. Check the firewall and rdma.interface.`,
       };
-      const run: Attempt | null =
+      const run: ConnectedRun | null =
         isBlocked || signal.aborted ? null : await this.#connect(address, target, connectBy, signal);
       isBlocked = run === null || (run.end !== "exited" && !run.wasConnected);
       if (run === null || isBlocked || wasRefused(run)) measurements.push(unreachable);
@@ -74,7 +74,12 @@ export class Perftest {
   }
 
   /** A killed process prints nothing, so only its TCP connection tells a dead link from a firewall. */
-  async #connect(address: string, target: Target, connectBy: number, signal: AbortSignal): Promise<Attempt> {
+  async #connect(
+    address: string,
+    target: Target,
+    connectBy: number,
+    signal: AbortSignal,
+  ): Promise<ConnectedRun> {
     for (;;) {
       let wasConnected = false;
       const timer = setInterval(async () => {
@@ -110,6 +115,6 @@ export class Perftest {
   }
 }
 
-interface Attempt extends TestRun {
+interface ConnectedRun extends TestRun {
   readonly wasConnected: boolean;
 }

@@ -1,0 +1,16 @@
+import { changedFault, type FaultChange } from "@ringrift/rules/internal";
+import { expect, it } from "vitest";
+import { fault } from "./alerts.test.kit.ts";
+
+it("A fault with another severity waits as long as that does, unless its kind has a time of its own", () => {
+  const changed = (change: FaultChange, alertAfterSeconds: number) => {
+    const faults = new Map([["port_down", change]]);
+    return changedFault({ faults }, fault("port_down", { severity: "warning", alertAfterSeconds }));
+  };
+  expect(changed({ severity: "critical" }, 60)).toMatchObject({
+    severity: "critical",
+    alertAfterSeconds: 10,
+  });
+  expect(changed({ severity: "critical" }, 300).alertAfterSeconds).toBe(300);
+  expect(changed({ severity: "critical", afterSeconds: 5 }, 60).alertAfterSeconds).toBe(5);
+});

@@ -1,0 +1,6 @@
+// For RingRift packages only. These names can change in any version.
+
+export { homeSteps } from "./first-run/next-steps.ts";
+export { addLiveRoute } from "./live/live-route.ts";
+export { createResponses, type Overview } from "./responses.ts";
+export { addReadingRoutes, unknownNode } from "./routes.ts";
