@@ -8,7 +8,6 @@ import { selectsNode } from "./node-selector.ts";
 
 export type Comparison = ">" | ">=" | "<" | "<=" | "==" | "!=";
 
-/** How a reading is compared with its limit. */
 export const comparisons: Readonly<Record<Comparison, (value: number, limit: number) => boolean>> = {
   ">": (value, limit) => value > limit,
   ">=": (value, limit) => value >= limit,
@@ -22,11 +21,11 @@ export const comparisons: Readonly<Record<Comparison, (value: number, limit: num
 export interface ReadingCondition {
   readonly type: "reading";
   readonly reading: string;
-  /** Only values with these labels; `*` stands for any text. */
+  /** Label matchers. `*` is a wildcard. */
   readonly labels: Readonly<Record<string, string>>;
   readonly comparison: Comparison;
   readonly limit: number;
-  /** Null where nobody said it: then the time of the severity counts, as for every fault. */
+  /** Null if unset, in which case the severity's default delay applies. */
   readonly forSeconds: number | null;
 }
 
@@ -40,24 +39,24 @@ export interface EventCondition {
 
 export type RuleCondition = ReadingCondition | EventCondition;
 
-/** One rule of a user. While its condition holds, the node has the fault `custom:NAME`. */
+/** A user-defined rule. While its condition holds, the node has the fault `custom:NAME`. */
 export interface AlertRule<Condition extends RuleCondition = RuleCondition> {
   readonly name: string;
   readonly condition: Condition;
   readonly severity: FaultSeverity;
-  /** Null for the text that every rule can have. */
+  /** Null for the default summary. */
   readonly summary: string | null;
   readonly action: string;
-  /** Ids of the nodes, and a label of them as `rack=r12`; `*` stands for any text, null for all nodes. */
+  /** Node IDs and a label such as `rack=r12`. `*` is a wildcard, and null matches all nodes. */
   readonly nodes: string | null;
   readonly label: string | null;
 }
 
-/** What a user changes about one kind of fault. */
+/** The user's overrides for one fault kind. */
 export interface FaultChange {
   readonly severity?: FaultSeverity | undefined;
   readonly afterSeconds?: number | undefined;
-  /** Whether a node with this fault may be drained without a person. */
+  /** Whether a node with this fault may be drained automatically. */
   readonly mayDrain?: boolean | undefined;
   /** Whether the drain is followed by a reboot and a validation. */
   readonly mayRepair?: boolean | undefined;
@@ -69,11 +68,11 @@ export interface AlertRules {
   /** By kind. */
   readonly faults: ReadonlyMap<string, FaultChange>;
   readonly rules: readonly AlertRule[];
-  /** Who gets messages, beside those that the servers agreed on. */
+  /** Notification receivers, in addition to those in the replicated state. */
   readonly receivers: readonly ReceiverSettings[];
   /** @internal Whether interrupted Slurm jobs are restarted. The default is `off`. */
   readonly requeue?: "off" | "advise" | "act";
-  /** @internal The most restarts that a job's owner can allow. */
+  /** @internal The maximum number of restarts that a job's owner can allow. */
   readonly requeueLimit?: number;
   /** @internal Whether a restart reserves the job's healthy nodes. */
   readonly requeueReservations?: boolean;
@@ -96,7 +95,7 @@ export const defaultCapacityRules: CapacityRules = { criticalShare: 0.2, planned
 export const noRules: AlertRules = { faults: new Map(), rules: [], receivers: [] };
 
 export const maxRules = 100;
-/** A report holds 100 faults, and a node has 16 GPUs at most. */
+/** A report holds 100 faults, and a node has at most 16 GPUs. */
 export const maxFaultsPerRule = 16;
 
 export function isReadingRule(rule: AlertRule): rule is AlertRule<ReadingCondition> {
@@ -107,7 +106,6 @@ export function isEventRule(rule: AlertRule): rule is AlertRule<EventCondition> 
   return rule.condition.type === "event";
 }
 
-/** True for a node that the rule is about. */
 export function matchesScope(rule: Pick<AlertRule, "nodes" | "label">, node: LabeledNode): boolean {
   return (
     selectsNode(rule, node.id) &&
@@ -117,19 +115,19 @@ export function matchesScope(rule: Pick<AlertRule, "nodes" | "label">, node: Lab
   );
 }
 
-/** A fault that waits as long as others of its severity does so with its new one. */
-function delayWith(severity: FaultSeverity, fault: OpenFault): number | undefined {
+/** A fault with the default delay of its severity gets the default delay of the new severity. */
+function delayForSeverity(severity: FaultSeverity, fault: OpenFault): number | undefined {
   const usual = fault.severity === "info" ? undefined : alertAfterSeconds[fault.severity];
   return severity === "info" || fault.alertAfterSeconds !== usual
     ? fault.alertAfterSeconds
     : alertAfterSeconds[severity];
 }
 
-/** The fault with the severity and the delay that a user gave its kind. */
+/** Applies the user's severity and delay overrides. */
 export function changedFault({ faults }: Pick<AlertRules, "faults">, fault: OpenFault): OpenFault {
   const change = faults.get(fault.kind);
   if (change === undefined) return fault;
-  const { severity = fault.severity, afterSeconds = delayWith(severity, fault) } = change;
+  const { severity = fault.severity, afterSeconds = delayForSeverity(severity, fault) } = change;
   return { ...fault, severity, ...(afterSeconds === undefined ? {} : { alertAfterSeconds: afterSeconds }) };
 }
 

@@ -4,52 +4,52 @@ import { type AlertRule, type EventCondition, matchesScope } from "./alert-rule.
 import type { LabeledNode } from "./node-labels.ts";
 import { eventFault } from "./rule-fault.ts";
 
-/** An event of a node; its time by the clock of whoever asks for the faults. */
+/** `time` uses the same clock as the `now` of fault queries. */
 export interface NodeEvent {
   readonly name: string;
   readonly node: string;
   readonly time: number;
 }
 
-interface Counted {
-  /** The newest ones in their order, as many as the rule counts to. */
+interface EventCount {
+  /** The latest `count` event times, oldest first. */
   readonly times: readonly number[];
-  /** When there were enough of them. */
+  /** When the threshold was reached. */
   readonly since: number;
 }
 
 const none: readonly OpenFault[] = [];
 
-/** The faults that rules on events find: a node has one while enough of its events lie within the time of the rule. */
+/** Evaluates event rules. A node has the fault while the rule's window contains enough of its events. */
 export class EventFaults {
   #rules: readonly AlertRule<EventCondition>[] = [];
-  /** By node, then by the name of the rule. */
-  readonly #counted = new Map<string, Map<string, Counted>>();
+  /** By node, then by rule name. */
+  readonly #counts = new Map<string, Map<string, EventCount>>();
 
   get rules(): readonly AlertRule<EventCondition>[] {
     return this.#rules;
   }
 
-  /** The caller brings all events of the longest time again. */
+  /** The caller must then replay all events of the longest window. */
   replaceRules(rules: readonly AlertRule<EventCondition>[]): void {
     this.#rules = rules;
-    this.#counted.clear();
+    this.#counts.clear();
   }
 
   count({ name, node, time }: NodeEvent): void {
     for (const { name: rule, condition } of this.#rules) {
       if (condition.event !== name) continue;
-      const ofNode = this.#counted.get(node) ?? new Map<string, Counted>();
+      const ofNode = this.#counts.get(node) ?? new Map<string, EventCount>();
       const before = ofNode.get(rule) ?? { times: [], since: time };
       const times = [...before.times, time].sort((a, b) => a - b).slice(-condition.count);
       const isNew = !holds(before, condition, time);
       ofNode.set(rule, { times, since: isNew ? time : before.since });
-      this.#counted.set(node, ofNode);
+      this.#counts.set(node, ofNode);
     }
   }
 
   of(node: LabeledNode, now: number): readonly OpenFault[] {
-    const ofNode = this.#counted.get(node.id);
+    const ofNode = this.#counts.get(node.id);
     if (ofNode === undefined) return none;
     return this.#rules.flatMap((rule) => {
       const counted = ofNode.get(rule.name);
@@ -60,11 +60,11 @@ export class EventFaults {
   }
 
   keepOnly(isKnown: (node: string) => boolean): void {
-    for (const node of this.#counted.keys()) if (!isKnown(node)) this.#counted.delete(node);
+    for (const node of this.#counts.keys()) if (!isKnown(node)) this.#counts.delete(node);
   }
 }
 
-function holds({ times }: Counted, { count, withinSeconds }: EventCondition, now: number): boolean {
+function holds({ times }: EventCount, { count, withinSeconds }: EventCondition, now: number): boolean {
   const [first] = times;
   return first !== undefined && times.length >= count && now - first <= withinSeconds;
 }

@@ -1,9 +1,9 @@
 import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import { type NewReceiver, type ReceiverSettings, RingRiftError } from "@ringrift/protocol";
 import { readBoolean, readSpan } from "@ringrift/protocol/internal";
-import type { YamlEntry, YamlPlaces } from "./yaml-places.ts";
+import type { YamlEntry, YamlReader } from "./yaml-reader.ts";
 
-/** Checks a receiver and adds what was left out. @throws RingRiftError that says what is wrong */
+/** Validates a receiver and applies defaults. @throws RingRiftError if it is invalid */
 export type CompleteReceiver = (given: NewReceiver) => ReceiverSettings;
 
 const keys = [
@@ -19,35 +19,35 @@ const keys = [
 ] as const;
 
 export function readReceivers(
-  places: YamlPlaces,
+  yaml: YamlReader,
   entries: readonly YamlEntry[],
   complete: CompleteReceiver,
 ): readonly ReceiverSettings[] {
-  const receivers = entries.flatMap((entry) => readReceiver(places, entry, complete));
+  const receivers = entries.flatMap((entry) => readReceiver(yaml, entry, complete));
   const second = entries.find(({ key }) => key === receivers.filter(isOwnerReceiver)[1]?.name);
-  if (second !== undefined) places.mistake(second, "is a second owner receiver; only one is allowed");
+  if (second !== undefined) yaml.error(second, "is a second owner receiver; only one is allowed");
   return receivers;
 }
 
 /** `slack: URL`, or `night: { type: pagerduty, target: KEY, severity: critical }`. */
 function readReceiver(
-  places: YamlPlaces,
+  yaml: YamlReader,
   entry: YamlEntry,
   complete: CompleteReceiver,
 ): readonly ReceiverSettings[] {
   const fields = new Map(
-    entry.text === null ? places.entries(entry, keys).map(({ key, text }) => [key, text ?? ""]) : [],
+    entry.text === null ? yaml.entries(entry, keys).map(({ key, text }) => [key, text ?? ""]) : [],
   );
   const severity = fields.get("severity")?.toLowerCase();
   if (severity !== undefined && severity !== "warning" && severity !== "critical") {
-    places.mistake(entry, `has invalid severity "${severity}"; expected warning or critical`);
+    yaml.error(entry, `has invalid severity "${severity}"; expected warning or critical`);
     return [];
   }
   const remind = fields.get("remind");
   const remindSeconds =
     remind === undefined ? undefined : remind.toLowerCase() === "never" ? null : readSpan(remind);
   if (remind !== undefined && remind.toLowerCase() !== "never" && (remindSeconds ?? 0) < 300) {
-    places.mistake(
+    yaml.error(
       entry,
       `has invalid reminder interval "${remind}"; expected never, or a duration of at least 5m, such as 4h`,
     );
@@ -55,13 +55,13 @@ function readReceiver(
   }
   const besideAlertmanager = readBoolean(fields.get("besideAlertmanager") || "false");
   if (besideAlertmanager === null)
-    places.warn(
+    yaml.warn(
       entry,
       "has an invalid besideAlertmanager value, which counts as false; expected true or false",
     );
   const automation = readAutomation(fields);
   if (typeof automation === "string") {
-    places.mistake(entry, automation);
+    yaml.error(entry, automation);
     return [];
   }
   try {
@@ -79,12 +79,12 @@ function readReceiver(
     return [given];
   } catch (error) {
     if (!(error instanceof RingRiftError)) throw error;
-    places.mistake(entry, `is invalid. ${error.message} ${error.nextStep ?? ""}`.trim());
+    yaml.error(entry, `is invalid. ${error.message} ${error.nextStep ?? ""}`.trim());
     return [];
   }
 }
 
-/** Returns the mistake if there is one. */
+/** Returns the error message if a value is invalid. */
 function readAutomation(
   fields: ReadonlyMap<string, string>,
 ): Pick<NewReceiver, "waitForAutomation" | "deadlineSeconds"> | string {

@@ -3,7 +3,7 @@ import type { NodeHealth } from "@ringrift/protocol";
 
 export type LabeledNode = Pick<NodeHealth, "id" | "labels" | "provider" | "version">;
 
-/** The labels of a node. Where it comes from and the version of its agent count as labels. */
+/** The node's labels, including its provider and agent version. */
 export function labelsOf({
   labels,
   provider,

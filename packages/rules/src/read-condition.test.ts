@@ -6,7 +6,7 @@ const mistakeIn = (text: string): string => {
   return "mistake" in read ? read.mistake : "no mistake";
 };
 
-describe("the condition of a rule", () => {
+describe("a rule condition", () => {
   it.each([
     ["gpu_temperature_celsius > 85 for 10m", { limit: 85, comparison: ">", forSeconds: 600 }],
     ["ringrift_gpu_temperature_celsius > 85 °C", { reading: "gpu_temperature_celsius", forSeconds: null }],
@@ -19,7 +19,7 @@ describe("the condition of a rule", () => {
     ],
     ["GPU_ERROR 5 times within 1h", { type: "event", event: "GPU_ERROR", count: 5, withinSeconds: 3600 }],
     ["NODE_DOWN within 1d", { type: "event", count: 1, withinSeconds: 86_400 }],
-  ])("is read: %s", (text, expected) => {
+  ])("parses: %s", (text, expected) => {
     expect(readCondition(text)).toMatchObject(expected);
   });
 
@@ -39,7 +39,7 @@ describe("the condition of a rule", () => {
     ["gpu_temperature_celsius high", "incomplete condition"],
     ["GPU_ERROR 0 times within 1h", "expected 1 to 100"],
     ["", "invalid syntax"],
-  ])("is refused with what is accepted: %s", (text, part) => {
+  ])("is rejected with the expected form: %s", (text, part) => {
     expect(mistakeIn(text)).toContain(part);
   });
 
@@ -47,7 +47,7 @@ describe("the condition of a rule", () => {
     'filesystem_available_bytes{mount="/scratch"} < 100000000000 for 90s',
     "cpu_utilization_ratio > 0.95 for 1h",
     "GPU_ERROR 1 time within 2d",
-  ])("is written as it is read: %s", (text) => {
+  ])("round-trips: %s", (text) => {
     const read = readCondition(text);
     expect("mistake" in read ? read : conditionText(read)).toBe(text);
   });

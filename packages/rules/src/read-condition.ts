@@ -4,8 +4,8 @@ import { nearestName, readingCatalog, readSpan, spanText } from "@ringrift/proto
 import type { Comparison, RuleCondition } from "./alert-rule.ts";
 import { inReadingUnit, unitIn, unitNames } from "./reading-unit.ts";
 
-/** Why a text is no condition, and what is accepted; a sentence without its full stop. */
-export interface Mistake {
+/** Why a condition is invalid, and what is expected. It has no final period. */
+export interface ConditionError {
   readonly mistake: string;
 }
 
@@ -16,7 +16,7 @@ export const readingLabels: ReadonlyMap<string, readonly string[]> = new Map(
     .map(({ name, labels }) => [name, labels]),
 );
 
-/** Events that speak of one node. Those of alerts are left out, since a rule would count its own. */
+/** Events about a single node. Alert events are excluded, because a rule would count its own. */
 const nodeEvents: readonly string[] = [
   "GPU_ERROR",
   "DAEMON_FAILED",
@@ -39,21 +39,21 @@ const nodeEvents: readonly string[] = [
 
 const conditionExamples =
   'expected a condition such as "gpu_temperature_celsius > 85 for 10m" or "GPU_ERROR 5 times within 1h"';
-/** A fault that must last longer than a day could not be sent to other servers. */
+/** A longer alert delay could not be sent to other servers. */
 const maxForSeconds = 86_400;
 const maxWithinSeconds = 7 * 86_400;
 const maxCount = 100;
 
 /**
- * Reads the condition of a rule.
+ * Parses a rule condition.
  *
  * @example
  * readCondition('filesystem_available_bytes{mount="/scratch"} < 100 GB for 5m');
  * readCondition("GPU_ERROR 5 times within 1h");
  */
-export function readCondition(text: string): RuleCondition | Mistake {
+export function readCondition(text: string): RuleCondition | ConditionError {
   const [, name = "", rest = ""] = /^\s*(\w+)\s*(.*?)\s*$/s.exec(text) ?? [];
-  // Metrics have this before the name of their reading.
+  // A Prometheus metric name is the reading's name with this prefix.
   const reading = name.toLowerCase().replace(/^ringrift_/, "");
   const known = readingLabels.get(reading);
   if (known !== undefined) return readReading(reading, known, rest);
@@ -65,7 +65,7 @@ export function readCondition(text: string): RuleCondition | Mistake {
   };
 }
 
-function readEvent(event: string, rest: string): RuleCondition | Mistake {
+function readEvent(event: string, rest: string): RuleCondition | ConditionError {
   if (!nodeEvents.includes(event))
     return { mistake: `unknown node event ${event}.${hint(event, nodeEvents, null)}` };
   const found = /^(?:(\d{1,6}) times? )?within (.+)$/i.exec(rest);
@@ -82,13 +82,17 @@ function readEvent(event: string, rest: string): RuleCondition | Mistake {
 const comparison =
   /^(?:\{(?<labels>[^}]*)\})?\s*(?<sign>>=|<=|==|!=|=|>|<)\s*(?<amount>-?\d+(?:\.\d+)?)\s*(?<unit>[^\s\d]*)(?:\s+for\s+(?<span>.+))?$/i;
 
-function readReading(reading: string, known: readonly string[], rest: string): RuleCondition | Mistake {
+function readReading(
+  reading: string,
+  known: readonly string[],
+  rest: string,
+): RuleCondition | ConditionError {
   const groups = comparison.exec(rest)?.groups;
   if (groups === undefined)
     return { mistake: `incomplete condition; expected the form "${reading} > 85 for 10m"` };
   const { labels: labelText = "", sign = "", amount = "", unit = "", span } = groups;
   const labels = readLabels(labelText, known);
-  if ("mistake" in labels) return labels as Mistake;
+  if ("mistake" in labels) return labels as ConditionError;
   const limit = inReadingUnit(reading, Number(amount), unit);
   if (limit === null) return { mistake: `invalid unit "${unit}"; expected ${unitsText(reading)}` };
   if (unitIn(reading) === "ratio" && Math.abs(limit) > 1)
@@ -98,12 +102,15 @@ function readReading(reading: string, known: readonly string[], rest: string): R
   const forSeconds = span === undefined ? null : readSpan(span);
   if (span !== undefined && (forSeconds === null || forSeconds > maxForSeconds))
     return { mistake: `invalid "for" duration "${span}"; expected ${spanText}, up to 1d` };
-  const type = "reading";
-  return { type, reading, labels, comparison: (sign === "=" ? "==" : sign) as Comparison, limit, forSeconds };
+  const operator = (sign === "=" ? "==" : sign) as Comparison;
+  return { type: "reading", reading, labels, comparison: operator, limit, forSeconds };
 }
 
 /** Reads `mount="/scratch", device=sda`. */
-function readLabels(text: string, known: readonly string[]): Readonly<Record<string, string>> | Mistake {
+function readLabels(
+  text: string,
+  known: readonly string[],
+): Readonly<Record<string, string>> | ConditionError {
   const labels: Record<string, string> = {};
   for (const pair of text.split(",").filter((part) => part.trim() !== "")) {
     const [, name = "", quoted, plain] = /^\s*(\w+)\s*=\s*(?:"([^"]*)"|([^"\s]+))\s*$/.exec(pair) ?? [];
@@ -126,13 +133,13 @@ function unitsText(reading: string): string {
     : `a number, optionally followed by ${names.join(", ")}`;
 }
 
-function hint(typed: string, known: readonly string[], page: string | null): string {
-  const near = nearestName(typed, known);
+function hint(input: string, known: readonly string[], page: string | null): string {
+  const near = nearestName(input, known);
   if (near !== null) return ` Did you mean ${near}?`;
   return page === null ? ` Expected one of: ${known.join(", ")}` : ` See ${page} for the full list`;
 }
 
-/** The condition as a person writes it. */
+/** Formats a condition in rule syntax. */
 export function conditionText(condition: RuleCondition): string {
   if (condition.type === "event") {
     const { event, count, withinSeconds } = condition;
@@ -144,7 +151,7 @@ export function conditionText(condition: RuleCondition): string {
   return `${reading}${of} ${sign} ${limit}${forSeconds === null ? "" : ` for ${spanOf(forSeconds)}`}`;
 }
 
-/** The shortest text that {@link readSpan} reads as these seconds. */
+/** The shortest text that {@link readSpan} parses to this duration. */
 export function spanOf(seconds: number): string {
   const [unit, size] = (
     [

@@ -11,10 +11,10 @@ import {
 import type { LabeledNode } from "./node-labels.ts";
 import { readingFault, subjectOf } from "./rule-fault.ts";
 
-/** What a report says that rules look at. */
-export interface JudgedReport {
+/** The fields of a node report that rules evaluate. */
+export interface EvaluatedReport {
   readonly checks: readonly CheckReport[];
-  /** True when `checks` are all checks of the node. */
+  /** Whether `checks` contains all of the node's checks. */
   readonly full: boolean;
   /** Checks that have not run since the agent started. */
   readonly pendingChecks: readonly string[];
@@ -24,31 +24,28 @@ interface Breach {
   readonly rule: string;
   readonly check: string;
   readonly fault: OpenFault;
-  /** By the caller's clock. */
+  /** On the caller's clock. */
   readonly since: number;
   readonly seenAt: number;
 }
 
-/** Most faults of all nodes together: a rule with a mistake may hold everywhere. */
+/** Cluster-wide limit, because a misconfigured rule can match every node. */
 const maxFaults = 2000;
-/** A value that was away for longer begins anew, and one that its check no longer brings is over. */
-const awaySeconds = 600;
+/** After a longer gap, a breach starts over. It resolves if its check no longer reports the series. */
+const staleSeconds = 600;
 
 const none: readonly OpenFault[] = [];
 
-/**
- * The faults that rules on readings find. A node is judged when it reports, so that a decision costs nothing more. A value that is
- * unknown changes nothing.
- */
+/** Evaluates reading rules once per report, so that queries are cheap. Unknown values are ignored. */
 export class ReadingFaults {
   #rules: ReadonlyMap<string, readonly AlertRule<ReadingCondition>[]> = new Map();
   /** By node, then by rule and subject. */
   readonly #breaches = new Map<string, Map<string, Breach>>();
   #count = 0;
-  /** Faults that were left out because there were too many. */
+  /** The number of faults dropped at a limit. */
   dropped = 0;
 
-  /** A breach of a limit goes on where a rule has the same name; the caller has every node judged anew. */
+  /** Breaches persist for rules that keep their name. The caller must then re-evaluate every node. */
   replaceRules(rules: readonly AlertRule<ReadingCondition>[]): void {
     this.#rules = Map.groupBy(rules, ({ condition }) => condition.reading);
     const names = new Set(rules.map(({ name }) => name));
@@ -56,7 +53,7 @@ export class ReadingFaults {
       for (const [key, { rule }] of breaches) if (!names.has(rule)) this.#drop(node, breaches, key);
   }
 
-  judge(node: LabeledNode, report: JudgedReport, now: number): void {
+  evaluate(node: LabeledNode, report: EvaluatedReport, now: number): void {
     if (this.#rules.size === 0) return;
     for (const check of report.checks)
       for (const reading of readingsNamed(check, this.#rules))
@@ -64,7 +61,7 @@ export class ReadingFaults {
           this.#compare(node, check.check, rule, reading, now);
     const breaches = this.#breaches.get(node.id);
     for (const [key, value] of breaches ?? [])
-      if (isOver(value, report, now)) this.#drop(node.id, breaches, key);
+      if (isStale(value, report, now)) this.#drop(node.id, breaches, key);
   }
 
   of(node: string, now: number): readonly OpenFault[] {
@@ -97,11 +94,11 @@ export class ReadingFaults {
       if (before !== undefined) this.#drop(node.id, breaches, key);
       return;
     }
-    if (before === undefined && !this.#hasRoom(breaches, rule.name)) {
+    if (before === undefined && !this.#hasCapacity(breaches, rule.name)) {
       this.dropped += 1;
       return;
     }
-    const since = before === undefined || now - before.seenAt > awaySeconds ? now : before.since;
+    const since = before === undefined || now - before.seenAt > staleSeconds ? now : before.since;
     const fault = { ...readingFault(rule, reading), ageSeconds: 0 };
     const ofNode = breaches ?? new Map<string, Breach>();
     ofNode.set(key, { rule: rule.name, check, fault, since, seenAt: now });
@@ -109,7 +106,7 @@ export class ReadingFaults {
     if (before === undefined) this.#count += 1;
   }
 
-  #hasRoom(breaches: ReadonlyMap<string, Breach> | undefined, name: string): boolean {
+  #hasCapacity(breaches: ReadonlyMap<string, Breach> | undefined, name: string): boolean {
     const ofRule = [...(breaches?.values() ?? [])].filter(({ rule }) => rule === name);
     return this.#count < maxFaults && ofRule.length < maxFaultsPerRule;
   }
@@ -124,13 +121,13 @@ function hasLabels(reading: Reading, labels: Readonly<Record<string, string>>): 
   return Object.entries(labels).every(([name, pattern]) => matchesGlob(pattern, reading.labels[name] ?? ""));
 }
 
-/** True when the check runs and no longer brings the value, as after a mount is gone, and when the check itself is gone. */
-function isOver(
+/** Whether the check is gone, or runs without reporting the series, as after an unmount. */
+function isStale(
   { check, seenAt }: Breach,
-  { checks, full, pendingChecks }: JudgedReport,
+  { checks, full, pendingChecks }: EvaluatedReport,
   now: number,
 ): boolean {
   const run = checks.find((each) => each.check === check);
   if (run === undefined) return full && !pendingChecks.includes(check);
-  return run.state !== "unknown" && now - seenAt > awaySeconds;
+  return run.state !== "unknown" && now - seenAt > staleSeconds;
 }

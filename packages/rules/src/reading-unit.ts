@@ -1,9 +1,9 @@
 // core: pure
 import { durationText, readChoice } from "@ringrift/protocol/internal";
 
-/** How people write the values of readings with one unit. */
+/** The input and output formats of one unit. */
 interface ReadingUnit {
-  /** What one of it is in the reading's own unit. */
+  /** Multipliers to the reading's base unit, by suffix. */
   readonly factors: Readonly<Record<string, number>>;
   readonly text: (value: number) => string;
 }
@@ -35,27 +35,27 @@ const units: Readonly<Record<string, ReadingUnit>> = {
   hertz: { factors: { Hz: 1, MHz: 1e6, GHz: 1e9 }, text: (value) => `${plain(value / 1e6)} MHz` },
 };
 
-/** The unit in the name of a reading; null for a plain number. */
+/** The unit suffix of a reading's name, or null for a plain number. */
 export function unitIn(reading: string): string | null {
   return /_(ratio|bytes|seconds|celsius|watts|hertz)(?:_per_second|_total)?$/.exec(reading)?.[1] ?? null;
 }
 
-/** What may stand behind a number that is compared with the reading. */
+/** The unit suffixes that a threshold for this reading accepts. */
 export function unitNames(reading: string): readonly string[] {
   return Object.keys(units[unitIn(reading) ?? ""]?.factors ?? {});
 }
 
-/** The number in the unit of the reading; null for a unit that it does not have. */
+/** Converts to the reading's base unit. Null if the unit does not apply. */
 export function inReadingUnit(reading: string, amount: number, unit: string): number | null {
   if (unit === "") return amount;
   // Grafana and systemd read `M` as a month.
   const name = unit === "M" ? null : readChoice(unit, unitNames(reading));
   const factor = units[unitIn(reading) ?? ""]?.factors[name ?? ""];
-  // 85 % are 0.85 and not 0.8500000000000001.
+  // 85% must be 0.85, not 0.8500000000000001.
   return factor === undefined ? null : Number((amount * factor).toPrecision(12));
 }
 
-/** A value of the reading for people: `93 %`, `12 GiB`, `5 min`; degrees, watts and plain numbers as they are. */
+/** Formats a value: `93 %`, `12 GiB`, `5 min`. Degrees, watts and plain numbers get no unit. */
 export function valueText(reading: string, value: number): string {
   return (units[unitIn(reading) ?? ""]?.text ?? plain)(value);
 }

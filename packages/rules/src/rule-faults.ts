@@ -3,12 +3,12 @@ import type { OpenFault } from "@ringrift/protocol";
 import { type AlertRules, changedFault, isEventRule, isReadingRule, noRules } from "./alert-rule.ts";
 import { EventFaults, type NodeEvent } from "./event-faults.ts";
 import type { LabeledNode } from "./node-labels.ts";
-import { type JudgedReport, ReadingFaults } from "./reading-faults.ts";
+import { type EvaluatedReport, ReadingFaults } from "./reading-faults.ts";
 import { kindOf } from "./rule-fault.ts";
 
 /**
- * What the rules of a user add to the faults of nodes, and what they change about them. They never decide whether a node takes
- * work: a limit with a mistake in it must not stop training.
+ * The faults that user rules add to nodes, and the overrides that they apply. Rules never affect a node's health
+ * state, because a wrong threshold must not stop training.
  */
 export class RuleFaults {
   #rules: AlertRules = noRules;
@@ -17,7 +17,7 @@ export class RuleFaults {
   readonly #onChange: () => void;
   #areEventsKnown = true;
 
-  /** @param onChange Hears that {@link of} or {@link changed} may answer otherwise from now on. */
+  /** @param onChange Called when the result of {@link of} or {@link changed} may change. */
   constructor(onChange: () => void = () => undefined) {
     this.#onChange = onChange;
   }
@@ -27,7 +27,7 @@ export class RuleFaults {
     return this.#rules;
   }
 
-  /** @param rules For readings, every node has to be judged anew afterwards; for events, {@link takeEvents} has to follow. */
+  /** The caller must then re-evaluate every node, and replay past events with {@link takeEvents}. */
   replaceRules(rules: AlertRules): void {
     this.#onChange();
     this.#rules = rules;
@@ -36,7 +36,7 @@ export class RuleFaults {
     this.#areEventsKnown = this.#events.rules.length === 0;
   }
 
-  /** The first event after a time, and what they are called: for these {@link takeEvents} waits. Null where no rule counts events. */
+  /** The event names and the window that {@link takeEvents} needs. Null without event rules. */
   get wantedEvents(): { readonly names: readonly string[]; readonly withinSeconds: number } | null {
     const conditions = this.#events.rules.map(({ condition }) => condition);
     if (conditions.length === 0) return null;
@@ -44,19 +44,18 @@ export class RuleFaults {
     return { names, withinSeconds: Math.max(...conditions.map(({ withinSeconds }) => withinSeconds)) };
   }
 
-  /** Takes events of the past. Alerts of event rules stay open until a call with `isComplete`. */
+  /** Counts past events. Alerts of event rules stay open until a call with `isComplete`. */
   takeEvents(events: readonly NodeEvent[], isComplete: boolean = true): void {
     this.#onChange();
     for (const event of events) this.#events.count(event);
     this.#areEventsKnown ||= isComplete;
   }
 
-  judge(node: LabeledNode, report: JudgedReport, now: number): void {
+  judge(node: LabeledNode, report: EvaluatedReport, now: number): void {
     this.#onChange();
-    this.#readings.judge(node, report, now);
+    this.#readings.evaluate(node, report, now);
   }
 
-  /** The faults of a node that rules find. */
   of(node: LabeledNode, now: number): readonly OpenFault[] {
     const events = this.#events.of(node, now);
     const readings = this.#readings.of(node.id, now);
@@ -67,7 +66,7 @@ export class RuleFaults {
     return changedFault(this.#rules, fault);
   }
 
-  /** False for a kind whose faults cannot be found yet, so that an alert of it is not over. */
+  /** False while faults of this kind cannot be evaluated yet, so that their alerts do not resolve. */
   isKnown(kind: string): boolean {
     return this.#areEventsKnown || !this.#events.rules.some((rule) => kindOf(rule) === kind);
   }
@@ -83,7 +82,7 @@ export class RuleFaults {
     this.#events.keepOnly(isKnown);
   }
 
-  /** Faults that were left out because there were too many. */
+  /** The number of faults dropped at a limit. */
   get dropped(): number {
     return this.#readings.dropped;
   }

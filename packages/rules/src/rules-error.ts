@@ -1,14 +1,11 @@
 import { RingRiftError } from "@ringrift/protocol";
 
-/** A rules file that cannot be used; it names every mistake and not only the first one. */
+/** An invalid rules file. The message lists every error, one per line. */
 export class RulesError extends RingRiftError {
-  readonly mistakes: readonly string[];
-
-  constructor(mistakes: readonly string[]) {
-    super(mistakes.join("\n"), {
+  constructor(errors: readonly string[]) {
+    super(errors.join("\n"), {
       code: "RULES_INVALID",
       nextStep: "See `ringrift manual rules` for the file format. Validate with `ringrift config check`.",
     });
-    this.mistakes = mistakes;
   }
 }

@@ -3,17 +3,17 @@ import { complete } from "./complete-receiver.test.kit.ts";
 import { RulesError } from "./rules-error.ts";
 import { parseRulesFile } from "./rules-file.ts";
 
-function mistakesIn(text: string): readonly string[] {
+function errorsIn(text: string): readonly string[] {
   try {
     parseRulesFile(text, "rules.yaml", complete);
     return [];
   } catch (error) {
-    if (error instanceof RulesError) return error.mistakes;
+    if (error instanceof RulesError) return error.message.split("\n");
     throw error;
   }
 }
 
-it("A rules file has changes of known faults and rules, both in a short and in a long form", () => {
+it("parses overrides and rules in short and long form", () => {
   const { faults, rules } = parseRulesFile(
     `faults:
   swap_low: info
@@ -49,7 +49,7 @@ rules:
   ]);
 });
 
-it("A rules file can name who gets messages, and says in which line one is wrong", () => {
+it("parses receivers, and reports an invalid one with its line", () => {
   const text = `receivers:
   slack: https://hooks.slack.com/services/1
   night: { type: pagerduty, target: "https://key@events.pagerduty.com", severity: critical, remind: 4h }
@@ -58,9 +58,7 @@ it("A rules file can name who gets messages, and says in which line one is wrong
     { name: "slack", type: "slack", target: "https://hooks.slack.com/services/1", severity: "warning" },
     { name: "night", type: "pagerduty", severity: "critical", remindSeconds: 14_400 },
   ]);
-  expect(
-    mistakesIn("receivers:\n  slack: hooks\n  ntfy: { targt: https://ntfy.sh/a, remind: 1m }\n"),
-  ).toEqual([
+  expect(errorsIn("receivers:\n  slack: hooks\n  ntfy: { targt: https://ntfy.sh/a, remind: 1m }\n")).toEqual([
     "rules.yaml:2:3: receivers.slack is invalid. Invalid URL. Give a URL.",
     expect.stringMatching(/^rules.yaml:3:11: receivers.ntfy.targt is unknown; .* Did you mean target\?$/),
     'rules.yaml:3:3: receivers.ntfy has invalid reminder interval "1m"; expected never, or a duration of at least 5m, such as 4h',
@@ -70,9 +68,9 @@ it("A rules file can name who gets messages, and says in which line one is wrong
 it.each([
   ["waitForAutomation: sometimes", "has an invalid waitForAutomation value"],
   ["waitForAutomation: true, deadline: soon", 'has invalid deadline "soon"'],
-])("A receiver with %s is refused", (fields, mistake) => {
-  expect(mistakesIn(`receivers:\n  ntfy: { target: https://ntfy.sh/a, ${fields} }\n`)).toEqual([
-    expect.stringContaining(mistake),
+])("rejects a receiver with %s", (fields, expected) => {
+  expect(errorsIn(`receivers:\n  ntfy: { target: https://ntfy.sh/a, ${fields} }\n`)).toEqual([
+    expect.stringContaining(expected),
   ]);
 });
 
@@ -80,9 +78,9 @@ it.each(["", "faults:\nrules:\n", "# nothing yet\n"])("An empty rules file has n
   expect(parseRulesFile(text, "rules.yaml", complete).rules).toEqual([]);
 });
 
-it("A mistake is named with its line, what was written and what is accepted", () => {
+it("reports each error with its line, the actual value and the expected one", () => {
   expect(
-    mistakesIn(`faults:
+    errorsIn(`faults:
   gpu_slow: critical
   swap_low: { severity: wrning, after: soon }
   no_leader: info
@@ -118,8 +116,8 @@ it.each([
     `rules:\n${Array.from({ length: 101 }, (_, index) => `  r${index}: load_average > 1\n`).join("")}`,
     "rules.yaml:102:3: rules.r100 is rule number 101; the limit is 100",
   ],
-])("A file of another form is refused: %j", (text, mistake) => {
-  expect(mistakesIn(text)[0]).toContain(mistake);
+])("rejects a malformed file: %j", (text, expected) => {
+  expect(errorsIn(text)[0]).toContain(expected);
 });
 
 it("accepts a no-break space within block text", () => {
@@ -137,7 +135,7 @@ it.each([
   ["requeueLimit: [5]", "expected an integer from 1 to 1000"],
   ["requeueReservations: yes", "expected true or false"],
 ])("rejects %s", (line, expected) => {
-  expect(mistakesIn(`${line}\n`).join()).toContain(expected);
+  expect(errorsIn(`${line}\n`).join()).toContain(expected);
 });
 
 it("reads enumerated values in any letter case", () => {

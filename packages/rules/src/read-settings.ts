@@ -1,7 +1,7 @@
 import { readSeconds, readSpan, type SafetyLimits } from "@ringrift/protocol/internal";
-import { type CapacityRules, defaultCapacityRules } from "./alert-rule.ts";
+import { type AlertRules, type CapacityRules, defaultCapacityRules } from "./alert-rule.ts";
 import { spanOf } from "./read-condition.ts";
-import { said, type YamlEntry, type YamlPlaces } from "./yaml-places.ts";
+import { describeValue, keyword, type YamlEntry, type YamlReader } from "./yaml-reader.ts";
 
 interface Setting<Value> {
   readonly expected: string;
@@ -16,6 +16,8 @@ const maxRepeats = 20;
 const maxWindowSeconds = 28 * daySeconds;
 const maxPlannedReasons = 50;
 const maxReasonLength = 200;
+/** The leader keeps a record of each job restart in memory. */
+const maxRequeueLimit = 1000;
 
 const share: Setting<number> = {
   expected: "a percentage above 0% and up to 100%",
@@ -41,6 +43,10 @@ function count(max: number): Setting<number> {
     expected: `an integer from 1 to ${max}`,
     read: ({ text }) => (/^[1-9]\d*$/.test(text ?? "") && Number(text) <= max ? Number(text) : null),
   };
+}
+
+function oneOf<const Value>(expected: string, values: readonly Value[]): Setting<Value> {
+  return { expected, read: (entry) => values.find((value) => String(value) === keyword(entry)) ?? null };
 }
 
 function duration(minSeconds: number, maxSeconds: number): Setting<number> {
@@ -78,25 +84,46 @@ function shareOrCount(name: "maxDrained" | "maxUnhealthy"): Setting<Partial<Safe
   };
 }
 
-function readSection<Section>(
-  places: YamlPlaces,
-  section: YamlEntry | undefined,
-  settings: Readonly<Record<string, Setting<Partial<Section>>>>,
+type Settings<Section> = Readonly<Record<string, Setting<Partial<Section>>>>;
+
+function readSettings<Section>(
+  yaml: YamlReader,
+  entries: readonly YamlEntry[],
+  settings: Settings<Section>,
 ): Partial<Section> {
   const values: Partial<Section> = {};
-  if (section === undefined || section.text === "") return values;
-  for (const entry of places.entries(section, Object.keys(settings))) {
+  for (const entry of entries) {
     const setting = settings[entry.key];
     const value = setting?.read(entry);
     if (value) Object.assign(values, value);
-    else places.mistake(entry, `${said(entry)}; expected ${setting?.expected}`);
+    else yaml.error(entry, `${describeValue(entry)}; expected ${setting?.expected}`);
   }
   return values;
 }
 
-/** Reads the `limits` section of a rules file. */
-export function readLimits(places: YamlPlaces, section: YamlEntry | undefined): Partial<SafetyLimits> {
-  return readSection<SafetyLimits>(places, section, {
+function readSection<Section>(
+  yaml: YamlReader,
+  section: YamlEntry | undefined,
+  settings: Settings<Section>,
+): Partial<Section> {
+  return readSettings(yaml, yaml.section(section, Object.keys(settings)), settings);
+}
+
+const requeueSettings: Settings<AlertRules> = {
+  requeue: field("requeue", oneOf("off, advise or act", ["off", "advise", "act"])),
+  requeueLimit: field("requeueLimit", count(maxRequeueLimit)),
+  requeueReservations: field("requeueReservations", oneOf("true or false", [true, false])),
+};
+export const requeueKeys: readonly string[] = Object.keys(requeueSettings);
+
+/** Reads the top-level settings for automatic job restarts. */
+export function readRequeue(yaml: YamlReader, sections: ReadonlyMap<string, YamlEntry>): Partial<AlertRules> {
+  const entries = requeueKeys.flatMap((key) => sections.get(key) ?? []);
+  return readSettings(yaml, entries, requeueSettings);
+}
+
+export function readLimits(yaml: YamlReader, section: YamlEntry | undefined): Partial<SafetyLimits> {
+  return readSection<SafetyLimits>(yaml, section, {
     maxDrained: shareOrCount("maxDrained"),
     maxUnhealthy: shareOrCount("maxUnhealthy"),
     maxDrainsPerHour: field("maxDrainsPerHour", count(100)),
@@ -108,11 +135,10 @@ export function readLimits(places: YamlPlaces, section: YamlEntry | undefined): 
   });
 }
 
-/** Reads the `capacity` section of a rules file. */
-export function readCapacity(places: YamlPlaces, section: YamlEntry | undefined): CapacityRules {
+export function readCapacity(yaml: YamlReader, section: YamlEntry | undefined): CapacityRules {
   const settings = {
     criticalShare: field("criticalShare", share),
     plannedReasons: field("plannedReasons", reasons),
   };
-  return { ...defaultCapacityRules, ...readSection<CapacityRules>(places, section, settings) };
+  return { ...defaultCapacityRules, ...readSection<CapacityRules>(yaml, section, settings) };
 }
