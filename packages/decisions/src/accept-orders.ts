@@ -2,10 +2,10 @@
 import { RingRiftError } from "@ringrift/protocol";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
-/** Most nodes that may have an open order to accept their parts. */
+/** The maximum number of nodes with a pending baseline update. */
 const maxAccepts = 64;
 
-/** The node is to take the parts that it sees as right; `accepted` closes the order. */
+/** Orders a node to set its current hardware as its baseline. `accepted` completes the order. */
 export interface AcceptProposal {
   readonly type: "accept" | "accepted";
   readonly node: string;
@@ -18,7 +18,7 @@ export function applyAccept(
   { type, node, order }: AcceptProposal,
 ): StoredDecisions {
   const { [node]: open, ...others } = decisions.accepts ?? {};
-  // A newer order of the same node stays open.
+  // A newer order for the same node stays pending.
   if (type === "accepted") return open === order ? { ...decisions, accepts: others } : decisions;
   if (Object.keys(others).length >= maxAccepts)
     throw new RingRiftError(`The limit of ${maxAccepts} pending baseline updates has been reached.`, {

@@ -3,13 +3,12 @@ import { type Acknowledgement, type Alert, RingRiftError } from "@ringrift/proto
 import { z } from "zod";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
-/** Most alerts that may be acknowledged at once. */
 export const maxAcknowledged = 300;
 
 export type AcknowledgeProposal =
   | {
       readonly type: "acknowledge";
-      /** Ids of alerts. */
+      /** Alert IDs. */
       readonly alerts: readonly string[];
       /** @internal Further alerts, by the ID of their incident. They count as acknowledged only while they belong to it. */
       readonly members?: Readonly<Record<string, readonly string[]>> | undefined;
@@ -25,8 +24,8 @@ export interface StoredAcknowledgement extends Acknowledgement {
 }
 
 /**
- * Who, why, when, the ids with a space between them, and optionally their incident. It is short, since 300 must fit.
- * A newer version may add fields.
+ * Operator, reason, time, space-separated alert IDs, and optionally their incident. The format is compact because
+ * 300 must fit. A newer version may add fields.
  */
 const recordSchema = z.tuple([z.string(), z.string(), z.number(), z.string()], z.unknown());
 
@@ -75,7 +74,7 @@ export function applyAcknowledgement(
   return { ...others, acks: [...acks, ...records] };
 }
 
-/** Keeps what this version does not understand. */
+/** Preserves records that this version cannot parse. */
 export function withoutAcknowledgements(
   decisions: StoredDecisions,
   ids: ReadonlySet<string>,
@@ -84,13 +83,13 @@ export function withoutAcknowledgements(
     const record = readRecord(item);
     if (record === null) return [item];
     const [by, reason, at, text, ...rest] = record;
-    const left = text.split(" ").filter((id) => !ids.has(id));
-    return left.length === 0 ? [] : [[by, reason, at, left.join(" "), ...rest]];
+    const remaining = text.split(" ").filter((id) => !ids.has(id));
+    return remaining.length === 0 ? [] : [[by, reason, at, remaining.join(" "), ...rest]];
   });
   return { ...decisions, acks };
 }
 
-/** The acknowledged alerts, by id. */
+/** By alert ID. */
 export function readAcknowledgements({
   acks = [],
 }: StoredDecisions): ReadonlyMap<string, StoredAcknowledgement> {

@@ -32,7 +32,7 @@ export function withoutExpiredPause<Decisions extends { readonly pause?: Automat
   return pause === undefined || nowSeconds < pauseEnd(pause) ? decisions : { ...decisions, pause: undefined };
 }
 
-/** A second pause replaces the first only if it ends later, so that nobody shortens another person's pause. */
+/** A second pause replaces the first only if it expires later, so that no operator shortens another's pause. */
 export function applyPause(decisions: StoredDecisions, proposal: PauseProposal): StoredDecisions {
   const { pause, ...resumed } = decisions;
   if (proposal.type === "resume") return pause === undefined ? decisions : resumed;

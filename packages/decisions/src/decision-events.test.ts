@@ -11,7 +11,7 @@ const by = { by: "anna", reason: "on my way" };
 const decided = (before: string, ...proposals: Proposal[]): string =>
   proposals.reduce((value, proposal) => applyProposal(value, proposalText(proposal)), before);
 
-it("tells of each new acknowledgement and silence once", () => {
+it("emits one event for each new acknowledgement and silence", () => {
   const first = decided("", { type: "acknowledge", alerts: ["aaaaaaaaaa"], ...by, at: 10 });
   const second = decided(
     first,
@@ -41,7 +41,7 @@ it("tells of each new acknowledgement and silence once", () => {
   expect(decisionEvents(second, first, alerts)).toEqual([]);
 });
 
-it("tells that parts are accepted once the node has followed the order", () => {
+it("emits an event once the node has applied its baseline update", () => {
   const order = { type: "accept", node: "gpu-1", order: "a" } as const;
   const ordered = decided("", order, { ...order, node: "gpu-2" });
   expect(decisionEvents("", ordered, [])).toEqual([]);

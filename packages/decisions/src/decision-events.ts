@@ -5,10 +5,9 @@ import type { AlertRow, EventOccurrence } from "@ringrift/protocol";
 import { type OperatorDecisions, readDecisions } from "./value.ts";
 
 /**
- * The events of what operators decided between two agreed values. The first value that a program
- * gets makes no event.
+ * The events for the operator decisions between two replicated states. A process's initial state produces none.
  *
- * @param alerts Where the summaries of the acknowledged alerts come from.
+ * @param alerts Provides the summaries of acknowledged alerts.
  * @param nowSeconds A silence that starts later is described as scheduled.
  * @throws RingRiftError `DECISIONS_UNREADABLE`
  */
@@ -19,20 +18,22 @@ export function decisionEvents(
   nowSeconds: number = Number.POSITIVE_INFINITY,
 ): readonly EventOccurrence[] {
   if (before === after) return [];
-  const [old, now] = [readDecisions(before), readDecisions(after)];
-  const acknowledged = [...now.acknowledged].flatMap(([alertId, { by, reason, at }]): EventOccurrence[] => {
-    const alert = alerts.find(({ id }) => id === alertId);
-    if (alert === undefined || old.acknowledged.get(alertId)?.at === at) return [];
-    const { node, summary } = alert;
-    return [
-      {
-        name: "ALERT_ACKNOWLEDGED",
-        data: { alertId, ...(node === null ? {} : { nodeId: node }), summary, by, reason },
-      },
-    ];
-  });
-  const silencedBefore = new Set(old.silences.map(({ id }) => id));
-  const silenced = now.silences
+  const [previous, current] = [readDecisions(before), readDecisions(after)];
+  const acknowledged = [...current.acknowledged].flatMap(
+    ([alertId, { by, reason, at }]): EventOccurrence[] => {
+      const alert = alerts.find(({ id }) => id === alertId);
+      if (alert === undefined || previous.acknowledged.get(alertId)?.at === at) return [];
+      const { node, summary } = alert;
+      return [
+        {
+          name: "ALERT_ACKNOWLEDGED",
+          data: { alertId, ...(node === null ? {} : { nodeId: node }), summary, by, reason },
+        },
+      ];
+    },
+  );
+  const silencedBefore = new Set(previous.silences.map(({ id }) => id));
+  const silenced = current.silences
     .filter(({ id }) => !silencedBefore.has(id))
     .map((silence): EventOccurrence => {
       const { id, node, by, reason, until } = silence;
@@ -49,9 +50,9 @@ export function decisionEvents(
         },
       };
     });
-  // An order is closed once its node has followed it; an agent that is away may do so much later.
-  const accepted = [...old.accepts.keys()]
-    .filter((node) => !now.accepts.has(node))
+  // An order completes when its node has applied it, which can be much later if the agent is unreachable.
+  const accepted = [...previous.accepts.keys()]
+    .filter((node) => !current.accepts.has(node))
     .map(
       (nodeId): EventOccurrence => ({
         name: "NODE_PARTS_ACCEPTED",

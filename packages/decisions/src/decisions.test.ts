@@ -2,10 +2,10 @@ import { RingRiftError } from "@ringrift/protocol";
 import { maxAgreedLength } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { maxAcknowledged } from "./acknowledgements.ts";
+import { cleanupProposal } from "./cleanup.ts";
 import { applyProposal, type Proposal, proposalText } from "./proposal.ts";
 import { maxSilences } from "./silences.ts";
-import { cleanupProposal } from "./tidying.ts";
-import { acknowledgements, readDecisions, silences } from "./value.ts";
+import { acknowledgements, readDecisions } from "./value.ts";
 
 const now = 1_800_000_000;
 const ids = Array.from({ length: maxAcknowledged + 1 }, (_, index) => index.toString(16).padStart(10, "0"));
@@ -42,8 +42,10 @@ const codeOf = (act: () => unknown): string | null => {
   }
 };
 
+const silences = (value: string) => readDecisions(value).silences;
+
 describe("an acknowledgement", () => {
-  it("says who takes care of several alerts and why, until it is taken back", () => {
+  it("records the operator and reason for several alerts until it is removed", () => {
     const value = applied("", acknowledge([first, second]), acknowledge([third], "ordered a new one", "ben"));
     expect([...acknowledgements(value)]).toEqual([
       [first, { by: "anna", reason: "replacing the power supply", at: now }],
@@ -54,7 +56,7 @@ describe("an acknowledgement", () => {
     expect([...acknowledgements(less).keys()]).toEqual([second]);
   });
 
-  it("changes nothing when it is so already, and is replaced by a newer one", () => {
+  it("is idempotent, and is replaced by a newer one", () => {
     const value = applied("", acknowledge([first]));
     expect(applied(value, acknowledge([first]))).toBe(value);
     const renewed = applied(value, { ...acknowledge([first]), at: now + 9 } as Proposal);
@@ -64,7 +66,7 @@ describe("an acknowledgement", () => {
     expect([...newer]).toEqual([[first, { by: "ben", reason: "", at: now }]]);
   });
 
-  it("is refused for more than 300 alerts", () => {
+  it("is rejected for more than 300 alerts", () => {
     const value = applied("", acknowledge(ids.slice(0, 300)));
     expect(codeOf(() => applied(value, acknowledge(ids.slice(300))))).toBe("TOO_MANY_ACKNOWLEDGED");
     expect(acknowledgements(applied(value, acknowledge(ids.slice(299, 300), "", "ben"))).size).toBe(300);
@@ -72,7 +74,7 @@ describe("an acknowledgement", () => {
 });
 
 describe("a silence", () => {
-  it("holds what it hides, who wants it and until when", () => {
+  it("stores its matchers, operator and expiry", () => {
     const value = applied(
       "",
       silence({ node: "gpu-0*", label: "rack=r12" }),
@@ -99,17 +101,17 @@ describe("a silence", () => {
     ["every node", { node: "*" }],
     ["every node behind another", { node: "gpu-1,*" }],
     ["every node, said three times", { node: "**", kind: "*", label: "rack=*" }],
-  ])("is refused when it names %s", (_name, fields) => {
+  ])("is rejected when it matches %s", (_name, fields) => {
     expect(codeOf(() => applied("", silence(fields)))).toBe("SILENCE_FITS_ALL");
   });
 
-  it("names several nodes, also in the form that 0.4.0 stored", () => {
+  it("lists several nodes, including in the format of 0.4.0", () => {
     const value = applied("", silence({ node: "gpu-1,gpu-2" }));
     expect(silences(value)[0]?.node).toBe("gpu-1,gpu-2");
     expect(silences(value.replace("gpu-2", "gpu-2,*"))[0]?.node).toBe("gpu-1,gpu-2");
   });
 
-  it("may name every node with a kind of fault, for 30 days and not longer", () => {
+  it("may match a fault kind on all nodes, for at most 30 days", () => {
     const wide = { node: "*", kind: "gpu_lost" };
     expect(silences(applied("", silence({ ...wide, until: now + 30 * 86_400 })))).toHaveLength(1);
     expect(codeOf(() => applied("", silence({ ...wide, until: now + 30 * 86_400 + 1 })))).toBe(
@@ -119,7 +121,7 @@ describe("a silence", () => {
   });
 });
 
-describe("the value that the servers agree on", () => {
+describe("the replicated state", () => {
   /** As after a bad week: each alert acknowledged for itself, and 100 silences. */
   function busy(): string {
     let value = "";
@@ -132,14 +134,14 @@ describe("the value that the servers agree on", () => {
     return value;
   }
 
-  it("has room for 300 acknowledgements and 100 silences, made one by one", () => {
+  it("holds 300 acknowledgements and 100 silences, added one by one", () => {
     const value = busy();
     expect(acknowledgements(value).size).toBe(300);
     expect(silences(value)).toHaveLength(100);
     expect(codeOf(() => applied(value, silence({ id: "more", node: "gpu-1" })))).toBe("TOO_MANY_SILENCES");
   });
 
-  it("refuses what does not fit and says what to do, but still gets shorter", () => {
+  it("rejects an oversized change with a next step, but can still shrink", () => {
     let value = busy();
     const retire = (): void => {
       for (let index = 0; index < 100; index += 1)
@@ -151,7 +153,7 @@ describe("the value that the servers agree on", () => {
     expect(silences(applied(value, { type: "end_silence", id: "s3" }))).toHaveLength(99);
   });
 
-  it("is tidied by the leader: of alerts that are gone, and silences that have ended", () => {
+  it("is cleaned of obsolete acknowledgements and expired silences by the leader", () => {
     const value = applied("", acknowledge([first, second]), silence({ node: "a" }));
     const listed = [{ id: first }, { id: second }];
     expect(cleanupProposal(value, listed, now + 3599)).toBeNull();
@@ -162,7 +164,7 @@ describe("the value that the servers agree on", () => {
     expect(silences(tidy)).toEqual([]);
   });
 
-  it("keeps what an older or newer version said", () => {
+  it("preserves the data of older and newer versions", () => {
     const future = {
       retired: {},
       mutes: 1,

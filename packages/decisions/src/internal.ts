@@ -2,11 +2,11 @@
 
 export { type AcknowledgeProposal, acknowledgementOf } from "./acknowledgements.ts";
 export { pauseEnd, withoutExpiredPause } from "./automation.ts";
+export { cleanupProposal } from "./cleanup.ts";
 export { decisionEvents } from "./decision-events.ts";
 export { missingProposals } from "./missing-proposals.ts";
 export { operatorSchema, reasonSchema } from "./operator-text.ts";
 export { applyProposal, type Proposal, proposalText } from "./proposal.ts";
 export { assertAddable } from "./receivers.ts";
 export type { Retirement } from "./retirements.ts";
-export { cleanupProposal } from "./tidying.ts";
 export { acknowledgements, type OperatorDecisions, readDecisions, receivers } from "./value.ts";

@@ -19,15 +19,15 @@ const own = decided(
   { type: "accept", node: "gpu-4", order: "one" },
 );
 
-it("A cluster that began empty gets all that the lone server had", () => {
+it("an empty cluster receives all decisions of the standalone server", () => {
   expect(readDecisions(missingProposals(own, "").reduce(applyProposal, ""))).toEqual(readDecisions(own));
 });
 
-it("A cluster that has it all gets nothing", () => {
+it("an up-to-date cluster receives nothing", () => {
   expect(missingProposals(own, own)).toEqual([]);
 });
 
-it("What operators decided in the meantime stays", () => {
+it("newer operator decisions are preserved", () => {
   const agreed = decided(receiver("ops", "https://127.0.0.1/new"), {
     type: "retire",
     node: "gpu-3",
@@ -39,7 +39,7 @@ it("What operators decided in the meantime stays", () => {
   expect([...retired.keys()]).toEqual(["gpu-3", "gpu-9"]);
 });
 
-it("An acknowledgement or an order of the meantime is not replaced", () => {
+it("a newer acknowledgement or baseline update is not replaced", () => {
   const agreed = decided(
     { type: "acknowledge", alerts: ["aaaaaaaaaa"], by: "cy", reason: "", at: 30 },
     { type: "accept", node: "gpu-4", order: "two" },

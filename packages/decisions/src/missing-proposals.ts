@@ -5,8 +5,7 @@ import { missingRevocations } from "./revocations.ts";
 import { type OperatorDecisions, readDecisions } from "./value.ts";
 
 /**
- * The proposals that add the decisions of `own` to `agreed`. Where both have one of a name, the
- * agreed one is the newer.
+ * The proposals that merge the decisions of `own` into `agreed`. On a conflict, `agreed` wins because it is newer.
  *
  * @throws RingRiftError `DECISIONS_UNREADABLE`
  */
@@ -14,7 +13,7 @@ export function missingProposals(own: string, agreed: string): readonly string[]
   const [from, to] = [readDecisions(own), readDecisions(agreed)];
   const proposals: Proposal[] = [
     ...(from.pause && !to.pause ? [{ type: "pause" as const, ...from.pause }] : []),
-    // Early, so that no receiver gets what is silenced or acknowledged.
+    // Silences come early, so that no receiver is notified of a silenced or acknowledged alert.
     ...from.silences
       .filter(({ id }) => !to.silences.some((other) => other.id === id))
       .map((silence) => ({ type: "silence" as const, ...silence })),

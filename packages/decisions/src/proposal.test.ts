@@ -10,12 +10,12 @@ const applied = (value: string, ...proposals: readonly Proposal[]): string =>
 const withCode = (code: string, message = /./) =>
   expect.objectContaining({ code, message: expect.stringMatching(message) });
 
-describe("what operators decide", () => {
-  it("begins with no node retired", () => {
+describe("operator decisions", () => {
+  it("start with no retired nodes", () => {
     expect([...readDecisions("").retired]).toEqual([]);
   });
 
-  it("holds who was retired, why and when, until it is taken back", () => {
+  it("record the node, reason and time of a retirement until it is reverted", () => {
     const value = applied("", retire("gpu-1", "sent back", 7), retire("gpu-2"));
     expect(Object.fromEntries(readDecisions(value).retired)).toEqual({
       "gpu-1": { reason: "sent back", at: 7 },
@@ -24,7 +24,7 @@ describe("what operators decide", () => {
     expect([...readDecisions(applied(value, unretire("gpu-1"))).retired.keys()]).toEqual(["gpu-2"]);
   });
 
-  it("stays the same, to the letter, when it is so already", () => {
+  it("are byte-identical after a repeated proposal", () => {
     const value = applied("", retire("gpu-1", "sent back"));
     expect(applied(value, retire("gpu-1", "sent back", 999))).toBe(value);
     expect(applied(value, retire("gpu-1"))).toBe(value);
@@ -32,19 +32,19 @@ describe("what operators decide", () => {
     expect(applied("", unretire("gpu-2"))).toBe("");
   });
 
-  it("keeps the first reason, and says it to who gives another", () => {
+  it("keep the first reason, and report it on a conflict", () => {
     const value = applied("", retire("gpu-1", "sent back"));
     expect(() => applied(value, retire("gpu-1", "burnt"))).toThrow(
       withCode("ALREADY_RETIRED", /"sent back"/),
     );
   });
 
-  it("keeps what a newer version has put in", () => {
+  it("preserve fields from a newer version", () => {
     const value = JSON.stringify({ silences: [1], retired: { a: { reason: "", at: 1, by: "eve" } } });
     expect(JSON.parse(applied(value, retire("b"), unretire("b")))).toEqual(JSON.parse(value));
   });
 
-  it("holds at most 256 nodes", () => {
+  it("hold at most 256 retired nodes", () => {
     const nodes = Array.from({ length: maxRetired }, (_, index) => retire(`gpu-${index}`));
     const full = applied("", ...nodes);
     expect(() => applied(full, retire("one-more"))).toThrow(withCode("TOO_MANY_RETIRED", /one-more/));
@@ -59,7 +59,7 @@ describe("what operators decide", () => {
     ["a reason of two lines", proposalText(retire("a", "one\ntwo"))],
     ["a reason too long", proposalText(retire("a", "x".repeat(201)))],
     ["more than it should say", '{"type":"unretire","node":"a","force":true}'],
-  ])("refuses %s", (_, proposal) => {
+  ])("reject %s", (_, proposal) => {
     expect(() => applyProposal("", proposal)).toThrow(withCode("PROPOSAL_INVALID"));
   });
 
@@ -72,11 +72,11 @@ describe("what operators decide", () => {
   );
 });
 
-describe("orders to accept parts", () => {
+describe("baseline updates", () => {
   const accept = (type: "accept" | "accepted", node: string, order: string): string =>
     proposalText({ type, node, order });
 
-  it("are open until the node has carried out the newest one, and leave retired nodes as they are", () => {
+  it("are pending until the node has applied the latest one, and do not affect retired nodes", () => {
     const retired = applyProposal("", proposalText({ type: "retire", node: "gpu-9", reason: "", at: 7 }));
     const first = applyProposal(retired, accept("accept", "gpu-1", "a"));
     const second = applyProposal(first, accept("accept", "gpu-1", "b"));
@@ -87,7 +87,7 @@ describe("orders to accept parts", () => {
     expect([...readDecisions(closed).retired.keys()]).toEqual(["gpu-9"]);
   });
 
-  it("are refused past 64 open ones", () => {
+  it("are rejected beyond 64 pending ones", () => {
     let value = "";
     for (let node = 1; node <= 64; node += 1)
       value = applyProposal(value, accept("accept", `gpu-${node}`, "a"));

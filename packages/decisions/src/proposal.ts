@@ -12,6 +12,7 @@ import { z } from "zod";
 import { type AcceptProposal, applyAccept } from "./accept-orders.ts";
 import { type AcknowledgeProposal, applyAcknowledgement, maxAcknowledged } from "./acknowledgements.ts";
 import { applyPause, applyRepair, type PauseProposal, type RepairProposal } from "./automation.ts";
+import { applyCleanup, type CleanupProposal } from "./cleanup.ts";
 import { operatorSchema, reasonSchema } from "./operator-text.ts";
 import { applyReceiver, type ReceiverProposal } from "./receivers.ts";
 import { applyRequeue, type RequeueProposal } from "./requeues.ts";
@@ -19,10 +20,8 @@ import { applyRetirement, type RetireProposal } from "./retirements.ts";
 import { applyRevocation, type RevocationProposal, revocationProposals } from "./revocations.ts";
 import { applySilence, type SilenceProposal } from "./silences.ts";
 import { firstIssue, readStored, type StoredDecisions, writeStored } from "./stored-decisions.ts";
-import { applyTidy, type TidyProposal } from "./tidying.ts";
 import { applyToken, type TokenProposal, tokenProposalSchemas } from "./tokens.ts";
 
-/** What an operator may propose. */
 export type Proposal =
   | RetireProposal
   | RevocationProposal
@@ -35,9 +34,9 @@ export type Proposal =
   | PauseProposal
   | RepairProposal
   | RequeueProposal
-  | TidyProposal;
+  | CleanupProposal;
 
-// JSON and zod both treat `__proto__` as no ordinary key.
+// JSON and zod both treat `__proto__` as a special key.
 const node = z
   .string()
   .regex(
@@ -48,11 +47,11 @@ const at = z.number().min(0);
 const alert = z.string().regex(/^[a-z0-9]{10}$/, "invalid alert ID: expected 10 lowercase letters or digits");
 const alerts = z.array(alert).max(maxAcknowledged);
 const silence = z.string().regex(/^[a-z0-9]{1,10}$/, "invalid silence ID");
-const patternOf = (most: number) =>
+const patternOf = (maxLength: number) =>
   z
     .string()
     .min(1)
-    .max(most, `longer than ${most} characters`)
+    .max(maxLength, `longer than ${maxLength} characters`)
     .regex(/^\P{Cc}+$/u, "contains a control character")
     .optional();
 const pattern = patternOf(130);
@@ -106,28 +105,26 @@ const proposalSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("tidy"), alerts, at }),
 ]);
 
-/** The proposal as the servers hand it on. */
+/** Serializes a proposal for forwarding between servers. */
 export function proposalText(proposal: Proposal): string {
   return JSON.stringify(proposal);
 }
 
 /**
- * The value that follows from a proposal; the same one when nothing changes. It keeps fields that
- * it does not know. Pure.
+ * Returns the state after a proposal, or the same string if nothing changes. Unknown fields are preserved.
  *
- * @throws RingRiftError `DECISIONS_UNREADABLE`, `PROPOSAL_INVALID`, `DECISIONS_FULL`, and those of
- *   each proposal. The value stays as it was.
+ * @throws RingRiftError `DECISIONS_UNREADABLE`, `PROPOSAL_INVALID`, `DECISIONS_FULL`, or the proposal's own errors
  */
 export function applyProposal(value: string, proposal: string): string {
   const before = readStored(value);
   const change = readProposal(proposal);
-  const after = decide(before, change);
+  const after = dispatch(before, change);
   const finishesRestart = change.type === "requeue" && change.intent.stage !== "planned";
   const isUrgent = finishesRestart || after.revoked !== before.revoked || after.pause !== before.pause;
   return after === before ? value : writeStored(after, value, isUrgent);
 }
 
-function decide(decisions: StoredDecisions, proposal: Proposal): StoredDecisions {
+function dispatch(decisions: StoredDecisions, proposal: Proposal): StoredDecisions {
   switch (proposal.type) {
     case "retire":
     case "unretire":
@@ -167,7 +164,7 @@ function decide(decisions: StoredDecisions, proposal: Proposal): StoredDecisions
     case "end_requeue":
       return applyRequeue(decisions, proposal);
     case "tidy":
-      return applyTidy(decisions, proposal);
+      return applyCleanup(decisions, proposal);
   }
 }
 

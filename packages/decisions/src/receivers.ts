@@ -5,14 +5,14 @@ import { type ReceiverSettings, RingRiftError } from "@ringrift/protocol";
 import { receiverSettingsSchema } from "@ringrift/protocol/internal";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
-/** Most receivers of messages; each takes up to 600 characters of what the servers agree on. */
+/** Each receiver takes up to 600 characters of the replicated state. */
 const maxReceivers = 20;
 
 export type ReceiverProposal =
   | { readonly type: "add_receiver" | "set_receiver"; readonly receiver: ReceiverSettings }
   | { readonly type: "remove_receiver"; readonly name: string };
 
-/** Those who get messages about alerts, but for what only newer versions understand. */
+/** Skips receivers that only a newer version can parse. */
 export function readReceivers({ receivers = [] }: StoredDecisions): readonly ReceiverSettings[] {
   return receivers.flatMap((item) => receiverSettingsSchema.safeParse(item).data ?? []);
 }
@@ -52,7 +52,7 @@ export function applyReceiver(decisions: StoredDecisions, proposal: ReceiverProp
   return { ...decisions, receivers: [...others, proposal.receiver] };
 }
 
-/** Also of one that only newer versions understand. */
+/** Also works for a receiver that only a newer version can parse. */
 function nameOf(item: unknown): unknown {
   return typeof item === "object" && item !== null && "name" in item ? item.name : null;
 }

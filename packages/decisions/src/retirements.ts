@@ -2,14 +2,12 @@
 import { RingRiftError } from "@ringrift/protocol";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
-/** Most nodes that may be retired at once. */
 export const maxRetired = 256;
 
-/** Why and since when a node is retired. */
 export interface Retirement {
   /** One line of at most 200 characters; empty when none was given. */
   readonly reason: string;
-  /** Seconds since 1970. */
+  /** A Unix timestamp. */
   readonly at: number;
 }
 

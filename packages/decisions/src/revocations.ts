@@ -19,7 +19,7 @@ export const revocationProposals = [
     /** `sources` lists everything that is still trusted, so entries of other sources may be dropped. */
     mayPrune: z.boolean(),
   }),
-  /** Ends the block of the revocation made at `at`. */
+  /** Lifts the block of the revocation made at `at`. */
   z.strictObject({ type: z.literal("readmit"), ...fields }),
   z.strictObject({ type: z.literal("unrevoke"), node }),
 ] as const;
@@ -70,7 +70,7 @@ export function applyRevocation(decisions: StoredDecisions, proposal: Revocation
   });
 }
 
-/** The proposals that add the newer revocations of `own` to `agreed`. */
+/** The proposals that merge the newer revocations of `own` into `agreed`. */
 export function missingRevocations(own: Revocations, agreed: Revocations): RevocationProposal[] {
   return [...own].flatMap(([node, { at, sources, credential, isBlocked }]): RevocationProposal[] => {
     if (at <= (agreed.get(node)?.at ?? 0)) return [];

@@ -5,7 +5,6 @@ import { RingRiftError, type Silence } from "@ringrift/protocol";
 import { z } from "zod";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
-/** Most silences at once, and the longest time of one. */
 export const maxSilences = 100;
 const maxSilenceSeconds: number = 30 * 86_400;
 
@@ -13,8 +12,8 @@ export type SilenceProposal =
   ({ readonly type: "silence" } & Silence) | { readonly type: "end_silence"; readonly id: string };
 
 /**
- * The fields of {@link Silence} in their order, with an empty text for a missing one. They are
- * short, since 100 silences must fit. A newer version may add fields.
+ * The fields of {@link Silence} in order, with an empty string for a missing one. The format is compact because 100
+ * silences must fit. A newer version may add fields.
  */
 const text = z.string();
 const recordSchema = z.tuple([text, text, text, text, text, text, z.number(), z.number()], z.unknown());
@@ -22,20 +21,15 @@ const recordSchema = z.tuple([text, text, text, text, text, text, z.number(), z.
 /** Versions up to 0.4.0 stored this after a list of several nodes. */
 const listEnd = ",*";
 
-/** The silences, with those that have ended and are not removed yet. */
+/** Includes expired silences that have not been removed yet. */
 export function readSilences({ silences = [] }: StoredDecisions): readonly Silence[] {
   return silences.flatMap((item) => readRecord(item) ?? []);
 }
 
-/**
- * Refuses a silence that hides everything, or that lasts too long.
- *
- * @throws RingRiftError `SILENCE_FITS_ALL`, `SILENCE_TOO_LONG`
- */
-function checkSilence({ node = "", kind = "", label = "", at, until }: Omit<Silence, "id">): void {
-  const fitsAll = (part: string): boolean => /^\**$/.test(part);
-  const fitsAllNodes = node === "" || silencedNodes(node).some(fitsAll);
-  if (fitsAllNodes && fitsAll(kind) && fitsAll(label.slice(label.indexOf("=") + 1)))
+function validateSilence({ node = "", kind = "", label = "", at, until }: Omit<Silence, "id">): void {
+  const matchesAll = (part: string): boolean => /^\**$/.test(part);
+  const matchesAllNodes = node === "" || silencedNodes(node).some(matchesAll);
+  if (matchesAllNodes && matchesAll(kind) && matchesAll(label.slice(label.indexOf("=") + 1)))
     throw new RingRiftError("This silence would mute every alert in the cluster.", {
       code: "SILENCE_FITS_ALL",
       nextStep: "Specify a node, fault kind or label, such as gpu-03, gpu_lost or rack=r12.",
@@ -54,7 +48,7 @@ export function applySilence(decisions: StoredDecisions, proposal: SilencePropos
   const { id } = proposal;
   const others = withoutSilences(decisions, (silence) => silence.id === id);
   if (proposal.type === "end_silence") return others;
-  checkSilence(proposal);
+  validateSilence(proposal);
   const { silences: kept = [] } = others;
   if (kept.length >= maxSilences)
     throw new RingRiftError(`The limit of ${kept.length} silences has been reached.`, {
@@ -66,17 +60,17 @@ export function applySilence(decisions: StoredDecisions, proposal: SilencePropos
   return { ...decisions, silences: [...kept, record] };
 }
 
-/** Keeps what this version does not understand. */
+/** Preserves records that this version cannot parse. */
 export function withoutSilences(
   decisions: StoredDecisions,
-  isOver: (silence: Silence) => boolean,
+  shouldRemove: (silence: Silence) => boolean,
 ): StoredDecisions {
   const before = decisions.silences ?? [];
-  const left = before.filter((item) => {
+  const remaining = before.filter((item) => {
     const silence = readRecord(item);
-    return silence === null || !isOver(silence);
+    return silence === null || !shouldRemove(silence);
   });
-  return left.length === before.length ? decisions : { ...decisions, silences: left };
+  return remaining.length === before.length ? decisions : { ...decisions, silences: remaining };
 }
 
 function readRecord(item: unknown): Silence | null {

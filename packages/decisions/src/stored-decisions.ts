@@ -10,7 +10,7 @@ import {
 } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
-// Reads more than it writes: a newer server may store further fields. Unknown fields stay.
+// A newer server may store additional fields, so unknown fields are preserved.
 const decisionsSchema = z.looseObject({
   retired: z
     .record(z.string(), z.looseObject({ reason: z.string(), at: z.number(), r: z.int().optional() }))
@@ -27,7 +27,7 @@ const decisionsSchema = z.looseObject({
   silences: z.array(z.unknown()).optional(),
   receivers: z.array(z.unknown()).optional(),
 });
-/** What operators decided, as the servers store it: short, and with what only newer versions know. */
+/** Operator decisions in their compact stored form, including fields of newer versions. */
 export interface StoredDecisions extends Shape<typeof decisionsSchema> {}
 
 /** @throws RingRiftError `DECISIONS_UNREADABLE` */
@@ -47,7 +47,7 @@ const reserves = { acks: 4000, silences: 3000, receivers: 3000 } as const;
 const urgentHeadroom = 1000;
 
 /**
- * The decisions as text. A value that is full can still get shorter.
+ * Serializes the decisions. A change that shrinks a full state is always accepted.
  *
  * @param isUrgent The change may use `urgentHeadroom` and all unused reserves.
  * @throws RingRiftError `DECISIONS_FULL`
@@ -55,14 +55,16 @@ const urgentHeadroom = 1000;
 export function writeStored(decisions: StoredDecisions, before: string, isUrgent = false): string {
   // An older version may already have filled the reserves.
   const allowed = Math.max(maxAgreedLength, before.length + unusedReserves(readStored(before)));
-  const room = isUrgent ? maxAgreedLength : Math.min(maxAgreedLength, allowed - unusedReserves(decisions));
+  const available = isUrgent
+    ? maxAgreedLength
+    : Math.min(maxAgreedLength, allowed - unusedReserves(decisions));
   const plain = JSON.stringify(decisions);
-  if (plain.length <= room) return plain;
+  if (plain.length <= available) return plain;
   const compact = JSON.stringify(withSharedReasons(decisions));
-  if (compact.length <= room) return compact;
+  if (compact.length <= available) return compact;
   if (plain.length < before.length) return plain;
   throw new RingRiftError(
-    `The replicated state is full: this change needs ${compact.length - room} more characters, and the limit is ${maxAgreedLength}, including the space reserved for acknowledgements, silences and receivers.`,
+    `The replicated state is full: this change needs ${compact.length - available} more characters, and the limit is ${maxAgreedLength}, including the space reserved for acknowledgements, silences and receivers.`,
     {
       code: "DECISIONS_FULL",
       nextStep:

@@ -24,7 +24,7 @@ export const tokenProposalSchemas = [
 ] as const;
 export type TokenProposal = z.output<(typeof tokenProposalSchemas)[number]>;
 
-/** A row that this version does not understand grants nothing. */
+/** A row that this version cannot parse grants no access. */
 export function readTokens({ tokens = [] }: StoredDecisions): readonly StoredToken[] {
   return tokens.flatMap((row) => tokenOf(row) ?? []);
 }

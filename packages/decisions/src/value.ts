@@ -10,12 +10,12 @@ import { readSilences } from "./silences.ts";
 import { readStored } from "./stored-decisions.ts";
 import { readTokens, type StoredToken } from "./tokens.ts";
 
-/** What operators decided. It is read once, when the servers have agreed on it. */
+/** Operator decisions, parsed once per change of the replicated state. */
 export interface OperatorDecisions {
   /** By node. */
   readonly retired: ReadonlyMap<string, Retirement>;
   readonly revocations?: Revocations;
-  /** Open orders to accept the parts that a node has, by node. */
+  /** Pending baseline updates, by node. */
   readonly accepts: ReadonlyMap<string, string>;
   /** @internal */
   readonly pause?: AutomationPause | undefined;
@@ -27,16 +27,12 @@ export interface OperatorDecisions {
   readonly tokens?: readonly StoredToken[];
   /** By alert. */
   readonly acknowledged: ReadonlyMap<string, StoredAcknowledgement>;
-  /** With those that have ended and are not removed yet. */
+  /** Includes expired silences that have not been removed yet. */
   readonly silences: readonly Silence[];
   readonly receivers: readonly ReceiverSettings[];
 }
 
-/**
- * Reads the text that the servers agree on; what was read already is given back as it is.
- *
- * @throws RingRiftError `DECISIONS_UNREADABLE`
- */
+/** Parses the replicated state, unless it is already parsed. @throws RingRiftError `DECISIONS_UNREADABLE` */
 export function readDecisions(value: OperatorDecisions | string): OperatorDecisions {
   if (typeof value !== "string") return value;
   const stored = readStored(value);
@@ -54,8 +50,6 @@ export function readDecisions(value: OperatorDecisions | string): OperatorDecisi
   };
 }
 
-// One part of the text, for programs that keep the text.
 export const acknowledgements = (value: string): OperatorDecisions["acknowledged"] =>
   readDecisions(value).acknowledged;
-export const silences = (value: string): OperatorDecisions["silences"] => readDecisions(value).silences;
 export const receivers = (value: string): OperatorDecisions["receivers"] => readDecisions(value).receivers;

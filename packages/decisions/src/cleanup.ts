@@ -6,34 +6,34 @@ import { withoutSilences } from "./silences.ts";
 import type { StoredDecisions } from "./stored-decisions.ts";
 import { type OperatorDecisions, readDecisions } from "./value.ts";
 
-/** Removes acknowledgements of alerts that are gone, and silences and a pause that have expired. */
-export interface TidyProposal {
+/** Removes expired silences, an expired pause, and the acknowledgements of alerts that no longer exist. */
+export interface CleanupProposal {
   readonly type: "tidy";
-  /** Ids of alerts that are gone. */
+  /** IDs of the alerts that no longer exist. */
   readonly alerts: readonly string[];
-  /** Seconds since 1970. */
+  /** A Unix timestamp. */
   readonly at: number;
 }
 
 /**
- * What the leader proposes to keep the decisions short; null when all of them are still needed.
+ * The leader's proposal to remove obsolete decisions, or null if there are none.
  *
- * @param alerts All alerts of the leader, with those that were resolved in the last minutes.
+ * @param alerts All of the leader's alerts, including recently resolved ones.
  */
 export function cleanupProposal(
   decisions: OperatorDecisions | string,
   alerts: readonly Pick<Alert, "id">[],
   nowSeconds: number,
-): TidyProposal | null {
+): CleanupProposal | null {
   const { acknowledged, silences, pause } = readDecisions(decisions);
   const listed = new Set(alerts.map(({ id }) => id));
-  const gone = [...acknowledged.keys()].filter((id) => !listed.has(id));
-  const hasEnded =
+  const obsolete = [...acknowledged.keys()].filter((id) => !listed.has(id));
+  const hasExpired =
     silences.some(({ until }) => until <= nowSeconds) || (pause && pauseEnd(pause) <= nowSeconds);
-  return gone.length === 0 && !hasEnded ? null : { type: "tidy", alerts: gone, at: nowSeconds };
+  return obsolete.length === 0 && !hasExpired ? null : { type: "tidy", alerts: obsolete, at: nowSeconds };
 }
 
-export function applyTidy(decisions: StoredDecisions, { alerts, at }: TidyProposal): StoredDecisions {
+export function applyCleanup(decisions: StoredDecisions, { alerts, at }: CleanupProposal): StoredDecisions {
   const current = withoutSilences(withoutExpiredPause(decisions, at), ({ until }) => until <= at);
   return alerts.length === 0 ? current : withoutAcknowledgements(current, new Set(alerts));
 }
