@@ -6,15 +6,14 @@ import type { RebootFacts } from "./reboots.ts";
 import type { ServiceStates } from "./service-states.ts";
 import type { AlertNode } from "./visibility.ts";
 
-/** What the leader knows at one step. */
+/** The leader's inputs to one evaluation step. */
 export interface AlertFacts {
-  /** Every node that is known, retired ones too. */
+  /** All known nodes, including retired ones. */
   readonly nodes: readonly AlertNode[];
-  /** Faults of the cluster and not of one node. */
   readonly clusterFaults: readonly OpenFault[];
-  /** False while agents may still be connecting: a node that is not listed may come yet. */
+  /** False while agents may still be connecting, so that the node list may be incomplete. */
   readonly isSettled: boolean;
-  /** Why a node that is not listed was forgotten; null if that is not known. */
+  /** Why an unlisted node was forgotten, or null if unknown. */
   readonly removalReason?: (node: string) => string | null;
   /** Whether a node may have faults that its partial reports do not repeat. */
   readonly awaitsFullReport?: (node: string) => boolean;
@@ -22,28 +21,22 @@ export interface AlertFacts {
   readonly isInMaintenance?: (node: string) => boolean;
   /** Whether a fault is left over from the agent's previous run. It opens no alert until a check confirms it. */
   readonly isCarriedOver?: (node: string, fault: OpenFault) => boolean;
-  /** The names of all servers of the list; null or absent while one is not known. */
+  /** The names of all configured servers. Null or absent while any is unknown. */
   readonly servers?: ReadonlySet<string> | null;
-  /**
-   * Milliseconds since 1970 by the host's clock, for the dates and ids of new alerts. Ages do not
-   * depend on it.
-   */
+  /** Unix time in milliseconds, for the timestamps and IDs of new alerts. Ages do not depend on it. */
   readonly wallMs: number;
-  /**
-   * Ids of the alerts that an operator acknowledged or silenced. Called only when an alert gets
-   * more GPUs or nodes.
-   */
+  /** IDs of the acknowledged or silenced alerts. Called only when an alert spreads to more GPUs or nodes. */
   readonly handled?: (alerts: readonly Alert[]) => ReadonlySet<string>;
   /** @internal Whether an operator acknowledged this alert itself, rather than its incident. */
   readonly isAcknowledged?: (id: string) => boolean;
-  /** What the rules of a user change; absent where there are none. */
+  /** Absent without user rules. */
   readonly rules?: Pick<RuleFaults, "changed" | "isKnown"> & Partial<Pick<RuleFaults, "defines">>;
   /** @internal */
   readonly service?: ServiceStates | undefined;
   /** @internal Whether a silence covers this fault kind on the node. */
   readonly isSilenced?: (node: string, kind: string) => boolean;
   readonly reboots?: RebootFacts;
-  /** @internal What became of the job of an alert whose fault is gone. Null while that is being determined. */
+  /** @internal The outcome of the job whose alert has lost its fault. Null while it is being determined. */
   readonly jobResolution?: (alert: Alert) => Resolution | null;
   readonly isRepairCompleted?: (node: string) => boolean;
   /** @internal The node's latest repair. */

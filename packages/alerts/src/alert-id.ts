@@ -1,13 +1,13 @@
 // core: pure
 
-/** Letters and digits that nobody takes for one another: without 0 and o, 1, i and l, 5 and s, 2 and z, u and v. */
+/** Omits easily confused characters: 0 and o, 1, i and l, 5 and s, 2 and z, u and v. */
 const alphabet = "346789abcdefghjkmnpqrtwxy";
 const length = 10;
 
 /**
- * The id of one occurrence of an alert, which people read to one another and type.
+ * The ID of one occurrence of an alert. Operators read it aloud and type it.
  *
- * @param seed Differs between two occurrences of the same fault, as the time does.
+ * @param seed Distinguishes occurrences of the same fault, such as the time.
  */
 export function createAlertId(
   identity: string,
@@ -31,7 +31,7 @@ function digits(value: number): string {
   return text;
 }
 
-/** FNV-1a with 32 bits, stirred once more at the end so that similar texts get ids that differ in each place. */
+/** 32-bit FNV-1a with a final mixing step, so that similar inputs give IDs that differ in every position. */
 function hash(text: string, basis: number): number {
   let state = basis;
   for (let index = 0; index < text.length; index += 1)

@@ -4,7 +4,7 @@ import { faultSeverities } from "@ringrift/protocol/internal";
 import { alertEvent } from "./alert-events.ts";
 import { removed } from "./resolution.ts";
 
-/** Most alerts that are kept, with those that wait and those that are over. */
+/** Includes pending and resolved alerts. */
 export const maxAlerts = 10_000;
 
 const urgencyOfState = { firing: 2, pending: 1, resolved: 0 } as const;
@@ -20,7 +20,10 @@ export function compareAlerts(a: Alert, b: Alert): number {
   );
 }
 
-/** Leaves out the least urgent alerts of a list that is too long. Of those nobody was told, nobody is; the others end with a reason. */
+/**
+ * Drops the least urgent alerts above the limit. Announced ones resolve with a reason, and the others emit no
+ * event.
+ */
 export function limitAlerts(
   alerts: readonly Alert[],
   events: readonly EventOccurrence[],
@@ -38,12 +41,12 @@ export function limitAlerts(
     return !isDropped;
   });
   const reason = `Dropped in favor of more urgent alerts: the limit is ${maxAlerts}.`;
-  const ended = [...dropped.values()].filter(({ told }) => told);
+  const announced = [...dropped.values()].filter(({ told }) => told);
   return {
     alerts: sorted.slice(0, maxAlerts),
     events: [
       ...remaining,
-      ...ended.map((alert) => alertEvent("ALERT_RESOLVED", { ...alert, ...removed(reason) })),
+      ...announced.map((alert) => alertEvent("ALERT_RESOLVED", { ...alert, ...removed(reason) })),
     ],
     dropped: alerts.length - maxAlerts,
   };

@@ -44,16 +44,16 @@ describe("a silence", () => {
     [false, { label: "rack=r12", kind: "node_down" }],
     [false, { node: "gpu-*", until: now }],
     [false, { node: "gpu-*", at: now + 1000, until: now + 2000 }],
-  ])("fits: %s, for %j", (isSilenced, fields) => {
+  ])("matches: %s, for %j", (isSilenced, fields) => {
     expect(silenceOf(alert, labels, [silence(fields)], now) !== null).toBe(isSilenced);
   });
 
-  it("is the one that lasts longest, where several fit", () => {
+  it("that expires last wins if several match", () => {
     const all = [1, 3, 2].map((days) => silence({ id: `s${days}`, node: "*", until: now + days }));
     expect(silenceOf(alert, labels, all, now)?.id).toBe("s3");
   });
 
-  it("that fits nothing is called a mistake, with the reason", () => {
+  it("that matches nothing is reported with the reason", () => {
     const nodes = [heard("gpu-1", [], { labels }), heard("gpu-2")];
     expect(silenceProblem({ node: "gpu-*", label: "rack=r12" }, nodes)).toBeNull();
     expect(silenceProblem({ kind: "custom:mine" }, nodes)).toBeNull();
@@ -68,8 +68,8 @@ describe("a silence", () => {
   });
 });
 
-describe("the list of alerts for people", () => {
-  it("has the worst first, with who takes care of them, since when and until when", () => {
+describe("alert rows", () => {
+  it("are sorted by urgency, and include acknowledgements and silences with their times", () => {
     const time = timeline();
     const nodes = [heard("gpu-1", [fault("disk_errors")]), heard("gpu-2", [lost]), heard("gpu-3", [lost])];
     time.run(101, () => nodes);
@@ -87,7 +87,7 @@ describe("the list of alerts for people", () => {
     for (const row of rows) expect(alertRowSchema.parse(row)).toEqual(row);
   });
 
-  it("leaves out a fault that was short, and says since when one that came back is quiet", () => {
+  it("omit a brief fault, and show since when a flapping one has been quiet", () => {
     const time = timeline();
     const flapping = (second: number) => [heard("gpu-1", second % 40 < 20 ? [lost] : []), heard("gpu-2")];
     time.run(100, flapping);
@@ -100,7 +100,7 @@ describe("the list of alerts for people", () => {
     expect(alertRows(time.alerts, "", [], now)).toMatchObject([{ state: "resolved", resolvedAt: now - 600 }]);
   });
 
-  it("silences the alert of a rack that stops during work on it", () => {
+  it("silence the outage of a rack during its maintenance", () => {
     const time = timeline();
     const nodes = (second: number) => [
       ...[1, 2, 3, 4].map((number) => down(`gpu-${number}`, second + 8, { labels })),

@@ -9,8 +9,7 @@ import { delayOf } from "./alert-step.ts";
 import { silenceOf } from "./silence-match.ts";
 
 /**
- * The alerts with the decisions of operators, the worst first. A short fault that is over is no
- * alert.
+ * The alerts with their acknowledgements and silences, most urgent first. Omits faults that cleared while pending.
  *
  * @param deadlineSeconds The shortest time for which a receiver waits for automation.
  * @throws RingRiftError `DECISIONS_UNREADABLE`
@@ -92,7 +91,7 @@ function deliveryLog(
       state: state === "sending" ? "sending" : state === "ended" ? "over" : "told",
     }),
   );
-  // An old saved view has no log. A message from before the alert was not about it.
+  // An old saved view has no log. A delivery that predates the alert did not include it.
   if (members === undefined) return ({ since }) => latest.filter(({ at }) => at >= since);
   const byId = new Map(members.map((member) => [member.id, member]));
   return ({ id }) => {
@@ -107,10 +106,7 @@ function deliveryLog(
   };
 }
 
-/**
- * The silence of each alert by its id. An alert of many nodes is silenced when all these nodes are,
- * as for work on a rack.
- */
+/** Silences by alert ID. A group alert is silenced if all its members are, as during rack maintenance. */
 function silencedAlerts(
   alerts: readonly Alert[],
   all: readonly Silence[],

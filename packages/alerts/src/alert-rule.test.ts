@@ -2,7 +2,7 @@ import { changedFault, type FaultChange } from "@ringrift/rules/internal";
 import { expect, it } from "vitest";
 import { fault } from "./alerts.test.kit.ts";
 
-it("A fault with another severity waits as long as that does, unless its kind has a time of its own", () => {
+it("a severity override applies that severity's delay, unless the fault kind has its own", () => {
   const changed = (change: FaultChange, alertAfterSeconds: number) => {
     const faults = new Map([["port_down", change]]);
     return changedFault({ faults }, fault("port_down", { severity: "warning", alertAfterSeconds }));

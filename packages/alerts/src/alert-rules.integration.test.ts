@@ -190,7 +190,7 @@ const mistakes: readonly [string, Rule, typeof stepAlerts][] = [
 ];
 
 describe("in an hour of random faults", () => {
-  it("every rule of alerts holds", () => {
+  it("every alert invariant holds", () => {
     for (const seed of seeds) {
       const broken = firstBroken(seed, stepAlerts);
       expect(broken === null ? null : `seed ${seed}: ${rules[broken]}`).toBeNull();

@@ -5,25 +5,21 @@ import type { Alert, Fault, OpenFault } from "@ringrift/protocol";
 import { alertDelaySeconds } from "@ringrift/protocol/internal";
 import { isOfWholeNode, type Visibility } from "./visibility.ts";
 
-/** A fault that returns after this time is another fault, not one that comes and goes. */
+/** A fault that returns after this time is a new occurrence rather than flapping. */
 export const reopenSeconds = 600;
 
-const longestFlapSeconds = 60;
+const maxFlapDelaySeconds = 60;
 
-/**
- * The alert of a fault that has none.
- *
- * @param named `returns` is how often the fault came back after an alert that is resolved.
- */
+/** @param identity `returns` counts the fault's recurrences since an alert resolved. */
 export function openAlert(
-  named: Pick<Alert, "id" | "node" | "returns">,
+  identity: Pick<Alert, "id" | "node" | "returns">,
   fault: OpenFault,
   wallMs: number,
 ): Alert {
   return present(
     {
-      ...textOf(fault),
-      ...named,
+      ...withoutAges(fault),
+      ...identity,
       state: "pending",
       since: Math.max(0, Math.round(wallMs / 1000 - fault.ageSeconds)),
       ageSeconds: fault.ageSeconds,
@@ -39,10 +35,9 @@ export function openAlert(
 }
 
 /**
- * The alert after a time.
+ * Advances an alert by the elapsed time. Returns null once it has expired.
  *
- * @param fault As it is now; undefined when it is not listed.
- * @returns null for an alert that is over and forgotten
+ * @param fault The current fault, or undefined if it is not listed.
  */
 export function ageAlert(
   alert: Alert,
@@ -52,23 +47,22 @@ export function ageAlert(
 ): Alert | null {
   const aged = { ...alert, ageSeconds: alert.ageSeconds + elapsedSeconds };
   if (fault !== undefined) return present(aged, fault, elapsedSeconds);
-  // An alert that does not fire, and whose fault was seen to end, is dropped in time, whether its
-  // node answers or not.
-  const isFading = alert.state !== "firing" && alert.goneSeconds !== null;
-  if (!isFading && !wouldList(alert.kind)) return aged;
+  // A non-firing alert whose fault was seen to clear expires even if its node is unreachable.
+  const hasCleared = alert.state !== "firing" && alert.goneSeconds !== null;
+  if (!hasCleared && !wouldList(alert.kind)) return aged;
   return absent(aged, removed !== null || alert.isHidden === true, elapsedSeconds);
 }
 
 function present(before: Alert, fault: OpenFault, elapsedSeconds: number): Alert {
   const hasReturned = before.goneSeconds !== null;
-  // What came long ago and did not last has nothing to do with it.
-  const startsAnew = hasReturned && before.state === "pending" && before.ageSeconds > reopenSeconds;
-  const alert = startsAnew ? since(before, fault.ageSeconds) : before;
+  // An old, brief occurrence is unrelated to this one.
+  const startsOver = hasReturned && before.state === "pending" && before.ageSeconds > reopenSeconds;
+  const alert = startsOver ? restarted(before, fault.ageSeconds) : before;
   const { id, node, state, ageSeconds, explainedBy, told, notification } = alert;
-  const returns = alert.returns + (hasReturned && !startsAnew ? 1 : 0);
+  const returns = alert.returns + (hasReturned && !startsOver ? 1 : 0);
   const presentSeconds = Math.max(
     hasReturned ? 0 : alert.presentSeconds + elapsedSeconds,
-    certainSeconds(fault),
+    confirmedSeconds(fault),
   );
   const parts = Math.max(fault.parts ?? 1, alert.parts ?? 1);
   return {
@@ -76,12 +70,12 @@ function present(before: Alert, fault: OpenFault, elapsedSeconds: number): Alert
     ...(alert.boot !== undefined && !hasReturned && { boot: alert.boot }),
     ...(alert.sources !== undefined && { sources: alert.sources }),
     ...(alert.isHidden !== undefined && { isHidden: false }),
-    // Its name for receivers, whichever GPUs have the fault now.
+    // Receivers identify the alert by its subject, whichever GPUs are affected now.
     subject: alert.subject,
     ...(parts === 1 ? {} : { parts }),
     id,
     node,
-    state: state !== "pending" || lasts(fault, presentSeconds, returns) ? "firing" : "pending",
+    state: state !== "pending" || shouldFire(fault, presentSeconds, returns) ? "firing" : "pending",
     since: alert.since,
     ageSeconds,
     presentSeconds,
@@ -98,36 +92,44 @@ function mostSpecific(alert: Alert, fault: OpenFault): Fault {
   const isClearing = (fault.signs ?? 1) < (alert.signs ?? 1) || fault.backSeconds !== undefined;
   const isSame =
     fault.severity === alert.severity && (fault.parts === alert.parts || fault.backSeconds !== undefined);
-  if (!isClearing || !isSame || alert.goneSeconds !== null) return textOf(fault);
+  if (!isClearing || !isSame || alert.goneSeconds !== null) return withoutAges(fault);
   const { summary, action, drainAdvice, remedy, xid, evidence, signs, needsInspection } = alert;
-  return { ...textOf(fault), summary, action, drainAdvice, remedy, xid, evidence, signs, needsInspection };
+  return {
+    ...withoutAges(fault),
+    summary,
+    action,
+    drainAdvice,
+    remedy,
+    xid,
+    evidence,
+    signs,
+    needsInspection,
+  };
 }
 
-/** The alert as if its fault had begun so many seconds ago. */
-function since(alert: Alert, ageSeconds: number): Alert {
+/** Restarts the alert as if its fault had begun `ageSeconds` ago. */
+function restarted(alert: Alert, ageSeconds: number): Alert {
   return { ...alert, since: alert.since + Math.round(alert.ageSeconds - ageSeconds), ageSeconds, returns: 0 };
 }
 
-/**
- * Whether the fault lasted long enough: without a break, or for the third time within ten minutes.
- */
-function lasts(fault: OpenFault, presentSeconds: number, returns: number): boolean {
+/** Whether the fault has outlasted its delay, or has occurred 3 times within 10 minutes. */
+function shouldFire(fault: OpenFault, presentSeconds: number, returns: number): boolean {
   const delaySeconds = delayOf(fault);
-  // A longer delay belongs to a load, which rises and falls. A user's own rule has its own delay.
-  const isFlapping = returns >= 2 && delaySeconds <= longestFlapSeconds && !fault.kind.startsWith("custom:");
+  // Longer delays are for load-dependent faults, which fluctuate. A user rule always keeps its own delay.
+  const isFlapping = returns >= 2 && delaySeconds <= maxFlapDelaySeconds && !fault.kind.startsWith("custom:");
   return isFlapping || presentSeconds >= delaySeconds;
 }
 
-/** How long a fault must last to be an alert. */
+/** How long a fault must last before its alert fires. */
 export function delayOf(fault: Fault): number {
   return fault.alertAfterSeconds ?? alertDelaySeconds(fault) ?? 0;
 }
 
 /**
- * How long the fault has certainly been there. A node stops answering before it is decided that it
- * is down. Its alert waits from that decision on, until the nodes that stopped with it are known.
+ * The time that counts toward the alert delay. For an outage, it starts when the node is declared down rather than
+ * at the last heartbeat, which leaves time to find the nodes that failed with it.
  */
-function certainSeconds({ kind, ageSeconds }: OpenFault): number {
+function confirmedSeconds({ kind, ageSeconds }: OpenFault): number {
   // It has the age of the original fault.
   if (kind === "inspection_required") return 0;
   return isOfWholeNode(kind) || isUncleanAbsence(kind) || kind === "nodes_down_together" ? 0 : ageSeconds;
@@ -135,7 +137,7 @@ function certainSeconds({ kind, ageSeconds }: OpenFault): number {
 
 function absent(alert: Alert, isRemoved: boolean, elapsedSeconds: number): Alert | null {
   const goneSeconds = alert.goneSeconds === null ? 0 : alert.goneSeconds + elapsedSeconds;
-  // A fault that has come and gone before is not over at its next pause.
+  // A flapping fault resolves only after a quiet period.
   const quietSeconds = alert.returns === 0 || isRemoved ? 0 : reopenSeconds;
   switch (alert.state) {
     case "pending":
@@ -149,6 +151,6 @@ function absent(alert: Alert, isRemoved: boolean, elapsedSeconds: number): Alert
   }
 }
 
-function textOf({ ageSeconds, backSeconds, ...fault }: OpenFault): Fault {
+function withoutAges({ ageSeconds, backSeconds, ...fault }: OpenFault): Fault {
   return fault;
 }

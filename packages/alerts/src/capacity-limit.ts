@@ -44,7 +44,7 @@ export class CapacityLimit {
   }
 }
 
-/** The alert that stands for this one: itself, or the top of its chain of causes. */
+/** The top of the alert's chain of causes, or the alert itself. */
 export function rootOf(alert: Alert, byId: ReadonlyMap<string | null, Alert>): Alert {
   let root = alert;
   // Component, node, group of nodes.

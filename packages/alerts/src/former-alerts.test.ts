@@ -19,13 +19,13 @@ const ofAna = { type: "acknowledge", by: "ana", reason: "on it", at: 200 } as co
 const acknowledged = (...alerts: string[]): OperatorDecisions =>
   readDecisions(applyProposal("", proposalText({ ...ofAna, alerts })));
 
-it("An acknowledgement moves to the new id of its fault, also after the leader has removed it", () => {
+it("an acknowledgement moves to its fault's new alert ID, even after the leader has removed it", () => {
   const former = new FormerAlerts([alert(before)]);
   expect(former.next(acknowledged(before), [])).toBeNull();
   expect(former.next(acknowledged(), [alert(now)])).toEqual({ ...ofAna, alerts: [now] });
 });
 
-it("It moves once, so that a person can take it back", () => {
+it("it moves only once, so that an operator can remove it", () => {
   const former = new FormerAlerts([alert(before)]);
   expect(former.next(acknowledged(before, now), [alert(now)])).toBeNull();
   expect(former.next(acknowledged(before), [alert(now)])).toBeNull();
@@ -37,6 +37,6 @@ it.each<[string, readonly Alert[]]>([
   ["a fault that came back", [alert(before, { state: "resolved" }), alert(now)]],
   ["another node", [alert(now, { node: "gpu-2" })]],
   ["more GPUs", [alert(now, { parts: 2 })]],
-])("It does not move to %s", (_, alerts) => {
+])("it does not move to %s", (_, alerts) => {
   expect(new FormerAlerts([alert(before)]).next(acknowledged(before), alerts)).toBeNull();
 });

@@ -30,8 +30,8 @@ interface AbsentNode {
 }
 
 /**
- * Groups the nodes that shut down cleanly and stay away, however far apart they stopped. A node remains in its group
- * until it returns or is removed. No node joins a handled alert, which would hide a new outage.
+ * Groups the nodes that shut down cleanly and stay offline, however far apart they stopped. A node remains in its
+ * group until it returns or is removed. No node joins a handled alert, which would hide a new outage.
  */
 export function findGroupShutdowns(before: readonly Alert[], facts: ShutdownFacts): readonly GroupOutage[] {
   const absent = new Map<string, AbsentNode>();

@@ -5,7 +5,7 @@ import { countNewAlerts } from "./new-alerts.ts";
 const lost = fault("gpu_lost", { subject: "gpu:1", alertAfterSeconds: 10 });
 
 describe("the count of new critical alerts", () => {
-  it("has a rack that stops once, with all its nodes", () => {
+  it("counts a rack outage once", () => {
     const time = timeline();
     time.run(30, (second) => [
       ...Array.from({ length: 20 }, (_, index) => down(`gpu-${index}`, second + 8)),
@@ -15,14 +15,14 @@ describe("the count of new critical alerts", () => {
     expect(countNewAlerts(time.alerts, 300)).toEqual({ count: 2, nodes: 1 });
   });
 
-  it("has a node once, however many of its parts fail", () => {
+  it("counts a node once, however many of its components fail", () => {
     const time = timeline();
     const broken = [lost, fault("disk_full"), fault("filesystem_read_only")];
     time.run(90, () => [heard("gpu-1", broken), heard("gpu-2", broken)]);
     expect(countNewAlerts(time.alerts, 300)).toEqual({ count: 2, nodes: 2 });
   });
 
-  it("leaves out what waits, is over, is a warning, or began earlier", () => {
+  it("excludes pending, resolved, warning and older alerts", () => {
     const time = timeline();
     time.run(5, () => [heard("gpu-1", [lost])]);
     expect(countNewAlerts(time.alerts, 300).count).toBe(0);
@@ -33,7 +33,7 @@ describe("the count of new critical alerts", () => {
     expect(countNewAlerts(time.alerts, 300)).toEqual({ count: 0, nodes: 0 });
   });
 
-  it("leaves out hung jobs, which any user can cause", () => {
+  it("excludes hung jobs, which any user can cause", () => {
     const time = timeline();
     time.run(30, () => [heard("gpu-1", [lost])]);
     const hung = time.alerts.map((alert) => ({
@@ -45,7 +45,7 @@ describe("the count of new critical alerts", () => {
     expect(countNewAlerts([...time.alerts, ...hung], 300)).toEqual({ count: 1, nodes: 1 });
   });
 
-  it("leaves out drills, and those of a user's own checks and rules: they must not pause training", () => {
+  it("excludes drills, user checks and user rules, which must not pause training", () => {
     const time = timeline();
     const own = { ...lost, kind: "custom:hot_gpu" };
     time.run(30, () => [heard("gpu-1", [own, lost]), heard("gpu-2", [own, fault("drill")])]);

@@ -2,19 +2,16 @@
 import type { Alert } from "@ringrift/protocol";
 import { isDrill, jobOfSubject } from "@ringrift/protocol/internal";
 
-/** What became critical in the last minutes. */
-export interface NewAlerts {
-  /** Nodes with such an alert, and alerts of the cluster: a rack that stops counts once, as does a node that loses all its GPUs. */
-  readonly count: number;
-  /** The nodes alone. */
-  readonly nodes: number;
-}
-
 /**
- * Critical alerts that fire, began within the last seconds, and follow from no other alert. They can pause training, so those of a
- * user's own checks and rules do not count: a limit with a mistake in it may hold on every node.
+ * Counts recent, firing, critical root-cause alerts. They can pause training, so user checks and rules are excluded:
+ * a wrong threshold can match every node.
+ *
+ * @returns `nodes` counts the affected nodes, and `count` adds the cluster alerts. A rack outage counts once.
  */
-export function countNewAlerts(alerts: readonly Alert[], withinSeconds: number): NewAlerts {
+export function countNewAlerts(
+  alerts: readonly Alert[],
+  withinSeconds: number,
+): { readonly count: number; readonly nodes: number } {
   const counted = alerts.filter(
     ({ state, severity, explainedBy, ageSeconds, kind, subject }) =>
       state === "firing" &&

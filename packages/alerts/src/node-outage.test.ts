@@ -86,8 +86,8 @@ function describeEvent({ name, data }: EventOccurrence): string {
   return `${name}${"kind" in data ? ` ${data.kind}` : ""}${of}`;
 }
 
-describe("an outage, from what the mesh and the agents say to what people are told", () => {
-  it("of a GPU lasts over a reboot of its node, and ends with the repair", () => {
+describe("an outage, from mesh and agent reports to alert events", () => {
+  it("of a GPU persists across a reboot, and resolves after the repair", () => {
     const cluster = new Cluster();
     cluster.run(100);
     cluster.faults.set("a", [lost]);
@@ -104,7 +104,7 @@ describe("an outage, from what the mesh and the agents say to what people are to
     expect(cluster.told.slice(3)).toEqual(["ALERT_RESOLVED gpu_lost of a", "NODE_RECOVERED of a"]);
   });
 
-  it("of a rack is one alert, and a restart of all servers tells nothing again", () => {
+  it("of a rack is one alert, which does not fire again after all servers restart", () => {
     const cluster = new Cluster();
     cluster.faults.set("d", [lost]);
     cluster.run(100);
@@ -125,7 +125,7 @@ describe("an outage, from what the mesh and the agents say to what people are to
     ]);
   });
 
-  it("that ends while no server runs is told to be over", () => {
+  it("that ends while no server is running is reported as resolved", () => {
     const cluster = new Cluster();
     cluster.faults.set("d", [lost]);
     cluster.run(100);

@@ -2,12 +2,10 @@
 import { commonLabel } from "./common-label.ts";
 import type { AlertNode } from "./visibility.ts";
 
-const longestSummary = 80;
-const mostNamed = 5;
+const maxSummaryLength = 80;
+const maxNamed = 5;
 
-/**
- * The summary, with the nodes' common label: "20 nodes stopped at the same time, all of rack r12".
- */
+/** Names the nodes' common label: "20 nodes went down together, all in rack r12". */
 export function outageSummary(ids: ReadonlySet<string | null>, nodes: readonly AlertNode[]): string {
   const stopped = nodes.filter(({ id }) => ids.has(id));
   const others = nodes.filter(({ id, state }) => state !== "retired" && !ids.has(id));
@@ -18,15 +16,14 @@ export function outageSummary(ids: ReadonlySet<string | null>, nodes: readonly A
   const { name, values, count } = common;
   const who = count === stopped.length ? "all" : `${count} of them`;
   const named = `${what}, ${who} in ${values.length === 1 ? name : plural(name)} ${list(values)}`;
-  return named.length <= longestSummary ? named : `${what}, ${who} in ${values.length} ${plural(name)}`;
+  return named.length <= maxSummaryLength ? named : `${what}, ${who} in ${values.length} ${plural(name)}`;
 }
 
-/** The nodes that are still down. */
 export function outageEvidence(ids: readonly string[]): string {
   return `Currently down: ${shortNodeList(ids)}`;
 }
 
-export function shortNodeList(ids: readonly string[], limit: number = mostNamed): string {
+export function shortNodeList(ids: readonly string[], limit: number = maxNamed): string {
   const more = ids.length - limit;
   const named = ids.slice(0, limit).join(", ");
   return `${named}${more > 0 ? ` and ${more} more` : ""}`;

@@ -18,7 +18,7 @@ function event(time: number, name: string, data: Record<string, unknown>): Recor
   return { emitter: "s1", start: 1, number: time, time, epoch: null, name, data };
 }
 
-it("knows of a past alert when it began and ended, and who took care of it", () => {
+it("restores the start, resolution and acknowledgement of a past alert", () => {
   const events = [
     event(950, "ALERT_ACKNOWLEDGED", { alertId: "aaaaaaaaaa", summary: "", by: "anna", reason: "cable" }),
     event(1000, "ALERT_RESOLVED", alert),
@@ -32,7 +32,7 @@ it("knows of a past alert when it began and ended, and who took care of it", () 
   ]);
 });
 
-it("lists an alert once that fired again after it was over", () => {
+it("lists an alert once if it fired again after resolving", () => {
   const events = [1000, 1200].map((time) => event(time, "ALERT_RESOLVED", alert));
   expect(pastAlerts(events)).toMatchObject([{ resolvedAt: 1200 }]);
 });

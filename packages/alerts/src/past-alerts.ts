@@ -4,9 +4,9 @@ import { decodeResolution, isJobEnd, readOccurrence } from "@ringrift/protocol/i
 import { reopenSeconds } from "./alert-step.ts";
 
 /**
- * The alerts that are over, from their events, the last one first. One that fired again later is there once.
+ * Rebuilds resolved alerts from their events, latest first. An alert that fired again is listed once.
  *
- * @param events ALERT_RESOLVED, and ALERT_ACKNOWLEDGED for who took care of them; others count nothing.
+ * @param events Only `ALERT_RESOLVED` and `ALERT_ACKNOWLEDGED` are used.
  */
 export function pastAlerts(events: readonly RecordedEvent[]): readonly AlertRow[] {
   const rows = new Map<string, AlertRow>();
@@ -20,7 +20,7 @@ export function pastAlerts(events: readonly RecordedEvent[]): readonly AlertRow[
     if (event?.name !== "ALERT_RESOLVED" || rows.has(event.data.alertId)) continue;
     const { alertId: id, nodeId = null, durationSeconds, explainedBy = null, reason, ...fault } = event.data;
     const { isImmediate, ...resolution } = decodeResolution(reason);
-    // A fault that comes and goes was gone for this long before its alert ended.
+    // A flapping fault had been absent for this long when its alert resolved.
     const quietSeconds =
       fault.returns > 0 && !isImmediate && !isJobEnd(resolution.resolution) ? reopenSeconds : 0;
     const resolvedAt = time - quietSeconds;

@@ -41,16 +41,16 @@ function mayHaveExpired({ kind, ageSeconds }: Alert): boolean {
 /**
  * Marks an alert whose fault needs an inspection, and has disappeared in a reboot or may have expired.
  *
- * @param watchesExpiry True for a reporting node with an automatic drain, which can wait for its jobs for days.
+ * @param checksExpiry True for a reporting node with an automatic drain, which can wait for its jobs for days.
  */
 export function markHidden(
   alert: Alert,
   node: AlertNode,
   faults: readonly OpenFault[],
-  watchesExpiry: () => boolean,
+  checksExpiry: () => boolean,
 ): Alert {
   if (alert.goneSeconds !== null || !needsInspection(alert)) return alert;
-  if (!hasRebooted(alert, node) && !(mayHaveExpired(alert) && watchesExpiry())) return alert;
+  if (!hasRebooted(alert, node) && !(mayHaveExpired(alert) && checksExpiry())) return alert;
   if (node.link === "down" || node.link === "left") return alert;
   if (node.pendingChecks.length > 0 && !faults.some((fault) => isSameFault(alert, fault))) return alert;
   // A milder fault can have the same identity, such as the firmware's record of the previous boot's error.

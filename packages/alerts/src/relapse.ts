@@ -8,8 +8,8 @@ import { removed } from "./resolution.ts";
 const relapseSeconds = 300;
 
 /**
- * Ends a recovering alert whose acknowledgement would hide the return of a critical fault. The next step opens a new alert,
- * which pages even if the old incident was acknowledged in the pager.
+ * Resolves a recovering alert whose acknowledgement would hide the return of a critical fault. The next step opens
+ * a new alert, which pages even if the old incident was acknowledged in the pager.
  */
 export function relapseOf(alert: Alert, fault: OpenFault | undefined, facts: AlertFacts): Resolution | null {
   const { id, state, goneSeconds, explainedBy } = alert;

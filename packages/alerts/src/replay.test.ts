@@ -5,8 +5,8 @@ import { eventSpans, replayAlerts } from "./replay.ts";
 
 const span = (from: number, to: number) => ({ from, to });
 
-describe("the alerts of the past", () => {
-  it("begin once the fault has lasted, and go on from the second end on when it returns within 10 minutes", () => {
+describe("replayed alerts", () => {
+  it("fire after the delay, and stay open from the second recovery on if the fault returns within 10 minutes", () => {
     expect(replayAlerts([span(0, 500)], 600)).toEqual([]);
     expect(replayAlerts([span(0, 700)], 600)).toEqual([span(600, 700)]);
     expect(replayAlerts([span(800, 1100), span(0, 400)], 600)).toEqual([]);
@@ -17,7 +17,7 @@ describe("the alerts of the past", () => {
     ]);
   });
 
-  it("are as many as the alerts that the leader would have made", async () => {
+  it("match the number of alerts that the leader would have raised", async () => {
     // In minutes, as the history has them. A pause of exactly 10 minutes may count either way.
     const pause = fc.constantFrom(1, 5, 8, 9, 11, 12);
     const times = fc.array(fc.tuple(pause, fc.integer({ min: 1, max: 15 })), {
@@ -45,7 +45,7 @@ describe("the alerts of the past", () => {
   });
 });
 
-it("Enough events within a time hold from the last of them until the first is too old", () => {
+it("an event condition holds from the last required event until the first leaves the window", () => {
   const three = { count: 3, withinSeconds: 100 };
   expect(eventSpans([0, 50], three)).toEqual([]);
   expect(eventSpans([90, 0, 50], three)).toEqual([span(90, 100)]);

@@ -3,17 +3,17 @@
 import type { EventCondition } from "@ringrift/rules/internal";
 import { reopenSeconds } from "./alert-step.ts";
 
-/** A time in which something held, in seconds since 1970. */
+/** An interval between two Unix timestamps. */
 export interface Span {
   readonly from: number;
   readonly to: number;
 }
 
 /**
- * The alerts that a fault would have raised: each from the moment at which it fires.
+ * The intervals in which a fault's alert would have fired.
  *
- * @param present When the fault was there, in any order.
- * @param delaySeconds How long it must last without a break.
+ * @param present When the fault was present, in any order.
+ * @param delaySeconds How long it must last continuously.
  */
 export function replayAlerts(present: readonly Span[], delaySeconds: number): readonly Span[] {
   const alerts: Span[] = [];
@@ -24,7 +24,7 @@ export function replayAlerts(present: readonly Span[], delaySeconds: number): re
   for (const { from, to } of [...present].sort((a, b) => a.from - b.from)) {
     const isSoon = from - last < reopenSeconds;
     const isOld = firesAt === null && from - began > reopenSeconds;
-    // The first end of an alert counts at once, later ones after a quiet time.
+    // An alert first resolves immediately, and after a recurrence only after a quiet period.
     if (!isSoon || (firesAt !== null && !hasReturned)) firesAt = null;
     hasReturned = isSoon && !isOld;
     if (firesAt === null && (!hasReturned || alerts.at(-1)?.to === last)) began = from;
@@ -39,7 +39,7 @@ export function replayAlerts(present: readonly Span[], delaySeconds: number): re
   return alerts;
 }
 
-/** When enough events lay within the time of the condition. @param times Of the events, in any order. */
+/** The intervals in which an event condition held. @param times The event times, in any order. */
 export function eventSpans(
   times: readonly number[],
   { count, withinSeconds }: Pick<EventCondition, "count" | "withinSeconds">,

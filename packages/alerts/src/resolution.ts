@@ -26,11 +26,11 @@ export interface ResolutionFacts {
   readonly facts: AlertFacts;
   /** All alerts before this step. */
   readonly before: readonly Alert[];
-  /** Undefined for an alert of the cluster. */
+  /** Undefined for a cluster alert. */
   readonly node: AlertNode | undefined;
   /** The current faults of the node or cluster, including those of severity `info`. */
   readonly faults: readonly OpenFault[];
-  /** Those that had no alert before this step. */
+  /** The faults that had no alert before this step. */
   readonly newFaults: readonly OpenFault[];
 }
 

@@ -48,7 +48,7 @@ const hotGpu = `rules:
 `;
 
 describe("a rule on a reading", () => {
-  it("gives a node a fault for each value past the limit, which ends when the value is back", () => {
+  it("raises a fault for each series beyond the threshold, and clears it on recovery", () => {
     const { hot, faults } = withRules(hotGpu);
     hot(1, { 0: 60, 3: 86 });
     expect(faults()).toEqual([
@@ -69,7 +69,7 @@ describe("a rule on a reading", () => {
     expect(faults()).toEqual([]);
   });
 
-  it("keeps its fault while the value is unknown, and finds none in what is unknown", () => {
+  it("keeps its fault while the value is unknown, and raises none for an unknown value", () => {
     const { hot, report, faults } = withRules(hotGpu);
     hot(1, { 0: null, 3: 86 });
     hot(11, { 0: null, 3: null });
@@ -77,7 +77,7 @@ describe("a rule on a reading", () => {
     expect(faults()).toMatchObject([{ subject: "gpu:3", ageSeconds: 699 }]);
   });
 
-  it("gives up a value that its check has not brought for 10 minutes, and that of a check that is gone", () => {
+  it("drops a series that has been missing for 10 minutes, or whose check was removed", () => {
     const { hot, report, faults } = withRules(hotGpu);
     hot(1, { 3: 86 });
     hot(500, { 0: 60 });
@@ -92,14 +92,14 @@ describe("a rule on a reading", () => {
     expect(faults()).toEqual([]);
   });
 
-  it("leaves a node at work, whatever its severity", () => {
+  it("does not affect the node's state, whatever its severity", () => {
     const { hot, orchestrator } = withRules(hotGpu);
     hot(1, { 3: 86 });
     expect(orchestrator.getNodeHealth("gpu-1")?.state).toBe("degraded");
     expect(orchestrator.getAvailableNodes()).toHaveLength(2);
   });
 
-  it("is about the nodes that it names", () => {
+  it("applies only to the selected nodes", () => {
     const { hot, rules, faults } = withRules(`${hotGpu}    nodes: gpu-*\n`);
     hot(1, { 3: 86 });
     hot(1, { 3: 86 }, { labels: { rack: "r12" } }, "cpu-1");
@@ -108,7 +108,7 @@ describe("a rule on a reading", () => {
     expect([faults("gpu-1").length, faults("cpu-1").length]).toEqual([0, 1]);
   });
 
-  it("counts at once for what nodes reported before the file was read, and keeps its age when the file is read again", () => {
+  it("applies immediately to earlier reports, and keeps its age across a reload", () => {
     const { hot, rules, faults, at } = withRules("rules: {}");
     hot(1, { 3: 86 });
     rules(hotGpu);
@@ -119,7 +119,7 @@ describe("a rule on a reading", () => {
     expect(faults()).toEqual([]);
   });
 
-  it("finds at most 16 faults of a node and 2,000 in all, and counts the others", () => {
+  it("raises at most 16 faults per node and 2,000 in total, and counts the dropped ones", () => {
     const { report, members, orchestrator, faults } = withRules(hotGpu);
     const values = Object.fromEntries(Array.from({ length: 17 }, (_, gpu) => [gpu, 90]));
     const names = Array.from({ length: 126 }, (_, index) => `gpu-${index + 1}`);
@@ -140,7 +140,7 @@ describe("a rule on events", () => {
   const errorsAt = (...seconds: readonly number[]) =>
     seconds.map((second) => ({ name: "GPU_ERROR", node: "gpu-1", time: start + second }));
 
-  it("gives a node a fault while enough of its events lie within the time", () => {
+  it("raises a fault while the window contains enough events", () => {
     const { orchestrator, at, faults } = withRules(gpuErrors);
     orchestrator.rules.takeEvents([...errorsAt(0, 100), { name: "NODE_UP", node: "gpu-1", time: start }]);
     expect(faults()).toEqual([]);
@@ -162,7 +162,7 @@ describe("a rule on events", () => {
     expect(faults()).toEqual([]);
   });
 
-  it("waits for the past events of each rule, and for none where no rule counts events", () => {
+  it("requests the past events of each rule, and none without event rules", () => {
     expect(withRules(hotGpu).orchestrator.rules.wantedEvents).toBeNull();
     expect(withRules(gpuErrors).orchestrator.rules.wantedEvents).toEqual({
       names: ["GPU_ERROR"],
@@ -185,7 +185,7 @@ describe("a rule on events", () => {
     expect(faults()).toMatchObject([{ kind: "custom:errors" }]);
   });
 
-  it("neither begins nor ends an alert before the events of the past are known", () => {
+  it("neither fires nor resolves an alert before past events are loaded", () => {
     const { orchestrator, at, rules } = withRules(gpuErrors);
     const alerts = timeline();
     const step = (): void => alerts.run(1, () => orchestrator.getNodes(), { rules: orchestrator.rules });
@@ -201,14 +201,14 @@ describe("a rule on events", () => {
   });
 });
 
-describe("a change of a known fault", () => {
-  it("gives it another severity and another time until it is an alert", () => {
+describe("a fault override", () => {
+  it("changes the severity and the alert delay", () => {
     const { report, faults } = withRules("faults:\n  disk_full: { severity: warning, after: 1h }\n");
     report(1, "degraded");
     expect(faults()).toMatchObject([{ kind: "disk_full", severity: "warning", alertAfterSeconds: 3600 }]);
   });
 
-  it("holds for what the servers find as well", () => {
+  it("also applies to faults that the servers detect", () => {
     const { members, faults, orchestrator } = withRules(
       "faults:\n  node_down: info\n  nodes_down_together: info\n",
     );

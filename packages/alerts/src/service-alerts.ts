@@ -33,9 +33,9 @@ const maxWaitSeconds = 360;
 interface Member extends Unavailable {
   /** Its `node_out_of_service` alert. */
   readonly alert: Alert | undefined;
-  /** Another alert that says why it cannot run jobs. */
+  /** Another alert that explains why it cannot run jobs. */
   readonly cause: Alert | undefined;
-  /** The alert that stands for the cause. */
+  /** The root of the cause's alert chain. */
   readonly root: Alert | undefined;
 }
 
@@ -50,8 +50,8 @@ export interface CapacityLoss {
 const unobserved = new ServiceStates({ drains: [] });
 
 /**
- * Turns the schedulers' states into faults for one step. They are not faults of a node's health, so they affect
- * neither its state nor any automatic action. The alerts are the only memory: without a reading, they stay as they are.
+ * Converts scheduler states to faults for one step. These are not health faults, so they affect neither a node's
+ * state nor any automatic action. The alerts are the only stored state: without a reading, they do not change.
  */
 export class ServiceAlerts {
   readonly clusterFaults: OpenFault[] = [];
@@ -73,7 +73,7 @@ export class ServiceAlerts {
     for (const { scheduler, state, error = "" } of this.#states.readings) {
       if (state === "unresponsive") this.clusterFaults.push(this.#changed(outageFault(scheduler, error)));
       if (state === "forbidden") this.clusterFaults.push(this.#changed(denialFault(scheduler, error)));
-      if (state === "listed" && this.#states.hasOutOfService(scheduler)) this.#take(scheduler);
+      if (state === "listed" && this.#states.hasOutOfService(scheduler)) this.#collect(scheduler);
     }
   }
 
@@ -155,7 +155,7 @@ export class ServiceAlerts {
       : state === "listed" || state === "absent";
   }
 
-  #take(scheduler: Scheduler): void {
+  #collect(scheduler: Scheduler): void {
     const agents = this.#facts.nodes.filter(
       ({ id, role, state }) =>
         role === "agent" && state !== "retired" && this.#states.isListed(id, scheduler),
@@ -170,7 +170,7 @@ export class ServiceAlerts {
         ({ kind, subject }) => kind === "node_out_of_service" && subject.endsWith(scheduler),
       );
       const causes = own.filter(explainsRemoval);
-      // An incident of several nodes stands for more of the lost capacity than a node's own alert.
+      // A multi-node incident accounts for more of the lost capacity than a node's own alert.
       const cause =
         causes.find((each) => rootOf(each, byId).node === null) ??
         causes.find(({ severity }) => severity === "critical") ??
@@ -183,10 +183,10 @@ export class ServiceAlerts {
       ["node_out_of_service", cause?.kind].some((kind) => kind && this.#facts.isSilenced?.(node, kind));
     const lost = members.filter((each) => !each.isAdvancing && !each.isBusy && !isSilenced(each));
     const planned = all.flatMap(({ node, isPlanned }) => (isPlanned ? node : []));
-    this.#takeCapacity(scheduler, lost, planned, agents);
+    this.#evaluateCapacity(scheduler, lost, planned, agents);
   }
 
-  #takeCapacity(
+  #evaluateCapacity(
     scheduler: Scheduler,
     lost: readonly Member[],
     planned: readonly string[],
@@ -219,7 +219,7 @@ export class ServiceAlerts {
       this.losses.set(id, { ...lossOf(members), seconds: group?.ageSeconds ?? ageSeconds });
     if (!gpus.isCritical(ids(rest)) && !tookLast(rest) && !this.#isRecovering(group, rest)) return;
     const subject = group?.subject ?? `scheduler:${scheduler}:1`;
-    // It takes in the escalated incidents when it fires, which is no further loss.
+    // It absorbs the escalated incidents when it fires, which is not a further loss.
     this.#groups.set(subject, { ...lossOf(rest), level: lossOf(lost).level, members: new Set(rest) });
     const fault = { ...capacityFault(scheduler, subject, rest, agents.length), ageSeconds };
     this.clusterFaults.push(this.#changed(withAge(fault, group)));
@@ -242,12 +242,12 @@ export class ServiceAlerts {
   }
 }
 
-/** A pending alert ends as soon as its node is seen in service, so the time without a leader or a reading counts too. */
+/** A pending alert is dropped once its node is seen in service, so time without a leader or a reading counts too. */
 function withAge(fault: OpenFault, alert: Alert | undefined): OpenFault {
   return alert?.state === "pending" ? { ...fault, ageSeconds: alert.ageSeconds } : fault;
 }
 
-/** How long these alerts had counted toward their escalation. The alert that now stands for the loss continues that. */
+/** The time that these alerts have accrued toward escalation. The alert that now represents the loss inherits it. */
 function countedSeconds(alerts: readonly Alert[]): number {
   const clocks = alerts.flatMap(({ goneSeconds, observed }) =>
     goneSeconds ? [] : (observed?.capacitySeconds ?? []),
@@ -268,7 +268,7 @@ function schedulerOf({ subject }: Alert): Scheduler | undefined {
   return schedulers.find((name) => name === subject.split(":")[1]);
 }
 
-/** Whether an alert already says that its node cannot run jobs. An outage's alert may still be about to fire. */
+/** Whether an alert already reports that its node cannot run jobs. An outage's alert may still be pending. */
 function explainsRemoval(alert: Alert): boolean {
   if (alert.goneSeconds !== null || isSchedulerFault(alert) || isDrill(alert)) return false;
   if (isOfWholeNode(alert.kind)) return true;

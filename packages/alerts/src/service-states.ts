@@ -13,7 +13,7 @@ import type { AlertNode } from "./visibility.ts";
 /** GPU servers can take 30 minutes to boot. */
 const maxBootSeconds = 45 * 60;
 
-/** A node that is out of service, whoever took it out and why. */
+/** A node that is out of service, for any reason. */
 export interface Unavailable {
   readonly node: string;
   readonly scheduler: Scheduler;
@@ -38,7 +38,7 @@ export class ServiceStates {
   readonly readings: readonly SchedulerReading[];
   readonly #drains: ReadonlyMap<string, Drain>;
   readonly #steps: ReadonlyMap<string, NodeStep>;
-  readonly #listings: ReadonlyMap<Scheduler, Listing>;
+  readonly #listings = new Map<Scheduler, Listing>();
 
   constructor(
     { readings = [], drains, steps }: Pick<RecoveryMemory, "readings" | "drains" | "steps">,
@@ -50,18 +50,11 @@ export class ServiceStates {
     this.#steps = byNode(steps ?? []);
     // The drains are listed again right after an undrain, and the other nodes only at the next poll.
     const isCurrent = ({ node, isManaged }: OutOfService): boolean => !isManaged || this.#drains.has(node);
-    this.#listings = new Map(
-      readings.flatMap(({ scheduler, nodes }) =>
-        nodes
-          ? [
-              [
-                scheduler,
-                { out: byNode(nodes.outOfService.filter(isCurrent)), unlisted: new Set(nodes.unlisted) },
-              ],
-            ]
-          : [],
-      ),
-    );
+    for (const { scheduler, nodes } of readings) {
+      if (!nodes) continue;
+      const out = byNode(nodes.outOfService.filter(isCurrent));
+      this.#listings.set(scheduler, { out, unlisted: new Set(nodes.unlisted) });
+    }
   }
 
   stepOf(node: string): NodeStep | undefined {

@@ -112,7 +112,7 @@ it("neither fires for a brief fault nor hides a lasting one meanwhile", () => {
   expect(time.told).toEqual(["ALERT_FIRING port_down"]);
 });
 
-it("keeps its identity when the leader and the labels change, and takes in a late node", () => {
+it("keeps its identity when the leader and the labels change, and adds a late node", () => {
   const time = after(35, (rack, place) => rack === 3 && place > 0 && port());
   const id = top(time)[0]?.id;
   time.changeLeader(3600);

@@ -91,7 +91,7 @@ function hasEscalated(parent: Alert, members: readonly Member[]): boolean {
   );
 }
 
-/** The incident with its late nodes. It has no members if it is over. */
+/** Adds late nodes to an incident. The result has no members if the incident has resolved. */
 function continued(
   parent: Alert,
   known: readonly Member[],

@@ -1,14 +1,14 @@
 // core: pure
 
 import { silencedNodes } from "@ringrift/presentation/internal";
-import { type Alert, type FaultKind, faultCatalog, type Silence } from "@ringrift/protocol";
+import { type Alert, faultCatalog, type Silence } from "@ringrift/protocol";
 import { matchesGlob, nearestName } from "@ringrift/protocol/internal";
 import { type LabeledNode, labelsOf, matchesConvertedLabel, matchesLabel } from "@ringrift/rules/internal";
 
 /**
- * The silence of an alert now, the one that lasts longest; null when there is none.
+ * The active silence that matches an alert and expires last, or null.
  *
- * @param labels Of the node of the alert, as {@link labelsOf} gives them; none for an alert of the cluster.
+ * @param labels The {@link labelsOf} the alert's node. Empty for a cluster alert.
  */
 export function silenceOf(
   alert: Pick<Alert, "node" | "kind">,
@@ -19,21 +19,21 @@ export function silenceOf(
   let longest: Silence | null = null;
   for (const silence of silences) {
     if (silence.at > nowSeconds + clockToleranceSeconds || silence.until <= nowSeconds) continue;
-    if (silence.until > (longest?.until ?? 0) && fitsAlert(silence, alert, labels)) longest = silence;
+    if (silence.until > (longest?.until ?? 0) && matchesAlert(silence, alert, labels)) longest = silence;
   }
   return longest;
 }
 
-/** Servers' clocks differ: a silence that was made on another one counts at once. */
+/** Allows for clock skew, so that a silence created on another server applies immediately. */
 const clockToleranceSeconds = 300;
 
-function fitsAlert(
+function matchesAlert(
   { node, kind, label }: Silence,
   alert: Pick<Alert, "node" | "kind">,
   labels: Readonly<Record<string, string>>,
 ): boolean {
   return (
-    (node === undefined || fitsNode(node, alert.node ?? "")) &&
+    (node === undefined || matchesNode(node, alert.node ?? "")) &&
     (kind === undefined || matchesGlob(kind, alert.kind)) &&
     (label === undefined || silencesLabel(label, labels))
   );
@@ -44,13 +44,11 @@ function silencesLabel(pattern: string, labels: Readonly<Record<string, string>>
   return matchesLabel(pattern, labels) || (!pattern.includes("*") && matchesConvertedLabel(pattern, labels));
 }
 
-function fitsNode(nodes: string, id: string): boolean {
+function matchesNode(nodes: string, id: string): boolean {
   return silencedNodes(nodes).some((name) => matchesGlob(name, id));
 }
 
-/**
- * Says why a silence will probably never hide anything, as a mistyped one does: a sentence for people; null when it may.
- */
+/** Explains why a silence will probably never match, as after a typo. Null if it can match. */
 export function silenceProblem(
   { node, kind, label }: Pick<Silence, "node" | "kind" | "label">,
   nodes: readonly LabeledNode[],
@@ -67,6 +65,5 @@ export function silenceProblem(
 }
 
 function isKnownKind(kind: string): boolean {
-  const kinds = Object.keys(faultCatalog) as FaultKind[];
-  return kind.startsWith("custom:") || kinds.some((known) => matchesGlob(kind, known));
+  return kind.startsWith("custom:") || Object.keys(faultCatalog).some((known) => matchesGlob(kind, known));
 }

@@ -14,7 +14,7 @@ const broken =
 const well = () => [heard("gpu-1")];
 
 describe("an alert", () => {
-  it("waits for 10 s with a critical fault, and for a minute with a warning", () => {
+  it("is pending for 10 s if critical, and for 1 minute if a warning", () => {
     const time = timeline();
     time.run(10, broken(lost, slow));
     expect(time.alerts.map(({ state }) => state)).toEqual(["pending", "pending"]);
@@ -26,7 +26,7 @@ describe("an alert", () => {
     for (const event of time.events) checkEventData(event);
   });
 
-  it("waits as long as its fault says, also where this version does not know the kind", () => {
+  it("uses its fault's delay, even if this version does not know the kind", () => {
     const time = timeline();
     time.run(200, broken({ ...lost, kind: "made_tomorrow", alertAfterSeconds: 150 }));
     expect(time.alerts).toMatchObject([{ state: "firing", ageSeconds: 199 }]);
@@ -35,7 +35,7 @@ describe("an alert", () => {
     expect(early.told).toEqual([]);
   });
 
-  it("comes for the third time within 10 minutes that the fault does, however short each time is", () => {
+  it("fires at the fault's third occurrence within 10 minutes, however brief each is", () => {
     const time = timeline();
     for (const _ of [1, 2, 3]) {
       expect(time.told).toEqual([]);
@@ -57,13 +57,13 @@ describe("an alert", () => {
     expect(time.alerts).toMatchObject([{ state: "firing", ageSeconds: 3600 }]);
   });
 
-  it("is none for a fault of severity info", () => {
+  it("is not raised for a fault of severity info", () => {
     const time = timeline();
     time.run(100, broken(fault("gpu_program_error")));
     expect(time.alerts).toEqual([]);
   });
 
-  it("takes over a new text and severity with the same id", () => {
+  it("updates its text and severity, and keeps its ID", () => {
     const time = timeline();
     time.run(61, broken({ ...slow, evidence: "x8" }));
     const [before] = time.alerts;
@@ -87,7 +87,7 @@ describe("the alert of several GPUs of one node", () => {
     return joinGpuFaults(each, 8);
   };
 
-  it("is one, which keeps its id and name while their number changes", () => {
+  it("is a single alert that keeps its ID and subject while the GPU count changes", () => {
     const time = timeline();
     time.run(70, broken(...gpus(3)));
     time.run(20, broken(...gpus(1, 3)));
@@ -100,7 +100,7 @@ describe("the alert of several GPUs of one node", () => {
     expect(time.told).toEqual(["ALERT_FIRING gpu_lost", "ALERT_RESOLVED gpu_lost"]);
   });
 
-  it("is another one, told again, once more GPUs have it than an operator took care of", () => {
+  it("is replaced by a new alert once the fault spreads beyond the acknowledged GPUs", () => {
     const time = timeline();
     time.run(70, broken(...gpus(0, 1)));
     const [first] = time.alerts;
@@ -123,8 +123,8 @@ describe("the alert of several GPUs of one node", () => {
   });
 });
 
-describe("the end of an alert", () => {
-  it("comes with the end of the fault: one outage is two events", () => {
+describe("the resolution of an alert", () => {
+  it("follows the fault's recovery, so that one outage is two events", () => {
     const time = timeline();
     time.run(120, broken(lost));
     time.run(2, well);
@@ -137,7 +137,7 @@ describe("the end of an alert", () => {
     expect(time.told).toHaveLength(2);
   });
 
-  it("is without an event for a fault that nobody was told of", () => {
+  it("emits no event if the alert never fired", () => {
     const time = timeline();
     time.run(5, broken(lost));
     time.run(700, well);
@@ -145,7 +145,7 @@ describe("the end of an alert", () => {
     expect(time.told).toEqual([]);
   });
 
-  it("is final: a fault that returns is another alert, told anew and with its own time", () => {
+  it("is final: a recurrence fires a new alert with its own start time", () => {
     const time = timeline();
     time.run(100, broken(lost));
     const [before] = time.alerts;
@@ -158,7 +158,7 @@ describe("the end of an alert", () => {
     expect(time.told).toEqual(["ALERT_FIRING gpu_lost", "ALERT_RESOLVED gpu_lost", "ALERT_FIRING gpu_lost"]);
   });
 
-  it("is another alert when the fault returns later", () => {
+  it("is followed by a new alert if the fault returns later", () => {
     const time = timeline();
     time.run(100, broken(lost));
     const [before] = time.alerts;
@@ -168,7 +168,7 @@ describe("the end of an alert", () => {
     expect(time.alerts[0]?.id).not.toBe(before?.id);
   });
 
-  it("comes with the retirement of the node, and says so", () => {
+  it("follows the node's retirement, with that reason", () => {
     const time = timeline();
     time.run(100, broken(lost));
     time.run(1, () => [heard("gpu-1", [], { state: "retired" })]);
@@ -176,7 +176,7 @@ describe("the end of an alert", () => {
     expect(time.events.at(-1)?.data).toMatchObject({ reason: "The node was retired." });
   });
 
-  it("comes when the node is forgotten, but not while a new server still waits for its agents", () => {
+  it("follows the node's removal, but not while a new server is waiting for its agents", () => {
     const time = timeline();
     time.run(100, broken(lost));
     time.run(60, () => [], { isSettled: false });
@@ -186,7 +186,7 @@ describe("the end of an alert", () => {
   });
 });
 
-describe("a fault that comes and goes", () => {
+describe("a flapping fault", () => {
   const traces: readonly [string, number, number][] = [
     ["every second step", 1, 1],
     ["3 steps of 6", 3, 3],
@@ -206,7 +206,7 @@ describe("a fault that comes and goes", () => {
     expect(time.told.length % 2).toBe(0);
   });
 
-  it("stays one alert once it has come back, and resolves after 10 quiet minutes", () => {
+  it("stays one alert after it has recurred, and resolves after 10 quiet minutes", () => {
     const time = timeline();
     time.run(20, broken(lost));
     time.run(20, well);
@@ -222,7 +222,7 @@ describe("a fault that comes and goes", () => {
     expect(time.events.at(-1)?.data).toMatchObject({ durationSeconds: 325, returns: 2 });
   });
 
-  it("is a new one, which nobody has acknowledged, when the fault comes back after more than 10 minutes", () => {
+  it("gets a new, unacknowledged alert if it recurs after more than 10 minutes", () => {
     const time = timeline();
     time.run(20, broken(lost));
     time.run(20, well);
@@ -236,8 +236,8 @@ describe("a fault that comes and goes", () => {
   });
 });
 
-describe("the alerts of a node that nobody hears", () => {
-  it("neither fire nor resolve, and go on with their id and age when the node is back", () => {
+describe("the alerts of an unreachable node", () => {
+  it("neither fire nor resolve, and keep their ID and age when the node returns", () => {
     const time = timeline();
     time.run(30, broken(lost, slow));
     const before = time.alerts;
@@ -269,7 +269,7 @@ describe("the alerts of a node that nobody hears", () => {
     });
   });
 
-  it("end with the alert of the node once its host answers and only its agent has stopped", () => {
+  it("resolve with the node's alert once its host responds and only its agent is stopped", () => {
     const time = timeline();
     time.run(30, (second) => [down("gpu-1", second + 8)]);
     time.run(5, () => [heard("gpu-1", [fault("agent_stopped")], { link: "down", state: "unknown" })]);
@@ -283,7 +283,7 @@ describe("the alerts of a node that nobody hears", () => {
     expect(time.told).toHaveLength(2);
   });
 
-  it("stay for a server that answers and has not reported yet", () => {
+  it("stay open for a server that responds but has not reported yet", () => {
     const time = timeline();
     const unsaved = fault("server_cannot_save");
     time.run(70, () => [heard("coord-1", [unsaved], { role: "server" })]);
@@ -293,7 +293,7 @@ describe("the alerts of a node that nobody hears", () => {
 });
 
 describe("a new leader", () => {
-  it("tells nothing twice, and tells of the end that came while no server ran", () => {
+  it("repeats no event, and reports a resolution that occurred while no server was running", () => {
     const time = timeline();
     time.run(100, broken(lost));
     const [before] = time.alerts;
@@ -309,7 +309,7 @@ describe("a new leader", () => {
 });
 
 describe("a clock that is set back", () => {
-  it("makes no alert younger", () => {
+  it("does not reduce the age of an alert", () => {
     const time = timeline();
     time.run(100, broken(lost));
     time.changeLeader(-5000);
@@ -318,8 +318,8 @@ describe("a clock that is set back", () => {
   });
 });
 
-describe("20 changes of the leader", () => {
-  it("change neither id nor beginning of any of 500 alerts, also while some nodes are not heard at first", () => {
+describe("20 leader changes", () => {
+  it("preserve the ID and start of 500 alerts, even if some nodes connect late", () => {
     const time = timeline();
     const nodes = (isHeard: (index: number) => boolean) =>
       Array.from({ length: 250 }, (_, index) =>
@@ -340,7 +340,7 @@ describe("20 changes of the leader", () => {
 });
 
 describe("the list of alerts", () => {
-  it("keeps the most urgent ones, counts the others, and tells nothing of those", () => {
+  it("keeps the most urgent ones, and counts the others without emitting events", () => {
     const nodes = Array.from({ length: 110 }, (_, node) =>
       heard(
         `gpu-${node}`,

@@ -34,6 +34,7 @@ import { parentFault, parentResolution, withMemberDelay } from "./shared-parent.
 import { findGroupOutages, type GroupOutage, isDown } from "./stopped-together.ts";
 import {
   type AlertNode,
+  invisible,
   isAbsence,
   isOfWholeNode,
   type Visibility,
@@ -45,19 +46,19 @@ import {
 
 export interface AlertStep {
   readonly alerts: readonly Alert[];
-  /** ALERT_FIRING and ALERT_RESOLVED, for alerts that no other explains. */
+  /** `ALERT_FIRING` and `ALERT_RESOLVED`, for alerts that are not inhibited. */
   readonly events: readonly EventOccurrence[];
-  /** Alerts that were left out because there are too many. */
+  /** The number of alerts dropped at the limit. */
   readonly dropped: number;
   /** @internal By ID, the alerts whose nodes exceed the capacity limit. */
   readonly losses?: ReadonlyMap<string, CapacityLoss>;
 }
 
 /**
- * The alerts that follow from the earlier ones and the present faults. It has no clock, so the next
- * leader can go on.
+ * Computes the next alerts from the previous ones and the current faults. It reads no clock, so a new leader can
+ * continue from the same state.
  *
- * @param elapsedSeconds Since `before` was made.
+ * @param elapsedSeconds The time since `before` was computed.
  */
 export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedSeconds: number): AlertStep {
   const schedulers = new ServiceAlerts(before, facts);
@@ -71,12 +72,11 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
     ...outages.map(({ fault }) => fault),
     ...schedulers.clusterFaults,
   ];
-  step.take(null, ofCluster, visibilityOfCluster(facts.isSettled), null);
+  step.evaluate(null, ofCluster, visibilityOfCluster(facts.isSettled), null);
   const groupAlertOf = groupAlertIds(outages, step.alerts);
   const removals = schedulers.nodeFaults(step.alerts);
-  // Servers wait whether many silent agents come back. Until then a node that is down gets no alert
-  // of its own.
-  const undecided = step.alerts.find(
+  // While down detection is suspended for a mass failure, a node that is down gets no alert of its own.
+  const massFailure = step.alerts.find(
     ({ kind, goneSeconds }) => kind === "many_nodes_silent" && goneSeconds === null,
   );
   for (const node of facts.nodes) {
@@ -90,13 +90,13 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
     const faults =
       state === "retired" ? [] : [...joinGpuFaults(listed, gpusOf(node)), ...(removals.get(id) ?? [])];
     const groupAlertId =
-      groupAlertOf.get(id) ?? (node.link === "left" || step.hasFiredForOutage(id) ? null : undecided?.id);
+      groupAlertOf.get(id) ?? (node.link === "left" || step.hasFiredForOutage(id) ? null : massFailure?.id);
     const visibility = visibilityOfNode(node, rules, facts.awaitsFullReport?.(id));
-    step.take(id, faults, visibility, groupAlertId ?? null, node);
+    step.evaluate(id, faults, visibility, groupAlertId ?? null, node);
   }
-  for (const node of step.notTaken())
-    step.take(node, [], visibilityOfUnlisted(node, facts, step), groupAlertOf.get(node) ?? null);
-  step.takeSharedIncidents(domains);
+  for (const node of step.remainingNodes())
+    step.evaluate(node, [], visibilityOfUnlisted(node, facts, step), groupAlertOf.get(node) ?? null);
+  step.evaluateSharedIncidents(domains);
   const { losses } = schedulers;
   return { ...limitAlerts(step.alerts, step.events), ...(losses.size > 0 && { losses }) };
 }
@@ -137,10 +137,11 @@ function groupAlertIds(
 function visibilityOfUnlisted(node: string, facts: AlertFacts, step: Step): Visibility {
   const reason = facts.removalReason?.(node) ?? null;
   if (reason !== null) return visibilityOfRemoved(reason);
-  return visibilityOfMissing(facts.isSettled, facts.servers?.has(node) === false && step.isOfServer(node));
+  return visibilityOfMissing(
+    facts.isSettled,
+    facts.servers?.has(node) === false && step.hasServerAlert(node),
+  );
 }
-
-const invisible: Visibility = { wouldList: () => false, removed: null };
 
 /** A node's return, or its first report with its boot ID, can come between the resolution and its notification. */
 function withLateReturn(alert: Alert, context: ResolutionFacts): Alert {
@@ -157,7 +158,7 @@ function withLateReturn(alert: Alert, context: ResolutionFacts): Alert {
   return isLate ? { ...alert, ...resolutionOf(alert, context) } : alert;
 }
 
-/** One step, node by node. */
+/** Evaluates one step, node by node. */
 class Step {
   readonly alerts: Alert[] = [];
   readonly events: EventOccurrence[] = [];
@@ -168,10 +169,8 @@ class Step {
   /** IDs of the alerts that fire unless a shared incident explains them. */
   readonly #deferred = new Set<string>();
   readonly #facts: AlertFacts;
-  readonly #wallMs: number;
   readonly #elapsedSeconds: number;
   readonly #ids: Set<string>;
-  readonly #isHandled: (alert: Alert) => boolean;
   readonly #schedulers: ServiceAlerts;
 
   constructor(
@@ -180,7 +179,6 @@ class Step {
     elapsedSeconds: number,
     schedulers: ServiceAlerts,
   ) {
-    const { wallMs, handled } = facts;
     this.#all = before;
     this.#facts = facts;
     this.#schedulers = schedulers;
@@ -189,10 +187,8 @@ class Step {
       ({ node }) => node,
     );
     this.#parents = new Map(before.filter(isSharedFault).map((alert) => [alert.id, alert]));
-    this.#isHandled = ({ id }) => handled?.(before).has(id) ?? false;
     this.#ids = new Set(before.map(({ id }) => id));
-    this.#wallMs = wallMs;
-    // A clock that was set back makes no alert younger.
+    // Ages must not decrease if the clock is set back.
     this.#elapsedSeconds = Math.max(0, elapsedSeconds);
   }
 
@@ -219,7 +215,7 @@ class Step {
     return this.#before.has(node);
   }
 
-  /** True for a node that was down before: it is not one of those that stop answering now. */
+  /** True for a node that was already down, and so is not part of a new mass failure. */
   hasFiredForOutage(node: string): boolean {
     return this.#before.get(node)?.some(({ kind, told }) => told && isDown(kind)) ?? false;
   }
@@ -231,36 +227,32 @@ class Step {
   }
 
   /** True for a node with an alert that only servers have. */
-  isOfServer(node: string): boolean {
+  hasServerAlert(node: string): boolean {
     return this.#before.get(node)?.some(({ kind }) => kind.startsWith("server_")) ?? false;
   }
 
-  /** Nodes with alerts that have not been taken. */
-  notTaken(): readonly string[] {
+  /** Nodes whose alerts have not been evaluated in this step. */
+  remainingNodes(): readonly string[] {
     return [...this.#before.keys()].filter((node) => node !== null);
   }
 
   /**
    * @param node Null for the cluster.
-   * @param groupAlertId Id of the alert of all nodes that stopped together with this one.
+   * @param groupAlertId The ID of the group outage that includes this node.
    */
-  take(
+  evaluate(
     node: string | null,
     listed: readonly OpenFault[],
     visibility: Visibility,
     groupAlertId: string | null,
     health?: AlertNode,
   ): void {
-    const before = (this.#before.get(node) ?? []).map((alert) =>
-      health === undefined
-        ? alert
-        : markHidden(
-            alert,
-            health,
-            listed,
-            () => visibility.wouldList(alert.kind) && this.#facts.reboots?.mayBeDrained(health.id) === true,
-          ),
-    );
+    const before = (this.#before.get(node) ?? []).map((alert) => {
+      if (health === undefined) return alert;
+      const checksExpiry = (): boolean =>
+        visibility.wouldList(alert.kind) && this.#facts.reboots?.mayBeDrained(health.id) === true;
+      return markHidden(alert, health, listed, checksExpiry);
+    });
     this.#before.delete(node);
     const hidden = before.filter(({ isHidden, goneSeconds }) => isHidden && goneSeconds === null);
     const counts = (fault: OpenFault): boolean =>
@@ -272,7 +264,7 @@ class Step {
     const visibilityOf = (alert: Alert): Visibility =>
       (visibility.removed === null ? this.#schedulers.visibilityOf(alert) : undefined) ??
       (this.#staysOpen(alert, health) ? invisible : (this.#visibilityOfJob(alert, listed) ?? visibility));
-    const stepped = before.flatMap((alert) => this.#goOn(alert, faults, visibilityOf(alert)) ?? []);
+    const stepped = before.flatMap((alert) => this.#advance(alert, faults, visibilityOf(alert)) ?? []);
     const newFaults = faults.filter(
       (fault) => !before.some((alert) => alert.goneSeconds === null && isSameFault(alert, fault)),
     );
@@ -305,12 +297,13 @@ class Step {
     }
   }
 
-  /** Call it after all nodes have been taken. */
-  takeSharedIncidents(domains: FailureDomains): void {
+  /** Call after all nodes have been evaluated. */
+  evaluateSharedIncidents(domains: FailureDomains): void {
     if (this.#parents.size + this.#deferred.size === 0) return;
     const earlier = new Map([...this.#parents.values()].map((alert) => [alert.subject, alert]));
     const parentOf = new Map<Alert, string>();
-    for (const incident of findSharedIncidents(this.#all, this.alerts, domains, this.#isHandled)) {
+    const isHandled = (alert: Alert): boolean => this.#isHandled(alert);
+    for (const incident of findSharedIncidents(this.#all, this.alerts, domains, isHandled)) {
       const parent = this.#stepParent(incident, earlier.get(incident.subject));
       if (parent === null) continue;
       earlier.delete(incident.subject);
@@ -321,7 +314,7 @@ class Step {
       );
       for (const member of covered) parentOf.set(member, parent.id);
     }
-    for (const parent of earlier.values()) this.#endParent(parent);
+    for (const parent of earlier.values()) this.#resolveParent(parent);
     this.#link(parentOf);
   }
 
@@ -337,13 +330,13 @@ class Step {
   #stepParent(incident: SharedIncident, known: Alert | undefined): Alert | null {
     const fault = parentFault(incident);
     if (this.#facts.rules?.changed(fault).severity === "info") return null;
-    const parent = (known && this.#goOn(known, [fault], invisible)?.alert) ?? this.#open(null, fault, 0);
+    const parent = (known && this.#advance(known, [fault], invisible)?.alert) ?? this.#open(null, fault, 0);
     if (known?.state !== "firing") return withMemberDelay(parent, incident);
     // While its nodes recover, the summary keeps the extent of the failure, and the evidence lists the rest.
     return incident.isRecovering ? { ...parent, summary: known.summary } : parent;
   }
 
-  #endParent(parent: Alert): void {
+  #resolveParent(parent: Alert): void {
     if (parent.state === "pending") return;
     const handled = (): ReadonlySet<string> | undefined => this.#facts.handled?.([...this.alerts]);
     const resolution =
@@ -388,10 +381,9 @@ class Step {
     this.alerts.push({ ...alert, told: false });
   }
 
-  #goOn(alert: Alert, faults: readonly OpenFault[], visibility: Visibility): SteppedAlert | null {
+  #advance(alert: Alert, faults: readonly OpenFault[], visibility: Visibility): SteppedAlert | null {
     const fault = faults.find((other) => isSameFault(alert, other));
-    // People have read that it is resolved, and may have acknowledged it. So its return is another
-    // alert.
+    // Operators have seen the alert resolve, and may have acknowledged it, so a recurrence opens a new one.
     if (fault !== undefined && alert.state === "resolved")
       return { alert: this.#open(alert.node, fault, alert.returns + 1), fault, isPart: false };
     const relapse = relapseOf(alert, fault, this.#facts);
@@ -402,13 +394,14 @@ class Step {
     return next === null ? null : { alert: next, fault, isPart };
   }
 
-  /**
-   * True where an operator handles an alert of fewer GPUs than have the fault now. The others get
-   * an alert of their own.
-   */
+  /** Whether the fault has spread beyond the GPUs of a handled or inhibited alert. It then gets a new alert. */
   #hasOutgrown(alert: Alert, { parts = 1 }: OpenFault): boolean {
     const isExplained = alert.explainedBy !== null && !this.#parents.has(alert.explainedBy);
     return parts > (alert.parts ?? 1) && (isExplained || this.#isHandled(alert));
+  }
+
+  #isHandled({ id }: Alert): boolean {
+    return this.#facts.handled?.(this.#all).has(id) ?? false;
   }
 
   #keep(alert: Alert, isPresent: boolean): void {
@@ -425,16 +418,13 @@ class Step {
 
   #open(node: string | null, fault: OpenFault, returns: number): Alert {
     const identity = `${node ?? ""} ${fault.kind} ${fault.subject}`;
-    const id = createAlertId(identity, this.#wallMs, (other) => this.#ids.has(other));
+    const id = createAlertId(identity, this.#facts.wallMs, (other) => this.#ids.has(other));
     this.#ids.add(id);
-    return openAlert({ id, node, returns }, fault, this.#wallMs);
+    return openAlert({ id, node, returns }, fault, this.#facts.wallMs);
   }
 }
 
-/**
- * An alert with its present fault, if there is one. `isPart`: it stands for fewer GPUs than the
- * fault.
- */
+/** An alert with its current fault, if any. With `isPart`, the alert covers fewer GPUs than the fault. */
 interface SteppedAlert {
   readonly alert: Alert;
   readonly fault: OpenFault | undefined;
@@ -442,12 +432,12 @@ interface SteppedAlert {
 }
 
 /**
- * A firing critical alert about a component is no consequence of its node's absence. It stays visible, so that
- * neither a warning nor an acknowledged or silenced outage hides it.
+ * A firing critical component alert is not a consequence of its node's absence. It stays visible, so that neither a
+ * warning nor an acknowledged or silenced outage hides it.
  */
 function mayInhibit(ofNode: Alert, alert: Alert, isRepaired: (alert: Alert) => boolean): boolean {
   const { severity, state, kind } = alert;
-  // A failed repair stands only for the faults that it was to fix.
+  // A failed repair inhibits only the faults that it was meant to fix.
   if (ofNode.kind === "repair_failed" && severity === "critical")
     return ofNode.severity === "critical" && (isRepaired(alert) || alert.explainedBy === ofNode.id);
   if (severity !== "critical" || state !== "firing") return true;
@@ -473,20 +463,14 @@ function withCauses(
   });
 }
 
-/**
- * Id of the alert that explains this one. An alert that is over keeps it, since both may return
- * soon.
- */
+/** The ID of the inhibiting alert. An alert whose fault has cleared keeps it, because both may return soon. */
 function explanationOf(alert: Alert, cause: Alert | undefined, groupAlertId: string | null): string | null {
   if (alert.goneSeconds !== null) return alert.explainedBy;
   if (cause !== undefined && cause !== alert) return cause.id;
   return groupAlertId;
 }
 
-/**
- * Faults of severity `info` are no alerts. Of two equal faults the first counts, which is the
- * worst.
- */
+/** Drops `info` faults, and keeps the first of any duplicates, which is the most severe. */
 function alertable(faults: readonly OpenFault[]): readonly OpenFault[] {
   if (faults.length === 0) return faults;
   const seen = new Set<string>();

@@ -29,7 +29,7 @@ function recoveries(
 }
 
 describe("a node recovers", () => {
-  it("when it recovered after it broke, with the time in which it took none", () => {
+  it("after being unhealthy, with the duration of the outage", () => {
     expect(recoveries([well, 10], [broken, 60], [well, 10])).toEqual([60]);
     expect(recoveries([broken, 60], [heard("gpu-1", [fault("disk_errors")]), 10])).toEqual([60]);
   });
@@ -38,7 +38,7 @@ describe("a node recovers", () => {
     expect(recoveries([broken, 600], [left, 2990], [unknown, 10], [well, 10])).toEqual([3600]);
   });
 
-  it("after it did not answer, counted from its last heartbeat", () => {
+  it("after being unreachable, counted from its last heartbeat", () => {
     expect(recoveries([well, 10], [down("gpu-1", 12), 100], [unknown, 5], [well, 1])).toEqual([117]);
   });
 
@@ -52,7 +52,7 @@ describe("a node recovers", () => {
     expect(recoveries([broken, 60], [starting, 20], [broken, 20], [well, 1])).toEqual([100]);
   });
 
-  it("only once it gets new jobs, where it was drained because of its fault", () => {
+  it("only once it is undrained, if it was drained for its fault", () => {
     const drained = new Set(["gpu-1"]);
     const out = stepStoppedNodes(new Map([["gpu-1", 60]]), [well], true, 5, drained);
     expect([...out.stopped, ...out.events]).toEqual([["gpu-1", 65]]);
@@ -69,12 +69,12 @@ describe("a node recovers", () => {
   });
 });
 
-it("a clock that is set back makes no outage shorter", () => {
+it("without a shorter outage if the clock is set back", () => {
   const { stopped } = stepStoppedNodes(new Map([["gpu-1", 60]]), [broken], true, -3600);
   expect([...stopped]).toEqual([["gpu-1", 60]]);
 });
 
-describe("a node that never stopped taking work does not recover", () => {
+describe("a node without an outage does not recover", () => {
   it.each([
     ["a clean stop of its agent", left],
     ["an unknown state", unknown],
@@ -93,7 +93,7 @@ describe("a node that never stopped taking work does not recover", () => {
   });
 });
 
-it("a node that came back counts for 24 hours after it stopped, and not while it is away again", () => {
+it("a recovered node counts for 24 hours from the start of its outage, but not during another", () => {
   const step = (
     returned: StoppedNodes,
     stopped: StoppedNodes,

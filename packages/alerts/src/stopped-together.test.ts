@@ -39,7 +39,7 @@ describe("nodes that stop at the same time", () => {
     expect(time.alerts.filter(({ explainedBy }) => explainedBy === alert?.id)).toHaveLength(20);
   });
 
-  it("are one alert too when the servers first wait whether many silent agents come back", () => {
+  it("are also one alert if down detection was first suspended for a mass failure", () => {
     const time = timeline();
     const waiting = { clusterFaults: [fault("many_nodes_silent", { subject: "cluster" })] };
     time.run(
@@ -52,7 +52,7 @@ describe("nodes that stop at the same time", () => {
     expect(time.told).toEqual(["ALERT_FIRING nodes_down_together"]);
   });
 
-  it("are told one by one when the other agents came back", () => {
+  it("fire individually if the other agents have returned", () => {
     const time = timeline();
     const waiting = { clusterFaults: [fault("many_nodes_silent", { subject: "cluster" })] };
     const two = (second: number) => cluster((rack, place) => (rack === 3 && place < 2 ? second + 8 : null));
@@ -61,7 +61,7 @@ describe("nodes that stop at the same time", () => {
     expect(time.told).toEqual(["ALERT_FIRING node_down", "ALERT_FIRING node_down"]);
   });
 
-  it("leave the alert of a node alone that was down before", () => {
+  it("do not affect the alert of a node that was already down", () => {
     const time = timeline();
     const nodes = (second: number) => [
       ...cluster((rack, place) => (rack === 3 && place < 2 ? second + 8 : null)),
@@ -129,7 +129,7 @@ describe("nodes that stop at the same time", () => {
     expect(apart.told).not.toContain("ALERT_FIRING nodes_down_together");
   });
 
-  it("do not take in a node that stopped more than a minute before the others", () => {
+  it("exclude a node that stopped more than 1 minute before the others", () => {
     const time = timeline();
     const silences = [70, 50, 9, 8];
     time.run(30, (second) =>
@@ -176,7 +176,7 @@ describe("the alert of nodes that stopped together", () => {
   const rackDown = (first: number) => (second: number) =>
     cluster((rack, place) => (rack === 3 && place >= first ? second + 100 : null));
 
-  it("keeps its id and what happened while nodes come back, and says which are still down", () => {
+  it("keeps its ID and summary while nodes return, and lists those that are still down", () => {
     const time = timeline();
     time.run(30, rackDown(0));
     const [before] = time.alerts;
@@ -190,14 +190,14 @@ describe("the alert of nodes that stopped together", () => {
     expect(time.told).toHaveLength(1);
   });
 
-  it("ends once when its nodes come back one after the other", () => {
+  it("resolves once when its nodes return one by one", () => {
     const time = timeline();
     time.run(30, rackDown(0));
     for (let back = 1; back <= 20; back += 1) time.run(20, rackDown(back));
     expect(time.told).toEqual(["ALERT_FIRING nodes_down_together", "ALERT_RESOLVED nodes_down_together"]);
   });
 
-  it("ends when fewer than three are left for a minute; these go on alone with their own id and age", () => {
+  it("resolves when fewer than 3 nodes remain for 1 minute, whose alerts keep their ID and age", () => {
     const time = timeline();
     time.run(30, rackDown(0));
     const before = time.alerts.find(({ node }) => node === "gpu-079");
@@ -220,7 +220,7 @@ describe("the alert of nodes that stopped together", () => {
     expect(time.alerts).toEqual([]);
   });
 
-  it("is told anew when the rack stops again soon", () => {
+  it("fires again if the rack soon fails again", () => {
     const time = timeline();
     time.run(30, rackDown(0));
     const [before] = time.alerts;
@@ -259,7 +259,7 @@ describe("the alert of nodes that stopped together", () => {
     expect(time.told).toHaveLength(1);
   });
 
-  it("explains the node, and the node its parts", () => {
+  it("inhibits the node's alert, which inhibits its component alerts", () => {
     const time = timeline();
     const lost = fault("gpu_lost", { subject: "gpu:1" });
     time.run(20, () =>

@@ -6,21 +6,21 @@ import type { FailureDomains } from "./failure-domains.ts";
 import { outageEvidence, outageSummary } from "./outage-text.ts";
 import { type AlertNode, visibilityOfNode } from "./visibility.ts";
 
-/** Fewer agents than this get one alert each. Servers that are restarted in turn are no outage. */
+/** Smaller groups get one alert per node. Servers do not count, because a rolling restart is not an outage. */
 export const leastAgents = 3;
-/** Nodes stopped together when their last heartbeats are within this time. */
+/** Nodes stopped together if their last heartbeats are within this window. */
 export const togetherSeconds = 60;
-/** Starts the subject of a group whose nodes shut down cleanly. */
+/** The subject prefix of a group whose nodes shut down cleanly. */
 export const shutdownPrefix = "shutdown:";
 
-/** Nodes that stopped at the same time, as one fault of the cluster. */
+/** Nodes that stopped at the same time, as one cluster fault. */
 export interface GroupOutage {
   readonly fault: OpenFault;
-  /** Those that are still down. */
+  /** The nodes that are still down. */
   readonly nodes: readonly string[];
 }
 
-/** True for the fault of a node that stopped without saying so. */
+/** True for the fault of a node that stopped without a clean shutdown. */
 export function isDown(kind: string): boolean {
   return kind === "node_down" || kind === "server_down";
 }
@@ -29,15 +29,15 @@ interface StoppedNode {
   readonly id: string;
   readonly isAgent: boolean;
   readonly downSeconds: number;
-  /** The alert of the group outage that it belonged to before. */
+  /** The alert of the group outage that it belonged to in the previous step. */
   readonly groupAlertId: string | null;
 }
 
 /**
- * Finds the nodes that stopped together. A node stays in its group until it answers.
- * So a group outage keeps its subject while it has enough nodes, and two groups never become one.
+ * Finds the nodes that stopped together. A node stays in its group until it responds, so a group keeps its subject
+ * while it has enough nodes, and groups never merge.
  *
- * @param isSettled False while nodes may be missing from the list that are only not heard yet.
+ * @param isSettled False while agents may still be connecting.
  */
 export function findGroupOutages(
   before: readonly Alert[],
@@ -55,13 +55,13 @@ export function findGroupOutages(
   for (const [alert, group] of groups) {
     if (alert === undefined) continue;
     const joined =
-      free.length === 0 ? [] : takeJoining(free, group, isNeighborOf(group, failedDomains, domains));
+      free.length === 0 ? [] : extractJoining(free, group, isNeighborOf(group, failedDomains, domains));
     const down = [...group, ...joined];
     if (isTooSmall(down) && !isReturning(members, alert, idsOf(down))) free.push(...down);
     else if (alert.goneSeconds === null && joined.length === 0)
       outages.push(createGroupOutage(alert.subject, alert.summary, down));
     else {
-      // Nodes that are back still belong to the outage, unless it starts again.
+      // Recovered nodes still count toward the outage, unless it has recurred.
       const all =
         alert.goneSeconds === null ? members.filter(({ explainedBy }) => explainedBy === alert.id) : [];
       const ids = new Set([...idsOf(down), ...all.map(({ node }) => node)]);
@@ -105,7 +105,7 @@ function isNeighborOf(
     labels.some((label) => follows(node, byDomain.get(domains.of(node.id, label) ?? "")));
 }
 
-/** True while the nodes come back one after the other: the last ones get no alert of their own. */
+/** True while the nodes return one by one, so that the last ones get no alerts of their own. */
 export function isReturning(members: readonly Alert[], { id }: Alert, down: readonly string[]): boolean {
   return members.some(
     ({ node, explainedBy, goneSeconds }) =>
@@ -127,7 +127,7 @@ function newGroups(free: readonly StoppedNode[], domains: FailureDomains): reado
     else {
       const down = rest.splice(0, end);
       const isNeighbor = isNeighborOf(down, failedDomains, domains);
-      groups.push([...down, ...[alone, rest].flatMap((others) => takeJoining(others, down, isNeighbor))]);
+      groups.push([...down, ...[alone, rest].flatMap((others) => extractJoining(others, down, isNeighbor))]);
     }
   }
   return [...groups, ...byFailedDomain(alone, domains)];
@@ -167,7 +167,7 @@ function stoppedNodes(
 function createGroupOutage(subject: string, summary: string, down: readonly StoppedNode[]): GroupOutage {
   const nodes = idsOf(down);
   const fault = createFault("nodes_down_together", subject, summary, {
-    // Of these, the last ones to come back may be servers, without which training goes on.
+    // The last nodes to return may be servers, which training does not depend on.
     severity: down.some(({ isAgent }) => isAgent) ? "critical" : "warning",
     evidence: outageEvidence(nodes),
   });
@@ -186,10 +186,7 @@ function idsOf(nodes: readonly StoppedNode[]): readonly string[] {
   return nodes.map(({ id }) => id).sort();
 }
 
-/**
- * How long a node has been down; null for one that is not.
- * A node that was down when a server stopped hearing of it is still down.
- */
+/** How long a node has been down, or null. A node that was down stays down while its state is unknown. */
 function downSecondsOf(node: AlertNode, alert: Alert | undefined): number | null {
   const fault = node.faults.find(({ kind }) => isDown(kind));
   if (fault !== undefined) return fault.ageSeconds;
@@ -197,14 +194,14 @@ function downSecondsOf(node: AlertNode, alert: Alert | undefined): number | null
   return visibilityOfNode(node).wouldList(alert.kind) ? null : alert.ageSeconds;
 }
 
-/** Removes those from the list that stopped at the same time as all of the group, and its neighbors. */
-function takeJoining(
+/** Removes and returns the nodes of `free` that stopped together with the whole group, or are its neighbors. */
+function extractJoining(
   free: StoppedNode[],
   group: readonly StoppedNode[],
   isNeighbor: (node: StoppedNode) => boolean,
 ): readonly StoppedNode[] {
   const longest = longestDown(group);
-  const shortest = group.reduce((least, { downSeconds }) => Math.min(least, downSeconds), longest);
+  const shortest = group.reduce((min, { downSeconds }) => Math.min(min, downSeconds), longest);
   const joins = (node: StoppedNode): boolean =>
     (longest - node.downSeconds <= togetherSeconds && node.downSeconds - shortest <= togetherSeconds) ||
     isNeighbor(node);

@@ -8,7 +8,7 @@ import {
 } from "@ringrift/protocol";
 import type { RuleFaults } from "@ringrift/rules/internal";
 
-/** What alerts need to know of a node. */
+/** The node fields that alert evaluation reads. */
 export type AlertNode = Pick<
   NodeHealth,
   | "id"
@@ -26,21 +26,17 @@ export type AlertNode = Pick<
 > &
   Partial<Pick<NodeHealth, "bootId" | "checks" | "maintenance" | "lastSeenSeconds" | "jobs">>;
 
-/** What can be known of the faults of one node, or of the cluster, at one moment. */
+/** Which faults of a node, or of the cluster, are currently observable. */
 export interface Visibility {
-  /**
-   * False where a fault of this kind may exist unlisted: the node does not answer, or its checks
-   * have not run.
-   */
+  /** False if a fault of this kind may exist unlisted: the node is unreachable, or its checks have not run. */
   readonly wouldList: (kind: string) => boolean;
-  /** Why the node counts no longer; null for one that counts. */
+  /** Why the node is no longer monitored, or null. */
   readonly removed: string | null;
 }
 
-/**
- * True for a fault that stands for all others of its node: while it lasts, the state of the node's
- * parts is unknown.
- */
+export const invisible: Visibility = { wouldList: () => false, removed: null };
+
+/** True for a fault that inhibits the node's other faults, because the state of its components is unknown. */
 export function isOfWholeNode(kind: string): boolean {
   const known: CatalogedFault | undefined = faultCatalog[kind as FaultKind];
   return known?.explains === "node";
@@ -50,13 +46,13 @@ function isOfAbsentAgent(kind: string): boolean {
   return kind === "agent_stopped" || kind === "agent_refused";
 }
 
-/** True for a fault that says that a node is absent. No check reports it. */
+/** True for a fault that marks a node as absent. No check reports it. */
 export function isAbsence(kind: string): boolean {
   return isOfWholeNode(kind) || isOfAbsentAgent(kind);
 }
 
-/** Faults of the cluster that a server can only see once it knows which nodes there are. */
-const needNodes: ReadonlySet<string> = new Set([
+/** Cluster faults that a server can detect only once its node list is complete. */
+const requireNodeList: ReadonlySet<string> = new Set([
   "nodes_never_reported",
   "many_nodes_silent",
   "server_down",
@@ -69,51 +65,46 @@ const needNodes: ReadonlySet<string> = new Set([
 ]);
 
 export function visibilityOfCluster(isSettled: boolean): Visibility {
-  return { wouldList: (kind) => isSettled || !needNodes.has(kind), removed: null };
+  return { wouldList: (kind) => isSettled || !requireNodeList.has(kind), removed: null };
 }
 
-/** @param rules Say which of their own faults they cannot know yet. */
+/** @param rules Reports which rule faults cannot be evaluated yet. */
 export function visibilityOfNode(
   node: AlertNode,
   rules?: Pick<RuleFaults, "isKnown">,
   awaitsFullReport = false,
 ): Visibility {
   if (node.state === "retired") return visibilityOfRemoved("The node was retired.");
-  // A server that has just started calls nodes suspect from which it has had no heartbeat yet.
-  const isHeard = node.link === "alive" || (node.link === "suspect" && node.reportAgeSeconds !== null);
-  const partsKnown = isHeard && !awaitsFullReport && arePartsKnown(node);
-  // Its host answers, so the node itself is not down.
-  const isAgentAway = node.faults.some(({ kind }) => isOfAbsentAgent(kind));
-  // It differs, which is a fault of the cluster.
-  const isServerApart = node.role === "server" && node.state === "unknown" && node.link !== "suspect";
+  // A newly started server marks nodes as suspect until their first heartbeat.
+  const isResponding = node.link === "alive" || (node.link === "suspect" && node.reportAgeSeconds !== null);
+  const hasComponentState = isResponding && !awaitsFullReport && hasCurrentReport(node);
+  // Its host responds, so the node itself is not down.
+  const isAgentAbsent = node.faults.some(({ kind }) => isOfAbsentAgent(kind));
+  // A server that differs from the others is reported as a cluster fault.
+  const isServerMismatched = node.role === "server" && node.state === "unknown" && node.link !== "suspect";
   return {
     wouldList: (kind) => {
-      if (!isAbsence(kind)) return partsKnown && (rules?.isKnown(kind) ?? true);
-      const isJudged = node.state === "offline" || isAgentAway || isServerApart;
-      return isHeard || (isJudged && kind !== "node_sends_no_reports");
+      if (!isAbsence(kind)) return hasComponentState && (rules?.isKnown(kind) ?? true);
+      const isDetermined = node.state === "offline" || isAgentAbsent || isServerMismatched;
+      return isResponding || (isDetermined && kind !== "node_sends_no_reports");
     },
     removed: null,
   };
 }
 
-/**
- * For a node that left the list: it was forgotten, or a server that has just started does not see
- * it yet.
- */
+/** For an unlisted node: it was forgotten, or has not connected to a newly started server yet. */
 export function visibilityOfMissing(isSettled: boolean, isRemovedServer = false): Visibility {
   if (isRemovedServer) return visibilityOfRemoved("The server was removed from the cluster.");
-  return isSettled
-    ? visibilityOfRemoved("The node is no longer part of the cluster.")
-    : { wouldList: () => false, removed: null };
+  return isSettled ? visibilityOfRemoved("The node is no longer part of the cluster.") : invisible;
 }
 
 export function visibilityOfRemoved(removed: string): Visibility {
   return { wouldList: () => true, removed };
 }
 
-function arePartsKnown({ state, pendingChecks, reportAgeSeconds }: AlertNode): boolean {
+function hasCurrentReport({ state, pendingChecks, reportAgeSeconds }: AlertNode): boolean {
   if (state === "unknown" || state === "offline" || state === "provider_down") return false;
-  // A server counts as healthy when it answers, even if it has sent no report of its parts.
+  // A server counts as healthy once it responds, even before it has reported its components.
   const isFresh = reportAgeSeconds !== null && reportAgeSeconds <= HealthThresholds.REPORT_STALE_SECONDS;
   return isFresh && pendingChecks.length === 0;
 }
