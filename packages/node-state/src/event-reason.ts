@@ -1,7 +1,7 @@
 // core: pure
-import { maxReasonLength } from "@ringrift/protocol/internal";
+import { clip, maxReasonLength } from "@ringrift/protocol/internal";
 
-/** A reason as events take it: cut to length, since a reason that is too long must not cost the event. */
+/** Truncates a reason, because an event with an overlong one would be rejected. */
 export function eventReason(text: string): string {
-  return text.length > maxReasonLength ? `${text.slice(0, maxReasonLength - 1)}…` : text;
+  return clip(text, maxReasonLength);
 }

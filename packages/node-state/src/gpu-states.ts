@@ -62,7 +62,7 @@ export function failedTestFaults({
   });
 }
 
-/** A drained GPU is `degraded` unless a fault explains more, so that no count or list takes it for usable. */
+/** A drained GPU is `degraded` unless a fault is more specific, so that no count or list treats it as usable. */
 export function withDrainedGpus(
   gpus: readonly GpuStatus[],
   drained: readonly DrainedGpu[],

@@ -36,33 +36,33 @@ describe("a node's state", () => {
     expect(stateAfter()).toBe("unknown");
   });
 
-  it("is degraded by one or two failures in a row, and healthy again after one pass", () => {
+  it("is degraded after 1 or 2 consecutive failures, and healthy after 1 pass", () => {
     expect(stateAfter("unhealthy")).toBe("degraded");
     expect(stateAfter("unhealthy", "unhealthy")).toBe("degraded");
     expect(stateAfter("unhealthy", "unhealthy", "healthy")).toBe("healthy");
   });
 
-  it("is unhealthy from the third failure in a row and evicted from the fifth, whatever decays in the seconds between", () => {
+  it("is unhealthy after 3 consecutive failures and evicted after 5, despite decay", () => {
     expect(stateAfter(...times(3, "unhealthy"))).toBe("unhealthy");
     expect(stateAfter(...times(4, "unhealthy"))).toBe("unhealthy");
     expect(stateAfter(...times(5, "unhealthy"))).toBe("evicted");
   });
 
-  it("needs three passes in a row once it was unhealthy", () => {
+  it("needs 3 consecutive passes after being unhealthy", () => {
     const failed = times(3, "unhealthy");
     expect(stateAfter(...failed, "healthy", "healthy")).toBe("unhealthy");
     expect(stateAfter(...failed, "healthy", "healthy", "unhealthy", "healthy", "healthy")).toBe("unhealthy");
     expect(stateAfter(...failed, "healthy", "healthy", "healthy")).toBe("healthy");
   });
 
-  it("needs one pass once a person has dealt with the faults", () => {
+  it("needs 1 pass after an operator has handled the faults", () => {
     const condition = after(...times(4, "unhealthy"));
     condition.forgetFailures("gpu");
     condition.observe({ check: "gpu", state: "healthy", faults: [] }, start + 50);
     expect(condition.state(start + 51)).toBe("healthy");
   });
 
-  it("recovers from a check that no longer applies, such as one of hardware that was taken out", () => {
+  it("recovers from a check that no longer applies, as after hardware was removed", () => {
     const failed = times(3, "unhealthy");
     expect(stateAfter(...failed, "not_applicable", "not_applicable")).toBe("unhealthy");
     expect(stateAfter(...failed, ...times(3, "not_applicable"))).toBe("healthy");
@@ -85,7 +85,7 @@ describe("a node's state", () => {
     expect(condition.state(start)).toBe("unhealthy");
   });
 
-  it("forgets half of its failures with each quiet hour", () => {
+  it("halves its failure count every hour without a failure", () => {
     const condition = after(...times(8, "unhealthy"));
     expect(condition.state(start + 80)).toBe("evicted");
     expect(condition.state(start + 1800)).toBe("evicted");
@@ -99,7 +99,7 @@ describe("a node's state", () => {
     expect(condition.state(start + 50)).toBe("healthy");
   });
 
-  it("is unhealthy at the first sight of a GPU that is gone, but not before that is confirmed", () => {
+  it("is unhealthy as soon as a lost GPU is confirmed, and not before", () => {
     const lost = createFault("gpu_lost", "gpu:00", "GPU 0 is lost");
     const condition = new NodeCondition(HealthThresholds);
     condition.observe({ check: "gpu", state: "healthy", faults: [{ ...lost, severity: "info" }] }, start);
@@ -173,7 +173,7 @@ describe("a node's faults", () => {
     expect(summaries(condition, start + 200)).toEqual([["/data is full", 20]]);
   });
 
-  it("are told apart by kind and by subject", () => {
+  it("are identified by kind and subject", () => {
     const condition = new NodeCondition(HealthThresholds);
     const other = { ...full, subject: "mount:/scratch" };
     condition.observe(run("degraded", full), start);
@@ -187,7 +187,7 @@ describe("a node's faults", () => {
     expect(condition.save().disks?.faults).toHaveLength(1);
   });
 
-  it("stay open while their check gives no result", () => {
+  it("stay open while their check has no result", () => {
     const condition = new NodeCondition(HealthThresholds);
     condition.observe(run("unhealthy", full), start);
     condition.observe(run("unknown", hot), start + 60);
@@ -207,7 +207,7 @@ describe("a node's faults", () => {
     expect(condition.faults(start + 90)).toEqual([]);
   });
 
-  it("leave nothing behind once they are over before they could be an alert", () => {
+  it("leave no history if they clear within their alert delay", () => {
     const condition = new NodeCondition(HealthThresholds);
     for (const second of [0, 10, 20]) condition.observe(run("unhealthy", full), start + second);
     expect(condition.state(start + 20)).toBe("unhealthy");
@@ -215,7 +215,7 @@ describe("a node's faults", () => {
     expect([condition.state(start + 30), condition.faults(start + 30)]).toEqual(["healthy", []]);
   });
 
-  it("are a hundred at most, the worst first", () => {
+  it("are limited to the 100 most urgent", () => {
     const condition = new NodeCondition(HealthThresholds);
     const failed = Array.from({ length: 150 }, (_, index) =>
       createFault("daemon_failed", `daemon:${index}`, "failed", {
@@ -228,7 +228,7 @@ describe("a node's faults", () => {
     expect(open[0]?.subject).toBe("daemon:149");
   });
 
-  it("stand once where two checks find the same, as the worse one and since the first", () => {
+  it("are merged across checks, with the higher severity and the earlier start", () => {
     const condition = new NodeCondition(HealthThresholds);
     condition.observe(run("degraded", { ...full, severity: "warning" }), start);
     const worse = { ...full, severity: "critical", summary: "/data is read-only" } as const;
@@ -247,7 +247,7 @@ describe("a node's faults", () => {
     ]);
   });
 
-  it("are as the surer of two checks says, and wait only as long", () => {
+  it("use the text and delay of the check with the shorter alert delay", () => {
     const condition = new NodeCondition(HealthThresholds);
     condition.observe(run("unhealthy", { ...full, alertAfterSeconds: 60 }), start);
     const sure = { ...full, alertAfterSeconds: 10, summary: "/data is full (ENOSPC)" };
@@ -257,7 +257,7 @@ describe("a node's faults", () => {
     ]);
   });
 
-  it("outlive a restart with their ages and the failures in a row", () => {
+  it("survive a restart with their ages and consecutive failures", () => {
     const before = new NodeCondition(HealthThresholds);
     for (const second of [0, 1, 2, 3]) before.observe(run("unhealthy", full), start + second);
     before.observe({ check: "cpu", state: "healthy", faults: [] }, start);
@@ -280,7 +280,7 @@ describe("a node's faults", () => {
   });
 });
 
-it("A fault that began before its check found it has that age, and keeps its beginning", () => {
+it("a fault that began before its detection keeps its original start", () => {
   const condition = new NodeCondition(HealthThresholds);
   const hung = createFault("gpu_driver_hung", "node", "nvidia-smi hangs");
   condition.observe({ check: "gpu", state: "unhealthy", faults: [{ ...hung, ageSeconds: 122 }] }, start);
@@ -304,14 +304,14 @@ describe("a repair", () => {
     condition.lookAgainSeconds("gpu"),
   ];
 
-  it("is looked for every 15 s while the fault keeps the node from work, and no sooner before", () => {
+  it("is checked for every 15 s while the node is unhealthy, and at the regular interval before", () => {
     expect(broken(lost, 1).lookAgainSeconds("gpu")).toBe(15);
     expect(broken(tooHot, 3).lookAgainSeconds("gpu")).toBe(15);
     expect(broken(tooHot, 2).lookAgainSeconds("gpu")).toBeUndefined();
     expect(broken(tooHot, 3).lookAgainSeconds("gpu", true)).toBeUndefined();
   });
 
-  it("shows from the first good run on, and is confirmed within 10 s", () => {
+  it("is visible from the first passing run, and confirmed within 10 s", () => {
     const condition = broken(lost);
     const steps = [0, 5, 10].map((second) => {
       condition.observe({ check: "gpu", state: "healthy", faults: [] }, start + second);
@@ -334,7 +334,7 @@ describe("a repair", () => {
     expect(seen(condition, start + 10)).toEqual(["healthy", [], undefined]);
   });
 
-  it("counts beside a warning that stays", () => {
+  it("counts despite a remaining warning", () => {
     const condition = broken(lost);
     for (const second of [0, 5, 10])
       condition.observe({ check: "gpu", state: "degraded", faults: [odd] }, start + second);

@@ -20,37 +20,36 @@ import { z } from "zod";
 export interface CheckOutcome {
   readonly check: string;
   readonly state: SignalState;
-  /** With its age where the check knows that a fault began before it was found. */
+  /** A fault has an age if the check knows that it began before its detection. */
   readonly faults: readonly (Fault | OpenFault)[];
-  /** Those of `faults` that this run did not find. */
+  /** The subset of `faults` that this run did not detect. */
   readonly unseenFaults?: readonly Fault[] | undefined;
 }
 
 const checkHistorySchema = z.object({
   state: z.enum(signalStates),
-  /** In a row. It halves in each hour without one, so it is no whole number. */
+  /** Consecutive failures. Fractional, because the count halves every hour without a failure. */
   failures: z.number().min(0),
   passes: z.number().min(0),
-  /** True from the third failure in a row until enough passes in a row. */
+  /** True from the third consecutive failure until enough consecutive passes. */
   isUnhealthy: z.boolean(),
   lastFailureAt: z.number(),
   faults: z.array(faultSchema.extend({ since: z.number() })),
 });
-/** What is kept of one check. */
 interface CheckHistory extends Shape<typeof checkHistorySchema> {
   readonly faults: readonly DatedFault[];
 }
-/** Times are seconds since 1970. */
+/** Times are Unix timestamps. */
 interface DatedFault extends Fault {
   readonly since: number;
-  /** Of the first run that no longer found it. It is not saved. */
+  /** The time of the first run that no longer detected it. Not saved. */
   readonly backAt?: number | undefined;
 }
 
-/** The histories of all checks by name. */
+/** By check name. */
 type CheckHistories = Readonly<Record<string, CheckHistory>>;
 
-/** The fields of it that hold a time by the agent's own clock. */
+/** The saved fields that hold a timestamp from the agent's clock. */
 export const conditionTimes: readonly string[] = ["lastFailureAt", "since", "endedAt"];
 
 export const savedConditionSchema = z.object({
@@ -62,25 +61,25 @@ export const savedConditionSchema = z.object({
   endedRuns: nodeReportSchema.shape.endedRuns,
   checks: z.record(z.string(), checkHistorySchema),
 });
-/** What an agent keeps on disk of its node. */
+/** The node state that an agent persists. */
 export interface SavedCondition extends Shape<typeof savedConditionSchema> {}
 
-const quietHalfLifeSeconds = 3600;
-/** A report with more would not fit into one frame, and the servers would hear nothing of the node. */
-const mostFaults = 100;
-/** Seconds between the runs of a check that keeps its node from work, and between those that confirm a repair. */
-const watchSeconds = { broken: 15, repaired: 5 } as const;
+const failureHalfLifeSeconds = 3600;
+/** A larger report would exceed the frame size, and the servers would receive nothing from the node. */
+const maxFaults = 100;
+/** The intervals of a check that makes its node unhealthy, and of one that is confirming a repair. */
+const recheckSeconds = { unhealthy: 15, repaired: 5 } as const;
 const noFailures = { failures: 0, passes: 0, isUnhealthy: false, lastFailureAt: 0 } as const;
 
 /**
- * Whether a node can take work, and its open faults: from the runs of its checks, which may have begun before this start of the
- * program. An unhealthy run is a failure; a degraded or unknown one holds the node at best at degraded and is neither failure
- * nor pass, unless the critical faults are gone. Pure: every call brings the time, in seconds since 1970.
+ * A node's health state and open faults, derived from its check runs, including those before an agent restart. An
+ * unhealthy run is a failure. A degraded or unknown run leaves the node degraded at best, and is neither a failure
+ * nor a pass unless the critical faults have cleared. Callers pass the time as a Unix timestamp.
  */
 export class NodeCondition {
   readonly #thresholds: ThresholdValues;
   readonly #checks: Map<string, CheckHistory>;
-  /** Faults of what is no check, such as daemons, by source. They never make a node unhealthy. */
+  /** Faults from sources other than checks, such as daemons, by source. They never make a node unhealthy. */
   readonly #others = new Map<string, readonly DatedFault[]>();
 
   constructor(thresholds: ThresholdValues, saved: CheckHistories = {}) {
@@ -93,75 +92,72 @@ export class NodeCondition {
     const current = this.#checks.get(check) ?? saved;
     const faults = current.faults.map((fault) => ({
       ...fault,
-      since: saved.faults.find((old) => isSame(fault, old))?.since ?? fault.since,
+      since: findSame(saved.faults, fault)?.since ?? fault.since,
     }));
-    if (current.state === "unknown")
-      faults.push(...saved.faults.filter((old) => !faults.some((fault) => isSame(fault, old))));
+    if (current.state === "unknown") faults.push(...without(saved.faults, faults));
     const isStillFailing = current.state === "unknown" || current.state === "unhealthy";
     const counts = isStillFailing && saved.failures > current.failures ? saved : current;
     this.#checks.set(check, { ...counts, state: current.state, faults });
   }
 
-  /** Counts one run of a check. @returns the faults that are new */
+  /** Records one run of a check. @returns the new faults */
   observe({ check, state, faults, unseenFaults = [] }: CheckOutcome, now: number): readonly Fault[] {
     const before = this.#checks.get(check);
     const known = before?.faults ?? [];
-    // What was over before it could be an alert leaves nothing behind: one pass is enough.
+    // A fault that cleared within its alert delay leaves no history: one pass is enough.
     const wasShort = state === "healthy" && known.length > 0 && known.every((fault) => isShort(fault, now));
-    const seen = faults.filter((fault) => !unseenFaults.some((other) => isSame(fault, other)));
-    const isGone = (fault: Fault): boolean =>
-      state !== "unknown" && !seen.some((other) => isSame(fault, other));
+    const seen = without(faults, unseenFaults);
     const wasFailing = before?.isUnhealthy === true || known.some(isCritical);
-    // A warning that stays, as of another GPU, must not keep a repaired node from work.
+    // A remaining warning, such as on another GPU, must not keep a repaired node unhealthy.
     const isRepaired =
       wasFailing &&
       (state === "degraded" ? faults.length > 0 : unseenFaults.some(isCritical) && !seen.some(isCritical));
     const counts = wasShort ? noFailures : this.#count(before, isRepaired ? "healthy" : state, now);
-    // What a check saw before is not over while it gives no result, or while its passes are too few.
+    // Earlier faults stay open while the check has no result, or too few passes.
     const isKept = state === "unknown" || counts.isUnhealthy;
     const open = dated(faults, known, now);
-    const kept = isKept ? known.filter((fault) => !open.some((other) => isSame(fault, other))) : [];
+    const kept = isKept ? without(known, open) : [];
     const marked = [...open, ...kept].map(({ backAt: _, ...fault }): DatedFault => {
-      if (!isGone(fault)) return fault;
-      return { ...fault, backAt: known.find((other) => isSame(fault, other))?.backAt ?? now };
+      if (state === "unknown" || findSame(seen, fault)) return fault;
+      return { ...fault, backAt: findSame(known, fault)?.backAt ?? now };
     });
     this.#checks.set(check, { ...counts, state, faults: marked });
-    return faults.filter((fault) => !known.some((other) => isSame(fault, other)));
+    return without(faults, known);
   }
 
   /**
-   * When a check should run next, so that a repair is seen and confirmed soon; undefined where its
-   * interval is soon enough. More runs of a check that has not stopped the node would stop it sooner.
+   * The delay until a check's next run, so that a repair is detected and confirmed quickly. Undefined for the
+   * regular interval, which a healthy node keeps because more frequent failures would make it unhealthy sooner.
    *
    * @param keepsInterval The check runs more often only to confirm a repair.
    */
   lookAgainSeconds(check: string, keepsInterval = false): number | undefined {
     const { faults = [], isUnhealthy = false, passes = 0 } = this.#checks.get(check) ?? {};
     const critical = faults.filter(isCritical);
-    const isBack = critical.length > 0 && critical.every(({ backAt }) => backAt !== undefined);
-    if (passes > 0 || isBack) return watchSeconds.repaired;
-    return !keepsInterval && (isUnhealthy || critical.some(stopsWork)) ? watchSeconds.broken : undefined;
+    const isCleared = critical.length > 0 && critical.every(({ backAt }) => backAt !== undefined);
+    if (passes > 0 || isCleared) return recheckSeconds.repaired;
+    return !keepsInterval && (isUnhealthy || critical.some(stopsWork)) ? recheckSeconds.unhealthy : undefined;
   }
 
-  /** Forgets how often a check failed, so that its next run alone decides: a person has dealt with its faults. */
+  /** Resets a check's failure count after an operator has handled its faults, so that its next run alone decides. */
   forgetFailures(check: string): void {
     const history = this.#checks.get(check);
     if (history !== undefined) this.#checks.set(check, { ...history, ...noFailures });
   }
 
-  /** Takes over all faults of one source that is no check. @returns the faults that are new */
+  /** Replaces all faults of a source other than a check. @returns the new faults */
   setFaults(source: string, faults: readonly Fault[], now: number): readonly Fault[] {
     const known = this.#others.get(source) ?? [];
     this.#others.set(source, dated(faults, known, now));
-    return faults.filter((fault) => !known.some((other) => isSame(fault, other)));
+    return without(faults, known);
   }
 
-  /** Forgets every check but these: one that no longer runs can never pass again. */
+  /** Removes all other checks, because a check that no longer runs can never pass. */
   keepOnly(checks: ReadonlySet<string>): void {
     for (const check of this.#checks.keys()) if (!checks.has(check)) this.#checks.delete(check);
   }
 
-  /** By the worst check; unknown before any has run. */
+  /** The state of the worst check, or unknown before any has run. */
   state(now: number): NodeState {
     const states = [...this.#checks.values()].map((history) => this.#stateOf(history, now));
     const worst = states.reduce<NodeState>((a, b) => (rank(b) > rank(a) ? b : a), "unknown");
@@ -171,7 +167,7 @@ export class NodeCondition {
     return worst === "healthy" && hasOther ? "degraded" : worst;
   }
 
-  /** Open faults with their ages, the worst hundred where there are more; one that several checks found stands once. */
+  /** The open faults with their ages, limited to the 100 most urgent. Duplicates from several checks are merged. */
   faults(now: number): readonly OpenFault[] {
     const all = [...this.#checks.values()].flatMap(({ faults }) => faults);
     const merged = new Map<string, DatedFault>();
@@ -185,10 +181,10 @@ export class NodeCondition {
       ageSeconds: Math.max(0, Math.round(now - since)),
       ...(backAt === undefined ? {} : { backSeconds: Math.max(0, Math.round(now - backAt)) }),
     }));
-    return open.length <= mostFaults ? open : open.sort(byUrgency).slice(0, mostFaults);
+    return open.length <= maxFaults ? open : open.sort(byUrgency).slice(0, maxFaults);
   }
 
-  /** What must outlive a restart: checks that failed or have open faults. */
+  /** The state to persist across restarts: checks with failures or open faults. */
   save(): CheckHistories {
     return Object.fromEntries(
       [...this.#checks]
@@ -216,20 +212,20 @@ export class NodeCondition {
       };
     }
     if (failures === 0) return noFailures;
-    // What is no longer here, such as a GPU that was taken out, fails no more.
+    // A check that no longer applies, as after a GPU was removed, counts as passing.
     const isPass = state === "healthy" || state === "not_applicable";
     if (!isPass) return { failures, passes: 0, isUnhealthy, lastFailureAt };
-    const isOver = !isUnhealthy || passes + 1 >= this.#thresholds.NODE_RECOVERY_PASSES;
-    return isOver ? noFailures : { failures, passes: passes + 1, isUnhealthy, lastFailureAt };
+    const hasRecovered = !isUnhealthy || passes + 1 >= this.#thresholds.NODE_RECOVERY_PASSES;
+    return hasRecovered ? noFailures : { failures, passes: passes + 1, isUnhealthy, lastFailureAt };
   }
 
   #stateOf(history: CheckHistory, now: number): NodeState {
     if (history.isUnhealthy) {
-      // Rounded, so that the seconds between two runs do not make five failures 4.99.
+      // Rounded, so that the decay between runs does not turn 5 failures into 4.99.
       const failures = Math.round(decayed(history, now));
       return failures >= this.#thresholds.NODE_EVICTED_FAILURES ? "evicted" : "unhealthy";
     }
-    // A GPU that is gone needs no second look.
+    // A fault such as a lost GPU needs no repeated failures.
     if (history.faults.some((fault) => isCritical(fault) && stopsWork(fault))) return "unhealthy";
     if (history.state === "not_applicable") return "healthy";
     return history.state === "healthy" ? "healthy" : "degraded";
@@ -237,14 +233,14 @@ export class NodeCondition {
 }
 
 function decayed({ failures, lastFailureAt }: CheckHistory, now: number): number {
-  return failures * 0.5 ** (Math.max(0, now - lastFailureAt) / quietHalfLifeSeconds);
+  return failures * 0.5 ** (Math.max(0, now - lastFailureAt) / failureHalfLifeSeconds);
 }
 
 function dated(faults: CheckOutcome["faults"], known: readonly DatedFault[], now: number): DatedFault[] {
   return faults.map((found) => {
     const { ageSeconds, ...fault } = { ageSeconds: 0, ...found };
-    const since = known.find((other) => isSame(fault, other))?.since ?? now - ageSeconds;
-    // After a clock was set back, ages count from now instead of standing still.
+    const since = findSame(known, fault)?.since ?? now - ageSeconds;
+    // If the clock was set back, ages restart from now instead of stalling.
     return { ...fault, since: Math.min(since, now) };
   });
 }
@@ -254,13 +250,13 @@ function isShort({ since, alertAfterSeconds = 0 }: DatedFault, now: number): boo
 }
 
 /**
- * The same fault as two checks see it: the worse one, and of equal ones the surer. It is open since the first of them, and an alert as
- * soon as the surer one.
+ * Merges one fault from two checks. The more severe one wins, or else the one with the shorter alert delay. The
+ * result has the earlier start and the shorter delay.
  */
 function joined(a: DatedFault, b: DatedFault): DatedFault {
-  const surer = delayOf(b) < delayOf(a) ? b : a;
-  const worse = a.severity === b.severity ? surer : worstSeverity([a, b]) === a.severity ? a : b;
-  const { alertAfterSeconds } = surer;
+  const sooner = delayOf(b) < delayOf(a) ? b : a;
+  const worse = a.severity === b.severity ? sooner : worstSeverity([a, b]) === a.severity ? a : b;
+  const { alertAfterSeconds } = sooner;
   return {
     ...withGpuFields(worse, worse === a ? b : a),
     signs: (a.signs ?? 1) + (b.signs ?? 1),
@@ -278,8 +274,15 @@ function isCritical({ severity }: Fault): boolean {
   return severity === "critical";
 }
 
-function isSame(a: Fault, b: Fault): boolean {
-  return a.kind === b.kind && a.subject === b.subject;
+function findSame<Found extends Fault>(
+  faults: readonly Found[],
+  { kind, subject }: Fault,
+): Found | undefined {
+  return faults.find((fault) => fault.kind === kind && fault.subject === subject);
+}
+
+function without<Kept extends Fault>(faults: readonly Kept[], others: readonly Fault[]): Kept[] {
+  return faults.filter((fault) => !findSame(others, fault));
 }
 
 function rank(state: NodeState): number {

@@ -44,14 +44,14 @@ it.each(Object.entries(changes))("the list of nodes shows %s at once", (_, chang
   expect(asked.orchestrator.getNodes()).toEqual(notAsked.orchestrator.getNodes());
 });
 
-it("composes the nodes once for all who ask, and gives each a list of their own", () => {
+it("composes the nodes once, and returns a separate list to each caller", () => {
   const { orchestrator } = cluster();
   const [first] = orchestrator.getNodes();
   (orchestrator.getNodes() as NodeHealth[]).reverse();
   expect(orchestrator.getNodes()[0]).toBe(first);
 });
 
-it("shows a listener the nodes as its event says", () => {
+it("shows a listener the node states that match its event", () => {
   const seen: string[] = [];
   const orchestrator: HealthCheckOrchestrator = new HealthCheckOrchestrator({
     emit: ({ name }) => seen.push(`${name} ${orchestrator.getNodes()[0]?.link}`),

@@ -52,17 +52,8 @@ export function withRepairFault(
     return [{ ...fault, ageSeconds }, ...(repair.rebootAt === undefined ? faults : others)];
   }
   if (!isRebooting(repair) || link === "alive") return faults;
-  return [
-    {
-      ...createFault(
-        "node_rebooting",
-        "node",
-        `rebooting for ${repair.manual ? "a manual" : "an automatic"} repair`,
-      ),
-      ageSeconds,
-    },
-    ...others,
-  ];
+  const summary = `rebooting for ${repair.manual ? "a manual" : "an automatic"} repair`;
+  return [{ ...createFault("node_rebooting", "node", summary), ageSeconds }, ...others];
 }
 
 /** A repair's own validation cannot clear a failed port. */

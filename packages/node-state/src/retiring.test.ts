@@ -7,7 +7,7 @@ const retired = (nodes: Readonly<Record<string, Retirement>>): ReadonlyMap<strin
 const gone = retired({ "gpu-1": { reason: "sent back", at: 5 } });
 
 describe("a retired node", () => {
-  it("is out of every count, and shown with the reason and since when", () => {
+  it("is excluded from all counts, and shown with the reason and time", () => {
     const { orchestrator, report, members } = setUp();
     members(0, member("alive"), member("down", "gpu-2"));
     report(0, "healthy");
@@ -26,7 +26,7 @@ describe("a retired node", () => {
     });
   });
 
-  it("is an event once, and again when it is back", () => {
+  it("emits one event when retired, and one when unretired", () => {
     const { orchestrator, events } = setUp();
     orchestrator.setRetired(gone, null);
     orchestrator.setRetired(gone, null);
@@ -38,7 +38,7 @@ describe("a retired node", () => {
     ]);
   });
 
-  it("is no event of a process that has just started, but what is decided from then on is", () => {
+  it("emits no event at process start, unlike later retirements", () => {
     const { orchestrator, events } = setUp();
     orchestrator.setRetired(gone, 10);
     orchestrator.setRetired(retired({ "gpu-2": { reason: "", at: 11 } }), 10);
@@ -46,7 +46,7 @@ describe("a retired node", () => {
     expect(events).toEqual([{ name: "NODE_RETIRED", data: { nodeId: "gpu-2", reason: "" } }]);
   });
 
-  it("may fail and go without an event, and shows nothing old as if it were now", () => {
+  it("emits no event when it fails or leaves, and shows no stale data", () => {
     const { orchestrator, report, members, names } = setUp();
     members(0, member("alive"));
     report(0, "healthy", { gpus: [] });
@@ -59,7 +59,7 @@ describe("a retired node", () => {
     expect(orchestrator.getNodeHealth("gpu-1")).toMatchObject({ score: null, gpus: null });
   });
 
-  it("is still listed while it runs, and once nobody has seen it", () => {
+  it("stays listed, whether it is running or absent", () => {
     const { orchestrator, report, members } = setUp();
     orchestrator.setRetired(gone, null);
     expect(orchestrator.getNodes()).toMatchObject([{ id: "gpu-1", state: "retired", lastSeenSeconds: null }]);
@@ -70,7 +70,7 @@ describe("a retired node", () => {
     ]);
   });
 
-  it("is unknown when it is back, until it reports", () => {
+  it("is unknown after being unretired, until it reports", () => {
     const { orchestrator, report, members, names } = setUp();
     members(0, member("alive"));
     orchestrator.setRetired(gone, null);
@@ -82,7 +82,7 @@ describe("a retired node", () => {
     expect(names().slice(1)).toEqual(["NODE_RETIRED", "NODE_UNRETIRED", "HEALTH_CHECK_FAILED"]);
   });
 
-  it("that is down is an event when it is back", () => {
+  it("that is down emits an event when it is unretired", () => {
     const { orchestrator, members, names } = setUp();
     orchestrator.setRetired(gone, null);
     members(1, member("down"));

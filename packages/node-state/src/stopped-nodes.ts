@@ -3,26 +3,24 @@ import { isAvailable } from "@ringrift/cluster-monitor/internal";
 import type { EventOccurrence, NodeHealth } from "@ringrift/protocol";
 import { durationText, stopsWork } from "@ringrift/protocol/internal";
 
-/** For how many seconds each node that stopped taking work has taken none, by id. */
+/** The duration of each ongoing outage in seconds, by node ID. */
 export type StoppedNodes = ReadonlyMap<string, number>;
 
 export interface StoppedStep {
   readonly stopped: StoppedNodes;
-  /** NODE_RECOVERED of each node that takes work again. */
+  /** `NODE_RECOVERED` for each node that is available again. */
   readonly events: readonly EventOccurrence[];
 }
 
 /**
- * The stopped nodes that follow from the earlier ones. It has no clock, so the next leader can go
- * on.
+ * Advances the ongoing outages. It reads no clock, so a new leader can continue from the same state.
  *
- * A node stops when it breaks or does not answer, not when its agent is stopped cleanly. It stays
- * stopped until it takes work again, also while it is repaired, retired or silent.
+ * An outage starts when a node becomes unhealthy or unreachable, but not when its agent stops cleanly. It lasts
+ * until the node is available again, including while it is being repaired, retired or not reporting.
  *
- * @param isSettled False while agents may still be connecting: a node that is not listed may come
- *   yet.
- * @param elapsedSeconds Since `before` was made.
- * @param drained Nodes that get no new jobs because of a fault.
+ * @param isSettled False while agents may still be connecting, so that `nodes` may be incomplete.
+ * @param elapsedSeconds The time since `before` was computed.
+ * @param drained Nodes that are drained because of a fault.
  */
 export function stepStoppedNodes(
   before: StoppedNodes,
@@ -31,7 +29,7 @@ export function stepStoppedNodes(
   elapsedSeconds: number,
   drained: ReadonlySet<string> = new Set(),
 ): StoppedStep {
-  // A clock that was set back makes no outage shorter.
+  // Outages must not shrink if the clock is set back.
   const addedSeconds = Math.max(0, elapsedSeconds);
   const stopped = new Map<string, number>();
   const events: EventOccurrence[] = [];
@@ -40,7 +38,7 @@ export function stepStoppedNodes(
     if (node.role === "server") continue;
     const known = before.get(node.id);
     if (known === undefined) {
-      if (isStopped(node) || drained.has(node.id)) stopped.set(node.id, knownStopSeconds(node));
+      if (isStopped(node) || drained.has(node.id)) stopped.set(node.id, initialOutageSeconds(node));
       continue;
     }
     const seconds = known + addedSeconds;
@@ -54,11 +52,7 @@ export function stepStoppedNodes(
 
 const daySeconds = 86_400;
 
-/**
- * The nodes that stopped in the last 24 hours and work again, with the seconds since they stopped.
- *
- * @param events Those of the same step of {@link stepStoppedNodes}.
- */
+/** The recovered nodes whose outage began in the last 24 hours, with the seconds since it began. */
 export function stepReturnedNodes(
   before: StoppedNodes,
   { stopped, events }: StoppedStep,
@@ -80,11 +74,8 @@ function isStopped({ state, link }: NodeHealth): boolean {
   return state === "unhealthy" || state === "evicted" || state === "provider_down";
 }
 
-/**
- * How long a node had been stopped when it was first seen so: since its last answer, or since the
- * fault that stops it at once.
- */
-function knownStopSeconds({ state, lastSeenSeconds, faults }: NodeHealth): number {
+/** The age of a newly detected outage: since the last heartbeat, or since the fault that made the node unhealthy. */
+function initialOutageSeconds({ state, lastSeenSeconds, faults }: NodeHealth): number {
   if (state === "offline") return lastSeenSeconds ?? 0;
   return faults.filter(stopsWork).reduce((longest, { ageSeconds }) => Math.max(longest, ageSeconds), 0);
 }

@@ -9,78 +9,86 @@ export interface Difference {
   readonly sentence: string;
 }
 
-/** How one host differs from the others of its model. */
+/** How a host differs from its peers of the same model. */
 export interface Differences {
   readonly hardware: Difference[];
   readonly versions: Difference[];
 }
 
-/** Fewer hosts do not show what is usual. */
+/** Fewer hosts do not establish a baseline. */
 export const leastEqual = 3;
-/** Hardware that more than this part of the hosts have is a second build of the model. */
-const secondBuildRatio = 0.1;
+/** Hardware that more than this share of the hosts has is a second variant of the model. */
+const variantRatio = 0.1;
 export const newerRatio = 0.95;
-/** The kernel keeps more or less of the memory, by its version and settings. A module is larger. */
-const sameMemory = { ratio: 0.01, gibibytes: 2 } as const;
+/** The kernel reserves a varying amount of memory, depending on its version and settings. A DIMM is larger. */
+const memoryTolerance = { ratio: 0.01, gibibytes: 2 } as const;
 
 type Host = readonly [id: string, profile: HostProfile];
 
-/** The hosts with one value of something. */
-interface Holders {
+/** The hosts that share one value of an attribute. */
+interface ValueGroup {
   readonly text: string;
   readonly hosts: readonly Host[];
 }
 
-/** Only hosts that differ are listed. What an operator accepted is no difference. */
+/** Lists only the hosts that differ. Values that an operator accepted are ignored. */
 export function compareHosts(hosts: Iterable<Host>): ReadonlyMap<string, Differences> {
   const found = new Map<string, Differences>();
-  const add = (what: keyof Differences, name: string, { text, hosts: odd }: Holders, sentence: string) => {
-    for (const [id, { accepted }] of odd) {
+  const add = (
+    category: keyof Differences,
+    name: string,
+    { text, hosts: outliers }: ValueGroup,
+    sentence: string,
+  ) => {
+    for (const [id, { accepted }] of outliers) {
       if (Object.hasOwn(accepted, name) && isSame(name, accepted[name] ?? "", text)) continue;
       const differences = found.get(id) ?? { hardware: [], versions: [] };
-      differences[what].push({ name, value: text, sentence });
+      differences[category].push({ name, value: text, sentence });
       found.set(id, differences);
     }
   };
-  for (const alike of Map.groupBy(hosts, ([, { model }]) => model).values()) {
-    if (alike.length <= leastEqual) continue;
-    for (const [name, values] of valuesOf(alike, "hardware"))
-      for (const [odd, sentence] of oddHardware(values)) add("hardware", name, odd, sentence);
-    for (const [name, values] of valuesOf(alike, "versions"))
-      for (const [odd, sentence] of oldVersions(name, values)) add("versions", name, odd, sentence);
+  for (const peers of Map.groupBy(hosts, ([, { model }]) => model).values()) {
+    if (peers.length <= leastEqual) continue;
+    for (const [name, values] of valuesOf(peers, "hardware"))
+      for (const [outliers, sentence] of hardwareOutliers(values)) add("hardware", name, outliers, sentence);
+    for (const [name, values] of valuesOf(peers, "versions"))
+      for (const [outliers, sentence] of oldVersions(name, values)) add("versions", name, outliers, sentence);
   }
   return found;
 }
 
-function* oddHardware(values: readonly Holders[]): Iterable<[Holders, string]> {
-  const usual = mostHeld(values);
+function* hardwareOutliers(values: readonly ValueGroup[]): Iterable<[ValueGroup, string]> {
+  const usual = mostCommon(values);
   if (usual.hosts.length < leastEqual) return;
   const all = hostsIn(values);
   for (const value of values) {
     const { length } = value.hosts;
-    const isBuild = length >= leastEqual && length > all * secondBuildRatio;
-    if (length < usual.hosts.length && !isBuild)
+    const isVariant = length >= leastEqual && length > all * variantRatio;
+    if (length < usual.hosts.length && !isVariant)
       yield [value, `has ${value.text}; ${usual.hosts.length} peers have ${usual.text}`];
   }
 }
 
-/** A newer version is never odd: upgrades begin on one host. */
-function* oldVersions(name: string, values: readonly Holders[]): Iterable<[Holders, string]> {
+/** A newer version is never an outlier, because upgrades start on one host. */
+function* oldVersions(name: string, values: readonly ValueGroup[]): Iterable<[ValueGroup, string]> {
   const others = hostsIn(values) - 1;
   let newer = others + 1;
   for (const [index, value] of values.entries()) {
     newer -= value.hosts.length;
     if (newer < leastEqual || newer < others * newerRatio) return;
-    const usual = mostHeld(values.slice(index + 1));
+    const usual = mostCommon(values.slice(index + 1));
     yield [value, `has ${name} ${value.text}; ${usual.hosts.length} peers have ${usual.text}`];
   }
 }
 
-/** The values of each thing, from the least or oldest on. */
-function valuesOf(hosts: readonly Host[], what: keyof Differences): ReadonlyMap<string, readonly Holders[]> {
+/** The values of each attribute, in ascending order. */
+function valuesOf(
+  hosts: readonly Host[],
+  category: keyof Differences,
+): ReadonlyMap<string, readonly ValueGroup[]> {
   const byName = new Map<string, Map<string, Host[]>>();
   for (const host of hosts)
-    for (const [name, text] of Object.entries(host[1][what])) {
+    for (const [name, text] of Object.entries(host[1][category])) {
       if (text === "") continue;
       const byText = byName.get(name) ?? new Map<string, Host[]>();
       byName.set(name, byText);
@@ -89,7 +97,7 @@ function valuesOf(hosts: readonly Host[], what: keyof Differences): ReadonlyMap<
   return new Map([...byName].map(([name, byText]) => [name, joinSame(name, byText)]));
 }
 
-function joinSame(name: string, byText: ReadonlyMap<string, readonly Host[]>): readonly Holders[] {
+function joinSame(name: string, byText: ReadonlyMap<string, readonly Host[]>): readonly ValueGroup[] {
   const values: { readonly text: string; readonly hosts: Host[] }[] = [];
   for (const [text, hosts] of [...byText].sort(([a], [b]) => byVersion(a, b))) {
     const last = values.at(-1);
@@ -102,13 +110,13 @@ function joinSame(name: string, byText: ReadonlyMap<string, readonly Host[]>): r
 function isSame(name: string, a: string, b: string): boolean {
   if (name !== "memory") return byVersion(a, b) === 0;
   const [first, second] = [Number.parseFloat(a), Number.parseFloat(b)];
-  return Math.abs(first - second) <= Math.max(sameMemory.gibibytes, first * sameMemory.ratio);
+  return Math.abs(first - second) <= Math.max(memoryTolerance.gibibytes, first * memoryTolerance.ratio);
 }
 
-function mostHeld(values: readonly Holders[]): Holders {
-  return values.reduce((most, value) => (value.hosts.length >= most.hosts.length ? value : most));
+function mostCommon(values: readonly ValueGroup[]): ValueGroup {
+  return values.reduce((a, b) => (b.hosts.length >= a.hosts.length ? b : a));
 }
 
-function hostsIn(values: readonly Holders[]): number {
+function hostsIn(values: readonly ValueGroup[]): number {
   return values.reduce((sum, { hosts }) => sum + hosts.length, 0);
 }

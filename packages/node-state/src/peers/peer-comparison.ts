@@ -10,13 +10,13 @@ import {
 import { type HostProfile, hostProfileSchema, withNodeName } from "@ringrift/protocol/internal";
 import { compareHosts, type Difference } from "./compare-hosts.ts";
 
-/** How long a difference lasts before it is a warning: an upgrade of all hosts takes its time. */
+/** How long a difference must last to become a warning, because a cluster-wide upgrade takes time. */
 export const patienceSeconds = { node_differs: 0, node_outdated: 86_400 } as const satisfies {
   [Kind in FaultKind]?: number;
 };
 type Kind = keyof typeof patienceSeconds;
-/** Profiles change seldom, and all at once where a cluster starts. */
-const compareEverySeconds = 5;
+/** Profiles rarely change, except all at once when a cluster starts. */
+const compareIntervalSeconds = 5;
 
 interface Finding {
   readonly kind: Kind;
@@ -27,9 +27,9 @@ interface Finding {
   readonly differences?: readonly Difference[];
 }
 
-/** The faults of nodes that differ from the others of their model. Pure: calls bring the time. */
+/** The faults of nodes that differ from their peers of the same model. */
 export class PeerComparison {
-  /** What a node cannot tell now, as while its agent starts, stays as it told it last. */
+  /** A value that a node cannot currently report, as while its agent starts, keeps its last reported value. */
   readonly #profiles = new Map<string, { readonly text: string; readonly profile: HostProfile }>();
   readonly #findings = new Map<string, readonly Finding[]>();
   #compared = { at: Number.NEGATIVE_INFINITY, hosts: 0, isOutdated: false };
@@ -38,23 +38,23 @@ export class PeerComparison {
     const machine = checks.find(({ check }) => check === "machine");
     if (machine?.state !== "healthy") return;
     const before = this.#profiles.get(id);
-    const told = machine.details.profile;
-    const text = JSON.stringify(told);
+    const reported = machine.details.profile;
+    const text = JSON.stringify(reported);
     if (text === before?.text) return;
-    const next = hostProfileSchema.safeParse(told).data;
+    const next = hostProfileSchema.safeParse(reported).data;
     if (next === undefined) return;
     this.#profiles.set(id, { text, profile: merged(before?.profile, next) });
     this.#compared.isOutdated = true;
   }
 
-  /** Takes over what a leader found, and since when. So a new leader, or one that starts again, does not count the day anew. */
+  /** Adopts a leader's findings and their ages, so that a leader change or restart does not reset the 1-day delay. */
   adopt(nodes: readonly Pick<ViewNode, "id" | "faults">[], at: number): void {
     for (const { id, faults } of nodes)
       for (const { kind, summary, evidence, ageSeconds } of faults) {
         if (!isKind(kind)) continue;
         const findings = this.#findings.get(id) ?? [];
         const own = findings.find((finding) => finding.kind === kind);
-        // This server has compared the node itself, and finds nothing.
+        // This server has compared the node itself, and found no difference.
         if (own === undefined && this.#profiles.has(id) && this.#compared.at > 0) continue;
         const since = Math.min(own?.since ?? at, at - ageSeconds);
         const others = findings.filter((finding) => finding !== own);
@@ -63,14 +63,14 @@ export class PeerComparison {
   }
 
   /**
-   * Call it about once a second, but not while agents may still be connecting.
+   * Call about once per second, but not while agents may still be connecting.
    *
-   * @param counts False for a node that is retired or long gone: it is no measure for the others.
+   * @param isPeer False for a retired or long-absent node, which is excluded from the comparison.
    */
-  compare(counts: (id: string) => boolean, now: number): void {
-    if (Math.abs(now - this.#compared.at) < compareEverySeconds) return;
+  compare(isPeer: (id: string) => boolean, now: number): void {
+    if (Math.abs(now - this.#compared.at) < compareIntervalSeconds) return;
     const hosts = [...this.#profiles].flatMap(([id, { profile }]) =>
-      counts(id) ? [[id, profile] as const] : [],
+      isPeer(id) ? [[id, profile] as const] : [],
     );
     const isOutdated = this.#compared.isOutdated || hosts.length !== this.#compared.hosts;
     this.#compared = { at: now, hosts: hosts.length, isOutdated: false };
@@ -107,7 +107,7 @@ export class PeerComparison {
   }
 }
 
-/** Its age goes on while one of the things that differed still does. */
+/** A finding keeps its age while any of its earlier differences remains. */
 function nextFinding(
   kind: Kind,
   differences: readonly Difference[],
@@ -123,7 +123,7 @@ function nextFinding(
   return [{ kind, summary, evidence: evidenceOf(kind, summary, more), since, differences }];
 }
 
-/** True for a version that the node cannot tell yet, as that of a driver which is being loaded. */
+/** True for a version that the node cannot report yet, as while its driver is loading. */
 function isVersionUnknown({ kind, differences }: Finding, profile: HostProfile): boolean {
   const unknown = Object.entries(profile.versions).filter(([, text]) => text === "");
   return (
@@ -132,7 +132,7 @@ function isVersionUnknown({ kind, differences }: Finding, profile: HostProfile):
   );
 }
 
-/** All that the summary has no room for. */
+/** The differences that exceed the summary. */
 function evidenceOf(kind: Kind, summary: string, more: readonly string[]): string | undefined {
   const isCut = createFault(kind, "node", summary).summary !== summary;
   const sentences = [...(isCut ? [`It ${summary}`] : []), ...more.map((text) => `It also ${text}`)];
@@ -145,10 +145,10 @@ function isKind(kind: string): kind is Kind {
 
 function merged(before: HostProfile | undefined, next: HostProfile): HostProfile {
   if (before?.model !== next.model) return next;
-  const kept = (what: "hardware" | "versions") => {
-    const known = new Map(Object.entries(before[what]));
+  const kept = (category: "hardware" | "versions") => {
+    const known = new Map(Object.entries(before[category]));
     return Object.fromEntries(
-      Object.entries(next[what]).map(([name, text]) => [name, text || (known.get(name) ?? "")]),
+      Object.entries(next[category]).map(([name, text]) => [name, text || (known.get(name) ?? "")]),
     );
   };
   return { ...next, hardware: kept("hardware"), versions: kept("versions") };
