@@ -7,7 +7,7 @@ describe("commands in texts", () => {
     commandName({ npm_package_name: "ringrift", npm_package_json: `${folder}/package.json` });
   const inCheckout = inFolder("/home/ada/health");
 
-  it("are named as they stand where ringrift is installed", () => {
+  it("are unchanged if ringrift is installed", () => {
     const text = "List all nodes with: ringrift nodes. Start ringrift-node-agent.";
     for (const npm_package_name of [undefined, "trainers"])
       expect(withCommandName(text, commandName({ npm_package_name }))).toBe(text);
@@ -25,7 +25,7 @@ describe("commands in texts", () => {
       "ringrift, 12:03, asked coord-1; RingRift Health; user ringrift.",
       "ringrift, 12:03, asked coord-1; RingRift Health; user ringrift.",
     ],
-  ])("are named as a checkout starts them: %s", (text, typed) => {
+  ])("use the checkout's path: %s", (text, typed) => {
     expect(withCommandName(text, inCheckout)).toBe(typed);
     expect(withCommandName(typed, inCheckout)).toBe(typed);
   });
@@ -40,7 +40,7 @@ describe("commands in texts", () => {
     expect(withCommandName(text, inCheckout)).toBe(text);
   });
 
-  it("can be typed as they stand, whatever the folder is called", () => {
+  it("are quoted for any directory name", () => {
     for (const folder of ["/home/ada/health", "/data/my clones/it's $HOME", "/srv/größe"]) {
       const said = execFileSync("sh", ["-c", `printf %s ${inFolder(folder)}`], { encoding: "utf8" });
       expect(said).toBe(`${folder}/bin/ringrift`);

@@ -2,8 +2,8 @@
 import { shellWord } from "@ringrift/protocol/internal";
 
 /**
- * What people type for `ringrift` where these programs run. In a checkout nothing is installed, and npm's variables name its folder: there it is
- * the full path of `bin/ringrift`, as a shell takes it.
+ * The command that runs `ringrift` here. In a checkout, which npm's variables identify, nothing is installed, so it
+ * is the shell-quoted path of `bin/ringrift`.
  */
 export function commandName(variables: Readonly<Record<string, string | undefined>>): string {
   const { npm_package_name, npm_package_json } = variables;
@@ -21,7 +21,7 @@ const command = new RegExp(
 /** Replaces `ringrift` where it is the command, and not where it is an argument, such as a namespace or a user. Not for scripts. */
 export function withCommandName(text: string, name: string): string {
   if (name === "ringrift") return text;
-  return text.replace(command, (_, program?: string) =>
-    program === undefined ? name : `${name} ${program === "node-agent" ? "agent" : "server"}`,
+  return text.replace(command, (_, service?: string) =>
+    service === undefined ? name : `${name} ${service === "node-agent" ? "agent" : "server"}`,
   );
 }

@@ -4,9 +4,9 @@ import type { ThresholdValues } from "@ringrift/protocol";
 import { durationText } from "@ringrift/protocol/internal";
 
 /**
- * Why training is paused, for people: "83 % of the nodes take no work (limit 50 %)" of `nodes_offline:83%`.
+ * Formats a reason such as `nodes_offline:83%`: "83% of nodes are unhealthy or offline (threshold 50%)".
  *
- * @param thresholds Limits of the program that decided; null where they are not known, and then no limit is named.
+ * @param thresholds Those of the process that paused training. If null, the text omits the threshold.
  */
 export function pauseReasonText(reason: string, thresholds: ThresholdValues | null): string {
   const [name = "", ...rest] = reason.split(":");

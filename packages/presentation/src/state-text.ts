@@ -24,10 +24,7 @@ const tones: Readonly<Record<string, StateTone>> = {
   start_refused: "critical",
 };
 
-/**
- * The tone of the state of a node, a connection, a daemon, a check or the cluster. An unlisted
- * state is unknown.
- */
+/** The tone of a node, connection, daemon, check or cluster state. */
 export function stateTone(state: string): StateTone {
   return tones[state.toLowerCase()] ?? "unknown";
 }
@@ -37,7 +34,7 @@ export function stateText(state: string): string {
   return state === "evicted" ? "unhealthy" : state.replaceAll("_", " ");
 }
 
-/** A shape beside the colour, for people who do not see that. */
+/** A shape for each tone, for color-blind users. */
 export const signs: Readonly<Record<StateTone, string>> = {
   ok: "●",
   warning: "▲",

@@ -1,11 +1,11 @@
 // core: pure
 import type { AlertRow } from "@ringrift/protocol";
 
-/** True for an alert whose fault is there now, that nobody takes care of, and that no other one explains. */
+/** True for a firing alert whose fault is present, and that is not acknowledged, silenced or inhibited. */
 export function needsAttention(alert: AlertRow): boolean {
   const { state, quietSince, acknowledged, silenced, explainedBy } = alert;
-  const isThere = state === "firing" && quietSince === undefined;
-  return isThere && acknowledged === null && silenced === null && explainedBy === null;
+  const isPresent = state === "firing" && quietSince === undefined;
+  return isPresent && acknowledged === null && silenced === null && explainedBy === null;
 }
 
 /** Whether operators can leave the alert to automation. */
@@ -13,7 +13,7 @@ export function isAutomated({ automation }: Pick<AlertRow, "automation">): boole
   return automation?.isHandling === true && !automation.isOverdue;
 }
 
-/** The alerts that stand for themselves: those that fire, and follow from no other one in the list. */
+/** Omits pending alerts, and those that a firing alert in the list inhibits. */
 export function withoutExplained(alerts: readonly AlertRow[]): readonly AlertRow[] {
   const ids = new Set(alerts.flatMap(({ id, state }) => (state === "firing" ? [id] : [])));
   return alerts.filter(
@@ -21,15 +21,15 @@ export function withoutExplained(alerts: readonly AlertRow[]): readonly AlertRow
   );
 }
 
-/** How many alerts need a person, and what is with the other open ones. The page and `ringrift alerts` both say it. */
+/** The number of alerts that need attention, and the status of the others. For the dashboard and `ringrift alerts`. */
 export function alertCountText(alerts: readonly AlertRow[]): {
   title: string;
   text: string;
   pending: string;
 } {
   const open = withoutExplained(alerts).filter(({ state }) => state === "firing");
-  const others = Map.groupBy(open, standing);
-  const count = (of: Standing): number => others.get(of)?.length ?? 0;
+  const others = Map.groupBy(open, statusOf);
+  const count = (of: AlertStatus): number => others.get(of)?.length ?? 0;
   const needed = count("needed");
   const none = open.length === 0 ? "No open alerts" : "No alerts need attention";
   const sentences = (["acknowledged", "silenced", "recovering"] as const)
@@ -50,9 +50,9 @@ function pendingText(count: number): string {
   return count === 0 ? "" : `${count} pending alerts`;
 }
 
-type Standing = "needed" | "acknowledged" | "silenced" | "recovering";
+type AlertStatus = "needed" | "acknowledged" | "silenced" | "recovering";
 
-function standing(alert: AlertRow): Standing {
+function statusOf(alert: AlertRow): AlertStatus {
   if (needsAttention(alert)) return "needed";
   if (alert.acknowledged !== null) return "acknowledged";
   return alert.silenced === null ? "recovering" : "silenced";

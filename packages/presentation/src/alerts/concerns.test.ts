@@ -30,8 +30,8 @@ const alert = (
 });
 const acknowledged = { by: "anna", reason: "new fan", at: now };
 
-describe("what a person should know of", () => {
-  it("is the worst fault of each node, the worst node first, and what is wrong with the cluster", () => {
+describe("the list of concerns", () => {
+  it("has the worst fault of each node and all cluster faults, most urgent first", () => {
     const nodes = [node("a", fault("disk_filling")), node("b", fault("disk_filling"), fault("gpu_lost"))];
     const concerns = listConcerns({ nodes, faults: [fault("many_nodes_silent", 90)] }, []);
     expect(concerns.map(({ id, fault: { kind } }) => [id, kind])).toEqual([
@@ -41,7 +41,7 @@ describe("what a person should know of", () => {
     ]);
   });
 
-  it("waits as long as an alert does", () => {
+  it("applies the alert delay", () => {
     const [fresh, old] = [fault("gpu_lost", 59), fault("disk_filling", 60)];
     const listed = (...rows: readonly AlertRow[]) =>
       listConcerns({ nodes: [node("a", fresh, old)], faults: [] }, rows).map((one) => one.fault.kind);
@@ -63,7 +63,7 @@ describe("what a person should know of", () => {
     );
   });
 
-  it("is the next fault of a node when somebody takes care of the worst one", () => {
+  it("shows a node's next fault if the worst one is handled", () => {
     const [lost, full] = [fault("gpu_lost"), fault("disk_filling")];
     const rows = [alert("1", "a", lost, { acknowledged })];
     const listed = (...faults: readonly OpenFault[]) =>
@@ -75,7 +75,7 @@ describe("what a person should know of", () => {
     expect(listed(lost)).toEqual([["gpu_lost", "1"]]);
   });
 
-  it("is news again once more GPUs have a fault than somebody took care of", () => {
+  it("shows a fault as unhandled once it spreads beyond the handled GPUs", () => {
     const lost = { ...fault("gpu_lost"), subject: "gpu:1", parts: 3 };
     const rows = [
       alert("1", "a", { ...lost, parts: 2 }, { acknowledged, explainedBy: "2" }),
@@ -93,7 +93,7 @@ describe("what a person should know of", () => {
     expect(concern?.fault.summary).toBe("2 GPUs are lost");
   });
 
-  it("is one thing when many nodes stopped together, and all of them are taken care of with it", () => {
+  it("groups nodes that stopped together, which share their group's acknowledgement", () => {
     const down = fault("node_down");
     const together = { ...fault("nodes_down_together"), subject: "nodes:a" };
     const nodes = ["a", "b", "c"].map((id) => node(id, down));
@@ -119,7 +119,7 @@ describe("the same fault on several nodes", () => {
   const causesOf = (nodes: readonly ReturnType<typeof node>[], alerts: readonly AlertRow[] = []) =>
     joinIncidents(listConcerns({ nodes, faults: [] }, alerts), now);
 
-  it("is one thing, with what is true for all of them", () => {
+  it("is one cause, with a common summary", () => {
     const nodes = [node("a", heat(1, 88, 60)), node("b", heat(2, 93, 90)), node("c", fault("gpu_lost"))];
     expect(causesOf(nodes)).toMatchObject([
       {
@@ -135,7 +135,7 @@ describe("the same fault on several nodes", () => {
     ]);
   });
 
-  it("names no node in what to do, and is the same although the texts name the nodes", () => {
+  it("names no node in its action, and is grouped although the texts name the nodes", () => {
     const down = (id: string): OpenFault => ({
       ...fault("node_down"),
       kind: "custom:gone",
@@ -167,7 +167,7 @@ describe("the same fault on several nodes", () => {
     expect(causesOf([refused("a", "Renew the key."), refused("b", "Upgrade it.")])).toHaveLength(2);
   });
 
-  it("is apart from those that somebody takes care of, so that a node that joins later is seen", () => {
+  it("is listed apart from handled nodes, so that a later node is visible", () => {
     const hot = heat(1, 88, 60);
     const alerts = ["a", "b"].map((id) => alert(id, id, hot, { acknowledged }));
     const nodes = ["a", "b", "c"].map((id) => node(id, hot));
@@ -178,14 +178,14 @@ describe("the same fault on several nodes", () => {
   });
 });
 
-it("A drill concerns nobody, and hides no real fault", () => {
+it("a drill is not listed, and hides no real fault", () => {
   const nodes = [node("a", fault("drill", 900)), node("b", fault("drill", 900), fault("swap_low"))];
   expect(listConcerns({ nodes, faults: [] }, []).map(({ id, fault: { kind } }) => [id, kind])).toEqual([
     ["b", "swap_low"],
   ]);
 });
 
-it("A list names the worst fault of a node, and says how many more there are", () => {
+it("a summary names a node's worst fault, and counts the others", () => {
   const [lost, full] = [fault("gpu_lost"), fault("disk_filling")];
   expect([[], [lost], [lost, full, fault("drill")]].map(worstFaultText)).toEqual([
     "",

@@ -15,27 +15,26 @@ import {
 } from "@ringrift/protocol/internal";
 import { commonFault, generalRemedy } from "./common-fault.ts";
 
-/** One thing that a person should know of. */
+/** A fault to show to operators. */
 export interface Concern {
-  /** The node; null for what concerns the cluster. */
+  /** The node ID, or null for the cluster. */
   readonly id: string | null;
   readonly role: NodeRole;
   readonly fault: OpenFault;
-  /** True for a fault that has not lasted long enough to need a person. It is listed for what it costs. */
+  /** True while the fault is within its alert delay. It is listed only because it reduces capacity. */
   readonly isNew: boolean;
-  /** Null while the fault is too new for one. */
+  /** Null while the fault is too recent to have an alert. */
   readonly alert: AlertRow | null;
-  /** The alert that an operator acknowledged or silenced; null for none. */
+  /** The acknowledged or silenced alert that covers the fault, or null. */
   readonly handled: AlertRow | null;
-  /** The alert of all nodes that stopped together with this one. */
+  /** The group alert that includes this node. */
   readonly incident: AlertRow | null;
 }
 
-/** What is wrong with the cluster, with one node, or in the same way with several. */
+/** A fault of the cluster, of one node, or shared by several nodes. */
 export interface Cause extends Concern {
-  /** The nodes by name; empty for what is of no node. `id` is null unless there is one. */
+  /** Sorted by name, and empty for a cluster fault. `id` is null unless there is exactly one. */
   readonly nodes: readonly string[];
-  /** Its open alerts. */
   readonly alerts: readonly AlertRow[];
 }
 
@@ -43,22 +42,22 @@ interface FaultyNode {
   readonly id: string;
   readonly role: NodeRole;
   readonly faults: readonly OpenFault[];
-  /** Without it, only faults that have lasted are listed. */
+  /** If absent, only faults past their alert delay are listed. */
   readonly state?: NodeState;
-  /** Without it, a node that is counted out and has no fault is not listed. */
+  /** If absent, an unavailable node without a fault is not listed. */
   readonly link?: LinkState;
   readonly lastSeenSeconds?: number | null;
 }
 
 interface Faulty {
   readonly nodes: readonly FaultyNode[];
-  /** Of the cluster. */
+  /** Cluster faults. */
   readonly faults: readonly OpenFault[];
 }
 
 /**
- * Every fault of the cluster, and the worst open one of each node; the worst first. Who reads that
- * nodes or GPUs are counted out finds the cause here, however new it is.
+ * All cluster faults and the worst open fault of each node, most urgent first. The cause of an unavailable node or
+ * GPU is always listed, however recent it is.
  */
 export function listConcerns({ nodes, faults }: Faulty, alerts: readonly AlertRow[]): readonly Concern[] {
   const open = alerts.filter(({ state }) => state !== "resolved");
@@ -66,8 +65,7 @@ export function listConcerns({ nodes, faults }: Faulty, alerts: readonly AlertRo
   const byId = new Map(open.map((row) => [row.id, row]));
   const concern = (id: string | null, role: NodeRole, fault: OpenFault): Concern => {
     const own = byNode.get(id)?.filter((row) => isSameFault(row, fault)) ?? [];
-    // An alert that an operator handled while fewer GPUs had the fault is explained by the present
-    // one.
+    // An alert that was handled while fewer GPUs had the fault is inhibited by the current one.
     const alert =
       own.find(({ explainedBy }) => explainedBy === null) ?? own[0] ?? includingAlert(fault, byNode.get(id));
     const cause = byId.get(alert?.explainedBy ?? "");
@@ -88,18 +86,18 @@ export function listConcerns({ nodes, faults }: Faulty, alerts: readonly AlertRo
   };
   const areManySilent = faults.some(({ kind }) => kind === "many_nodes_silent");
   const ofNodes = nodes.flatMap((node) => {
-    const own = joinGpuFaults(node.faults, null).flatMap(counting);
+    const own = joinGpuFaults(node.faults, null).flatMap(reportable);
     const found = own
       .map((fault) => concern(node.id, node.role, fault))
-      .filter(({ isNew, fault }) => !isNew || isCountedOutFor(node, fault, own))
-      .sort((a, b) => ownFirst(a, b) || byNeed(a, b));
-    const silence = areManySilent ? null : silenceOf(node);
-    // An old warning does not explain why nothing is heard of the node.
-    if (silence === null || found[0]?.fault.severity === "critical") return found.slice(0, 1);
-    return [{ ...concern(node.id, node.role, silence), isNew: true }];
+      .filter(({ isNew, fault }) => !isNew || reducesCapacity(node, fault, own))
+      .sort((a, b) => ownFirst(a, b) || byPriority(a, b));
+    const noReport = areManySilent ? null : noReportFault(node);
+    // An old warning does not explain why the node is not reporting.
+    if (noReport === null || found[0]?.fault.severity === "critical") return found.slice(0, 1);
+    return [{ ...concern(node.id, node.role, noReport), isNew: true }];
   });
   const ofCluster = faults.map((fault) => concern(null, "server", fault));
-  return [...ofNodes, ...ofCluster].sort(byNeed);
+  return [...ofNodes, ...ofCluster].sort(byPriority);
 }
 
 /** These faults get no alert of their own beside one of another kind. */
@@ -112,13 +110,13 @@ function includingAlert({ kind }: Fault, alerts: readonly AlertRow[] = []): Aler
   return alerts.find((alert) => alert.kind === includedIn[kind]) ?? null;
 }
 
-/** As with an alert, a fault of a node needs no person before it has lasted. */
+/** Whether the fault has outlasted its alert delay. */
 function hasLasted(fault: OpenFault, alert: AlertRow | null): boolean {
   return alert === null ? fault.ageSeconds >= (alertDelaySeconds(fault) ?? 0) : alert.state !== "pending";
 }
 
-/** The fault, unless it concerns nobody. GPUs that could not be read are counted out before that is confirmed. */
-function counting(fault: OpenFault): readonly OpenFault[] {
+/** Drops drills and `info` faults, except for unreadable GPUs, which are unavailable even before confirmation. */
+function reportable(fault: OpenFault): readonly OpenFault[] {
   if (isDrill(fault)) return [];
   if (fault.severity !== "info") return [fault];
   const isUnconfirmed = areGpusUnread(fault) && fault.ageSeconds < (fault.alertAfterSeconds ?? 0);
@@ -134,16 +132,16 @@ function areGpusUnread({ kind, subject }: Fault): boolean {
   return kind === "check_gave_no_result" && subject === "check:gpu";
 }
 
-/** Whether the node, one of its GPUs or a second host of its name is counted out because of this fault. */
-function isCountedOutFor({ state }: FaultyNode, fault: OpenFault, all: readonly OpenFault[]): boolean {
+/** Whether this fault excludes the node, one of its GPUs, or a second host with its name from the available count. */
+function reducesCapacity({ state }: FaultyNode, fault: OpenFault, all: readonly OpenFault[]): boolean {
   if (state === undefined) return false;
   if (state === "healthy" || state === "degraded")
     return affectsGpu(fault) || areGpusUnread(fault) || fault.kind === "name_taken";
   return fault.severity === "critical" || all.every(({ severity }) => severity !== "critical");
 }
 
-/** Why an agent is counted out of which no fault says that yet; null for all others. */
-function silenceOf({ role, state, link, faults, lastSeenSeconds }: FaultyNode): OpenFault | null {
+/** A placeholder fault for an unavailable agent that has no fault to explain it yet. Otherwise null. */
+function noReportFault({ role, state, link, faults, lastSeenSeconds }: FaultyNode): OpenFault | null {
   if (role !== "agent" || link === undefined) return null;
   const isUnknown = state === "unknown" && faults.length === 0;
   if (!isUnknown && !(link === "suspect" && state === "degraded")) return null;
@@ -153,7 +151,7 @@ function silenceOf({ role, state, link, faults, lastSeenSeconds }: FaultyNode): 
   return { kind: "node_unknown", subject, severity: "info", summary, action: "", ageSeconds };
 }
 
-/** To a person, nodes that stopped together are one thing, and so are nodes with the same fault. */
+/** Groups nodes that stopped together, and nodes with the same fault, into one cause each. */
 export function joinIncidents(concerns: readonly Concern[], wallSeconds: number): readonly Cause[] {
   return [...Map.groupBy(concerns, groupOf).values()].flatMap((group): Cause[] => {
     const [first] = group;
@@ -201,10 +199,10 @@ function groupOf({ id, role, fault, handled, incident }: Concern): string {
   if (incident !== null) return incident.id;
   if (id === null) return `cluster ${fault.kind} ${fault.subject}`;
   const { acknowledged = null, silenced = null } = handled ?? {};
-  const answer = acknowledged === null ? silenced?.id : [acknowledged.by, acknowledged.reason];
+  const handling = acknowledged === null ? silenced?.id : [acknowledged.by, acknowledged.reason];
   // A group shows one remedy, which must apply to all of its nodes.
   const remedy = generalRemedy({ id, fault });
-  return JSON.stringify([role, causeOf(fault), remedy, answer, fault.backSeconds === undefined]);
+  return JSON.stringify([role, causeOf(fault), remedy, handling, fault.backSeconds === undefined]);
 }
 
 function ifHandled(row: AlertRow | null | undefined): AlertRow | null {
@@ -224,6 +222,6 @@ function ownFirst(a: Concern, b: Concern): number {
   return areEqual ? Number(isShared(a)) - Number(isShared(b)) : 0;
 }
 
-function byNeed(a: Concern, b: Concern): number {
+function byPriority(a: Concern, b: Concern): number {
   return Number(a.handled !== null) - Number(b.handled !== null) || byUrgency(a.fault, b.fault);
 }

@@ -1,8 +1,7 @@
 import type { AlertRow } from "@ringrift/protocol";
-import type { AlertMessage } from "@ringrift/protocol/internal";
-import { durationText } from "@ringrift/protocol/internal";
+import { type AlertMessage, durationText } from "@ringrift/protocol/internal";
 
-/** Who got a message about an alert, and when: "Told slack 12 min ago, pagerduty not yet." Empty where nobody need be told. */
+/** "Notified: slack 12 min ago, pagerduty (pending)." Empty without deliveries. */
 export function deliveryText({ told = [] }: Pick<AlertRow, "told">, now: number): string {
   if (told.length === 0) return "";
   const each = ({ receiver, state, at }: AlertMessage): string =>

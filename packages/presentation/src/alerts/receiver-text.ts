@@ -7,7 +7,7 @@ export function isOwnerReceiver({ type }: Pick<ReceiverRow, "type">): boolean {
   return type === "owner-email" || type === "owner-webhook";
 }
 
-/** What a receiver gets: "critical alerts, reminders every 4 h". */
+/** What a receiver subscribes to: "critical alerts, reminders every 4 h". */
 export function subscriptionText(receiver: ReceiverRow): string {
   const { type, severity, remindSeconds, quiet, timeZone, deadlineSeconds } = receiver;
   const wait =

@@ -1,10 +1,10 @@
 import type { Silence } from "@ringrift/protocol";
 
-/** Most characters of the nodes that one silence names: servers write them into an event. */
+/** The maximum length of a silence's node list, which servers copy into an event. */
 export const maxSilencedLength = 700;
-const mostNamed = 3;
+const maxNamed = 3;
 
-/** The nodes that a silence names, such as `gpu-1,gpu-2`; each may have a `*`. */
+/** Splits a silence's node list, such as `gpu-1,gpu-2`. Each entry may contain `*`. */
 export function silencedNodes(node: string): readonly string[] {
   return node
     .split(",")
@@ -12,7 +12,7 @@ export function silencedNodes(node: string): readonly string[] {
     .filter((name) => name !== "");
 }
 
-/** What a silence is about, for people: `gpu_slowed on gpu-*`. */
+/** Describes a silence's matchers: `gpu_slowed on gpu-*`. */
 export function silenceText({ node, kind, label }: Pick<Silence, "node" | "kind" | "label">): string {
   return `${kind ?? "all alerts"} on ${nodesText(node)}${label === undefined ? "" : ` with the label ${label}`}`;
 }
@@ -20,15 +20,15 @@ export function silenceText({ node, kind, label }: Pick<Silence, "node" | "kind"
 function nodesText(node = "*"): string {
   if (node === "*") return "all nodes";
   const names = silencedNodes(node);
-  const more = names.length - mostNamed;
-  return more <= 1 ? names.join(", ") : `${names.slice(0, mostNamed).join(", ")} and ${more} more`;
+  const more = names.length - maxNamed;
+  return more <= 1 ? names.join(", ") : `${names.slice(0, maxNamed).join(", ")} and ${more} more`;
 }
 
 /** The mark is stored as part of the ID. */
 export const drainSilencePrefix = "dr";
 const drainSilenceId = new RegExp(`^${drainSilencePrefix}[\\da-f]{8}$`);
 
-/** Whether the silence ends for each node when that node is undrained. */
+/** Whether the silence expires for each node when that node is undrained. */
 export function isDrainSilence({ id }: Pick<Silence, "id">): boolean {
   return drainSilenceId.test(id);
 }

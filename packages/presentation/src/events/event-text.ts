@@ -9,15 +9,15 @@ import { repairStepLabels, validationText } from "../nodes/maintenance-text.ts";
 import { pauseReasonText } from "../pause-reason.ts";
 import { stateText } from "../state-text.ts";
 
-/** The name of an event, for people: for them a coordinator is a daemon. */
+/** The display name of an event. Users know coordinators as daemons. */
 export function eventTitle(name: string): string {
   return name.replace(/^COORDINATOR_/, "DAEMON_");
 }
 
 /**
- * What happened, for people.
+ * Describes an event.
  *
- * @param timeText Writes a time, in seconds since 1970, as the reader has it.
+ * @param timeText Formats a Unix timestamp in the reader's time zone.
  * @param cause The `cause` of a listed event.
  */
 export function occurrenceText(

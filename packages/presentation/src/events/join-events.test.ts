@@ -14,7 +14,7 @@ const alert = (time: number, nodeId: string, summary: string) =>
     severity: "critical",
   });
 
-it("A crash loop is one event, which says how the daemon is now", () => {
+it("a crash loop is one event with the daemon's current state", () => {
   const crashes = [0, 1, 2].flatMap((time) => [
     ofDaemon(time, "DAEMON_STARTED", "pid 1"),
     ofDaemon(time, "DAEMON_FAILED", "exited with code 3"),
@@ -51,7 +51,7 @@ it("One error of several GPUs of a node is one event, and each of one GPU stays"
   ]);
 });
 
-it("GPUs that are lost without a word of the driver are one event too", () => {
+it("GPUs that are lost without an Xid are also one event", () => {
   const lost = [0, 1, 2].map((gpu) =>
     event(gpu, "GPU_ERROR", { nodeId: "a", gpu: `0000:1${gpu}:00.0`, reason: `GPU ${gpu} is lost` }),
   );

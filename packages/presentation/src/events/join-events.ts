@@ -4,32 +4,32 @@ import type { Fault } from "@ringrift/protocol";
 import { commonSummary, durationText, withPlaceholders, xidDescription } from "@ringrift/protocol/internal";
 import { causeOf } from "../alerts/concerns.ts";
 
-interface Happened {
+interface ListedEvent {
   readonly name: string;
-  /** Seconds since 1970. */
+  /** A Unix timestamp. */
   readonly time: number;
   readonly data: Readonly<Record<string, unknown>>;
 }
 
-/** A daemon in a crash loop is tried again after 15 minutes. */
-const longestGapSeconds = 1200;
-/** What hits several GPUs or nodes at once does so within a minute. Later it is another incident. */
-const togetherSeconds = 60;
-const fewestCrashes = 3;
+/** A daemon in a crash loop is restarted after 15 minutes. */
+const crashLoopGapSeconds = 1200;
+/** Events on several GPUs or nodes belong to one incident if they are less than 1 minute apart. */
+const incidentGapSeconds = 60;
+const minCrashes = 3;
 const unknownFault = { subject: "node", action: "" } as const;
 
 /**
- * What people read of many events, the oldest first: the same alert of several nodes is one event, and so is a crash loop, or one error of
- * several GPUs. Each stands where its last event was, and says how many there are.
+ * Collapses related events, which must be oldest first: one alert on several nodes, a crash loop, or one error on
+ * several GPUs. Each group takes the position of its last event, and states its size.
  */
-export function joinEvents<Event extends Happened>(events: readonly Event[]): readonly Event[] {
+export function joinEvents<Event extends ListedEvent>(events: readonly Event[]): readonly Event[] {
   const runs = new Map<string, Event[]>();
   const found = new Map<Event, Event | null>();
   const fired = new Map(
     events.filter(({ name }) => name === "ALERT_FIRING").map(({ data }) => [data.alertId, data]),
   );
   // An acknowledgement has only the summary of its alert.
-  const faultOf = ({ name, data }: Happened): Fault =>
+  const faultOf = ({ name, data }: ListedEvent): Fault =>
     (name === "ALERT_ACKNOWLEDGED"
       ? { ...unknownFault, kind: data.summary, ...fired.get(data.alertId), summary: data.summary }
       : data) as unknown as Fault;
@@ -44,7 +44,7 @@ export function joinEvents<Event extends Happened>(events: readonly Event[]): re
     const run = runs.get(key) ?? [];
     const isNext =
       event.time - (run.at(-1)?.time ?? event.time) <
-      (event.data.daemon === undefined ? togetherSeconds : longestGapSeconds);
+      (event.data.daemon === undefined ? incidentGapSeconds : crashLoopGapSeconds);
     if (!isNext) close(run);
     runs.set(key, isNext ? [...run, event] : [event]);
   }
@@ -55,7 +55,7 @@ export function joinEvents<Event extends Happened>(events: readonly Event[]): re
   });
 }
 
-function keyOf({ name, data }: Happened, fault: Fault): string | null {
+function keyOf({ name, data }: ListedEvent, fault: Fault): string | null {
   const { nodeId, daemon, durationSeconds } = data;
   if (typeof nodeId !== "string") return null;
   if (typeof daemon === "string") return JSON.stringify([nodeId, daemon]);
@@ -65,13 +65,13 @@ function keyOf({ name, data }: Happened, fault: Fault): string | null {
   }
   if (name === "ALERT_FIRING") return name + causeOf(fault);
   if (name === "ALERT_ACKNOWLEDGED") return JSON.stringify([name, data.by, data.reason, causeOf(fault)]);
-  // They must have lasted as long and resolved alike, or the text would be wrong for some.
+  // The duration and resolution must match, or the text would be wrong for some of them.
   return name === "ALERT_RESOLVED"
     ? name + durationText(Number(durationSeconds)) + String(data.reason) + causeOf(fault)
     : null;
 }
 
-function joinRun<Event extends Happened>(run: readonly Event[], faults: readonly Fault[]): Event | null {
+function joinRun<Event extends ListedEvent>(run: readonly Event[], faults: readonly Fault[]): Event | null {
   const last = run.at(-1);
   if (last === undefined) return null;
   if (last.name === "GPU_ERROR") {
@@ -82,7 +82,7 @@ function joinRun<Event extends Happened>(run: readonly Event[], faults: readonly
   if (last.data.daemon === undefined) {
     const nodes = new Set(run.map(({ data }) => data.nodeId)).size;
     const summary = commonSummary(faults);
-    // The same one when the alerts begin and when they end.
+    // Sorted, so that the firing and the resolved event show the same ID.
     const [alertId] = run.map(({ data }) => String(data.alertId)).sort();
     return nodes === 1
       ? null
@@ -91,10 +91,10 @@ function joinRun<Event extends Happened>(run: readonly Event[], faults: readonly
   const crashes = run.filter(({ name }) => name === "DAEMON_FAILED").length;
   const shown = run.findLast(({ name }) => name.startsWith("DAEMON_")) ?? last;
   const reason = `${shown.data.reason} (${crashes} crashes)`;
-  return crashes < fewestCrashes ? null : { ...shown, data: { ...shown.data, reason } };
+  return crashes < minCrashes ? null : { ...shown, data: { ...shown.data, reason } };
 }
 
-function gpuErrorText({ data }: Happened, gpus: number): string {
+function gpuErrorText({ data }: ListedEvent, gpus: number): string {
   const reason = String(data.reason);
   return data.xid === undefined
     ? `${reason}, and ${gpus - 1} more`

@@ -1,12 +1,11 @@
 // core: pure
 
 import type { JobProgress, JobRow } from "@ringrift/protocol";
-import type { JobNode, StateTone } from "@ringrift/protocol/internal";
-import { durationText } from "@ringrift/protocol/internal";
+import { durationText, type JobNode, type StateTone } from "@ringrift/protocol/internal";
 import { stateText } from "../state-text.ts";
 import { motionTones } from "./progress-text.ts";
 
-/** What is wrong on a node of a job; where the job has ended there, the fault that began then. Empty for nothing. */
+/** The fault on a job's node or, if the job has exited there, the fault that began at that time. Empty without one. */
 export function jobFaultText({ endedAt, fault }: Pick<JobNode, "endedAt" | "fault">): string {
   if (fault === null) return "";
   const duration = durationText(fault.ageSeconds);
@@ -21,7 +20,7 @@ export interface JobStateName {
 }
 
 /** The display name of a listed job's state. The tone also reflects the worst fault of its nodes. */
-export function jobState(job: JobRow): { readonly tone: StateTone; readonly text: string } {
+export function jobState(job: JobRow): JobStateName {
   const { endedAt, isCrashLooping, failed, progress, nodes } = job;
   if (failed === true || job.outcome !== undefined) return endedJobState(job);
   const motion = endedAt === null ? (progress?.motion ?? "unknown") : "unknown";

@@ -23,7 +23,7 @@ const text = (motion: JobMotion, fields: Partial<JobProgress> = {}): string =>
   );
 const held = { node: "gpu-1", pid: 7, gpu: 0, why: "is stopped", more: 0 };
 
-it("says in a few words whether a job moves, for how long it has not, and why", () => {
+it("summarizes a job's progress, and the duration and cause of a stall", () => {
   expect(text("moving", { since: null })).toBe("step 400, 90 steps/min");
   expect(text("moving", { stepsPerMinute: null })).toBe("step 400");
   expect(text("stuck", { heldUpBy: { ...held, rank: 2 } })).toBe("stuck for 3 min: rank 2 is stopped");
@@ -35,11 +35,11 @@ it("says in a few words whether a job moves, for how long it has not, and why", 
   expect(text("unknown", { since: null })).toBe("progress not reported");
 });
 
-it("gives the rate in the unit that reads well, and none where it is unknown", () => {
+it("formats the rate, and omits an unknown one", () => {
   expect([rateText(11.33), rateText(126), rateText(null)]).toEqual(["11.3 steps/min", "126 steps/min", ""]);
 });
 
-it("says how far a job is on one node by its slowest rank, and nothing where no rank says it", () => {
+it("reports a node's progress by its slowest rank, and nothing if no rank reports it", () => {
   const job = { kind: "slurm", id: "4711" } as const;
   const rankAt = (step: number, stepSeconds: number) => ({ progress: { step, stepSeconds, loss: 1.934 } });
   const run = {

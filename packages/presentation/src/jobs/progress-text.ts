@@ -1,11 +1,9 @@
 // core: pure
 
 import type { EventDataByName, JobOwner, JobProgress, NodeRun } from "@ringrift/protocol";
-import type { JobMotion, RankPlace, StateTone } from "@ringrift/protocol/internal";
-import { durationText } from "@ringrift/protocol/internal";
+import { durationText, type JobMotion, type RankPlace, type StateTone } from "@ringrift/protocol/internal";
 import { figureText } from "../figure-text.ts";
 
-/** How good or bad it is that a job moves so. */
 export const motionTones: Readonly<Record<JobMotion, StateTone>> = {
   starting: "ok",
   moving: "ok",
@@ -17,7 +15,7 @@ export const motionTones: Readonly<Record<JobMotion, StateTone>> = {
   unknown: "unknown",
 };
 
-/** "rank 37", or "process 23136" where its number is unknown. */
+/** "rank 37", or "process 23136" if the rank is unknown. */
 export function rankText({ rank, pid }: Pick<RankPlace, "rank" | "pid">): string {
   return rank === null ? `process ${pid}` : `rank ${rank}`;
 }
@@ -27,11 +25,11 @@ function rankInPodText(rank: Pick<RankPlace, "rank" | "pid" | "pod">): string {
   return rankText(rank) + (rank.pod === undefined ? "" : ` in pod ${rank.pod}`);
 }
 
-/** "rank 37 on gpu-05 waits for its data". One that never came is on no node. */
+/** "rank 37 on gpu-05 is blocked in the data loader". A missing rank has no node. */
 export function heldUpText(
   held: Pick<RankPlace, "rank" | "pid" | "pod" | "node"> & { readonly why: string },
 ): string {
-  // Names of pods are long, and a narrow screen cuts the end.
+  // Pod names are long, and a narrow screen truncates the end.
   if (held.pod !== undefined) return `${rankInPodText(held)} ${held.why} (on ${held.node})`;
   return `${rankText(held)}${held.node === "" ? "" : ` on ${held.node}`} ${held.why}`;
 }
@@ -43,7 +41,7 @@ export function rateText(stepsPerMinute: number | null): string {
   return `${steps} ${steps === "1" ? "step" : "steps"}/min`;
 }
 
-/** Whether the job moves, in a few words: "stuck for 3 min: rank 37 is stopped". */
+/** A short progress summary: "stuck for 3 min: rank 37 is stopped". */
 export function motionText(progress: JobProgress, timestamp: number): string {
   const { motion, since, heldUpBy, work } = progress;
   const lasting = since === null ? "" : ` for ${durationText(Math.max(0, timestamp - since))}`;
@@ -107,7 +105,7 @@ export function runText(runs: readonly NodeRun[], { kind, id }: Pick<JobOwner, "
     .join(", ");
 }
 
-/** "rank 2 went first: killed by the kernel", as far as it is known; empty for nothing. */
+/** "rank 2 exited first: killed by the kernel". Empty if nothing is known. */
 export function jobEndText(
   { first, reason = "" }: Pick<EventDataByName["JOB_ENDED"], "failed" | "first" | "reason">,
   node: string | null = null,

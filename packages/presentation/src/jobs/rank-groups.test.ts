@@ -26,8 +26,8 @@ const stopped = {
   watts: 94,
 } as const;
 
-describe("the ranks of a job as few rows", () => {
-  it("shows the rank that stands out, and all others as one row with their ranges", () => {
+describe("rank groups", () => {
+  it("show an outlier, and all other ranks as one row with ranges", () => {
     const [first, others, ...more] = groupRanks([
       rank(37, stopped),
       rank(0, { gpuUse: 0.98, watts: 131, step: 18_205 }),
@@ -46,7 +46,7 @@ describe("the ranks of a job as few rows", () => {
     expect(more).toEqual([]);
   });
 
-  it("joins ranks that stand out in the same way, and names the first of them", () => {
+  it("merge outliers with the same state, and name the first ones", () => {
     const odd = [4, 5, 6, 7, 8].map((number) => rank(number, stopped));
     const names = (ranks: readonly JobRank[]) => groupRanks(ranks).map(({ name }) => name);
     expect(names([...odd, rank(0)])).toEqual(["ranks 4, 5, 6 and 2 more", "rank 0"]);
@@ -55,7 +55,7 @@ describe("the ranks of a job as few rows", () => {
     expect(names([rank(0)])).toEqual(["rank 0"]);
   });
 
-  it("says nothing of what is unknown", () => {
+  it("omit unknown values", () => {
     const [all] = groupRanks([1, 2].map((number) => rank(number, { step: null, gpuUse: null, watts: null })));
     expect(all).toMatchObject({ name: "2 ranks", step: "", gpuUse: "", power: "" });
   });

@@ -1,7 +1,7 @@
 import type { Alert, JobKind, RecoveryMemory, Scheduler } from "@ringrift/protocol";
 import { clip, shellWord } from "@ringrift/protocol/internal";
 
-/** Who started these jobs; null while there are none of a known scheduler. */
+/** The scheduler that started these jobs, or null if none is known. */
 export function schedulerOfJobs(jobs: Iterable<{ readonly kind: JobKind }>): Scheduler | null {
   for (const { kind } of jobs) if (kind === "slurm" || kind === "kubernetes") return kind;
   return null;

@@ -14,7 +14,7 @@ const drain: Drain = {
 };
 const time = (): string => "02:14";
 
-it("a drain names the person, the time, the reason and what still runs", () => {
+it("a drain names the operator, the time, the reason and the running jobs", () => {
   expect(drainText(drain, time)).toBe(
     "Drained by anna in Slurm at 02:14: new fans. Jobs 88121 and 88122 are still running.",
   );
@@ -29,7 +29,7 @@ it("jobs are counted where there are too many to name", () => {
   expect(runOnText({ jobs: 0, jobIds: [] })).toBe("No jobs are running on it.");
 });
 
-it("an order says whether it took effect", () => {
+it("a drain response states whether it took effect", () => {
   const said = (changed: boolean, now: Drain | null, order: "drain" | "undrain"): string =>
     drainAnswerText({ changed, drain: now }, order, time);
   expect(said(true, drain, "drain")).toMatch(/^Drained by anna in Slurm/);

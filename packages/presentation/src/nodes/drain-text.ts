@@ -1,8 +1,7 @@
 // core: pure
 
 import type { Drain, Scheduler } from "@ringrift/protocol";
-import type { DrainAnswer } from "@ringrift/protocol/internal";
-import { isManagedDrain, manualRepairMark, shellWord } from "@ringrift/protocol/internal";
+import { type DrainAnswer, isManagedDrain, manualRepairMark, shellWord } from "@ringrift/protocol/internal";
 
 const notTakenOver = "The drain was not taken over, so automation can still reboot or undrain the node.";
 
@@ -11,12 +10,11 @@ export const schedulerNames: Readonly<Record<Scheduler, string>> = {
   kubernetes: "Kubernetes",
 };
 
-/**
- * "Drained by anna in Slurm at 02:14: new fans. 1 job runs on."
- *
- * @param timeText Writes a time, in seconds since 1970, as the reader has it.
- */
-export function drainText(drain: Drain, timeText: (seconds: number) => string): string {
+/** Formats a Unix timestamp in the reader's time zone. */
+type TimeText = (seconds: number) => string;
+
+/** "Drained by anna in Slurm at 02:14: new fans. 1 job is still running." */
+export function drainText(drain: Drain, timeText: TimeText): string {
   const { scheduler, by, since, alert } = drain;
   const isForRepair = drain.reason.startsWith(manualRepairMark);
   const reason = withoutRepairMark(drain.reason);
@@ -35,34 +33,20 @@ export function withoutRepairMark(reason: string): string {
     : reason;
 }
 
-/** "Slurm has it as down since 02:14: Node unexpectedly rebooted." */
-function downText(
-  { scheduler, reason, since }: Drain,
-  state: string,
-  timeText: (seconds: number) => string,
-): string {
+/** "Marked down in Slurm since 02:14: Node unexpectedly rebooted." */
+function downText({ scheduler, reason, since }: Drain, state: string, timeText: TimeText): string {
   const when = since === null ? "" : ` since ${timeText(since)}`;
   const why = reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
   return `Marked ${state} in ${schedulerNames[scheduler]}${when}${why}.`;
 }
 
-/**
- * What became of an order to drain a node, or to give it new jobs again.
- *
- * @param timeText As in {@link drainText}.
- */
+/** The result of a drain or undrain request. */
 export function drainAnswerText(
-  {
-    changed,
-    drain,
-    unsilenced,
-    silence,
-    canceledRepair,
-    warnings = [],
-  }: Omit<DrainAnswer, "schema" | "node">,
+  response: Omit<DrainAnswer, "schema" | "node">,
   order: "drain" | "undrain",
-  timeText: (seconds: number) => string,
+  timeText: TimeText,
 ): string {
+  const { changed, drain, unsilenced, silence, canceledRepair, warnings = [] } = response;
   if (drain === null) {
     if (order === "drain") return "The scheduler accepted the request, but the node is still schedulable.";
     if (unsilenced) return `${changed ? "Returned to" : "Already in"} service. Its silence has ended.`;
@@ -78,17 +62,8 @@ export function drainAnswerText(
   return [canceledRepair ? `Repair canceled. ${result}` : result, ...stillManaged, ...warnings].join("\n");
 }
 
-/**
- * What to say of the drained ones among the nodes of a fault: of a single node its drain, of several how many
- * there are. Empty for none.
- *
- * @param timeText As in {@link drainText}.
- */
-export function drainsText(
-  nodes: readonly string[],
-  drains: readonly Drain[],
-  timeText: (seconds: number) => string,
-): string {
+/** Describes the drain of a single node, or counts the drained ones among several. Empty if none is drained. */
+export function drainsText(nodes: readonly string[], drains: readonly Drain[], timeText: TimeText): string {
   const own = drains.filter(
     ({ node, state }) => nodes.includes(node) && (state === undefined || nodes.length === 1),
   );
@@ -102,11 +77,7 @@ export function drainsText(
   return `${own.length} of them ${own.length === 1 ? "is" : "are"} drained. ${runOnText({ jobs, jobIds: [] }, own.length === 1 ? "it" : "them")}`;
 }
 
-/**
- * What still runs on a drained node: "Jobs 88121 and 88122 run on."
- *
- * @param it What to call the node, or the nodes.
- */
+/** "Jobs 88121 and 88122 are still running." @param it The pronoun for the node or nodes. */
 export function runOnText(
   { jobs, jobIds }: Pick<Drain, "jobs" | "jobIds">,
   it: "it" | "them" = "it",
