@@ -1,8 +1,8 @@
 // core: pure
 
 /**
- * Negative where the first version is older. It orders those of drivers and kernels (`5.14.0-427.13.1.el9_4`), dates, and the
- * hexadecimal ones of GPUs (`96.00.CF.00.01`).
+ * Negative if `a` is older. Orders driver and kernel versions (`5.14.0-427.13.1.el9_4`), dates, and hexadecimal
+ * VBIOS versions (`96.00.CF.00.01`).
  */
 export function byVersion(a: string, b: string): number {
   const [first, second] = [partsOf(a), partsOf(b)];

@@ -14,7 +14,7 @@ const lost = [0, 1, 2, 3, 4, 5, 6, 7].map((gpu) =>
 );
 
 describe("the faults of one node", () => {
-  it("are one where all GPUs fell off the bus, and what follows from it needs nobody", () => {
+  it("are merged if all GPUs fell off the bus, and their consequences are informational", () => {
     const resets = [0, 3].map((gpu) => of("gpu_needs_reset", gpu, "needs a reset (Xid 154)"));
     const missing = {
       ...createFault("gpus_missing", "node", "0 of 8 expected GPUs detected"),
@@ -30,7 +30,7 @@ describe("the faults of one node", () => {
     ]);
   });
 
-  it("are one where the driver asks for a reboot in the name of the GPUs beside a lost one", () => {
+  it("are merged if the driver requests a reboot for the other GPUs after one is lost", () => {
     const reboot = of("gpu_needs_reset", 1, "", {
       remedy: [advise.drain(), advise.reboot()],
     });
@@ -50,7 +50,7 @@ describe("the faults of one node", () => {
     expect(joined(64, 92)).toEqual([[undefined, undefined, "GPU 0 failed; GPU 1 failed"]]);
   });
 
-  it("are not those of processes that wait for a file server, once that is known", () => {
+  it("downgrade processes that are blocked on a file server, once that fault is known", () => {
     const fault = (kind: FaultKind, subject: string) => ({
       ...createFault(kind, subject, ""),
       ageSeconds: 0,
@@ -61,7 +61,7 @@ describe("the faults of one node", () => {
     expect(joinGpuFaults([stuck, { ...down, severity: "info" }], 0)[0]?.severity).toBe("warning");
   });
 
-  it("say of several GPUs what is true of all, with each of them as evidence", () => {
+  it("have a common summary for several GPUs, and list each in the evidence", () => {
     const hot = [
       of("gpu_overheating", 1, "is at 91 °C", { severity: "warning", ageSeconds: 90 }),
       of("gpu_overheating", 0, "shuts down at 2 °C more", { severity: "critical" }),
@@ -83,7 +83,7 @@ describe("the faults of one node", () => {
     expect(joinGpuFaults(faults, 8)).toEqual(faults);
   });
 
-  it("need nobody where one lost GPU causes them, and take the text of the worst", () => {
+  it("are informational if a lost GPU causes them, and use the text of the worst", () => {
     const missing = {
       ...createFault("gpus_missing", "node", "7 of 8 expected GPUs detected"),
       ageSeconds: 0,

@@ -9,13 +9,13 @@ import { gpuIndexOf, xidOf } from "./summary-facts.ts";
 
 /** What a lost GPU causes elsewhere on its node. */
 const causedByLostGpu: ReadonlySet<string> = new Set<FaultKind>(["gpus_missing", "nvlink_down"]);
-const longestEvidence = 500;
+const maxEvidenceLength = 500;
 
 /**
- * The faults of one node, with one fault for GPUs with the same trouble. Faults that follow from a
- * lost GPU have severity info, and so have stuck processes beside what they wait for.
+ * Merges a node's faults of the same kind on several GPUs. Consequences of a lost GPU are downgraded to `info`, as
+ * are stuck processes if the fault that blocks them is listed.
  *
- * @param gpus How many GPUs the node has; null where that is not known.
+ * @param gpus The node's GPU count, or null if unknown.
  */
 export function joinGpuFaults(faults: readonly OpenFault[], gpus: number | null): readonly OpenFault[] {
   const holds = faults.some(
@@ -27,8 +27,10 @@ export function joinGpuFaults(faults: readonly OpenFault[], gpus: number | null)
   const follows = (fault: Fault): boolean =>
     (fault.kind !== "gpu_lost" && (lost.has(fault.subject) || (lost.size > 0 && isCausedByLostGpu(fault)))) ||
     (holds && fault.kind === "process_stuck");
-  const weighed = faults.map((fault) => (follows(fault) ? { ...fault, severity: "info" as const } : fault));
-  const groups = Map.groupBy(weighed, (fault) =>
+  const downgraded = faults.map((fault) =>
+    follows(fault) ? { ...fault, severity: "info" as const } : fault,
+  );
+  const groups = Map.groupBy(downgraded, (fault) =>
     isOfGpu(fault) && catalogEntry(fault.kind)?.plural ? `${fault.kind} ${fault.severity === "info"}` : fault,
   );
   return [...groups.values()].map((group) => joined(group, gpus));
@@ -50,13 +52,13 @@ function joined(group: readonly OpenFault[], gpus: number | null): OpenFault {
   const each =
     (xid === undefined ? null : gpuNames(sorted)) ?? sorted.map(({ summary }) => summary).join("; ");
   const { backSeconds: _back, gpuIndex: _index, xid: _xid, ...first } = worst;
-  const backs = sorted.flatMap(({ backSeconds }) => backSeconds ?? []);
+  const clearedSeconds = sorted.flatMap(({ backSeconds }) => backSeconds ?? []);
   return {
     ...first,
-    ...(backs.length === sorted.length ? { backSeconds: Math.min(...backs) } : {}),
+    ...(clearedSeconds.length === sorted.length ? { backSeconds: Math.min(...clearedSeconds) } : {}),
     subject: sorted.map(({ subject }) => subject).sort()[0] ?? worst.subject,
     summary: `${count} GPUs ${catalogEntry(worst.kind)?.plural}${xid === undefined ? "" : ` (Xid ${xid})`}`,
-    evidence: each.slice(0, longestEvidence),
+    evidence: each.slice(0, maxEvidenceLength),
     ...(xid === undefined ? {} : { xid }),
     ageSeconds: Math.max(...sorted.map(({ ageSeconds }) => ageSeconds)),
     ...(delays.length === 0 ? {} : { alertAfterSeconds: Math.min(...delays) }),

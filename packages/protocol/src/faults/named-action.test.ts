@@ -3,13 +3,13 @@ import { namedAction } from "./named-action.ts";
 
 const action = "Run `nvidia-smi -q -i BUS_ID`, or `ringrift accept NODE`.";
 
-it("the commands of an advice name the node and the GPU", () => {
+it("the commands of an action name the node and the GPU", () => {
   expect(namedAction(action, "gpu-7", "gpu:0000:10:00.0")).toBe(
     "Run `nvidia-smi -q -i 0000:10:00.0`, or `ringrift accept gpu-7`.",
   );
 });
 
-it("an advice for several GPUs at once names none of them", () => {
+it("an action for several GPUs names none of them", () => {
   expect(namedAction(action, "gpu-7", "node")).toBe(
     "Run `nvidia-smi -q -i BUS_ID`, or `ringrift accept gpu-7`.",
   );

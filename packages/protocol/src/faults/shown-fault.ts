@@ -3,10 +3,10 @@
 import { durationText } from "../format/duration-text.ts";
 import type { Fault, OpenFault } from "./fault.ts";
 
-type Worded = Pick<Fault, "summary"> & Pick<OpenFault, "backSeconds">;
+type Summarized = Pick<Fault, "summary"> & Pick<OpenFault, "backSeconds">;
 
-/** The fault as screens show it. One that its check no longer finds is not called broken, and has no advice. */
-export function shownFault<Shown extends Worded>(fault: Shown): Shown {
+/** The fault as displayed. One that its check no longer detects is shown as recovering, without a remedy. */
+export function shownFault<Shown extends Summarized>(fault: Shown): Shown {
   const { summary, backSeconds } = fault;
   if (backSeconds === undefined) return fault;
   const back = `recovering, clear for ${durationText(Math.max(1, backSeconds))}`;

@@ -1,5 +1,5 @@
 // core: pure
-/** A span of time for people, such as `7 s`, `48 min`, `2.5 h` or `3 days`. */
+/** Formats a duration, such as `7 s`, `48 min`, `2.5 h` or `3 days`. */
 export function durationText(seconds: number): string {
   if (seconds < 90) return `${rounded(seconds, seconds < 10 ? 1 : 0)} s`;
   if (seconds < 5400) return `${Math.round(seconds / 60)} min`;

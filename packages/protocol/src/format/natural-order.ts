@@ -1,9 +1,9 @@
 // core: pure
 
-// Made at the first use: it loads megabytes of locale data, and an agent rarely has two names to compare.
+// Created lazily: it loads megabytes of locale data, and an agent rarely compares names.
 let collator: Intl.Collator | undefined;
 
-/** Compares names as people do: "gpu-10" comes after "gpu-9". */
+/** Natural sort order: "gpu-10" follows "gpu-9". */
 export function naturalOrder(a: string, b: string): number {
   collator ??= new Intl.Collator("en", { numeric: true });
   return collator.compare(a, b);

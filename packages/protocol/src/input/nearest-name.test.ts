@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { nearestName } from "./nearest-name.ts";
 
-it("knows a mistyped name, one in other letters and one cut short, and does not guess wildly", () => {
+it("matches typos, other letter case and prefixes, but not unrelated names", () => {
   const known = ["interval", "intervalSeconds", "timeoutSeconds", "critical"];
   expect(nearestName("critcal", known)).toBe("critical");
   expect(nearestName("TIMEOUTSECONDS", known)).toBe("timeoutSeconds");

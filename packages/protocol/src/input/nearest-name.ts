@@ -1,11 +1,12 @@
-/** The known name that a mistyped one most likely means, or null when none is near. */
+const maxInputLength = 200;
+
+/** The known name that is closest to a mistyped one, or null if none is close. */
 export function nearestName(typed: string, known: readonly string[]): string | null {
-  const longest = 200;
-  if (typed.length > longest) return null;
+  if (typed.length > maxInputLength) return null;
   let best: string | null = null;
-  // Two mistakes in three letters would make any name near.
-  const furthest = typed.length <= 3 ? 1 : Math.max(2, Math.floor(typed.length / 3));
-  let bestDistance = furthest + 1;
+  // With 2 edits in 3 letters, almost any name would match.
+  const maxDistance = typed.length <= 3 ? 1 : Math.max(2, Math.floor(typed.length / 3));
+  let bestDistance = maxDistance + 1;
   for (const name of known) {
     const distance = distanceOf(typed.toLowerCase(), name.toLowerCase());
     if (distance < bestDistance) {
@@ -16,7 +17,7 @@ export function nearestName(typed: string, known: readonly string[]): string | n
   return best;
 }
 
-/** A name cut short is nearer than any other mistake. */
+/** A prefix counts as a single edit. */
 function distanceOf(typed: string, name: string): number {
   return typed.length >= 3 && name.startsWith(typed) ? 1 : editDistance(typed, name);
 }
@@ -34,7 +35,7 @@ function editDistance(left: string, right: string): number {
   return row[right.length] ?? 0;
 }
 
-/** What there is, for people who named something else: "defined are a, b". */
+/** Lists the valid names for an error message: "available: a, b". */
 export function definedNames(names: Iterable<string>): string {
   const known = [...names].slice(0, 20);
   return known.length === 0 ? "none are defined" : `available: ${known.join(", ")}`;

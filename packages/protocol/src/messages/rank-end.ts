@@ -9,13 +9,10 @@ export const rankEnds = {
   outOfMemory: "killed by the kernel: out of memory",
 } as const;
 
-/** What a rank says when another one has left it. `TypeError` contains "peer" by accident. */
+/** Errors that a rank reports after another rank has exited. `TypeError` contains "peer" by accident. */
 const consequence = /connection|(?<!ty)peer|broken pipe|socket|timed? ?out|nccl|gloo|SIGTERM/i;
 
-/**
- * How little the end of a rank explains those of the others: 0 for an error of its own, 1 for an end without a word, and 2 for
- * one that another rank has caused.
- */
+/** Ranks an exit as a root cause: 0 for the rank's own error, 1 for none reported, 2 for one caused by another rank. */
 export function endOrder(how: string | null | undefined): 0 | 1 | 2 {
   if (!how || how === rankEnds.unreported) return 1;
   return consequence.test(how) ? 2 : 0;
