@@ -662,9 +662,6 @@ importers:
 
   packages/api:
     dependencies:
-      '@ringrift/alerts':
-        specifier: workspace:*
-        version: link:../alerts
       '@ringrift/cluster-monitor':
         specifier: workspace:*
         version: link:../cluster-monitor
@@ -859,6 +856,9 @@ importers:
       '@ringrift/jobs':
         specifier: workspace:*
         version: link:../jobs
+      '@ringrift/metrics':
+        specifier: workspace:*
+        version: link:../metrics
       '@ringrift/pipeline':
         specifier: workspace:*
         version: link:../pipeline

@@ -113,7 +113,7 @@ export class AdviceScenario extends ScriptedLeader {
       api: detail.advice?.[0]?.steps ?? [],
       home: overview.live(null).needs[0],
       alertsPage: overview.alertsPage("", null, []).cards[0],
-      nodePage: overview.nodePage("gpu-1", null, [])?.needs[0],
+      nodePage: overview.nodePage("gpu-1")?.needs[0],
       notifications: notifications.map((each) => overview.adviseOn(each)),
       alertmanager: alerts.map(overview.currentActions()).join(" "),
       status: statusScreen(status, { failed: [], all: false }),

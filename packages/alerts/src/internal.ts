@@ -8,6 +8,6 @@ export { countNewAlerts } from "./new-alerts.ts";
 export { pastAlerts } from "./past-alerts.ts";
 export { eventSpans, replayAlerts, type Span } from "./replay.ts";
 export { ServiceStates } from "./service-states.ts";
-export { silenceOf, silenceProblem } from "./silence-match.ts";
+export { silenceOf, silenceProblem, silencesLabel } from "./silence-match.ts";
 export { type AlertStep, stepAlerts } from "./step-alerts.ts";
 export type { AlertNode } from "./visibility.ts";

@@ -40,7 +40,7 @@ function matchesAlert(
 }
 
 /** A wildcard matches only the written value: `rack=1*` must not mute rack 01. */
-function silencesLabel(pattern: string, labels: Readonly<Record<string, string>>): boolean {
+export function silencesLabel(pattern: string, labels: Readonly<Record<string, string>>): boolean {
   return matchesLabel(pattern, labels) || (!pattern.includes("*") && matchesConvertedLabel(pattern, labels));
 }
 

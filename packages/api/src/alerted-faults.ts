@@ -1,7 +1,7 @@
 // core: pure
 
 import { needsAttention } from "@ringrift/presentation/internal";
-import type { AlertRow, LeaderView, OpenFault, ViewNode } from "@ringrift/protocol";
+import type { AlertRow, LeaderView, NodeHealth, OpenFault, ViewNode } from "@ringrift/protocol";
 import { adviceOf, byUrgency, isDrill, isGroupAlert, isSameFault } from "@ringrift/protocol/internal";
 
 /** No verdict may be OK while this is true of an alert. */
@@ -56,10 +56,10 @@ export class AlertedFaults {
   }
 
   #addTo(faults: readonly OpenFault[], node: string | null): readonly OpenFault[] {
-    const missing = (this.#byNode.get(node) ?? []).filter(
-      (alert) => !faults.some((fault) => isSameFault(alert, fault) && isAsSevere(fault, alert)),
-    );
-    if (missing.length === 0) return faults;
+    const missing = this.#byNode
+      .get(node)
+      ?.filter((alert) => !faults.some((fault) => isSameFault(alert, fault) && isAsSevere(fault, alert)));
+    if (!missing?.length) return faults;
     const isNotBack = missing.some(({ kind }) => kind === "node_not_back");
     const others = faults.filter((fault) =>
       fault.kind === "node_shut_down" ? !isNotBack : !missing.some((alert) => isSameFault(alert, fault)),
@@ -78,4 +78,13 @@ export class AlertedFaults {
 
 function isAsSevere({ severity }: OpenFault, alert: AlertRow): boolean {
   return severity === "critical" || severity === alert.severity;
+}
+
+export function withAlertedFaults(
+  nodes: readonly NodeHealth[],
+  alerts: readonly AlertRow[],
+  wallSeconds: number,
+): readonly NodeHealth[] {
+  const alerted = new AlertedFaults(alerts, wallSeconds);
+  return nodes.map((node) => alerted.addToNode(node));
 }

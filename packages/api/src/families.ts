@@ -140,7 +140,13 @@ export function* statusFamilies(
     one(status.pipeline.state === "paused" ? 1 : 0),
   );
   // A job with an unknown owner has no unique name.
-  yield* jobFamilies([...jobs].filter(({ owner }) => owner.kind !== "unknown").slice(0, maxJobs), nowSeconds);
+  yield* jobFamilies(
+    Iterator.from(jobs)
+      .filter(({ owner }) => owner.kind !== "unknown")
+      .take(maxJobs)
+      .toArray(),
+    nowSeconds,
+  );
   yield gauge(
     "ringrift_node_report_age_seconds",
     "Seconds since the node's last report. Absent for retired nodes.",

@@ -1,6 +1,5 @@
-import { shownRepairs } from "@ringrift/cluster-state/internal";
 import { type EndpointsApp, routeAdder, wholeNumber } from "@ringrift/endpoints";
-import { QueryError } from "@ringrift/endpoints/internal";
+import { QueryError, sendParts } from "@ringrift/endpoints/internal";
 import { maxPastJobs } from "@ringrift/job-tracker/internal";
 import { groupInventory, inventoryAttributes, parseInventoryFilter } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
@@ -11,7 +10,6 @@ import {
   gpuListSchema,
   jobDetailSchema,
   jobListSchema,
-  jobUser,
   leaderAnswerSchema,
   memberListSchema,
   nodeDetailSchema,
@@ -24,7 +22,7 @@ import {
 import { z } from "zod";
 import { addEventRoute } from "./event-route.ts";
 import type { Overview } from "./responses.ts";
-import { search } from "./search.ts";
+import { createSearch } from "./search.ts";
 
 const userParameter = z
   .string()
@@ -73,6 +71,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     NODE_LIST_INVALID: { status: 400, title: "Invalid query", field: "node" },
     JOB_UNKNOWN: { status: 404, title: "Job not found" },
   });
+  const search = createSearch(overview.store);
   addRoute("GET /v1/nodes", {
     does: "Lists all nodes, with totals by state.",
     role: "viewer",
@@ -106,28 +105,9 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     parameters: { id: "Node ID." },
     answers: { 200: nodeDetailSchema, 404: "Node not found." },
     handle: ({ id }) => {
-      const node = overview.node(id);
-      const drain = overview.recovery().drains.find((each) => each.node === id) ?? null;
-      const schedulable = overview.recovery().schedulable?.filter((each) => each.node === id);
-      const { remedies } = overview.recovery();
-      const repair = shownRepairs(
-        overview.recovery(),
-        overview.operatorDecisions(),
-        overview.wallSeconds(),
-      ).find((each) => each.node === id);
-      if (node === null) throw unknownNode(id, overview.identity);
-      const advice = overview.advice(node);
-      const inventory = node.role === "agent" ? overview.orchestrator.hardware.inventoryOf(node) : undefined;
-      return {
-        schema: "ringrift.node/1" as const,
-        node,
-        inventory,
-        drain,
-        repair,
-        schedulable,
-        remedies,
-        advice,
-      };
+      const detail = overview.nodeDetail(id);
+      if (detail === null) throw unknownNode(id, overview.identity);
+      return detail;
     },
   });
   addRoute("GET /v1/gpus", {
@@ -143,9 +123,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     limits: { node: nodeListLimits },
     answers: { 200: { meaning: "One row per GPU.", texts: ["text/csv"] }, 404: "No node matches a filter." },
     handle: ({ node, label }, context) =>
-      context.body(overview.gpuCsv({ names: nodeNames(node), label }), 200, {
-        "content-type": "text/csv; charset=utf-8",
-      }),
+      sendParts(context, overview.gpuCsv({ names: nodeNames(node), label }), "text/csv; charset=utf-8"),
   });
   addRoute("GET /v1/live/search", {
     does: "Returns the dashboard's search results for jobs, users, GPUs and versions.",
@@ -154,7 +132,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
       q: z.string().trim().max(200, "expected at most 200 characters").default("").describe("Search term."),
     },
     answers: { 200: searchResultsSchema },
-    handle: ({ q }, { req }) => search(overview, q, req.raw.signal),
+    handle: ({ q }, { req }) => search(q, req.raw.signal),
   });
   addRoute("GET /v1/resources", {
     does: "Returns GPU, CPU and memory capacity and usage, and lists idle nodes.",
@@ -167,12 +145,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     role: "viewer",
     parameters: { user: userParameter },
     answers: { 200: jobListSchema },
-    handle: ({ user }) => {
-      const list = overview.jobs();
-      return user === undefined
-        ? list
-        : { ...list, jobs: list.jobs.filter((job) => jobUser(job) === user), user };
-    },
+    handle: ({ user }) => overview.jobs(user),
   });
   addRoute("GET /v1/jobs/:id", {
     does: "Returns the details of a job, including its ranks and progress.",
@@ -262,6 +235,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     role: "viewer",
     // Training scripts poll their local agent without a token.
     byAnyUser: overview.identity.role === "agent",
+    isUrgent: true,
     answers: {
       200: { meaning: "The gate is open.", json: gateAnswerSchema },
       409: { meaning: "The gate is closed. The body contains the reasons.", json: gateAnswerSchema },

@@ -1,5 +1,6 @@
 // core: pure
 
+import { JobLocations } from "@ringrift/jobs/internal";
 import {
   type CheckReport,
   HealthThresholds,
@@ -101,6 +102,12 @@ export interface ClusterMonitor {
   readonly refused: Pick<RefusedNodes, "block" | "connect" | "forget">;
   /** @internal */
   readonly topology: Topology;
+  /** @internal */
+  readonly jobs: JobLocations;
+  /** @internal Increases when a node is added or removed, or changes its role, labels, provider or version. */
+  revision(): number;
+  /** @internal The last reported facts of each node. */
+  reports(): IteratorObject<NodeFacts & { readonly id: string }>;
   readonly agents: {
     ids(): readonly string[];
     has(id: string): boolean;
@@ -131,6 +138,17 @@ const keepReadingsSeconds = 30;
 /** Servers pass on reports of an earlier start for a moment. */
 const rememberedStarts = 3;
 
+const jobFacts = ["jobs", "runs", "endedRuns", "endedJobs"] as const;
+
+/** Facts are stored with all fields of a record: V8 copies an object many times faster if the copy gains no field. */
+const blankRecord: Required<NodeRecord> = {
+  ...(unknownFacts as Required<NodeFacts>),
+  ...{ id: "", role: "agent", sighted: false, link: "down", linkReason: "", hostAnswers: false, version: "" },
+  ...{ lastSeenSeconds: null, answersSeconds: 0, reportAgeSeconds: null, reportsForSeconds: 0 },
+  ...{ refusal: undefined, hasFullReport: false, lastGpuCount: undefined, labelSources: undefined },
+  ...{ checks: [], otherStates: [] },
+};
+
 interface Entry {
   role: NodeRole;
   sighting: MemberSighting | null;
@@ -141,7 +159,7 @@ interface Entry {
   hasFullReport: boolean;
   /** The starts before the one that reports now, the newest first. */
   formerStarts: readonly number[];
-  facts: NodeFacts;
+  facts: NodeFacts & { readonly id: string };
   checks: Map<string, CheckReport>;
   /** Derived from `checks`, and null after a change. Visiting every check of every node each second is expensive. */
   checkList: readonly CheckReport[] | null;
@@ -183,6 +201,8 @@ export function createClusterMonitor({
   const pool = new SharedReports();
   const refused = new RefusedNodes();
   const topology = new Topology(onTopologyChange);
+  const jobs = new JobLocations();
+  let revision = 0;
   const dropped = { staleReports: 0, nodesPastBound: 0, nodesReplaced: 0, checksPastBound: 0 };
 
   const isAgent = (id: string): boolean => entries.get(id)?.role === "agent";
@@ -194,9 +214,15 @@ export function createClusterMonitor({
       dropped.nodesPastBound += 1;
       return null;
     }
-    const entry = emptyEntry();
+    const entry = emptyEntry(id);
     entries.set(id, entry);
+    revision += 1;
     return entry;
+  }
+
+  function remove(id: string): void {
+    if (entries.delete(id)) revision += 1;
+    jobs.update(id, null);
   }
 
   /** Rented hosts come and go under new names: the one that was silent longest, and is not listed, gives way. */
@@ -210,7 +236,8 @@ export function createClusterMonitor({
     }
     if (oldest === null) return false;
     dropped.nodesReplaced += 1;
-    return entries.delete(oldest);
+    remove(oldest);
+    return true;
   }
 
   /** True when the report was overtaken by the one before it. */
@@ -250,24 +277,18 @@ export function createClusterMonitor({
       return false;
     }
     const isNewStart = entry.report?.startedAt !== report.startedAt;
+    const { facts: before, hasFullReport } = entry;
     if (isNewStart) beginStart(entry, nowSeconds);
     mergeChecks(entry, report, isNewStart, nowSeconds);
     // A delta adds to what this start of the node has said, never to what an earlier one did.
     entry.facts = mergeFacts(entry.facts, inOwnTime(report, nowSeconds), report.full || isNewStart);
-    if (report.faults !== undefined) {
-      const earlier = aged(entry.earlierFaults, nowSeconds - entry.faultsAt);
-      entry.facts = {
-        ...entry.facts,
-        faults: entry.facts.faults.map((fault) => withOlderAge(fault, earlier)),
-      };
-      entry.earlierFaults = earlier;
-      entry.faultsAt = nowSeconds;
-    }
-    const { gpus, expectedGpus } = entry.facts;
-    entry.gpuCount = Math.max(gpus?.length ?? entry.gpuCount ?? 0, expectedGpus ?? 0) || undefined;
+    if (report.faults !== undefined) keepFaultAges(entry, nowSeconds);
+    entry.gpuCount = gpuCountOf(entry);
     if (report.stages !== undefined) entry.stagesAt = nowSeconds;
     if (entry.facts.pendingChecks.length === 0) entry.earlierFaults = [];
     entry.hasFullReport = report.full || (entry.hasFullReport && !isNewStart);
+    if (entry.hasFullReport !== hasFullReport || report.version !== entry.report?.version) revision += 1;
+    updateIndexes(entry.facts, before);
     topology.applyReport(nodeId, entry.hasFullReport ? entry.facts.labels : null, report);
     entry.report = { seq: report.seq, startedAt: report.startedAt, version: report.version };
     entry.reportedAt = nowSeconds;
@@ -276,11 +297,17 @@ export function createClusterMonitor({
     return true;
   }
 
+  function updateIndexes(facts: Entry["facts"], before: NodeFacts): void {
+    if (jobFacts.some((name) => facts[name] !== before[name])) jobs.update(facts.id, facts);
+    if (facts.labels !== before.labels || facts.provider !== before.provider) revision += 1;
+  }
+
   function applyMember(member: MemberSighting, nowSeconds: number): void {
     // Names that left before this process heard of them are no nodes of its table.
     if (member.link === "left" && !entries.has(member.id)) return;
     const entry = entryOf(member.id);
     if (entry === null) return;
+    if (entry.role !== member.role || entry.sighting?.version !== member.version) revision += 1;
     entry.sighting = member;
     const answers = member.link === "alive" || member.link === "suspect";
     // A node cannot send its full report while it is disconnected or rejected.
@@ -314,7 +341,8 @@ export function createClusterMonitor({
         entry.gpuCount ??= gpuCount;
         entry.address = address ?? entry.address;
         // A leader's view names offline nodes without the labels that silences match.
-        if (entry.report === null)
+        if (entry.report === null && Object.keys(facts).some((name) => name !== "knownSince")) {
+          revision += 1;
           entry.facts = {
             ...entry.facts,
             labels: facts.labels ?? entry.facts.labels,
@@ -322,6 +350,7 @@ export function createClusterMonitor({
             ephemeral: facts.ephemeral ?? entry.facts.ephemeral,
             endpoint: facts.endpoint ?? entry.facts.endpoint,
           };
+        }
       }
     },
     known: () => [...entries].flatMap(([id, entry]) => knownNode(id, entry) ?? []),
@@ -329,7 +358,8 @@ export function createClusterMonitor({
     applyMembers: (members, nowSeconds) => {
       const listed = new Set(members.map((member) => member.id));
       for (const [id, entry] of entries)
-        if (!listed.has(id)) {
+        if (entry.sighting !== null && !listed.has(id)) {
+          revision += 1;
           entry.sighting = null;
           entry.answersSince = null;
         }
@@ -338,7 +368,7 @@ export function createClusterMonitor({
       refused.tidy(nowSeconds);
     },
     forgetServers: (isRemoved) => {
-      for (const [id, { role }] of entries) if (role === "server" && isRemoved(id)) entries.delete(id);
+      for (const [id, { role }] of entries) if (role === "server" && isRemoved(id)) remove(id);
     },
     applyReport,
     applyRefusal: (refusal, nowSeconds) => {
@@ -347,6 +377,9 @@ export function createClusterMonitor({
     },
     refused,
     topology,
+    jobs,
+    revision: () => revision + topology.revision,
+    reports: () => entries.values().map(({ facts }) => facts),
     agents: {
       ids: () => [...entries.keys()].filter(isAgent),
       has: isAgent,
@@ -356,7 +389,7 @@ export function createClusterMonitor({
           .map(([id, entry]) => recordOf(id, entry, nowSeconds)),
     },
     forget: (id) => {
-      entries.delete(id);
+      remove(id);
       refused.forget(id);
     },
     has: (id) => entries.has(id),
@@ -405,6 +438,17 @@ function dropOldReadings(entry: Entry, nowSeconds: number): void {
   }
 }
 
+function gpuCountOf({ facts: { gpus, expectedGpus }, gpuCount }: Entry): number | undefined {
+  return Math.max(gpus?.length ?? gpuCount ?? 0, expectedGpus ?? 0) || undefined;
+}
+
+function keepFaultAges(entry: Entry, nowSeconds: number): void {
+  const earlier = aged(entry.earlierFaults, nowSeconds - entry.faultsAt);
+  entry.facts = { ...entry.facts, faults: entry.facts.faults.map((fault) => withOlderAge(fault, earlier)) };
+  entry.earlierFaults = earlier;
+  entry.faultsAt = nowSeconds;
+}
+
 /** Prepares for the first report of another start of the node. */
 function beginStart(entry: Entry, nowSeconds: number): void {
   if (entry.report !== null)
@@ -417,10 +461,10 @@ function beginStart(entry: Entry, nowSeconds: number): void {
 
 /** A node of which nothing is known but its id. Pure. */
 export function unseenNode(id: string): NodeRecord {
-  return record(id, emptyEntry(), 0);
+  return record(id, emptyEntry(id), 0);
 }
 
-function emptyEntry(): Entry {
+function emptyEntry(id: string): Entry {
   return {
     role: "agent",
     sighting: null,
@@ -429,7 +473,7 @@ function emptyEntry(): Entry {
     reportsSince: 0,
     hasFullReport: false,
     formerStarts: [],
-    facts: unknownFacts,
+    facts: { ...blankRecord, id },
     checks: new Map(),
     checkList: null,
     otherStates: null,
@@ -456,7 +500,6 @@ function record(id: string, entry: Entry, nowSeconds: number, topology?: Topolog
     labelSources: effective?.labelSources,
     faults: aged(facts.faults, nowSeconds - entry.faultsAt),
     stages: agedStages(facts.stages, Math.max(0, nowSeconds - entry.stagesAt)),
-    id,
     role: entry.role,
     sighted: sighting !== null,
     link: sighting?.link ?? (entry.left ? "left" : "down"),
@@ -478,8 +521,8 @@ const factNames: ReadonlySet<string> = new Set(Object.keys(unknownFacts));
 const isFactName = (name: string): name is keyof NodeFacts => factNames.has(name);
 
 /** The facts of a report; where it is silent, those before. */
-function mergeFacts(before: NodeFacts, report: NodeReport, startsAnew: boolean): NodeFacts {
-  const base = startsAnew ? unknownFacts : before;
+function mergeFacts(before: Entry["facts"], report: NodeReport, startsAnew: boolean): Entry["facts"] {
+  const base = startsAnew ? { ...blankRecord, id: before.id } : before;
   // Most reports have one fact or none.
   let merged: Partial<Record<keyof NodeFacts, unknown>> | undefined;
   for (const name in report) {
@@ -487,5 +530,5 @@ function mergeFacts(before: NodeFacts, report: NodeReport, startsAnew: boolean):
     merged ??= { ...base };
     merged[name] = shared(before[name], report[name]);
   }
-  return (merged as NodeFacts | undefined) ?? base;
+  return (merged as Entry["facts"] | undefined) ?? base;
 }

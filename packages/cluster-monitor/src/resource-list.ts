@@ -1,24 +1,26 @@
 // core: pure
 
 import { jobKey, type RunningJob } from "@ringrift/jobs";
-import type { GpuStatus, NodeHealth, ResourceList } from "@ringrift/protocol";
+import type { GpuStatus, JobOwner, NodeHealth, ResourceList } from "@ringrift/protocol";
 import {
   durationText,
   jobText,
   type ResourceAmount,
   type ResourceGroup,
   type ResourceRemark,
+  readingsNamed,
 } from "@ringrift/protocol/internal";
 import { countedAgents, gpuCounts, isSchedulable, overloaded, underutilized } from "./resources.ts";
 
 /** A label may have another value on each node. */
 const maxGroups = 500;
+const totalMemory = new Set(["memory_total_bytes"]);
 
 export interface ResourceFacts {
   readonly nodes: readonly NodeHealth[];
   /** Nodes that get no new work from Slurm or Kubernetes. */
   readonly drained: ReadonlySet<string>;
-  readonly running: ReadonlyMap<string, RunningJob>;
+  readonly running: Pick<ReadonlyMap<string, RunningJob>, "get">;
   readonly nowSeconds: number;
   readonly wallSeconds: number;
 }
@@ -85,7 +87,7 @@ function share(total: number | null, usedRatio: number | null, isUsable: boolean
 
 function memoryBytes({ checks }: NodeHealth): number | null {
   const memory = checks.find(({ check }) => check === "memory");
-  return memory?.readings.find(({ name }) => name === "memory_total_bytes")?.value ?? null;
+  return (memory && readingsNamed(memory, totalMemory)[0]?.value) ?? null;
 }
 
 /** All nodes first. */
@@ -147,10 +149,10 @@ function whyIdle({ node, gpus }: Use, { running, nowSeconds }: ResourceFacts): s
     return isIdle ? `CPU utilization is ${percent(cpu)}` : null;
   }
   const jobs = node.jobs ?? [];
-  const judged = jobs.map((job) => running.get(jobKey(job, node.id))?.judged);
+  const judgedOf = (job: JobOwner) => running.get(jobKey(job, node.id))?.judged;
   const [first] = jobs;
-  if (first === undefined || !judged.every((each) => each?.motion === "idle")) return null;
-  const since = Math.max(...judged.map((each) => each?.since ?? nowSeconds));
+  if (first === undefined || !jobs.every((job) => judgedOf(job)?.motion === "idle")) return null;
+  const since = Math.max(...jobs.map((job) => judgedOf(job)?.since ?? nowSeconds));
   const held = new Set(jobs.flatMap(({ processes }) => processes.map(({ gpu }) => gpu))).size;
   const who = jobs.length === 1 ? jobText(first) : `${jobText(first)} and ${jobs.length - 1} more`;
   return `${gpuCount(held)} held by ${who}, idle for ${durationText(nowSeconds - since)}`;

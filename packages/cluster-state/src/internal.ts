@@ -15,6 +15,7 @@ export { blocksTraining, queryWindowSeconds } from "./state/gate-queries.ts";
 export type { CurrentGate } from "./state/latest-view.ts";
 export { isServerExcluded, mismatchedVoters, ownMismatch } from "./state/listed-servers.ts";
 export { memoize } from "./state/memoize.ts";
+export type { NodeIndex } from "./state/node-index.ts";
 export { ownFaults, unsavedVotes, withoutOwn } from "./state/own-faults.ts";
 export { savedOverview, urgentPart } from "./state/saved-overview.ts";
 export { overviewTimes, type SavedOverview, savedOverviewSchema } from "./state/saved-overview-schema.ts";

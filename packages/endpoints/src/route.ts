@@ -1,3 +1,4 @@
+import { takeTurn } from "@ringrift/metrics/internal";
 import type { Shape } from "@ringrift/protocol";
 import type { z } from "zod";
 import { changeRecord } from "./access/audit-record.ts";
@@ -5,8 +6,10 @@ import { callers, guard, type Requirement } from "./access/authorize.ts";
 import { policies, singleTokenPolicy } from "./access/policy.ts";
 import type { EndpointsApp, RequestContext } from "./endpoints-app.ts";
 import { jsonBody } from "./json-body.ts";
+import { jsonParts, type Lazy } from "./json-parts.ts";
 import { exceededLimit, type ParameterLimits } from "./parameters.ts";
 import { problem, problemOf, QueryError, type Refusals } from "./problem.ts";
+import { sendParts } from "./send-blocks.ts";
 
 /** A schema, or the meaning of a parameter that takes any text. */
 type Parameters = Readonly<Record<string, z.ZodType | string>>;
@@ -38,6 +41,8 @@ interface RouteFacts<Taken = Parameters, Body = unknown, Given = Answers> extend
   readonly readBody?: (text: string) => unknown;
   /** For an application without an access policy: the token that the call needs, or null while there is none. */
   readonly token?: string | null;
+  /** The request never waits for other reads. Its handler must be cheap. */
+  readonly isUrgent?: boolean;
   /** By status. */
   readonly answers: Given;
 }
@@ -72,7 +77,7 @@ interface Route<Path, Taken, Body, Given> extends RouteFacts<Taken, Body, Given>
   handle(
     checked: Checked<Path, Taken, Body>,
     context: RequestContext,
-  ): Response | Json<Given> | Promise<Response | Json<Given>>;
+  ): Response | Lazy<Json<Given>> | Promise<Response | Lazy<Json<Given>>>;
 }
 
 export type AddRoute = <
@@ -116,6 +121,7 @@ export function routeAdder(app: EndpointsApp, part: ApiSection, refusals: Refusa
   return (call, route) => {
     const { body, readBody, token } = route;
     const need = body?.safeParse({}).success === true ? "optional" : "needed";
+    const isQueued = call.startsWith("GET") && route.role !== "public" && !route.isUrgent;
     const refuse = (error: unknown, context: RequestContext): Response => {
       const found = problemOf(error, refusals);
       if (found === null) throw error;
@@ -130,9 +136,11 @@ export function routeAdder(app: EndpointsApp, part: ApiSection, refusals: Refusa
         const read = body === undefined ? undefined : await jsonBody(context, body, need, readBody);
         if (read?.ok === false) return read.response;
         input = { ...checked, body: read?.value };
+        // Hono's `app.request` has no connection, and its caller decides when it runs.
+        if (isQueued && context.env?.outgoing !== undefined) await takeTurn();
         // The check gives what the types of the schemas say.
         result = await route.handle(input as never, context);
-        response = isResponse(result) ? result : context.json(result);
+        response = isResponse(result) ? result : await sendJson(context, result);
       } catch (error) {
         response = refuse(error, context);
       } finally {
@@ -183,6 +191,11 @@ function checkedParameters(
       throw new QueryError(name, `${shown}; ${error.issues[0]?.message}.`);
     }),
   );
+}
+
+function sendJson(context: RequestContext, body: unknown): Response | Promise<Response> {
+  const parts = jsonParts(body);
+  return parts === null ? context.json(body) : sendParts(context, parts, "application/json");
 }
 
 function isResponse(answered: unknown): answered is Response {

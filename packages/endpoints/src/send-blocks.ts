@@ -1,11 +1,21 @@
 import type { ServerResponse } from "node:http";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { HttpBindings } from "@hono/node-server";
+import { encodeBlocks } from "@ringrift/metrics/internal";
 import type { Context } from "hono";
 
 const stalledMs = 30_000;
 
 type Blocks = readonly Uint8Array<ArrayBuffer>[];
+
+/** Responds with a text that is produced and encoded in turns. */
+export async function sendParts(
+  context: Context,
+  parts: Iterable<string>,
+  contentType: string,
+): Promise<Response> {
+  return context.body(Buffer.concat(await encodeBlocks(parts)), 200, { "content-type": contentType });
+}
 
 /** Responds with a long body, directly on the connection: a web stream takes several times as long. */
 export async function sendBlocks(

@@ -1,14 +1,31 @@
-import { composeJobs, jobKey, type RunningJob, runningJobs } from "@ringrift/jobs";
-import { isHung, type JobSpeeds, jobsAtRisk, liveParts } from "@ringrift/jobs/internal";
-import type { JobList, JobOwner, JobRow, NodeHealth, NodeRun, OpenFault } from "@ringrift/protocol";
+import { jobKey, type RunningJob } from "@ringrift/jobs";
+import {
+  findJob,
+  isHung,
+  JobPlacements,
+  type JobSpeeds,
+  liveParts,
+  ReportedJobs,
+  type RunningJobs,
+} from "@ringrift/jobs/internal";
+import type { JobOwner, JobRow, NodeHealth, NodeRun, OpenFault } from "@ringrift/protocol";
 import { type EndedAttempt, isOpen, type JobFacts, type TrackedJob } from "./core/attempt.ts";
 import { withOutcome, withRestartCount } from "./core/job-row.ts";
 import { stepAttempts, untracked } from "./core/step-attempts.ts";
 import type { StoredJob } from "./history/job-records.ts";
 import type { RecordCache } from "./record-cache.ts";
 
+export interface NodeLookup {
+  all(): readonly NodeHealth[];
+  /** Much cheaper than `all`. */
+  reports(): Iterable<Pick<NodeHealth, "id" | "runs" | "endedJobs">>;
+  get(id: string): NodeHealth | null;
+  /** The nodes that report these job IDs, in natural order. */
+  ofJobs(ids: readonly string[]): readonly NodeHealth[];
+}
+
 interface SnapshotSources extends Pick<JobFacts, "now" | "aheadSeconds"> {
-  readonly nodes: readonly NodeHealth[];
+  readonly nodes: NodeLookup;
   /** Absent on an agent, which knows only its own part of a job. */
   readonly cache: RecordCache | undefined;
   readonly speeds: JobSpeeds;
@@ -16,36 +33,48 @@ interface SnapshotSources extends Pick<JobFacts, "now" | "aheadSeconds"> {
   requeueOf(job: JobOwner): JobFacts["requeue"];
 }
 
-type Judged = ReadonlyMap<string, RunningJob>;
-
-/** All jobs at one moment. Evaluating every job is expensive in a large cluster, so each is evaluated when it is read. */
+/** All jobs at one moment. A job is evaluated when it is read, from its own nodes. */
 export class JobSnapshot {
   readonly sources: SnapshotSources;
-  #nodesByJobId: Map<string, Set<NodeHealth>> | undefined;
-  #faults: ReadonlyMap<string, readonly OpenFault[]> | undefined;
+  readonly #nodesByJob = new Map<string, readonly NodeHealth[]>();
+  readonly #faults = new Map<string, readonly OpenFault[]>();
 
   constructor(sources: SnapshotSources) {
     this.sources = sources;
   }
 
-  /** The jobs whose ranks are known, by key. @param matches Selects the jobs that have such a run. */
-  running(matches?: (run: NodeRun) => boolean): Judged {
+  /** All jobs whose ranks are known, with their keys. */
+  all(): Generator<[key: string, job: RunningJob]> {
+    const reported = new ReportedJobs(this.sources.nodes.all(), this.sources.now);
+    return this.#entries(reported, reported.keys());
+  }
+
+  /** The jobs that have a matching run, by key. */
+  running(matches: (run: NodeRun) => boolean): ReadonlyMap<string, RunningJob> {
     const { nodes, now } = this.sources;
-    if (matches === undefined) return this.#tracked(runningJobs(nodes, now));
-    const runs = nodes.flatMap((node) => node.runs.filter(matches));
-    const keys = new Set(runs.map((run) => jobKey(run, "")));
-    const judged = runningJobs(new Set(runs.flatMap((run) => this.#nodesOf(run))), now);
-    return this.#tracked(new Map([...judged].filter(([key]) => keys.has(key))));
+    const runs = [...nodes.reports()].flatMap((node) => node.runs.filter(matches));
+    const reported = new ReportedJobs(nodes.ofJobs([...new Set(runs.map(({ id }) => id))]), now);
+    return new Map(this.#entries(reported, new Set(runs.map((run) => jobKey(run, "")))));
   }
 
   /** The running jobs that can have a fault. */
-  atRisk(): readonly RunningJob[] {
-    const { nodes, now, speeds } = this.sources;
-    return [...this.#tracked(jobsAtRisk(nodes, now, (key) => speeds.hasCause(key))).values()];
+  atRisk(nodes: readonly NodeHealth[] = this.sources.nodes.all()): readonly RunningJob[] {
+    const { now, speeds } = this.sources;
+    const reported = new ReportedJobs(nodes, now);
+    return reported
+      .keysAtRisk((key) => speeds.hasCause(key))
+      .flatMap((key) => this.#evaluate(reported, key) ?? []);
+  }
+
+  /** The running jobs of these nodes, which must include all nodes of the jobs that are read. */
+  runningOn(nodes: readonly NodeHealth[]): RunningJobs {
+    const reported = new ReportedJobs(nodes, this.sources.now);
+    const jobs = new Map<string, RunningJob | undefined>();
+    return { get: (key) => (jobs.has(key) ? jobs : jobs.set(key, this.#evaluate(reported, key))).get(key) };
   }
 
   /** @param judged The running jobs that include this one, if the caller has them. */
-  job(owner: JobOwner, judged?: Judged): TrackedJob & { readonly facts: JobFacts } {
+  job(owner: JobOwner, judged?: RunningJobs): TrackedJob & { readonly facts: JobFacts } {
     const cached = this.sources.cache?.use(jobKey(owner, ""));
     const facts = this.factsOf(owner, cached?.records ?? [], judged);
     const tracked = stepAttempts(cached?.tracked ?? untracked, facts);
@@ -59,10 +88,11 @@ export class JobSnapshot {
     return stepAttempts(tracked, this.factsOf(owner, records)).ended;
   }
 
-  factsOf(owner: JobOwner, records: readonly StoredJob[], judged?: Judged): JobFacts {
+  factsOf(owner: JobOwner, records: readonly StoredJob[], judged?: RunningJobs): JobFacts {
     const { now, aheadSeconds, speeds, requeueOf, cache } = this.sources;
     const key = jobKey(owner, "");
-    const running = (judged ?? speeds.addTo(runningJobs(this.#nodesOf(owner), now), now)).get(key);
+    const reported = judged ? undefined : new ReportedJobs(this.#nodesOf(owner), now).get(key);
+    const running = judged?.get(key) ?? (reported && speeds.addTo(key, reported, now));
     const parts = this.#partsOf(owner);
     return {
       owner,
@@ -94,7 +124,7 @@ export class JobSnapshot {
   }
 
   readonly faultsOf = (node: string): readonly OpenFault[] => {
-    this.#faults ??= new Map(this.sources.nodes.map(({ id, faults }) => [id, faults]));
+    if (!this.#faults.has(node)) this.#faults.set(node, this.sources.nodes.get(node)?.faults ?? []);
     return this.#faults.get(node) ?? [];
   };
 
@@ -102,37 +132,84 @@ export class JobSnapshot {
   readonly isOpen = (record: StoredJob): boolean =>
     isOpen(record, { ...this.sources, parts: this.#partsOf(record.job) });
 
-  /** @param nodes Limits the list to the jobs on these nodes. */
-  list(running: Judged = this.running(), nodes: readonly NodeHealth[] = this.sources.nodes): JobList {
+  /** The rows of the jobs on these nodes, the worst first. Each is completed when it is read. */
+  list(
+    nodes: readonly NodeHealth[],
+    ids?: ReadonlySet<string>,
+  ): { readonly jobs: Generator<JobRow>; readonly unknownNodes: readonly string[] } {
     const { now, aheadSeconds } = this.sources;
-    const list = composeJobs(nodes, now, now + aheadSeconds, running);
-    return { ...list, jobs: list.jobs.flatMap((row) => this.#withAttempts(row, running) ?? []) };
+    const placements = new JobPlacements(nodes, now, now + aheadSeconds, ids);
+    return {
+      jobs: this.#rows(placements, new ReportedJobs(nodes, now)),
+      unknownNodes: placements.unknownNodes,
+    };
   }
 
-  #withAttempts(row: JobRow, running: Judged): JobRow | null {
+  /** The rows of the jobs with these IDs. */
+  rowsOf(ids: readonly string[]): Generator<JobRow> {
+    return this.list(this.sources.nodes.ofJobs(ids), new Set(ids)).jobs;
+  }
+
+  /** Finds a job by its name. @param ids The jobs that may have the name. */
+  find(
+    name: string,
+    ids: readonly string[],
+  ): {
+    readonly row: JobRow;
+    readonly job: RunningJob | undefined;
+    readonly nodes: readonly NodeHealth[];
+  } | null {
+    const { now, aheadSeconds } = this.sources;
+    const nodes = this.sources.nodes.ofJobs(ids);
+    const placements = new JobPlacements(nodes, now, now + aheadSeconds, new Set(ids));
+    const running = this.runningOn(nodes);
+    for (let jobs = placements.jobs; ; ) {
+      const found = findJob(jobs, running, name);
+      if (found === undefined) return null;
+      this.#nodesByJob.set(found.id, nodes);
+      const row = this.#withAttempts(placements.rowOf(found, running), running);
+      if (row !== null) return { row, nodes, job: running.get(jobKey(row, row.nodes[0]?.node ?? "")) };
+      jobs = jobs.filter((job) => job !== found);
+    }
+  }
+
+  *#entries(reported: ReportedJobs, keys: Iterable<string>): Generator<[string, RunningJob]> {
+    for (const key of keys) {
+      const job = this.#evaluate(reported, key);
+      if (job !== undefined) yield [key, job];
+    }
+  }
+
+  *#rows(placements: JobPlacements, reported: ReportedJobs): Generator<JobRow> {
+    for (const placed of placements.jobs) {
+      const job = this.#evaluate(reported, jobKey(placed, placed.nodes[0]?.node ?? ""));
+      const running = { get: () => job };
+      const row = this.#withAttempts(placements.rowOf(placed, running), running);
+      if (row !== null) yield row;
+    }
+  }
+
+  #withAttempts(row: JobRow, running: RunningJobs): JobRow | null {
     const key = jobKey(row, "");
     const records = this.sources.cache?.jobs.get(key)?.records ?? [];
     const last = records.at(-1);
     if (last === undefined) return row;
     if (row.endedAt !== null) return withOutcome(row, row.endedAt, records);
-    const { live } = this.job(row, running.has(key) ? running : undefined);
+    const { live } = this.job(row, running);
     const counted = live === undefined ? row : withRestartCount(row, live, last);
     const isCrashLooping = counted.restarts && this.sources.crashLoops.has(key);
     return isCrashLooping ? { ...counted, isCrashLooping } : counted;
   }
 
-  /** Adds speeds, verdicts and restart decisions. */
-  #tracked(jobs: Judged): Judged {
+  /** Adds the job's speed, verdict and restart decision. */
+  #evaluate(reported: ReportedJobs, key: string): RunningJob | undefined {
     const { cache, speeds, now, requeueOf } = this.sources;
-    const judged = speeds.addTo(jobs, now);
-    const tracked = new Map(judged);
-    for (const [key, { owner, judged: run }] of judged) {
-      const hasState = isHung(run) || cache?.jobs.get(key)?.tracked || requeueOf(owner).records.length > 0;
-      const running =
-        hasState && owner.kind !== "unknown" ? this.job(owner, judged).live?.running : undefined;
-      if (running !== undefined) tracked.set(key, running);
-    }
-    return tracked;
+    const found = reported.get(key);
+    if (found === undefined) return undefined;
+    const job = speeds.addTo(key, found, now);
+    const { owner, judged } = job;
+    const hasState = isHung(judged) || cache?.jobs.get(key)?.tracked || requeueOf(owner).records.length > 0;
+    return (hasState && owner.kind !== "unknown" && this.job(owner, { get: () => job }).live?.running) || job;
   }
 
   #partsOf(job: JobOwner): JobFacts["parts"] {
@@ -142,13 +219,7 @@ export class JobSnapshot {
   }
 
   #nodesOf({ id }: JobOwner): readonly NodeHealth[] {
-    if (this.#nodesByJobId === undefined) {
-      const index = new Map<string, Set<NodeHealth>>();
-      for (const node of this.sources.nodes)
-        for (const job of [...node.runs, ...(node.endedRuns ?? []), ...(node.jobs ?? [])])
-          index.set(job.id, (index.get(job.id) ?? new Set<NodeHealth>()).add(node));
-      this.#nodesByJobId = index;
-    }
-    return [...(this.#nodesByJobId.get(id) ?? [])];
+    if (!this.#nodesByJob.has(id)) this.#nodesByJob.set(id, this.sources.nodes.ofJobs([id]));
+    return this.#nodesByJob.get(id) ?? [];
   }
 }

@@ -12,7 +12,12 @@ it("reports a failed update until the next one succeeds, without failing its cal
   const tracker = new JobTracker({
     ...{ ...clock, eventLog, projection: jobProjection("1"), index: undefined },
     ...{ isServer: true, orchestrator: new HealthCheckOrchestrator(), speedWindowSeconds: 60 },
-    ...{ nodes: () => [], requeueMode: () => "off", requeueIntents: () => [], emit: () => {} },
+    ...{
+      nodes: { all: () => [], reports: () => [], get: () => null, ofJobs: () => [] },
+      requeueMode: () => "off",
+      requeueIntents: () => [],
+      emit: () => {},
+    },
   });
   vi.spyOn(eventLog, "query").mockRejectedValueOnce(new Error("unreadable"));
 

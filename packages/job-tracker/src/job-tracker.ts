@@ -51,9 +51,8 @@ export class JobTracker {
     this.#cache = options.isServer ? new RecordCache(options, options.nowSeconds) : undefined;
   }
 
-  /** @param nodes All nodes, if the caller has listed them. */
-  snapshot(nodes: readonly NodeHealth[] = this.#options.nodes()): JobSnapshot {
-    const { nowSeconds, wallSeconds, requeueMode, requeueIntents } = this.#options;
+  snapshot(): JobSnapshot {
+    const { nodes, nowSeconds, wallSeconds, requeueMode, requeueIntents } = this.#options;
     const [now, mode, intents] = [nowSeconds(), requeueMode(), requeueIntents()];
     return new JobSnapshot({
       ...{ nodes, now, aheadSeconds: wallSeconds() - now },
@@ -68,8 +67,8 @@ export class JobTracker {
   /** The faults of all jobs. An agent knows too little of a job to find any. */
   evaluate(nodes: readonly NodeHealth[]): readonly OpenFault[] {
     const { isServer, nowSeconds, wallSeconds } = this.#options;
-    const snapshot = this.snapshot(nodes);
-    const jobs = isServer ? snapshot.atRisk() : [];
+    const snapshot = this.snapshot();
+    const jobs = isServer ? snapshot.atRisk(nodes) : [];
     this.hung = jobs.filter(({ judged }) => isHung(judged));
     this.slow = jobs.filter(({ slowdown }) => slowdown?.cause);
     const loops = [...this.#crashLoops.values()].slice(0, maxCrashLoops);
@@ -102,7 +101,7 @@ export class JobTracker {
     const { isServer, orchestrator, nowSeconds } = this.#options;
     const now = nowSeconds();
     if (!this.curves.isDue(now)) return;
-    const jobs = this.snapshot().running();
+    const jobs = new Map(this.snapshot().all());
     this.curves.record(jobs, now);
     // An agent cannot compare its ranks with those of other nodes.
     if (isServer) this.speeds.record(jobs, (node) => orchestrator.getNodeHealth(node)?.faults ?? [], now);
@@ -135,7 +134,7 @@ export class JobTracker {
   async #update(cache: RecordCache, now: number): Promise<void> {
     const { nodes, wallSeconds } = this.#options;
     this.#updateAt = now + updateSeconds;
-    for (const { id, runs, endedJobs } of nodes())
+    for (const { id, runs, endedJobs } of nodes.reports())
       for (const job of [...runs, ...endedJobs]) cache.use(jobKey(job, id));
     await cache.update(wallSeconds());
     const loops = new Map<string, StoredJob>();

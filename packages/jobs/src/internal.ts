@@ -26,14 +26,18 @@ export {
 } from "./hangs.ts";
 export { JobCurves } from "./job-curves.ts";
 export { causingFault, coincidingFault, isUnallocated, jobProblem } from "./job-faults.ts";
+export { type IndexedJob, JobLocations } from "./job-locations.ts";
 export {
   concernsJob,
   hitJobs,
   interruptedJobs,
+  isRecent,
+  JobPlacements,
   type LivePart,
   liveParts,
   mostHitJobs,
   silentNodeSeconds,
+  urgencyOf,
 } from "./jobs.ts";
 export { lostParts } from "./lost-parts.ts";
 export { composePastJob, hasFailed } from "./past-jobs.ts";
@@ -49,7 +53,7 @@ export {
   restartedAttempt,
   withRestarts,
 } from "./restarts.ts";
-export { jobsAtRisk } from "./running-jobs.ts";
+export { ReportedJobs, type RunningJobs } from "./running-jobs.ts";
 export { runningJobPlan } from "./runs/job-advice.ts";
 export { requeueSafety } from "./runs/job-requeue.ts";
 export { joinRuns } from "./runs/join-runs.ts";

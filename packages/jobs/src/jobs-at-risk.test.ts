@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { jobFaults } from "./job-faults.ts";
-import { jobsAtRisk, type RunNode, runningJobs } from "./running-jobs.ts";
+import { ReportedJobs, type RunNode, runningJobs } from "./running-jobs.ts";
 import type { PlacedRank } from "./runs/placed-rank.ts";
 import { logAt, now, rankAt, stillFor } from "./runs/rank.test.kit.ts";
 
@@ -18,6 +18,11 @@ function nodesOf(ranks: readonly PlacedRank[]): RunNode[] {
     runs: [{ ...run, ranks: [rank] }],
   }));
 }
+
+const jobsAtRisk: typeof runningJobs = (nodes, at) => {
+  const keys = new ReportedJobs(nodes, at).keysAtRisk();
+  return new Map([...runningJobs(nodes, at)].filter(([key]) => keys.includes(key)));
+};
 
 it("omits a job whose ranks all make progress", () => {
   expect(jobsAtRisk(nodesOf([rankAt(0), rankAt(1)]), now).size).toBe(0);
@@ -41,9 +46,9 @@ it(`omits no job that has a fault (FUZZ_SEED=${seed})`, async () => {
     .map(({ seconds, ...fields }) => stillFor(seconds, fields));
   const rank = fc.record(
     {
-      progress: fc.option(progress),
+      progress: fc.option(progress, { freq: 2 }),
       process: fc.constantFrom("running", "stopped", "ended"),
-      load: fc.constant({ kind: "weak" as const, at: 0, usualWatts: 1 }),
+      load: fc.constantFrom("weak", "idle", "full", "mixed").map((kind) => ({ kind, at: 0, usualWatts: 1 })),
       work: fc.constant({ by: "gpu" as const, from: 0, at: now }),
       stops: fc.constant({ working: 0, inLoop: 0, outside: 0 }),
       isStarting: fc.boolean(),

@@ -21,7 +21,7 @@ import {
 } from "@ringrift/protocol/internal";
 import { jobKey } from "./job-key.ts";
 import { requeuedRuns } from "./requeued-runs.ts";
-import { type RunningJob, runningJobs } from "./running-jobs.ts";
+import { ReportedJobs, type RunningJob, type RunningJobs } from "./running-jobs.ts";
 
 /** What a silent node said last counts for so long: people ask which jobs ran on it. */
 export const silentNodeSeconds = 3600;
@@ -42,39 +42,63 @@ interface Part {
   readonly end?: Pick<EndedJob, "ranks" | "failed">;
 }
 
+/** A job's row without the fields that require an evaluation of its ranks. */
+export interface PlacedJob extends Omit<JobRow, "progress"> {}
+
+/** The jobs on these nodes, the worst first. */
+export class JobPlacements {
+  readonly jobs: readonly PlacedJob[];
+  readonly unknownNodes: readonly string[];
+  readonly #parts = new Map<PlacedJob, { readonly key: string; readonly parts: readonly Part[] }>();
+  readonly #aheadSeconds: number;
+
+  /** @param ids Only the jobs with these IDs. */
+  constructor(
+    nodes: readonly NodeHealth[],
+    nowSeconds: number,
+    wallSeconds: number,
+    ids?: ReadonlySet<string>,
+  ) {
+    const isWanted = (id: string): boolean => ids?.has(id) ?? true;
+    const agents = jobsByNode(nodes);
+    const byJob = new Map<string, Part[]>();
+    for (const [node, jobs] of agents)
+      for (const part of partsOn(node, jobs, nowSeconds, wallSeconds, isWanted)) {
+        const key = jobKey(part.owner, node.id);
+        if (byJob.get(key)?.push(part) === undefined) byJob.set(key, [part]);
+      }
+    this.#aheadSeconds = wallSeconds - nowSeconds;
+    for (const [key, all] of byJob) {
+      const parts = ofLastAttempt(all, this.#aheadSeconds);
+      this.#parts.set(joined(parts), { key, parts });
+    }
+    this.jobs = [...this.#parts.keys()].sort((a, b) => urgencyOf(b) - urgencyOf(a) || b.gpus - a.gpus);
+    this.unknownNodes = [...agents.keys()].filter((node) => !isKnown(node)).map(({ id }) => id);
+  }
+
+  /** Completes one of `jobs`. */
+  rowOf(job: PlacedJob, running: RunningJobs): JobRow {
+    const { key = "", parts = [] } = this.#parts.get(job) ?? {};
+    const run = running.get(key);
+    return Object.assign(job, exits(parts, run), { progress: progressOf(run, this.#aheadSeconds) });
+  }
+}
+
 /**
- * Every job with all its nodes and what is wrong with them, the worst first.
+ * Every job with its nodes and their faults, the worst first.
  *
- * @param wallSeconds The time that people are shown; by default that of the nodes' records.
- * @param running Their ranks, for who has judged them already.
+ * @param wallSeconds The clock of the returned timestamps; by default that of the nodes' records.
+ * @param running The evaluated jobs, if the caller has them.
  */
 export function composeJobs(
   nodes: readonly NodeHealth[],
   nowSeconds: number,
   wallSeconds: number = nowSeconds,
-  running: ReadonlyMap<string, RunningJob> = runningJobs(nodes, nowSeconds),
+  running: RunningJobs = new ReportedJobs(nodes, nowSeconds),
 ): JobList {
-  const agents = jobsByNode(nodes);
-  const parts = new Map<string, Part[]>();
-  for (const [node, jobs] of agents)
-    for (const part of partsOn(node, jobs, nowSeconds, wallSeconds)) {
-      const key = jobKey(part.owner, node.id);
-      const known = parts.get(key);
-      if (known === undefined) parts.set(key, [part]);
-      else known.push(part);
-    }
-  return {
-    schema: "ringrift.jobs/1",
-    jobs: [...parts]
-      .map(([key, all]) => {
-        const own = ofLastAttempt(all, wallSeconds - nowSeconds);
-        const job = running.get(key);
-        return { ...joined(own), ...exits(own, job), progress: progressOf(job, wallSeconds - nowSeconds) };
-      })
-      .sort(byUrgency),
-    unknownNodes: [...agents.keys()].filter((node) => !isKnown(node)).map(({ id }) => id),
-    timestamp: wallSeconds,
-  };
+  const placements = new JobPlacements(nodes, nowSeconds, wallSeconds);
+  const jobs = placements.jobs.map((job) => placements.rowOf(job, running));
+  return { schema: "ringrift.jobs/1", jobs, unknownNodes: placements.unknownNodes, timestamp: wallSeconds };
 }
 
 export const mostHitJobs = 8;
@@ -101,6 +125,7 @@ export function interruptedJobs(
   node: NodeHealth,
 ): readonly { readonly job: JobOwner; readonly isLost: boolean; readonly ranks?: number | undefined }[] {
   const { faults, endedJobs, link, state, jobs } = node;
+  if (endedJobs.length === 0 && link !== "down") return [];
   // A fault that began after the job had ended is a recurrence.
   const isOpen = ({ fault, endedAt }: EndedJob): boolean =>
     faults.some((open) => isSameFault(open, fault) && earliestOnset(open, node) <= endedAt + faultLagSeconds);
@@ -120,7 +145,8 @@ function isKnown(node: NodeHealth): boolean {
   return node.jobs !== null && isRecent(node);
 }
 
-function isRecent({ link, reportAgeSeconds }: NodeHealth): boolean {
+/** Whether the jobs in the node's last report are still listed. */
+export function isRecent({ link, reportAgeSeconds }: NodeHealth): boolean {
   return link !== "left" && (reportAgeSeconds ?? 0) <= silentNodeSeconds;
 }
 
@@ -144,8 +170,8 @@ export function liveParts(nodes: readonly NodeHealth[]): readonly LivePart[] {
   );
 }
 
-function isSame(job: JobOwner): (other: JobOwner) => boolean {
-  return (other) => jobKey(other, "") === jobKey(job, "");
+function isSame({ kind, id, user }: JobOwner): (other: JobOwner) => boolean {
+  return (other) => other.kind === kind && (kind === "unknown" ? other.user === user : other.id === id);
 }
 
 /** The running jobs of each agent. A job is over once its ranks have exited on every node that still responds. */
@@ -155,7 +181,10 @@ function jobsByNode(nodes: readonly NodeHealth[]): ReadonlyMap<NodeHealth, reado
   const down = agents.filter((node) => node.link === "down" && all.get(node)?.length);
   if (down.length === 0) return all;
   const responding = agents.filter(({ link }) => link !== "down");
-  const running = new Set(responding.flatMap((node) => all.get(node) ?? []).map((job) => jobKey(job, "")));
+  const lost = new Set(down.flatMap((node) => all.get(node) ?? []).map(({ id }) => id));
+  const running = new Set<string>();
+  for (const node of responding)
+    for (const job of all.get(node) ?? []) if (lost.has(job.id)) running.add(jobKey(job, ""));
   const ended = Map.groupBy(
     responding.flatMap(({ endedRuns = [] }) => endedRuns),
     (run) => jobKey(run, ""),
@@ -196,11 +225,12 @@ function partsOn(
   running: readonly NodeJob[],
   nowSeconds: number,
   wallSeconds: number,
+  isWanted: (id: string) => boolean,
 ): readonly Part[] {
   // A job may have come back to the node under its old number.
-  const ended = node.endedJobs.filter((job) => !running.some(isSame(job)));
+  const ended = node.endedJobs.filter((job) => isWanted(job.id) && !running.some(isSame(job)));
   return [
-    ...running.map((job) => runningPart(node, job)),
+    ...running.filter(({ id }) => isWanted(id)).map((job) => runningPart(node, job)),
     ...ended.map((job) => endedPart(node, job, nowSeconds, wallSeconds)),
   ];
 }
@@ -260,7 +290,7 @@ function worstForJobs(faults: readonly OpenFault[]): OpenFault | undefined {
 function runningPart(node: NodeHealth, job: NodeJob & { readonly command?: string }): Part {
   const { id, gpus } = node;
   const faults = node.faults.filter((fault) => concernsJob(fault, job, node));
-  const worst = worstForJobs(joinGpuFaults(faults, gpus?.length ?? null));
+  const worst = faults.length === 0 ? undefined : worstForJobs(joinGpuFaults(faults, gpus?.length ?? null));
   return {
     owner: jobOwnerOf(job),
     command: job.processes[0]?.command ?? job.command ?? "",
@@ -325,21 +355,20 @@ export function progressOf(job: RunningJob | undefined, aheadSeconds: number): J
   };
 }
 
-function joined(parts: readonly Part[]): Omit<JobRow, "progress"> {
+function joined(parts: readonly Part[]): PlacedJob {
   const owners = parts.map(({ owner }) => owner);
   const nodes = parts.map(({ on }) => on).sort((a, b) => rankOf(b) - rankOf(a));
   const running = nodes.filter(({ endedAt }) => endedAt === null);
   const starts = parts.flatMap(({ startedAt }) => startedAt ?? []);
   const [first = { kind: "unknown", id: "", name: "", user: null } as const] = owners;
-  return {
-    ...(owners.find(({ name }) => name !== "") ?? first),
+  return Object.assign(jobOwnerOf(owners.find(({ name }) => name !== "") ?? first), {
     command: parts.find(({ command }) => command !== "")?.command ?? "",
     startedAt: starts.length === 0 ? null : Math.min(...starts),
     endedAt: running.length > 0 ? null : Math.max(...nodes.map(({ endedAt }) => endedAt ?? 0)),
     gpus: (running.length > 0 ? running : nodes).reduce((total, { gpus }) => total + gpus, 0),
     memoryBytes: running.length === 0 ? null : sum(running.map(({ memoryBytes }) => memoryBytes)),
     nodes,
-  };
+  });
 }
 
 /** Null as soon as one of them is unknown: less than the truth would look like the truth. */
@@ -355,8 +384,7 @@ function rankOf({ fault, endedAt }: JobNode): number {
   return fault === null ? 0 : 2 * (faultSeverities.indexOf(fault.severity) + 1) + (endedAt === null ? 0 : 1);
 }
 
-/** Worst first; of equal ones, that with the most GPUs. */
-function byUrgency(a: JobRow, b: JobRow): number {
-  const rank = ({ nodes: [worst] }: JobRow): number => (worst === undefined ? 0 : rankOf(worst));
-  return rank(b) - rank(a) || b.gpus - a.gpus;
+/** Higher for a job whose worst fault is more severe, and 0 without one. */
+export function urgencyOf({ nodes: [worst] }: PlacedJob): number {
+  return worst === undefined ? 0 : rankOf(worst);
 }

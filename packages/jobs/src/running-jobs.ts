@@ -13,10 +13,12 @@ import { presentRanks } from "./present-ranks.ts";
 import { requeuedRuns } from "./requeued-runs.ts";
 import { type JobRequeue, jobRequeue } from "./runs/job-requeue.ts";
 import { type JudgedRun, judgeRun } from "./runs/judge-run.ts";
+import { isComputing } from "./runs/motion-by-gpus.ts";
 import { isProgressing } from "./runs/motion-by-steps.ts";
 import type { JobRun, PlacedRank } from "./runs/placed-rank.ts";
+import { valuesOf } from "./runs/values-of.ts";
 
-/** An agent looks every few seconds, and reports a run at least four times a minute. */
+/** An agent reports each run at least 4 times per minute. */
 const heardSeconds = 45;
 
 /** A job whose ranks are known, on all its nodes. */
@@ -38,7 +40,7 @@ export interface RunningJob {
   readonly recoveredAt?: number | null;
 }
 
-/** What the judgement needs to know of a node. */
+/** The fields of a node that the evaluation of its jobs reads. */
 export type RunNode = Pick<NodeHealth, "id" | "runs" | "endedRuns" | "gpus" | "role" | "retired">;
 
 /** A job on one of its nodes. */
@@ -47,46 +49,53 @@ interface Part {
   readonly run: NodeRun;
 }
 
+/** Running jobs by key. */
+export type RunningJobs = Pick<ReadonlyMap<string, RunningJob>, "get">;
+
+/** The reports of running jobs, grouped by job. A job is evaluated when it is read. */
+export class ReportedJobs implements RunningJobs {
+  readonly #running = new Map<string, Part[]>();
+  readonly #ended = new Map<string, Part[]>();
+  readonly #now: number;
+
+  constructor(nodes: Iterable<RunNode>, now: number) {
+    const active = [...nodes].filter(({ retired }) => retired === null);
+    const requeued = requeuedRuns(active);
+    const add = (byJob: Map<string, Part[]>, node: RunNode, run: NodeRun): void => {
+      const key = jobKey(run, node.id);
+      if (byJob.get(key)?.push({ node, run }) === undefined) byJob.set(key, [{ node, run }]);
+    };
+    for (const node of active) {
+      for (const run of node.runs) if (!requeued.has(run)) add(this.#running, node, run);
+      for (const run of node.endedRuns ?? []) add(this.#ended, node, run);
+    }
+    this.#now = now;
+  }
+
+  keys(): string[] {
+    return [...this.#running.keys()];
+  }
+
+  /** The jobs that can have a fault. The leader needs them every second, and most jobs are making progress. */
+  keysAtRisk(isSlow: (key: string) => boolean = () => false): string[] {
+    const isHealthy = ({ run }: Part): boolean =>
+      typeof run.log?.loss !== "string" &&
+      run.ranks.every((rank) => isProgressing(rank, this.#now) || isComputing(rank));
+    return this.keys().filter(
+      (key) => this.#ended.has(key) || isSlow(key) || !this.#running.get(key)?.every(isHealthy),
+    );
+  }
+
+  get(key: string): RunningJob | undefined {
+    const parts = this.#running.get(key);
+    return parts && joined(parts, this.#ended.get(key) ?? [], this.#now);
+  }
+}
+
 /** Every job with ranks, by its key. */
 export function runningJobs(nodes: Iterable<RunNode>, now: number): ReadonlyMap<string, RunningJob> {
-  return judgedJobs(nodes, now, () => false);
-}
-
-/** The running jobs that can have a fault. The leader asks every second, and most jobs are making progress. */
-export function jobsAtRisk(
-  nodes: Iterable<RunNode>,
-  now: number,
-  isSlow: (key: string) => boolean = () => false,
-): ReadonlyMap<string, RunningJob> {
-  return judgedJobs(
-    nodes,
-    now,
-    ({ run }, key) =>
-      !isSlow(key) &&
-      typeof run.log?.loss !== "string" &&
-      run.ranks.every((rank) => isProgressing(rank, now)),
-  );
-}
-
-/** Omits a job if `isOmitted` holds for all of its parts. */
-function judgedJobs(
-  nodes: Iterable<RunNode>,
-  now: number,
-  isOmitted: (part: Part, key: string) => boolean,
-): ReadonlyMap<string, RunningJob> {
-  const counting = [...nodes].filter(({ retired }) => retired === null);
-  const byJob = (runsOf: (node: RunNode) => readonly NodeRun[]): ReadonlyMap<string, readonly Part[]> =>
-    Map.groupBy(
-      counting.flatMap((node) => runsOf(node).map((run) => ({ node, run }))),
-      ({ node, run }) => jobKey(run, node.id),
-    );
-  const requeued = requeuedRuns(counting);
-  const ended = byJob(({ endedRuns = [] }) => endedRuns);
-  return new Map(
-    [...byJob(({ runs }) => (requeued.size === 0 ? runs : runs.filter((run) => !requeued.has(run))))]
-      .filter(([key, parts]) => ended.has(key) || !parts.every((part) => isOmitted(part, key)))
-      .map(([key, parts]) => [key, joined(parts, ended.get(key) ?? [], now)]),
-  );
+  const jobs = new ReportedJobs(nodes, now);
+  return new Map(jobs.keys().map((key) => [key, jobs.get(key) as RunningJob]));
 }
 
 /** @param ended Its parts that have ended on their nodes. */
@@ -95,10 +104,10 @@ function joined(parts: readonly Part[], ended: readonly Part[], now: number): Ru
   const [first] = runs as [NodeRun];
   const { kind } = first;
   const isOfPods = kind === "kubernetes";
-  const seen = parts.map((part) => ({ run: part.run, ranks: placed(now)(part) }));
+  const seen = parts.map((part) => ({ run: part.run, ranks: placedRanks(part, now) }));
   const present = isOfPods ? withoutFormerPods(seen) : seen;
-  const worlds = present.flatMap(({ run }) => run.world ?? []);
-  const starts = present.flatMap(({ run }) => run.startedAt ?? []);
+  const worlds = valuesOf(present, ({ run }) => run.world);
+  const starts = valuesOf(present, ({ run }) => run.startedAt);
   const world = worlds.length === 0 ? null : Math.max(...worlds);
   const meeting = present.find(({ run }) => run.meeting !== undefined)?.run.meeting;
   // One user may have several runs, each with the same numbers.
@@ -107,9 +116,9 @@ function joined(parts: readonly Part[], ended: readonly Part[], now: number): Ru
   const gone = new Map<PlacedRank, Part>(
     ended
       .filter(isOwn)
-      .flatMap((part) => placed(now)(part).map((rank) => [{ ...rank, isHeard: true }, part] as const)),
+      .flatMap((part) => placedRanks(part, now).map((rank) => [{ ...rank, isHeard: true }, part] as const)),
   );
-  const all = [...seen.flatMap(({ ranks }) => ranks), ...gone.keys()];
+  const all = ([] as PlacedRank[]).concat(...seen.map(({ ranks }) => ranks), [...gone.keys()]);
   const ranks = presentRanks(all, (rank) => isOfPods || gone.has(rank), isOfPods ? world : null);
   const run: JobRun = {
     world,
@@ -120,15 +129,15 @@ function joined(parts: readonly Part[], ended: readonly Part[], now: number): Ru
     kind,
     meeting,
     noLogReason: noLogReasons.find((reason) => present.some(({ run }) => run.noLogReason === reason)),
-    ras: parts.flatMap(({ node, run }) => (run.ras ? { ...run.ras, node: node.id } : [])),
-    logs: present.flatMap(({ run: { log }, ranks }) => {
+    ras: valuesOf(parts, ({ node, run }) => run.ras && { node: node.id, ...run.ras }),
+    logs: valuesOf(present, ({ run: { log }, ranks }) => {
       const writer = log && ranks.find(({ process, isHeard }) => process !== "ended" && isHeard);
-      return writer ? { ...log, node: writer.node } : [];
+      return writer && { node: writer.node, ...log };
     }),
   };
   // Ranks that exited before the others started can be those of an earlier attempt, on other nodes.
   const exited = [
-    ...new Set(ranks.flatMap((rank) => (rank.processAt >= (run.startedAt ?? 0) && gone.get(rank)) || [])),
+    ...new Set(valuesOf(ranks, (rank) => (rank.processAt >= (run.startedAt ?? 0) ? gone.get(rank) : null))),
   ].filter((part) => part.run.requeue !== undefined);
   return {
     owner: jobOwnerOf(runs.find(({ name }) => name !== "") ?? first),
@@ -154,7 +163,7 @@ function withoutFormerPods(parts: readonly PlacedPart[]): readonly PlacedPart[] 
     const ranks = part.ranks.filter((rank) => present.has(rank));
     if (ranks.length === part.ranks.length) return part;
     if (ranks.length === 0) return [];
-    const starts = ranks.flatMap(({ startedAt }) => startedAt ?? []);
+    const starts = valuesOf(ranks, ({ startedAt }) => startedAt);
     return { ranks, run: starts.length === 0 ? part.run : { ...part.run, startedAt: Math.min(...starts) } };
   });
 }
@@ -166,20 +175,43 @@ function hasTwins(ranks: readonly PlacedRank[]): boolean {
   );
 }
 
-const placed =
-  (now: number) =>
-  ({ node, run }: Part): PlacedRank[] => {
-    const isHeard = now - run.seenAt <= heardSeconds;
-    const numbers = gpuNumbers(node.gpus ?? []);
-    const indexOf = (busId: string | null): number | null => numbers.get(busId ?? "") ?? null;
-    return run.ranks.map((rank) => ({
-      ...rank,
+/** A spread takes several times as long, and its varying shapes slow down all later code. */
+function placedRanks({ node, run }: Part, now: number): PlacedRank[] {
+  const numbers = gpuNumbers(node.gpus ?? []);
+  return run.ranks.map(
+    (rank): Required<PlacedRank> => ({
+      pid: rank.pid,
+      rank: rank.rank,
+      gpu: rank.gpu,
+      process: rank.process,
+      processAt: rank.processAt,
+      end: rank.end,
+      load: rank.load,
+      thread: rank.thread,
+      progress: rank.progress,
+      startedAt: rank.startedAt,
+      pod: rank.pod,
+      otherGpus: rank.otherGpus,
+      gpuStop: rank.gpuStop,
+      hasRetries: rank.hasRetries,
+      isStarting: rank.isStarting,
+      opensLoader: rank.opensLoader,
+      hasJoined: rank.hasJoined,
+      isInteractive: rank.isInteractive,
+      work: rank.work,
+      stops: rank.stops,
+      stack: rank.stack,
+      resources: rank.resources,
+      allowsRas: rank.allowsRas,
+      rasPort: rank.rasPort,
+      innerPid: rank.innerPid,
       node: node.id,
-      gpuIndex: indexOf(rank.gpu),
-      isHeard,
+      gpuIndex: numbers.get(rank.gpu ?? "") ?? null,
+      isHeard: now - run.seenAt <= heardSeconds,
       seenAt: run.seenAt,
-    }));
-  };
+    }),
+  );
+}
 
 function byRank(a: PlacedRank, b: PlacedRank): number {
   const last = Number.MAX_SAFE_INTEGER;

@@ -47,7 +47,13 @@ export class ReadingsExporter {
     const texts = new Map<string, NodeText>();
     const byName = new Map<string, string[]>();
     let total = 0;
-    for (const { node, readings: all } of nodes) {
+    for (const each of nodes) {
+      const { node, valueCount = 0 } = each;
+      if (valueCount <= this.#maxSeriesPerNode && total + valueCount > this.#maxSeries) {
+        this.#dropped += valueCount;
+        continue;
+      }
+      const all = each.readings;
       const readings = all.length > this.#maxSeriesPerNode ? all.slice(0, this.#maxSeriesPerNode) : all;
       const count = seriesIn(readings);
       const fits = total + count <= this.#maxSeries;

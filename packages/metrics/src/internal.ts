@@ -2,3 +2,4 @@
 
 export { withSamplesAsText } from "./exposition.ts";
 export { LagRecord, ProcessMetrics } from "./process-metrics.ts";
+export { encodeBlocks, forEachInTurns, takeTurn } from "./turns.ts";

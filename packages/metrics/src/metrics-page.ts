@@ -1,9 +1,9 @@
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { contentTypeOf, type ExpositionFormat, expositionParts } from "./exposition.ts";
 import type { ReadingsExporter } from "./from-readings.ts";
 import type { MetricFamily } from "./metric-family.ts";
 import { negotiate } from "./negotiate.ts";
 import type { NodeReadings } from "./node-text.ts";
+import { encodeBlocks } from "./turns.ts";
 
 export interface MetricsPageSources {
   /** Everything but the readings of nodes. */
@@ -17,13 +17,6 @@ export interface WrittenPage {
   readonly contentType: string;
   readonly blocks: readonly Uint8Array<ArrayBuffer>[];
 }
-
-const blockLength = 128 * 1024;
-/** So long it writes before everything else in the program has its turn. */
-const turnMs = 3;
-/** On a busy event loop, a turn takes up to this share of the time that it waited, or scrapes would time out. */
-const shareOfWait = 0.25;
-const longestTurnMs = 100;
 
 /**
  * The page of `/metrics`, written once and given to every scraper until something changed. Call `clear` on the program's
@@ -65,26 +58,10 @@ export class MetricsPage {
   }
 
   async #write(format: ExpositionFormat, withReadings: boolean): Promise<WrittenPage> {
-    const blocks: Uint8Array<ArrayBuffer>[] = [];
-    let block = Buffer.alloc(0);
-    let length = 0;
-    let turnUntil = performance.now() + turnMs;
-    for (const part of this.#parts(format, withReadings)) {
-      const bytes = Buffer.byteLength(part);
-      if (length + bytes > block.length) {
-        if (length > 0) blocks.push(block.subarray(0, length));
-        block = Buffer.allocUnsafeSlow(Math.max(blockLength, bytes));
-        length = 0;
-      }
-      if (bytes > 0) length += block.write(part, length);
-      const pausedAt = performance.now();
-      if (pausedAt < turnUntil) continue;
-      await nextTurn();
-      const now = performance.now();
-      turnUntil = now + Math.min(longestTurnMs, Math.max(turnMs, (now - pausedAt) * shareOfWait));
-    }
-    if (length > 0) blocks.push(block.subarray(0, length));
-    return { contentType: contentTypeOf(format), blocks };
+    return {
+      contentType: contentTypeOf(format),
+      blocks: await encodeBlocks(this.#parts(format, withReadings)),
+    };
   }
 
   *#parts(format: ExpositionFormat, withReadings: boolean): Generator<string, void> {

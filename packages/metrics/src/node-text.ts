@@ -5,6 +5,8 @@ import { labelText } from "./exposition.ts";
 export interface NodeReadings {
   readonly node: string;
   readonly readings: readonly Reading[];
+  /** @internal How many of them have a value. If those exceed the limit, `readings` is not read. */
+  readonly valueCount?: number;
 }
 
 /** The readings of one node as lines of a page. */

@@ -35,14 +35,24 @@ export function withoutLostGpus(values: NodeValues, faults: readonly Fault[]): N
     lostUuids.add(gpu.uuid);
     return asLost(gpu, loss);
   });
-  const isKept = ({ labels }: CheckReport["readings"][number]): boolean => !lostUuids.has(labels.uuid);
   return {
     gpus,
     jobs: withoutMemory(values.jobs, (busId) => losses.some(({ subject }) => subject === `gpu:${busId}`)),
     resources: values.resources && { ...values.resources, gpuUtilizationRatio: meanUse(gpus) },
     checks: values.checks.map((check) =>
-      smiChecks.has(check.check) ? { ...check, readings: check.readings.filter(isKept) } : check,
+      smiChecks.has(check.check) ? withoutGpus(check, lostUuids) : check,
     ),
+  };
+}
+
+/** The readings are filtered when they are read: creating them costs more than composing 100 nodes. */
+function withoutGpus(original: CheckReport, uuids: ReadonlySet<string | undefined>): CheckReport {
+  const { check, state, reason, details, observedAt, durationSeconds } = original;
+  return {
+    ...{ check, state, reason, details, observedAt, durationSeconds },
+    get readings() {
+      return original.readings.filter(({ labels }) => !uuids.has(labels.uuid));
+    },
   };
 }
 

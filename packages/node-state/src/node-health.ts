@@ -5,7 +5,6 @@ import type { Retirement } from "@ringrift/decisions/internal";
 import {
   createFault,
   type HealthStatus,
-  type NodeFacts,
   type NodeHealth,
   type NodeState,
   type OpenFault,
@@ -71,59 +70,35 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
   const states = record.otherStates ?? record.checks.map((check) => check.state);
   const points = states.reduce((sum, each) => sum + cost[each], ofLink);
   const present = retired === null ? decided.withRepair(faultsOf(record, decided)) : [];
-  const faults = withOneAdvicePerGpu(present).map(decided.changed).sort(byUrgency);
+  const faults =
+    present.length === 0 ? present : withOneAdvicePerGpu(present).map(decided.changed).sort(byUrgency);
   const last = withoutLostGpus(record, record.faults);
   // The last report of an agent that has ended still gives the node's state, but no values.
   const { gpus, jobs, resources, checks } =
     hasFreshReport && !isAgentStopped(record) ? last : withoutOldValues(last);
+  const hasGpus = isCurrent && gpus !== null;
+  // A spread would take several times as long as the rest of this function.
   return {
-    ...factsOf(record),
-    id: record.id,
-    role: record.role,
-    link: record.link,
-    version: record.version,
-    labelSources: record.labelSources,
-    lastSeenSeconds: record.lastSeenSeconds,
-    reportAgeSeconds: record.reportAgeSeconds,
-    checks,
-    jobs,
     state,
-    status: statusOfState(state),
-    score: isCurrent && record.checks.length > 0 ? Math.max(0, 100 - points) : null,
     faults,
-    reasons: reasonsOf(record, decided, joinGpuFaults(faults, gpusOf(record))),
-    gpus:
-      isCurrent && gpus !== null
-        ? withDrainedGpus(
-            withGpuStates(gpus, [...record.faults, ...failedTestFaults(record)], decided.hiddenFaults),
-            decided.drainedGpus,
-          )
-        : null,
-    // The GPUs of a node that does not report them still count in the totals.
-    expectedGpus:
-      isCurrent && gpus !== null ? record.expectedGpus : record.lastGpuCount || record.expectedGpus,
-    resources: isCurrent ? resources : null,
-    retired,
-  };
-}
-
-/** A rest pattern or a loop over the names takes several times as long as all else of a node. */
-function factsOf(record: NodeRecord): NodeFacts {
-  return {
-    state: record.state,
-    faults: record.faults,
-    gpus: record.gpus,
-    jobs: record.jobs,
+    gpus: hasGpus
+      ? withDrainedGpus(
+          withGpuStates(gpus, [...record.faults, ...failedTestFaults(record)], decided.hiddenFaults),
+          decided.drainedGpus,
+        )
+      : null,
+    jobs,
     endedJobs: record.endedJobs,
     runs: record.runs,
     endedRuns: record.endedRuns,
-    resources: record.resources,
+    resources: isCurrent ? resources : null,
     daemons: record.daemons,
     stages: record.stages,
     circuits: record.circuits,
     gpuErrors: record.gpuErrors,
     pendingChecks: record.pendingChecks,
-    expectedGpus: record.expectedGpus,
+    // The GPUs of a node that does not report them still count in the totals.
+    expectedGpus: hasGpus ? record.expectedGpus : record.lastGpuCount || record.expectedGpus,
     provider: record.provider,
     labels: record.labels,
     endpoint: record.endpoint,
@@ -132,7 +107,19 @@ function factsOf(record: NodeRecord): NodeFacts {
     ephemeral: record.ephemeral,
     bootId: record.bootId,
     maintenance: record.maintenance,
-  } satisfies Record<keyof NodeFacts, unknown>;
+    id: record.id,
+    role: record.role,
+    link: record.link,
+    version: record.version,
+    labelSources: record.labelSources,
+    lastSeenSeconds: record.lastSeenSeconds,
+    reportAgeSeconds: record.reportAgeSeconds,
+    checks,
+    status: statusOfState(state),
+    score: isCurrent && record.checks.length > 0 ? Math.max(0, 100 - points) : null,
+    reasons: reasonsOf(record, decided, faults),
+    retired,
+  } satisfies Record<keyof NodeHealth, unknown>;
 }
 
 /** True where an agent runs, and the servers refuse it. */
@@ -277,7 +264,7 @@ function reasonsOf(
     reasons.push(`The agent has just started. Initial checks in progress: ${named(record.pendingChecks)}.`);
   else if (state === "unknown") reasons.push(lastReport(record.reportAgeSeconds));
   if (state === "degraded" || state === "unhealthy" || state === "evicted")
-    reasons.push(...faults.map(({ summary }) => summary));
+    reasons.push(...joinGpuFaults(faults, gpusOf(record)).map(({ summary }) => summary));
   return reasons;
 }
 

@@ -116,6 +116,7 @@ export class HealthCheckOrchestrator {
   readonly #lastLink = new Map<string, LinkState>();
   #disconnectionReason: ServerListing["disconnectionReason"] = () => null;
   #nowSeconds = 0;
+  #retirementChanges = 0;
   /** Until the mesh has listed its members for the first time, none of them is offline. */
   #isSettled = false;
   /** All nodes, as they were composed for the first who asked after a change. */
@@ -199,6 +200,21 @@ export class HealthCheckOrchestrator {
     return this.#monitor.topology;
   }
 
+  /** @internal */
+  get jobs(): ClusterMonitor["jobs"] {
+    return this.#monitor.jobs;
+  }
+
+  /** @internal The last reported facts of each node, which cost nothing to read. */
+  reports(): ReturnType<ClusterMonitor["reports"]> {
+    return this.#monitor.reports();
+  }
+
+  /** @internal Increases when the set of nodes changes, or their roles, labels, hardware or retirements. */
+  get revision(): number {
+    return this.#monitor.revision() + this.hardware.revision + this.#retirementChanges;
+  }
+
   /** Drops everything about these nodes except their retirements. A node that returns is treated as new. */
   forget(ids: readonly string[]): void {
     this.#changed();
@@ -238,7 +254,7 @@ export class HealthCheckOrchestrator {
     const cause = this.boots.applyCause(record);
     if (cause !== null) this.#emit(cause);
     this.#peers.take(nodeId, report);
-    this.hardware.applyReport(nodeId, record.gpus, report);
+    this.hardware.applyReport(nodeId, report.gpus ?? null, report);
     const { checks, full } = report;
     this.rules.judge(record, { checks, full, pendingChecks: record.pendingChecks }, nowSeconds);
     // Only this node: going over all of them at each report would cost nodes times reports.
@@ -344,6 +360,7 @@ export class HealthCheckOrchestrator {
    */
   setRetired(retired: ReadonlyMap<string, Retirement>, newsSince: number | null): void {
     this.#changed();
+    this.#retirementChanges += 1;
     const { returned, events } = this.#retired.replace(retired, newsSince);
     // Its link state now is a new event.
     for (const id of returned) this.#lastLink.delete(id);

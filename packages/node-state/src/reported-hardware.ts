@@ -14,7 +14,12 @@ interface Hardware {
   /** By GPU UUID. */
   vbios?: ReadonlyMap<string, string>;
   adapters?: readonly { readonly model: string; readonly value: string | undefined }[];
+  /** The details from which the kernel, VBIOS and adapters were read. */
+  machine?: string | undefined;
+  inventory?: { readonly key: string; readonly value: Inventory } | undefined;
 }
+
+type Inventory = Record<InventoryAttribute, InventoryEntry[]>;
 
 const maxComponents = 64;
 const textOf = (value: unknown): string | undefined =>
@@ -27,13 +32,22 @@ const detailsOf = ({ checks }: Pick<NodeReport, "checks">, name: string): Readon
 export class ReportedHardware {
   readonly #nodes = new Map<string, Hardware>();
 
+  /** Increases with every change. */
+  revision = 0;
+
   applyReport(id: string, gpus: NodeHealth["gpus"], report: Pick<NodeReport, "checks">): void {
     const known = this.#nodes.get(id) ?? {};
     this.#nodes.set(id, known);
-    if (gpus !== null) known.gpus = gpus;
-    known.driver = textOf(detailsOf(report, "gpu").driverVersion) ?? known.driver;
+    const driver = textOf(detailsOf(report, "gpu").driverVersion) ?? known.driver;
+    if (driver !== known.driver || (gpus !== null && !areSameGpus(gpus, known.gpus))) {
+      Object.assign(known, { driver, gpus: gpus ?? known.gpus, machine: undefined });
+      this.#changed(known);
+    }
     const { kernel, vbios, adapters } = detailsOf(report, "machine");
-    if (kernel === undefined) return;
+    const machine = kernel === undefined ? known.machine : JSON.stringify([kernel, vbios, adapters]);
+    if (machine === known.machine) return;
+    known.machine = machine;
+    this.#changed(known);
     known.kernel = textOf(kernel);
     // A lost GPU is still listed, but nvidia-smi no longer reports its VBIOS.
     const kept = [...(known.vbios ?? [])].filter(([uuid]) => known.gpus?.some((gpu) => gpu.uuid === uuid));
@@ -55,25 +69,37 @@ export class ReportedHardware {
       ...(serial !== null && { serial }),
     }));
     this.#nodes.set(id, known);
+    this.#changed(known);
   }
 
   /** Includes lost GPUs, and those of an offline node. Undefined if unknown. */
   gpusOf(id: string): readonly (KnownGpu & { readonly vbios: string | undefined })[] | undefined {
     const { gpus, vbios } = this.#nodes.get(id) ?? {};
-    return gpus?.map((gpu) => ({ ...gpu, vbios: textOf(vbios?.get(gpu.uuid)) }));
+    return gpus?.map(({ index, busId, uuid, serial, name }) => ({
+      index,
+      busId,
+      uuid,
+      serial,
+      name,
+      vbios: textOf(vbios?.get(uuid)),
+    }));
   }
 
   /** The one definition of the inventory attributes. */
-  inventoryOf(node: NodeHealth): Record<InventoryAttribute, InventoryEntry[]> {
-    const { gpus, driver, kernel, vbios, adapters } = this.#nodes.get(node.id) ?? {};
+  inventoryOf(node: NodeHealth): Inventory {
+    const known = this.#nodes.get(node.id) ?? {};
+    const { gpus, driver, kernel, vbios, adapters } = known;
     const isGpuOld = textOf(detailsOf(node, "gpu").driverVersion) === undefined;
     const isHostOld = detailsOf(node, "machine").kernel === undefined;
+    const isAgentOld = node.link === "down" || node.link === "left";
+    const key = `${Number(isGpuOld)}${Number(isHostOld)}${Number(isAgentOld)}${node.version}`;
+    if (known.inventory?.key === key) return known.inventory.value;
     const named = gpus?.some(({ name }) => name !== "") ? gpus.filter(({ name }) => name !== "") : gpus;
     const boards = named?.map(({ name, uuid }) => ({
       model: textOf(gpuModelName(name)),
       value: textOf(vbios?.get(uuid)),
     }));
-    return {
+    const value = {
       model: distinct(
         boards?.map(({ model }) => ({ value: model })),
         isGpuOld,
@@ -82,13 +108,29 @@ export class ReportedHardware {
       vbios: distinct(boards, isGpuOld),
       kernel: distinct([{ value: kernel }], isHostOld),
       firmware: distinct(adapters, isHostOld),
-      agent: distinct([{ value: textOf(node.version) }], node.link === "down" || node.link === "left"),
+      agent: distinct([{ value: textOf(node.version) }], isAgentOld),
     };
+    known.inventory = { key, value };
+    return value;
   }
 
   keepOnly(isKnown: (id: string) => boolean): void {
     for (const id of this.#nodes.keys()) if (!isKnown(id)) this.#nodes.delete(id);
   }
+
+  #changed(known: Hardware): void {
+    known.inventory = undefined;
+    this.revision += 1;
+  }
+}
+
+const identity = ["index", "busId", "uuid", "serial", "name"] as const;
+
+function areSameGpus(gpus: readonly KnownGpu[], known: Hardware["gpus"]): boolean {
+  return (
+    gpus.length === known?.length &&
+    gpus.every((gpu, at) => identity.every((name) => gpu[name] === known[at]?.[name]))
+  );
 }
 
 /** A model is unknown only if none of its components has a value. */

@@ -32,7 +32,7 @@ async function diagnoses(culprit: number | null, change: Change, until: number) 
     host.at(second);
     await setImmediate();
     for (const { summary } of overview.alerts() ?? []) alerts.add(summary.replace("job 7 is stuck: ", ""));
-    const progress = overview.jobs().jobs[0]?.progress;
+    const progress = overview.jobs().jobs.toArray()[0]?.progress;
     if (progress?.motion === "stuck") rows.add(progress.heldUpBy?.rank ?? null);
   }
   const hangs = overview.events.newest.filter(({ name }) => name === "JOB_HUNG");

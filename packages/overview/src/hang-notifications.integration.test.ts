@@ -82,7 +82,12 @@ it("jobs that block on disk I/O together have one notification, which resolves w
     { severity: "critical", summary: "8 jobs stalled at the same time with the same symptom" },
   ]);
   expect(seen()[0]?.evidence).toContain("job 107");
-  expect(overview.jobs().jobs.map(({ progress }) => progress?.motion)).toEqual(Array(8).fill("stuck"));
+  expect(
+    overview
+      .jobs()
+      .jobs.toArray()
+      .map(({ progress }) => progress?.motion),
+  ).toEqual(Array(8).fill("stuck"));
   expect(overview.alerts()?.filter(({ state }) => state === "firing")).toHaveLength(8);
   runUntil(400, true);
   expect(seen()).toHaveLength(1);

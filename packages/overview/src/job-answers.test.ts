@@ -108,7 +108,10 @@ it("says of a stuck job which rank holds it up, in every answer, until it moves 
   ]);
   expect(detail?.points).toHaveLength(4);
   expect(detail?.points.at(-1)).toEqual([start + 60, 400, 0, 1.94321]);
-  expect(host.overview.jobs().jobs[0]?.progress).toMatchObject({ motion: "stuck", stepsPerMinute: 0 });
+  expect(host.overview.jobs().jobs.toArray()[0]?.progress).toMatchObject({
+    motion: "stuck",
+    stepsPerMinute: 0,
+  });
   expect(host.overview.job("88")).toBeNull();
 
   const moving = run(
@@ -291,7 +294,10 @@ it("marks progress from a log with its age, in the list, the headline and the me
   };
   const runs = [{ ...run(start + 100, [rank(0, start, { progress: null })]), log }];
   host.report("a", { sentAt: start + 100, full: true, runs });
-  expect(host.overview.jobs().jobs[0]?.progress).toMatchObject({ step: 900, log: { lossAt: start + 60 } });
+  expect(host.overview.jobs().jobs.toArray()[0]?.progress).toMatchObject({
+    step: 900,
+    log: { lossAt: start + 60 },
+  });
   expect(host.overview.job("4711")?.headline).toEqual({
     tone: "ok",
     title: "Step 900, 30 steps/min",

@@ -127,7 +127,7 @@ describe("the job of a node that goes down", () => {
     await train(500, 5, { from: 480, node: "b" });
     await tick(520, 530);
     expect(await failures()).toMatchObject([lost]);
-    expect(host.overview.jobs().jobs).toMatchObject([{ restarts: 1, nodes: [{ node: "b" }] }]);
+    expect(host.overview.jobs().jobs.toArray()).toMatchObject([{ restarts: 1, nodes: [{ node: "b" }] }]);
   });
 
   it("does not fail in a network outage, or with a reboot long after it", async () => {
@@ -163,7 +163,7 @@ describe("a job that ended with a node fault", () => {
     const data = jobOutcome("b", start + 90, { startedAt: start + 30, failed: false, first: null });
     host.overview.events.record({ name: "JOB_OUTCOME", data }, start + 90, null);
     await tick(95, 100);
-    expect([host.overview.jobs().jobs, host.overview.job("4711")]).toEqual([[], null]);
+    expect([host.overview.jobs().jobs.toArray(), host.overview.job("4711")]).toEqual([[], null]);
   });
 });
 

@@ -247,7 +247,7 @@ describe("a critical alert whose fault is no longer reported", () => {
       overview.shownFleet()[0],
     ])
       expect(node?.faults[0]).toMatchObject({ kind: "gpu_lost", severity: "critical" });
-    expect(overview.nodePage("n0", null, [])?.needs[0]?.fault.kind).toBe("gpu_lost");
+    expect(overview.nodePage("n0")?.needs[0]?.fault.kind).toBe("gpu_lost");
     cluster.acknowledge();
     expect(cluster.status.headline.severity).toBe("ok");
   });

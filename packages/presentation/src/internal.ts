@@ -37,7 +37,7 @@ export {
   silenceText,
 } from "./alerts/silence-text.ts";
 export { commandName, withCommandName } from "./command-text.ts";
-export { type Cell, csvLine } from "./csv-line.ts";
+export { type Cell, csvCells, csvLine } from "./csv-line.ts";
 export { describeElection, isQuorumAtRisk } from "./election-status.ts";
 export { eventLabel } from "./events/event-label.ts";
 export { eventTitle, occurrenceText } from "./events/event-text.ts";

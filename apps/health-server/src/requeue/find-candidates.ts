@@ -25,9 +25,9 @@ export function findFailures(jobs: JobSnapshot): readonly EndedAttempt[] {
 }
 
 function findJobsOnFaultyHardware(jobs: JobSnapshot): Iterable<RunningJob> {
-  const faulty = jobs.sources.nodes.filter(({ faults }) =>
-    faults.some((fault) => faultRole(fault) === "hardware"),
-  );
+  const faulty = jobs.sources.nodes
+    .all()
+    .filter(({ faults }) => faults.some((fault) => faultRole(fault) === "hardware"));
   // The fault can end all ranks of its node, while those of other nodes wait.
   const ids = new Set(
     faulty.flatMap(({ runs, endedRuns = [] }) => [...runs, ...endedRuns].map(({ id }) => id)),

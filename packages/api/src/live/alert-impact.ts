@@ -1,6 +1,7 @@
 // core: pure
 
 import { gpuCounts, isAvailable } from "@ringrift/cluster-monitor/internal";
+import type { OverviewOptions } from "@ringrift/cluster-state/internal";
 import { interruptedJobs } from "@ringrift/jobs/internal";
 import type { AlertRow, Fault, JobRow, NodeHealth } from "@ringrift/protocol";
 import {
@@ -19,6 +20,11 @@ const [deliverySeconds, groupingSeconds] = [30, 180];
 
 /** The configured notification receivers. Alertmanager does not report whom it notified. */
 export type Receivers = "none" | "own" | "alertmanager";
+
+export function receiversOf({ receivers, hasAlertmanager }: OverviewOptions): Receivers {
+  if (hasAlertmanager?.() === true) return "alertmanager";
+  return (receivers?.() ?? []).length > 0 ? "own" : "none";
+}
 
 /** A fault's impact: the unusable GPUs, and the jobs that it blocks or puts at risk. */
 export function impactOf(

@@ -35,22 +35,22 @@ it("sends a new client everything, then only changes", () => {
   const feed = new LiveFeed("1");
   feed.updateSummary(summary("one"));
   const calm = busy("b", 0.1);
-  feed.updateNodes([busy("a", 0.5), calm]);
+  Array.from(feed.updateNodes([busy("a", 0.5), calm]));
   expect(updates(feed)).toMatchObject({
     summary: summary("one"),
     nodes: { all: true, nodes: [{ id: "a", gpus: [[50, 50, 50, null, "ok"]] }, { id: "b" }] },
   });
   const { id } = feed;
   expect(feed.since(id)).toBe("");
-  feed.updateNodes([busy("a", 0.7), calm]);
+  Array.from(feed.updateNodes([busy("a", 0.7), calm]));
   expect(updates(feed, id)).toEqual({ nodes: { all: false, nodes: [expect.objectContaining({ id: "a" })] } });
 });
 
 it("sends no update for a report that changes nothing on the map", () => {
   const feed = new LiveFeed("1");
-  feed.updateNodes([busy("a", 0.501)]);
+  Array.from(feed.updateNodes([busy("a", 0.501)]));
   const { id } = feed;
-  feed.updateNodes([busy("a", 0.502)]);
+  Array.from(feed.updateNodes([busy("a", 0.502)]));
   expect([feed.id, feed.since(id)]).toEqual([id, ""]);
 });
 
@@ -65,7 +65,7 @@ it("sends an update when any field on the map changes, and the summary only when
     action: "",
     ageSeconds: 0,
   } as const;
-  feed.updateNodes([node]);
+  Array.from(feed.updateNodes([node]));
   const changes: Partial<NodeHealth>[] = [
     { faults: [fault] },
     { faults: [{ ...fault, severity: "critical" }] },
@@ -80,7 +80,7 @@ it("sends an update when any field on the map changes, and the summary only when
   for (const change of changes) {
     const { id } = feed;
     last = { ...last, ...change };
-    feed.updateNodes([last]);
+    Array.from(feed.updateNodes([last]));
     const isShown = !("jobs" in change);
     expect([change, feed.since(id) !== ""]).toEqual([change, isShown]);
   }
@@ -92,12 +92,12 @@ it("sends an update when any field on the map changes, and the summary only when
 
 it("sends a slow client everything since its last event, once", () => {
   const feed = new LiveFeed("1");
-  feed.updateNodes([busy("a", 0), busy("b", 0)]);
+  Array.from(feed.updateNodes([busy("a", 0), busy("b", 0)]));
   const { id } = feed;
-  feed.updateNodes([busy("a", 0.1), busy("b", 0)]);
+  Array.from(feed.updateNodes([busy("a", 0.1), busy("b", 0)]));
   feed.updateSummary(summary("one"));
   feed.updateSummary(summary("two"));
-  feed.updateNodes([busy("a", 0.2), busy("b", 0.3)]);
+  Array.from(feed.updateNodes([busy("a", 0.2), busy("b", 0.3)]));
   const got = updates(feed, id);
   expect(got.summary?.headline.title).toBe("two");
   expect(got.nodes?.nodes.map((node) => [node.id, node.gpus?.[0]?.[0]])).toEqual([
@@ -108,9 +108,9 @@ it("sends a slow client everything since its last event, once", () => {
 
 it("resends all nodes after a removal, and to clients of a previous server run", () => {
   const feed = new LiveFeed("2");
-  feed.updateNodes([busy("a", 0), busy("b", 0)]);
+  Array.from(feed.updateNodes([busy("a", 0), busy("b", 0)]));
   const { id } = feed;
-  feed.updateNodes([busy("b", 0)]);
+  Array.from(feed.updateNodes([busy("b", 0)]));
   expect(updates(feed, id).nodes).toMatchObject({ all: true, nodes: [{ id: "b" }] });
   for (const other of ["1.2", "2.99", "nonsense", ""]) expect(updates(feed, other).nodes?.all).toBe(true);
 });

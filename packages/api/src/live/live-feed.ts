@@ -8,7 +8,7 @@ interface Entry {
   /** The node's health when it was last serialized. */
   readonly node: NodeHealth;
   readonly text: string;
-  readonly changedAt: number;
+  changedAt: number;
 }
 
 /**
@@ -50,20 +50,23 @@ export class LiveFeed {
     this.#snapshots.set(event, { text, changedAt: this.#seq });
   }
 
-  /** Replaces all nodes of the cluster map. */
-  updateNodes(nodes: readonly NodeHealth[]): void {
+  /** Replaces all nodes of the cluster map when the iteration ends. It pauses after each node that it serializes. */
+  *updateNodes(nodes: readonly NodeHealth[]): Generator<void> {
     const next = new Map<string, Entry>();
-    const number = this.#seq + 1;
+    const changed: Entry[] = [];
     for (const node of nodes) {
       const known = this.#nodes.get(node.id);
       if (known !== undefined && isUnchangedOnMap(known.node, node)) {
         next.set(node.id, known);
         continue;
       }
-      const text = JSON.stringify(liveNode(node));
-      next.set(node.id, { node, text, changedAt: known?.text === text ? known.changedAt : number });
-      if (known?.text !== text) this.#seq = number;
+      const entry = { node, text: JSON.stringify(liveNode(node)), changedAt: known?.changedAt ?? 0 };
+      next.set(node.id, entry);
+      if (known?.text !== entry.text) changed.push(entry);
+      yield;
     }
+    const number = this.#seq + 1;
+    for (const entry of changed) entry.changedAt = this.#seq = number;
     const hasRemoval = [...this.#nodes.keys()].some((id) => !next.has(id));
     if (hasRemoval) this.#seq = this.#lastRemovalSeq = number;
     this.#nodes = next;

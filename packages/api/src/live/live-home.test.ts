@@ -213,7 +213,7 @@ it("has a card on the node page for each fault, including a new one, and no page
     alertAfterSeconds: 600,
   };
   fail(host, [full, lostGpu]);
-  const page = host.overview.nodePage("gpu-1", null, host.overview.home().jobs);
+  const page = host.overview.nodePage("gpu-1");
   expect(liveNodePageSchema.parse(page)).toEqual(page);
   expect(
     page?.needs.map(({ fault, phase, alerts, others }) => [fault.summary, phase, alerts.length, others]),
@@ -222,5 +222,5 @@ it("has a card on the node page for each fault, including a new one, and no page
     ["/data is full", "new", 1, []],
   ]);
   expect(page?.jobs).toMatchObject([{ name: "llama" }]);
-  expect(host.overview.nodePage("gpu-9", null, [])).toBeNull();
+  expect(host.overview.nodePage("gpu-9")).toBeNull();
 });

@@ -1,61 +1,84 @@
-import type { ClusterStore, OverviewOptions } from "@ringrift/cluster-state/internal";
-import { shownRepairs } from "@ringrift/cluster-state/internal";
-import type { JobRow, LiveAlerts, LiveHome, LiveNodePage, NodeHealth, Scheduler } from "@ringrift/protocol";
-import { AlertedFaults } from "../alerted-faults.ts";
+import { schedulerOf } from "@ringrift/cluster-monitor/internal";
+import { type ClusterState, electionOf, shownRepairs } from "@ringrift/cluster-state/internal";
+import type {
+  JobRow,
+  LiveAlerts,
+  LiveHome,
+  LiveNodePage,
+  LiveSummary,
+  NodeHealth,
+  Scheduler,
+} from "@ringrift/protocol";
+import { withAlertedFaults } from "../alerted-faults.ts";
 import { refusedNote } from "../refused-note.ts";
+import { composeSituation } from "../situation.ts";
+import { statusPipeline } from "../status.ts";
 import type { AlertCardInputs } from "./alert-card.ts";
+import { receiversOf } from "./alert-impact.ts";
 import { composeLiveAlerts } from "./live-alerts.ts";
 import { type ChartSource, composeLiveHome } from "./live-home.ts";
 import { composeLiveNodePage } from "./live-node-page.ts";
+import { composeLiveSummary } from "./live-summary.ts";
 
-/** What the dashboard shows beside its summary. */
+/** What the dashboard shows. `jobs` are those that faults may affect. */
 export interface LiveResponses {
+  live(scheduler: Scheduler | null, jobs?: readonly JobRow[]): LiveSummary;
   /** @internal The fleet with the faults of their firing alerts. */
   shownFleet(): readonly NodeHealth[];
-  /** The overview page without its faults, and all jobs. It reads every node. */
-  home(): { readonly home: LiveHome; readonly jobs: readonly JobRow[] };
+  /** The overview page without its faults, and the jobs that it was composed from; by default all. */
+  home(jobs?: readonly JobRow[]): { readonly home: LiveHome; readonly jobs: readonly JobRow[] };
   /** Null for an unknown node. */
-  nodePage(id: string, scheduler: Scheduler | null, jobs: readonly JobRow[]): LiveNodePage | null;
+  nodePage(id: string): LiveNodePage | null;
   /** @param search Words that an alert must have to be shown. */
   alertsPage(search: string, scheduler: Scheduler | null, jobs: readonly JobRow[]): LiveAlerts;
 }
 
-export function receiversOf({ receivers, hasAlertmanager }: OverviewOptions): AlertCardInputs["receivers"] {
-  if (hasAlertmanager?.() === true) return "alertmanager";
-  return (receivers?.() ?? []).length > 0 ? "own" : "none";
-}
-
-export function createLiveResponses(options: OverviewOptions, store: ClusterStore): LiveResponses {
-  const { nowSeconds, wallSeconds } = store;
-  const shown = (nodes: readonly NodeHealth[]): readonly NodeHealth[] => {
-    const alerted = new AlertedFaults(store.alertRows(), wallSeconds());
-    return nodes.map((node) => alerted.addToNode(node));
-  };
-  const jobFacts = (): ChartSource => ({
+export function createLiveResponses({
+  store,
+  automation,
+}: Pick<ClusterState, "store" | "automation">): LiveResponses {
+  const { options, orchestrator, nowSeconds, wallSeconds } = store;
+  const node = (id: string): NodeHealth | null => orchestrator.getNodeHealth(id);
+  const shown = (nodes: readonly NodeHealth[]): readonly NodeHealth[] =>
+    withAlertedFaults(nodes, store.alertRows(), wallSeconds());
+  const charts = (): ChartSource => ({
     curves: store.jobs.curves,
     aheadSeconds: wallSeconds() - nowSeconds(),
   });
-  const cardInputs = (
-    scheduler: Scheduler | null,
-    jobs: readonly JobRow[],
-  ): Omit<AlertCardInputs, "node"> => ({
+  const cardInputs = (scheduler: Scheduler | null, jobs: readonly JobRow[]): AlertCardInputs => ({
     ...store.leaderState.recovery,
     repairs: shownRepairs(store.leaderState.recovery, store.operators.decisions, wallSeconds()),
-    isAlone: store.fleet().length === 1,
+    isAlone: store.index().fleetSize === 1,
     alerts: store.alertRows(),
     scheduler,
     jobs,
+    node,
     receivers: receiversOf(options),
     wallSeconds: wallSeconds(),
   });
   return {
+    live: (scheduler, jobs = []) => {
+      const mesh = options.mesh();
+      return composeLiveSummary({
+        ...composeSituation(store, mesh),
+        identity: options.identity,
+        automation: store.isServer ? automation() : undefined,
+        leaderId: mesh.leaderId,
+        quorum: mesh.quorum,
+        election: electionOf(mesh),
+        pipeline: statusPipeline(store.gate(), [], options.thresholds),
+        node,
+        scheduler,
+        jobs,
+        receivers: receiversOf(options),
+        wallSeconds: wallSeconds(),
+      });
+    },
     shownFleet: () => shown(store.fleet()),
-    home: () => {
-      const nodes = store.fleet();
-      const { jobs } = store.jobs.snapshot(nodes).list();
+    home: (jobs = [...store.jobs.snapshot().list(store.fleet()).jobs]) => {
       const home = composeLiveHome({
-        ...jobFacts(),
-        nodes: shown(nodes),
+        ...charts(),
+        nodes: shown(store.fleet()),
         jobs,
         alerts: store.alertRows(),
         ownHost: options.ownHost?.() ?? { address: null, joinOptions: null },
@@ -65,15 +88,19 @@ export function createLiveResponses(options: OverviewOptions, store: ClusterStor
       const setupNote = refusedNote(options.mesh(), store) ?? home.setupNote;
       return { home: { ...home, setupNote }, jobs };
     },
-    nodePage: (id, scheduler, jobs) => {
-      const [node] = shown(store.ownNodes().filter((each) => each.id === id));
-      if (node === undefined) return null;
-      return composeLiveNodePage(node, { ...jobFacts(), ...cardInputs(scheduler, jobs), node: () => node });
+    nodePage: (id) => {
+      const [own] = shown(store.nodes([id]));
+      if (own === undefined) return null;
+      const jobs = [...store.jobs.snapshot().rowsOf(orchestrator.jobs.idsOn(id))];
+      return composeLiveNodePage(own, {
+        ...charts(),
+        ...cardInputs(schedulerOf(orchestrator.reports()), jobs),
+      });
     },
-    alertsPage: (search, scheduler, jobs) => {
-      const nodes = new Map(store.orchestrator.getNodes().map((node) => [node.id, node]));
-      const inputs = { ...cardInputs(scheduler, jobs), node: (id: string) => nodes.get(id) ?? null };
-      return composeLiveAlerts({ ...inputs, hasLeader: options.mesh().leaderId !== null }, search);
-    },
+    alertsPage: (search, scheduler, jobs) =>
+      composeLiveAlerts(
+        { ...cardInputs(scheduler, jobs), hasLeader: options.mesh().leaderId !== null },
+        search,
+      ),
   };
 }

@@ -1,6 +1,7 @@
 import { schedulerOf } from "@ringrift/cluster-monitor/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { StreamReaders } from "@ringrift/endpoints/internal";
+import { forEachInTurns } from "@ringrift/metrics/internal";
 import type { JobRow, NodeHealth, Scheduler } from "@ringrift/protocol";
 import {
   liveAlertsSchema,
@@ -23,15 +24,19 @@ const coalesceMs = 50;
 /** The idle time after a refresh, as a multiple of its duration. */
 const idleFactor = 20;
 
-/** Runs `work` on demand, rate-limited according to its cost unless the call is forced. */
-function throttle(work: () => void): (isForced?: boolean) => void {
+/** Runs `work` on demand, one run at a time, and rate-limited according to its cost unless the call is forced. */
+function throttle(work: () => Promise<void>): (isForced?: boolean) => Promise<void> | undefined {
   let nextRunAt = 0;
+  let running: Promise<void> | undefined;
   return (isForced = false) => {
     const from = performance.now();
-    if (from < nextRunAt && !isForced) return;
-    work();
-    const now = performance.now();
-    nextRunAt = now + Math.max(sendIntervalMs * 0.9, (now - from) * idleFactor);
+    if (isForced || from >= nextRunAt)
+      running ??= work().finally(() => {
+        const now = performance.now();
+        nextRunAt = now + Math.max(sendIntervalMs * 0.9, (now - from) * idleFactor);
+        running = undefined;
+      });
+    return running;
   };
 }
 
@@ -42,16 +47,21 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
   let scheduler: Scheduler | null = null;
   let nodes: readonly NodeHealth[] = [];
   let jobs: readonly JobRow[] = [];
-  const refreshNodes = throttle(() => {
+  const refreshNodes = throttle(async () => {
     nodes = overview.shownFleet();
-    feed.updateNodes(nodes);
+    await forEachInTurns(feed.updateNodes(nodes), () => {});
     scheduler = schedulerOf(nodes);
   });
-  const refreshJobs = throttle(() => {
-    const found = overview.home();
-    feed.updateHome(found.home);
-    jobs = found.jobs;
+  const refreshJobs = throttle(async () => {
+    const rows: JobRow[] = [];
+    await forEachInTurns(overview.jobTracker.snapshot().list(overview.fleet()).jobs, (row) => rows.push(row));
+    jobs = rows;
+    feed.updateHome(overview.home(rows).home);
   });
+  const refresh = async (isForced?: boolean): Promise<void> => {
+    await refreshNodes(isForced);
+    await refreshJobs(isForced);
+  };
   const updateSummary = (): void => {
     const summary = overview.live(scheduler, jobs);
     feed.updateSummary({ ...summary, needs: withSharedLabels(summary.needs, nodes) });
@@ -74,9 +84,7 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
     parameters: { id: "Node ID." },
     answers: { 200: liveNodePageSchema, 404: "Node not found." },
     handle: ({ id }) => {
-      refreshNodes();
-      refreshJobs();
-      const page = overview.nodePage(id, scheduler, jobs);
+      const page = overview.nodePage(id);
       if (page === null) throw unknownNode(id, overview.identity);
       return page;
     },
@@ -86,10 +94,9 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
     role: "viewer",
     parameters: { q: "Search terms." },
     answers: { 200: liveAlertsSchema },
-    handle: ({ q = "" }) => {
+    handle: async ({ q = "" }) => {
       if (overview.alerts() === null) return alertsUnknown;
-      refreshNodes();
-      refreshJobs();
+      await refresh();
       const page = overview.alertsPage(q, scheduler, jobs);
       return { ...page, cards: withSharedLabels(page.cards, nodes) };
     },
@@ -107,17 +114,15 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
       },
       503: "Too many dashboard connections.",
     },
-    handle: ({ after }, context) => {
+    handle: async ({ after }, context) => {
       if (readers.count === 0) {
-        refreshNodes(true);
-        refreshJobs(true);
+        await refresh(true);
         updateSummary();
       }
       let id = after ?? context.req.header("last-event-id");
       return readers.answer(context, async (stream, waker) => {
         while (!stream.aborted) {
-          refreshNodes();
-          refreshJobs();
+          await refresh();
           const next = feed.id;
           const changes = feed.since(id);
           // The ID comes last, so that a client that disconnects before it receives the whole update again.

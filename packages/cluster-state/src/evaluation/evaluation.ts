@@ -79,6 +79,7 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
   /** @param mesh Passed on, because each status lists all members. @returns Whether it evaluated as the leader. */
   function evaluate(mesh = options.mesh()): boolean {
     events.setRole(mesh);
+    store.invalidateSummary();
     const isAwake = !events.isWaking();
     const isLeader = isAwake && mesh.isLeader;
     // Without a leader, each server reports what it sees.
@@ -93,10 +94,16 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
     if (isAwake) recordGate(mesh);
     // The other servers would adopt the events that an excluded one has observed.
     if (isLeader || (isAlone && !isServerExcluded(mesh))) events.recordPending();
+    // Computed now, while the nodes are composed, so that no request has to read all of them.
+    if (isServer) store.summary();
     callListeners();
     return isLeader;
   }
-  const evaluateSoon = isServer ? throttle(() => evaluate()) : () => undefined;
+  const scheduleEvaluation = throttle(() => evaluate());
+  function evaluateSoon(): void {
+    store.invalidateSummary();
+    if (isServer) scheduleEvaluation();
+  }
   store.agents.onRemove = evaluateSoon;
   const recurrences = new Recurrences(options.eventLog, evaluateSoon);
 
@@ -158,7 +165,7 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
         const { stage } = restartOf(alert, store.operators.decisions.requeues ?? []) ?? {};
         if (stage === "planned" || stage === "held") return null;
         const isNotified = leaderState.notifications.some(({ id }) => id === alert.notification);
-        snapshot ??= jobs.snapshot(cluster.nodes);
+        snapshot ??= jobs.snapshot();
         return alert.state !== "resolved" || isNotified ? jobs.resolutionOf(alert, snapshot) : null;
       },
       sharesSlowdown: sharedSlowdowns(jobs.slow),
@@ -245,7 +252,10 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
       evaluateSoon();
     },
     setRecovery: (recovery, occurrences) => {
-      if (recovery.repairs !== leaderState.recovery.repairs) orchestrator.refresh();
+      if (recovery.repairs !== leaderState.recovery.repairs) {
+        orchestrator.refresh();
+        store.invalidateSummary();
+      }
       leaderState.recovery = recovery;
       for (const event of occurrences) events.add(event);
       publishChange({ recovery });

@@ -10,9 +10,9 @@ export function adviceState(store: ClusterStore, alerts: NonNullable<ClusterStat
   return {
     ...recovery,
     repairs: shownRepairs(recovery, store.operators.decisions, store.wallSeconds()),
-    scheduler: schedulerOf(store.ownNodes()),
+    scheduler: schedulerOf(store.orchestrator.reports()),
     // An agent does not know the size of its cluster.
-    isAlone: store.isServer && store.fleet().length === 1,
+    isAlone: store.isServer && store.index().fleetSize === 1,
     alerts,
     node: (id) => store.orchestrator.getNodeHealth(id),
   };

@@ -57,7 +57,7 @@ export function createClusterReader(
     wallSeconds,
     isSettled: () => store.isSettled(),
     fleet: () => store.fleet(),
-    alerts: () => (awaitsAlerts() ? null : store.isServer ? store.alertRows() : []),
+    alerts: () => (awaitsAlerts() ? null : store.listedAlerts()),
     recovery: () => leaderState.recovery,
     automation: () =>
       composeAutomation({

@@ -1,11 +1,14 @@
 import { alertRows } from "@ringrift/alerts/internal";
+import { summarize } from "@ringrift/cluster-monitor";
 import { JobTracker, jobProjection } from "@ringrift/job-tracker/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { HealthCheckOrchestrator, type StoppedNodes } from "@ringrift/node-state/internal";
 import type {
   Alert,
   AlertRow,
+  ClusterHealthSummary,
   EventOccurrence,
+  NodeFacts,
   NodeHealth,
   Notification,
   OpenFault,
@@ -20,6 +23,8 @@ import { fillFromView, viewAt } from "./dated-view.ts";
 import { type CurrentGate, gateNow, LatestView } from "./latest-view.ts";
 import { LeaderState } from "./leader-state.ts";
 import { isServerExcluded } from "./listed-servers.ts";
+import { memoize } from "./memoize.ts";
+import { NodeIndex } from "./node-index.ts";
 import { ReplicatedDecisions } from "./replicated-decisions.ts";
 import { StartupPeriod } from "./startup-period.ts";
 
@@ -68,6 +73,8 @@ export class ClusterStore {
   readonly wallSeconds: () => number;
   readonly faultSources: (() => readonly OpenFault[])[] = [];
   readonly options: OverviewOptions;
+  readonly #index = memoize((_revision: number) => new NodeIndex(this.ownNodes()));
+  #summary: ClusterHealthSummary | null = null;
 
   constructor(options: OverviewOptions) {
     const { identity, thresholds, eventLog, nowSeconds, wallSeconds = nowSeconds } = options;
@@ -107,7 +114,13 @@ export class ClusterStore {
       projection: jobProjection(identity.version, options.jobErrors),
       index: options.jobIndex,
       speedWindowSeconds: thresholds.JOB_SPEED_WINDOW_SECONDS,
-      nodes: () => this.ownNodes(),
+      nodes: {
+        all: () => this.ownNodes(),
+        reports: () => orchestrator.reports(),
+        get: (id) => this.node(id),
+        ofJobs: (ids) =>
+          this.nodes(this.index().sorted(ids.flatMap((id) => orchestrator.jobs.get(id)?.nodes ?? []))),
+      },
       slurmReading: () => leaderState.recovery.readings?.find(({ scheduler }) => scheduler === "slurm"),
       requeueMode: () => leaderState.recovery.requeue?.mode,
       requeueIntents: () => operators.decisions.requeues ?? [],
@@ -141,12 +154,53 @@ export class ClusterStore {
 
   /** The nodes that this process covers, in any order. */
   ownNodes(): readonly NodeHealth[] {
-    const nodes = this.orchestrator.getNodes().filter((node) => this.isOwn(node));
+    return this.#withView(this.orchestrator.getNodes().filter((node) => this.isOwn(node)));
+  }
+
+  /** The known ones of these nodes, in the given order. By default all nodes, in the order of the index. */
+  nodes(ids: readonly string[] = this.index().ids): readonly NodeHealth[] {
+    const nodes = ids.map((id) => (this.isOwn({ id }) ? this.orchestrator.getNodeHealth(id) : null));
+    return this.#withView(nodes.filter((node) => node !== null));
+  }
+
+  /** The nodes whose last report matches, in the order of the index. */
+  nodesReporting(matches: (facts: NodeFacts) => boolean): readonly NodeHealth[] {
+    return this.nodes(
+      this.index().sorted(
+        this.orchestrator
+          .reports()
+          .filter(matches)
+          .map(({ id }) => id),
+      ),
+    );
+  }
+
+  node(id: string): NodeHealth | null {
+    return this.nodes([id])[0] ?? null;
+  }
+
+  index(): NodeIndex {
+    return this.#index(this.orchestrator.revision);
+  }
+
+  /** The totals of all nodes. Routine measurements reach them with the next tick. */
+  summary(): ClusterHealthSummary {
+    this.#summary ??= summarize(this.ownNodes());
+    return this.#summary;
+  }
+
+  /** Call it after each change that can affect a node's state. */
+  invalidateSummary(): void {
+    this.#summary = null;
+  }
+
+  #withView(nodes: readonly NodeHealth[]): readonly NodeHealth[] {
     const { last } = this.latestView;
     const isSettled = this.isSettled();
     const { isLeader } = this.events.role;
     // A settled leader's last view only repeats its own data.
-    if (last === null || (isLeader && isSettled)) return nodes;
+    if (last === null || (isLeader && isSettled) || nodes.every(({ state }) => state !== "unknown"))
+      return nodes;
     const now = this.nowSeconds();
     // The leader itself knows which nodes have not connected yet.
     const isComplete = !isSettled && !isLeader && this.latestView.fresh(now) !== null;
@@ -167,13 +221,19 @@ export class ClusterStore {
   /** The alerts with their acknowledgements, silences and notifications. */
   alertRows(alerts: readonly Alert[] = this.leaderState.alerts): readonly AlertRow[] {
     const { decisions } = this.operators;
-    // Only silences need the nodes, which are expensive to list in a large cluster.
-    const nodes = alerts.length > 0 && decisions.silences.length > 0 ? this.orchestrator.getNodes() : [];
+    // Only silences need the nodes.
+    const ids = new Set(decisions.silences.length > 0 ? alerts.flatMap(({ node }) => node ?? []) : []);
+    const nodes = [...ids].flatMap((id) => this.orchestrator.getNodeHealth(id) ?? []);
     const deadline = Math.min(...(this.options.deadlines?.().values() ?? []));
     const { notifications } = this.leaderState;
     const rows = alertRows(alerts, decisions, nodes, this.wallSeconds(), notifications, deadline);
     // Only a leader acts.
     return this.latestView.fresh(this.nowSeconds()) ? rows : rows.map(({ automation, ...row }) => row);
+  }
+
+  /** The alerts that responses show. An agent has none. */
+  listedAlerts(): readonly AlertRow[] {
+    return this.isServer ? this.alertRows() : [];
   }
 
   facts(mesh: MeshStatus = this.options.mesh()): ClusterFacts {

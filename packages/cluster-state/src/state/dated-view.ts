@@ -38,7 +38,6 @@ export function fillFromView(
   view: LeaderView,
   isComplete: boolean,
 ): readonly NodeHealth[] {
-  if (!nodes.some(({ state }) => state === "unknown")) return nodes;
   const listed = new Map(view.nodes.map((node) => [node.id, node]));
   return nodes.map((node) => {
     if (node.state !== "unknown") return node;

@@ -56,7 +56,7 @@ function record(
 
 /** The test for an open record, on a server whose wall clock is ahead. */
 function openAttempts(nodes: readonly NodeHealth[], aheadSeconds: number): (stored: StoredJob) => boolean {
-  return new JobSnapshot({ nodes, aheadSeconds } as never).isOpen;
+  return new JobSnapshot({ nodes: { ofJobs: () => nodes }, aheadSeconds } as never).isOpen;
 }
 
 async function find(

@@ -1,5 +1,7 @@
 // core: pure
+
 import type { NodeRun } from "@ringrift/protocol";
+import { valuesOf } from "./values-of.ts";
 
 /** How to requeue a Slurm job. Without a target, no command is known to be both allowed and safe. */
 export type JobRequeue = NonNullable<NodeRun["requeue"]>;
@@ -9,7 +11,7 @@ export type JobRequeue = NonNullable<NodeRun["requeue"]>;
  * so that ID is used only if an agent confirms it.
  */
 export function jobRequeue(runs: readonly NodeRun[]): JobRequeue {
-  const reports = runs.flatMap(({ requeue }) => requeue ?? []);
+  const reports = valuesOf(runs, ({ requeue }) => requeue);
   const targets = runs.map(({ requeue, arrayId }) => (requeue === undefined ? arrayId : requeue.target));
   const target = targets.find((each) => each?.includes("_")) ?? reports[0]?.target ?? null;
   return {
@@ -22,7 +24,7 @@ type Safety = Omit<JobRequeue, "target">;
 
 /** The UID is known only if every node reports the same one. */
 export function requeueSafety(parts: readonly { readonly requeue?: Safety | undefined }[]): Safety {
-  const reports = parts.flatMap(({ requeue }) => requeue ?? []);
+  const reports = valuesOf(parts, ({ requeue }) => requeue);
   const [uid, ...others] = new Set(parts.map(({ requeue }) => requeue?.uid));
   return {
     appends: reports.length > 0 && reports.every(({ appends }) => appends),

@@ -10,6 +10,7 @@ import { isJob, type JobRun, type PlacedRank, phaseOf, stepsToStart, stillSince 
 import { describeRas, rasFinding } from "./ras-findings.ts";
 import { isAtWorkNow, type Motion, workOf, workText } from "./run-work.ts";
 import { hasPeers } from "./unseen-ranks.ts";
+import { valuesOf } from "./values-of.ts";
 
 /** How a job moves, with all that was seen where it does not. */
 export interface JudgedRun extends JobProgress {
@@ -31,15 +32,15 @@ export function judgeRun(run: JobRun, now: number): JudgedRun {
   const found = motionWithLog(motionOf(run, alive, now), log, now);
   const { motion, since = null, work } = found;
   const { heldUpBy, evidence } = causeOf(run, alive, found, now);
-  const all = alive.flatMap(({ progress }) => progress ?? []);
+  const all = valuesOf(alive, ({ progress }) => progress);
   const going = all.filter(({ phase }) => phase !== "done");
   // The ranks are in the order of their numbers.
   const told = going.length > 0 ? going : all;
   const [slowest] = told.toSorted((a, b) => a.step - b.step);
   const stepSeconds = Math.max(...told.map((progress) => progress.stepSeconds ?? 0));
-  const losses = told.flatMap(({ loss }) => loss ?? []);
-  const invalid = told.flatMap(({ invalidLossSince }) => invalidLossSince ?? []);
-  const saved = all.flatMap(({ checkpoint }) => checkpoint ?? []);
+  const losses = valuesOf(told, ({ loss }) => loss);
+  const invalid = valuesOf(told, ({ invalidLossSince }) => invalidLossSince);
+  const saved = valuesOf(all, ({ checkpoint }) => checkpoint);
   const makesNoStep =
     motion === "stuck" || (slowest !== undefined && (motion === "idle" || work !== undefined));
   return {

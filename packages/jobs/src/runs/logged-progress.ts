@@ -1,7 +1,9 @@
 // core: pure
+
 import type { JobProgress } from "@ringrift/protocol";
 import type { JobRun, PlacedLog } from "./placed-rank.ts";
 import type { Motion } from "./run-work.ts";
+import { valuesOf } from "./values-of.ts";
 
 /** A line takes at most this long from the file to the server. */
 const delaySeconds = 60;
@@ -24,7 +26,7 @@ export function leadingLog({ logs = [], ranks, isOneRun }: JobRun, now: number):
     advancing[0] ??
     printed.sort((a, b) => (b.stepAt ?? 0) - (a.stepAt ?? 0))[0];
   // Megatron prints steps on the last rank and checkpoints on the first.
-  const [saved = null] = logs.flatMap(({ checkpoint }) => checkpoint ?? []).sort((a, b) => b.at - a.at);
+  const [saved = null] = valuesOf(logs, ({ checkpoint }) => checkpoint).sort((a, b) => b.at - a.at);
   return log && { ...log, checkpoint: saved };
 }
 

@@ -1,7 +1,10 @@
 // core: pure
+import type { NodeRank } from "@ringrift/protocol";
+
 import type { JobRun, PlacedRank } from "./placed-rank.ts";
 import { type Motion, motionAtWork, workOf } from "./run-work.ts";
 import { hasPeers } from "./unseen-ranks.ts";
+import { valuesOf } from "./values-of.ts";
 
 /** So long GPUs must be as they are in a job that stands still, for one that says nothing. */
 export const gpusAloneSeconds = 180;
@@ -14,14 +17,19 @@ export function gpusShowHang(run: JobRun, alive: readonly PlacedRank[]): boolean
   );
 }
 
+/** Whether an uninstrumented rank shows no sign of a hang: only an idle or waiting GPU does. */
+export function isComputing({ progress, isStarting, isInteractive, load }: NodeRank): boolean {
+  return progress === null && !isStarting && !isInteractive && load?.kind !== "idle" && load?.kind !== "weak";
+}
+
 /** The last surviving rank can wait for those that have exited. */
 function hasHadPeers(run: JobRun): boolean {
-  return hasPeers(run) || new Set(run.ranks.flatMap(({ rank }) => rank ?? [])).size > 1;
+  return hasPeers(run) || new Set(valuesOf(run.ranks, ({ rank }) => rank)).size > 1;
 }
 
 /** For a job that says nothing of its steps. */
 export function motionByGpus(run: JobRun, alive: readonly PlacedRank[], now: number): Motion {
-  const loads = alive.flatMap(({ load }) => load ?? []);
+  const loads = valuesOf(alive, ({ load }) => load);
   if (loads.length === 0 || loads.length < alive.length) return { motion: "unknown" };
   const lasting = loads.filter(({ at }) => now - at >= gpusAloneSeconds);
   const since = Math.max(...loads.map(({ at }) => at));

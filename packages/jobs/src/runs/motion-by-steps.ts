@@ -1,4 +1,5 @@
 // core: pure
+
 import type { NodeRank } from "@ringrift/protocol";
 import { type RankProgress, type RankStops, rankPatience } from "@ringrift/protocol/internal";
 import {
@@ -13,6 +14,7 @@ import {
 } from "./placed-rank.ts";
 import { isAtWorkNow, type Motion, motionAtWork, type RunWork, workOf } from "./run-work.ts";
 import { hasPeers, unseenRanks } from "./unseen-ranks.ts";
+import { valuesOf } from "./values-of.ts";
 
 /** From here on a rank no longer counts as one that makes steps. */
 const haltedSeconds = 20;
@@ -56,8 +58,13 @@ export function motionBySteps(
   const since = Math.max(...halted.map(sinceOf));
   const work =
     halted.length === 0 ? null : workOf(witnesses(run, telling, ofSameRuns(run, halted, alive)), since);
-  const limitOf = patienceOf(run, telling);
-  const isStill = (rank: PlacedRank): boolean => now - Math.max(sinceOf(rank), work?.at ?? 0) > limitOf(rank);
+  let limitOf: ReturnType<typeof patienceOf> | undefined;
+  const isStill = (rank: PlacedRank): boolean => {
+    const seconds = now - Math.max(sinceOf(rank), work?.at ?? 0);
+    if (seconds < shortestStillSeconds) return false;
+    limitOf ??= patienceOf(run, telling);
+    return seconds > limitOf(rank);
+  };
   const pause = telling.find(isPaused);
   const isExcused = telling.some((rank) => isPaused(rank) && !isStill(rank));
   const still = isExcused || mayRest(run, telling, now) ? [] : telling.filter(isStill);
@@ -175,8 +182,8 @@ function stopsOf(ranks: readonly PlacedRank[]): RankStops {
  * one knows that this was no part of the step.
  */
 function shared(ranks: readonly PlacedRank[], of: (rank: PlacedRank) => number | null | undefined): number {
-  const steps = ranks.flatMap(({ progress }) => progress?.step ?? []);
-  const times = ranks.flatMap((rank) => of(rank) ?? []);
+  const steps = valuesOf(ranks, ({ progress }) => progress?.step);
+  const times = valuesOf(ranks, (rank) => of(rank));
   const isTogether = Math.max(...steps) - Math.min(...steps) <= 1;
   return times.length === 0 ? 0 : isTogether ? Math.min(...times) : Math.max(...times);
 }

@@ -42,11 +42,6 @@ export class JobSpeeds {
     }
   }
 
-  /** The jobs with their speeds. */
-  addTo(jobs: Jobs, now: number): Jobs {
-    return new Map(Array.from(jobs, ([key, job]) => [key, this.#withSpeed(key, job, now)]));
-  }
-
   hasCause(job: string): boolean {
     return this.#slowdowns.get(job)?.cause != null;
   }
@@ -70,7 +65,8 @@ export class JobSpeeds {
     );
   }
 
-  #withSpeed(key: string, job: RunningJob, now: number): RunningJob {
+  /** Adds the speed to a job. */
+  addTo(key: string, job: RunningJob, now: number): RunningJob {
     const { run, judged } = job;
     const found = this.#histories.get(key);
     const history = found && !hasRestarted(run, found.createdAt) ? found : undefined;

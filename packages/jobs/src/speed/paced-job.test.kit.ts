@@ -58,7 +58,7 @@ export class PacedJob {
   }
 
   get job(): RunningJob {
-    return [...this.speeds.addTo(this.#jobs(), this.now).values()][0] as RunningJob;
+    return Array.from(this.#jobs(), ([key, job]) => this.speeds.addTo(key, job, this.now))[0] as RunningJob;
   }
 
   #record(): void {
