@@ -278,9 +278,6 @@ importers:
       '@ringrift/notify':
         specifier: workspace:*
         version: link:../../packages/notify
-      '@ringrift/overview':
-        specifier: workspace:*
-        version: link:../../packages/overview
       '@ringrift/presentation':
         specifier: workspace:*
         version: link:../../packages/presentation

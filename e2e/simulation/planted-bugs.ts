@@ -60,7 +60,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   "silenced-reboot": {
     guarantee: 4,
     edits: [
-      ["../apps/health-server/src/recovery/server-recovery.ts", "rebootPostponement(node, overview)", "null"],
+      ["../apps/health-server/src/recovery/server-recovery.ts", "rebootPostponement(node, cluster)", "null"],
     ],
   },
   "ignored-pause": {

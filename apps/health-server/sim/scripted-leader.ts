@@ -1,7 +1,7 @@
+import type { Overview } from "@ringrift/api/internal";
 import { member, meshStatus } from "@ringrift/cluster-state/test-kit";
 import type { MemberView, MeshEvent } from "@ringrift/mesh";
 import type { ServerMesh } from "@ringrift/mesh/internal";
-import type { Overview } from "@ringrift/overview";
 import type { LeaderView, NodeReport } from "@ringrift/protocol";
 import { tickMs } from "../src/tasks/task-runner.ts";
 import { SimulatedDisk } from "./simulated-disk.ts";

@@ -1,10 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Overview } from "@ringrift/api/internal";
 import { loadConfig } from "@ringrift/config";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { Logger } from "@ringrift/program/internal";
-import { type ComposedServer, composeServer, type ServerPorts } from "../src/compose-server.ts";
+import { composeServer, type ServerPorts } from "../src/compose-server.ts";
 import type { SimulatedDisk } from "./simulated-disk.ts";
 import { clock, now } from "./virtual-clock.ts";
 
@@ -26,8 +27,9 @@ export interface SimulatedServerOptions
   readonly onError: (error: unknown) => void;
 }
 
-export interface SimulatedServer extends Pick<ComposedServer, "overview"> {
+export interface SimulatedServer {
   readonly id: string;
+  readonly overview: Overview;
   request(method: "GET" | "POST" | "DELETE", path: string, body?: object): Promise<Response>;
   loadRules(rules: string): void;
   /** Settles in real time, because the audit log is a real file. */
@@ -75,7 +77,8 @@ export async function startSimulatedServer(options: SimulatedServerOptions): Pro
   await server.start();
   return {
     id,
-    overview: server.overview,
+    // The object that the features use, so that a test can spy on it.
+    overview: Object.assign(server.cluster, server.responses),
     request: async (method, path, body = {}) =>
       await server.app.request(path, {
         method,

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { SavedOverview } from "@ringrift/cluster-state/internal";
+import { createResponses } from "@ringrift/api/internal";
+import { type ClusterState, createClusterState, type SavedOverview } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import { serverEntries } from "@ringrift/config/internal";
 import type { EndpointsApp } from "@ringrift/endpoints";
 import type { MeshStatus } from "@ringrift/mesh";
 import { asServerMesh } from "@ringrift/mesh/internal";
-import { createOverview, type Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import type { NodeHealth } from "@ringrift/protocol";
 import type { RecoveryLimits } from "@ringrift/recovery";
@@ -21,9 +21,9 @@ import { addLeaderTasks } from "./leader/leader-tasks.ts";
 import { Leadership } from "./leader/leadership.ts";
 import { BaselineRequests } from "./nodes/baseline-requests.ts";
 import { HostReachability } from "./nodes/host-reachability.ts";
+import { OwnerNotifications } from "./notifications/owner-notifications.ts";
 import { ServerNotifications } from "./notifications/server-notifications.ts";
 import { liveLimits } from "./recovery/live-limits.ts";
-import { manualRepairOf } from "./recovery/manual-repairs.ts";
 import { SchedulerMonitor } from "./recovery/scheduler-monitor.ts";
 import { ServerRecovery } from "./recovery/server-recovery.ts";
 import { connectSchedulers } from "./recovery/server-schedulers.ts";
@@ -65,12 +65,14 @@ export interface ServerPorts {
 export interface ComposedServer {
   readonly app: EndpointsApp;
   readonly connection: ServerConnection;
-  readonly overview: Overview;
+  readonly cluster: ClusterState;
+  readonly responses: ReturnType<typeof createResponses>;
+  readonly report: ServerReport;
   readonly tasks: TaskRunner;
   readonly rules: ServerRules;
   readonly access: ServerAccess;
-  /** Joins the mesh and starts the tasks. `addressProblem` returns why the server cannot listen. */
-  start(addressProblem?: () => string | null): Promise<void>;
+  /** Joins the mesh and starts the tasks. */
+  start(): Promise<void>;
   recheckCredentials(): void;
   /** `closeListener` runs before the audit log is flushed, so that no request goes unrecorded. */
   stop(closeListener?: () => Promise<void>): Promise<void>;
@@ -80,45 +82,37 @@ export interface ComposedServer {
 export async function composeServer(
   config: HealthServerConfig,
   context: ProgramContext,
-  { storage, connect, schedulerAdapters, limits: baseLimits }: ServerPorts,
+  { storage, connect, schedulerAdapters: adapters, limits: baseLimits }: ServerPorts,
 ): Promise<ComposedServer> {
   const { log, version, clock, startedAtSeconds } = context;
-  const { nodeId, clusterId, elector, thresholds } = config;
+  const { nodeId, clusterId, elector, thresholds, forgetOfflineSeconds } = config;
+  const { schedulerPollSeconds: pollSeconds, diskBudgetBytes: settingBytes } = config;
+  const { nowSeconds, wallSeconds } = clock;
   const tasks = new TaskRunner(log);
   const warn = (text: string): void => log.warn(text);
-  const { cluster, events, store, outage, damaged } = storage;
+  const { cluster: clusterFile, events, store, outage, scheduledNodes, damaged } = storage;
   const bootId = clock.read().boot;
   const report = new ServerReport({ version, startedAt: startedAtSeconds, bootId, thresholds, clock });
-  const budget = new DiskBudget({ ...clock, disk: storage.disk, settingBytes: config.diskBudgetBytes, log });
+  const budget = new DiskBudget({ disk: storage.disk, settingBytes, wallSeconds, log });
   const lateLoad = Promise.withResolvers<SavedOverview>();
-  const saved = cluster.load(lateLoad.resolve);
+  const saved = clusterFile.load(lateLoad.resolve);
   const connection = await connect(report, saved?.decided?.at);
   const { ownUrl, serverTls } = connection;
   const mesh = asServerMesh(connection.mesh);
   const withExpiry = (status: MeshStatus): MeshStatus => serverTls?.withExpiry(status) ?? status;
   const notifications = new ServerNotifications({ config, clock, meshUrl: ownUrl, mesh, file: outage, warn });
   const reachability = new HostReachability();
-  const leader = new Leadership({
-    nodeId,
-    mesh,
-    tasks,
-    nowSeconds: clock.nowSeconds,
-    pause: () => ({
-      isPaused: overview.operatorDecisions().pause !== undefined,
-      isConfirmed: overview.areDecisionsCurrent(),
-    }),
-  });
   const departures = new NodeDepartures({
-    ...config,
     mesh,
-    overview: (): Overview => overview,
-    file: storage.scheduledNodes,
-    nowSeconds: clock.nowSeconds,
+    file: scheduledNodes,
+    forgetOfflineSeconds,
+    nowSeconds,
     warn,
   });
-  const overview: Overview = createOverview({
+  const cluster = createClusterState({
     jobErrors: config.jobErrors,
-    ...clock,
+    nowSeconds,
+    wallSeconds,
     identity: {
       id: nodeId,
       role: "server",
@@ -143,119 +137,136 @@ export async function composeServer(
     receivers: notifications.receivers,
     standbys: notifications.standbys,
     hasAlertmanager: notifications.hasAlertmanager,
-    ownHost: () => hostSetup({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
+    ownHost: () => hostSetup(config, serverEntries(mesh.servers()), process.env),
     deadlines: notifications.deadlines,
     targetTags: notifications.targetTags,
     criticalOnly: notifications.criticalOnly,
   });
-  overview.addFaultSource(() => notifications.faults());
-  overview.addFaultSource(() => leader.faults());
-  overview.addFaultSource(() =>
-    stalledFaults(overview.operatorDecisions().requeues ?? [], clock.wallSeconds()),
-  );
-  mesh.syncNodes(overview.nodeTable);
-  const baselines = new BaselineRequests({ mesh, overview });
+  const leader = new Leadership({ nodeId, mesh, cluster, tasks, nowSeconds });
+  cluster.addFaultSource(() => notifications.faults());
+  cluster.addFaultSource(() => leader.faults());
+  cluster.addFaultSource(() => stalledFaults(cluster.operatorDecisions().requeues ?? [], wallSeconds()));
+  mesh.syncNodes(cluster.nodeTable);
+  const baselines = new BaselineRequests({ mesh, cluster });
   mesh.onEvent((event) => {
-    overview.onMeshEvent(
+    cluster.onMeshEvent(
       event.type === "member" ? { ...event, member: departures.hold(event.member) } : event,
     );
-    if (event.type === "agreed") baselines.setPending(overview.operatorDecisions().accepts);
+    if (event.type === "agreed") baselines.setPending(cluster.operatorDecisions().accepts);
   });
-  const { orchestrator } = overview;
-  const rules = new ServerRules({ file: config.rulesFile, orchestrator, events, clock, warn });
-  const schedulers = await connectSchedulers(config, {
-    ...clock,
+  const { orchestrator } = cluster;
+  const serverRules = new ServerRules({ file: config.rulesFile, orchestrator, events, clock, warn });
+  const rules = () => serverRules.current;
+  const reservedIds = () => departures.reservedIds();
+  const schedulers = await connectSchedulers(config, { adapters, mesh, cluster, reservedIds, nowSeconds });
+  const { inventory } = schedulers;
+  const isInUse = departures.isInUse.bind(departures);
+  const schedulerMonitor = new SchedulerMonitor({ cluster, inventory, isInUse, pollSeconds, nowSeconds });
+  const access = new ServerAccess(config, context, { mesh, cluster, tasks, dataDir: storage.dataDir });
+  const limits = liveLimits(rules, baseLimits);
+  const recovery = new ServerRecovery({
     mesh,
-    overview,
-    reservedIds: () => departures.reservedIds(),
-    adapters: schedulerAdapters,
-    manualRepairOf: (id) => manualRepairOf(overview, id),
-  });
-  const schedulerMonitor = new SchedulerMonitor({
-    overview,
-    inventory: schedulers.inventory,
-    isInUse: (scheduler) => departures.isInUse(scheduler),
-    pollSeconds: config.schedulerPollSeconds,
-    nowSeconds: clock.nowSeconds,
-  });
-  const access = new ServerAccess(config, context, { mesh, overview, tasks, dataDir: storage.dataDir });
-  const limits = liveLimits(() => rules.current, baseLimits);
-  const shared = { mesh, leader, overview, rules: () => rules.current, context, limits, schedulers };
-  const recovery: ServerRecovery = new ServerRecovery({
-    ...shared,
-    isStateUnreadable: () => cluster.readProblem() !== null,
-    pollSeconds: config.schedulerPollSeconds,
+    cluster,
+    leader,
+    rules,
+    context,
+    schedulers,
+    limits,
+    pollSeconds,
+    isStateUnreadable: () => clusterFile.readProblem() !== null,
     kubernetesConditions: config.kubernetesConditions,
   });
-  const requeues: ServerRequeues = new ServerRequeues({
-    ...shared,
+  const requeues = new ServerRequeues({
+    mesh,
+    cluster,
+    leader,
+    rules,
+    context,
+    inventory,
+    graceSeconds: limits.hangGraceSeconds,
     audit: (record) => access.policy.audit?.(record),
     canSaveHistory: () => store.problem() === null,
   });
   const roomBytes = (): number => budget.roomBytes;
-  const usage = new ServerUsage({ ...shared, config, store: storage.usage, roomBytes });
-  const notifier = notifications.start(overview, shared.rules);
+  const usage = new ServerUsage({ store: storage.usage, mesh, cluster, context, schedulers, roomBytes });
+  const notifier = notifications.start(cluster, rules);
   const isBusy = (): boolean => notifier.isSending || tasks.isRunning("repairs");
   const historyProblem = (): string | null => store.problem() ?? access.problem() ?? usage.problem();
+  const hasProblem = (): boolean => (clusterFile.problem() ?? historyProblem()) !== null;
+  const probe = new WriteProbe(storage.disk, nowSeconds);
   const handover = new StorageHandover({
-    ...shared,
-    probe: new WriteProbe(storage.disk, clock.nowSeconds),
+    mesh,
+    leader,
+    probe,
     file: storage.handover,
-    hasProblem: () => (cluster.problem() ?? historyProblem()) !== null,
+    context,
+    hasProblem,
     isBusy,
   });
   // The following tasks read the results of these two.
   tasks.every("server_report", tickMs, () => {
-    report.gateAsked = overview.wasGateQueried();
+    report.gateAsked = cluster.wasGateQueried();
     const full = report.full();
-    overview.applyReport(nodeId, full);
+    cluster.applyReport(nodeId, full);
     mesh.sendReport({ ...full, storage: handover.report() });
   });
-  addEvaluationTask(tasks, overview);
+  addEvaluationTask(tasks, cluster);
   // Each evaluation is followed by the decisions about its alerts, which the next one reports.
   const decisions = tasks.every("automation_steps", tickMs, () => {
     if (!leader.term?.mayAct()) return;
     requeues.publishRestarts();
     recovery.decide();
   });
-  overview.onDecision(decisions.runNow);
-  const lastHour = startHistory({ storage, mesh, overview, budget, tasks });
-  const features = {
+  cluster.onDecision(decisions.runNow);
+  const lastHour = startHistory({ storage, mesh, cluster, budget, tasks });
+  const responses = createResponses(cluster);
+  const http = createServerApp(config, context, {
+    access,
+    connection,
+    storage,
+    cluster,
+    responses,
+    rules,
+    notifier,
+    baselines,
+    requeues,
+    recovery,
+    lastHour,
+    usage,
+    budget,
+    tasks,
+  });
+  const selfCheck = (): void =>
+    report.update(withExpiry(mesh.statusOfServers()), {
+      files: clusterFile.problem() ?? outage.problem() ?? scheduledNodes.problem(),
+      history: historyProblem(),
+      damaged,
+      lostHistory: store.replica && historyDamage(store.replica, wallSeconds()),
+    });
+  tasks.every("self_check", selfCheckMs, () => {
+    selfCheck();
+    serverRules.checkHistory();
+  });
+  tasks.every("slurm_detection", slurmDetectionMs, () => schedulers.detectSlurm());
+  departures.addTasks(tasks, cluster, inventory);
+  usage.addTasks(tasks);
+  // Before the repairs, which count as running for the rest of their tick.
+  handover.addTasks(tasks);
+  const hasReceiver = notifications.hasOwnerReceiver;
+  const owners = new OwnerNotifications({ cluster, tokenToRead: config.tokenToRead, hasReceiver });
+  addLeaderTasks(leader, {
+    mesh,
+    cluster,
+    inventory,
+    nowSeconds,
+    warn,
     baselines,
     departures,
+    owners,
     recovery,
     requeues,
     schedulerMonitor,
     usage,
-    owners: notifications.owners(overview),
-  };
-  const services = { access, connection, storage, overview, rules, notifier, lastHour, tasks, budget };
-  const http = createServerApp(config, context, { ...services, ...features });
-  let addressProblem = (): string | null => null;
-  const selfCheck = (): void =>
-    report.update(withExpiry(mesh.statusOfServers()), {
-      address: addressProblem(),
-      files: cluster.problem() ?? outage.problem() ?? storage.scheduledNodes.problem(),
-      history: historyProblem(),
-      damaged,
-      lostHistory: store.replica && historyDamage(store.replica, clock.wallSeconds()),
-    });
-  tasks.every("self_check", selfCheckMs, () => {
-    selfCheck();
-    rules.checkHistory();
-  });
-  tasks.every("slurm_detection", slurmDetectionMs, () => schedulers.detectSlurm());
-  departures.addTasks(tasks, schedulers.inventory);
-  usage.addTasks(tasks);
-  // Before the repairs, which count as running for the rest of their tick.
-  handover.addTasks(tasks);
-  addLeaderTasks(leader, {
-    ...clock,
-    ...features,
-    mesh,
-    overview,
-    inventory: schedulers.inventory,
-    warn,
   });
   // The databases report their own problems.
   tasks.every("disk_budget", diskBudgetMs, async (task) => {
@@ -263,28 +274,29 @@ export async function composeServer(
     report.diskBudget = budget.status && budgetCheck(budget.status);
   });
   tasks.every("host_reachability", reachabilityMs, () =>
-    reachability.probe(agentsDown(orchestrator, clock.nowSeconds())),
+    reachability.probe(agentsDown(orchestrator, nowSeconds())),
   );
 
   return {
     app: http.app,
     connection,
-    overview,
+    cluster,
+    responses,
+    report,
     tasks,
-    rules,
+    rules: serverRules,
     access,
-    start: async (ofListener = addressProblem) => {
-      addressProblem = ofListener;
+    start: async () => {
       // Not awaited: a disk that hangs must not keep the server from starting.
       void events.open();
       selfCheck();
       void lateLoad.promise.then((late) => {
-        overview.restore(late);
-        cluster.save(overview.toSave());
+        cluster.restore(late);
+        clusterFile.save(cluster.toSave());
       });
       await mesh.start();
       // Each tick ends in a decision, and so does a new alert between two ticks.
-      overview.onDecision(createClusterSaver(cluster, overview, clock));
+      cluster.onDecision(createClusterSaver(clusterFile, cluster, clock));
       tasks.every("watchdog", tickMs, () => http.watchdog.renew());
       tasks.start();
     },
@@ -298,8 +310,8 @@ export async function composeServer(
       // Otherwise the next leader would repeat the notification, or lose an approved reboot.
       for (let waited = 0; waited < maxStopDelayMs && isBusy(); waited += stopPollMs) await sleep(stopPollMs);
       schedulers.close();
-      cluster.save(overview.toSave());
-      await cluster.flushed();
+      clusterFile.save(cluster.toSave());
+      await clusterFile.flushed();
       await mesh.stop();
       await Promise.all([events.close(), usage.stop()]);
       await closeListener?.();
@@ -309,17 +321,17 @@ export async function composeServer(
   };
 }
 
-function addEvaluationTask(tasks: TaskRunner, overview: Overview): void {
+function addEvaluationTask(tasks: TaskRunner, cluster: Pick<ClusterState, "tick" | "nodeTable">): void {
   let skipsTick = false;
   const evaluate = (): void => {
-    if (!skipsTick) overview.tick();
-    skipsTick = !skipsTick && overview.nodeTable.ids().length > largeClusterNodes;
+    if (!skipsTick) cluster.tick();
+    skipsTick = !skipsTick && cluster.nodeTable.ids().length > largeClusterNodes;
   };
   tasks.every("evaluation", tickMs, evaluate, { fatalAfterErrors: maxEvaluationErrors });
 }
 
 /** Composing only these nodes costs little in a large cluster. */
-function agentsDown(orchestrator: Overview["orchestrator"], nowSeconds: number): readonly NodeHealth[] {
+function agentsDown(orchestrator: ClusterState["orchestrator"], nowSeconds: number): readonly NodeHealth[] {
   return orchestrator.agents
     .disconnected(nowSeconds)
     .filter(({ link }) => link === "down")

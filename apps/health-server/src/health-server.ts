@@ -8,7 +8,6 @@ import type { RecoveryLimits } from "@ringrift/recovery";
 import { composeServer } from "./compose-server.ts";
 import { configFiles } from "./config-files.ts";
 import { connectServer } from "./connect-server.ts";
-import type { ServerReport } from "./servers/server-report.ts";
 import { openServerStorage } from "./storage/server-storage.ts";
 
 /** A new address or a clock step also requires a new certificate. */
@@ -33,16 +32,12 @@ export async function startHealthServer(
   const credentialFiles = new WatchedFiles(credentialPaths(config));
   const rulesFile = new WatchedFiles([config.rulesFile]);
   const storage = openServerStorage(config, context);
-  let ownReport: ServerReport | undefined;
   const server = await composeServer(config, context, {
     storage,
-    connect: (report, savedViewAt) => {
-      ownReport = report;
-      return connectServer(config, context, storage.dataDir, report, savedViewAt);
-    },
+    connect: (report, savedViewAt) => connectServer(config, context, storage.dataDir, report, savedViewAt),
     limits,
   });
-  const { app, connection, tasks, rules, access } = server;
+  const { app, connection, report, tasks, rules, access } = server;
   const { mesh, tls, serverTls } = connection;
   const saveServerList = learntServersWriter(config, (err) =>
     log.warn({ err }, "failed to save the server list for the CLI on this host"),
@@ -51,14 +46,13 @@ export async function startHealthServer(
     if (event.type === "servers") void saveServerList(event.servers);
   });
 
-  let addressProblem: string | null = null;
   // Requests wait until the mesh has started, because a single server checks for others before it leads.
   const { promise: opened, resolve: open } = Promise.withResolvers<void>();
   const onUpgrade = mesh.handleUpgrade.bind(mesh);
   const listening = await listenOnceThere(
     { app, opened, host, port, tls, onUpgrade, requestsClientCert: config.proxyCertFile !== null },
     (problem) => {
-      addressProblem = problem;
+      report.addressProblem = problem;
       if (problem !== null) log.error(problem);
     },
   );
@@ -81,14 +75,14 @@ export async function startHealthServer(
     { name: "rules", pollMs: rulesPollMs, files: rulesFile, reload: () => rules.load() },
   ];
   const reloads = new Reloads(reloaded, configFiles(config, {}), (faults) =>
-    ownReport?.setRejectedReloads(faults),
+    report.setRejectedReloads(faults),
   );
   for (const { name, pollMs, files, reload } of reloaded)
     tasks.every(`${name}_reload`, pollMs, async (task) => {
       if (!(await files.poll(reload, log))) task.reportFailure();
     });
 
-  await server.start(() => addressProblem);
+  await server.start();
   void saveServerList(mesh.servers());
   open();
   const url = `${tls === null ? "http" : "https"}://${hostAndPort(host, listening.port)}/`;

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { addLiveRoute, addReadingRoutes } from "@ringrift/api/internal";
+import { addLiveRoute, addReadingRoutes, type createResponses } from "@ringrift/api/internal";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import { serverEntries } from "@ringrift/config/internal";
 import {
@@ -15,10 +16,10 @@ import { asServerMesh } from "@ringrift/mesh/internal";
 import { MetricsPage, ReadingsExporter } from "@ringrift/metrics";
 import { ProcessMetrics } from "@ringrift/metrics/internal";
 import type { AlertMessages } from "@ringrift/notify";
-import type { Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
-import { faultCatalog, HealthCheckResult } from "@ringrift/protocol";
+import { faultCatalog, HealthCheckResult, type StatusCluster } from "@ringrift/protocol";
 import { hostAndPort } from "@ringrift/protocol/internal";
+import type { AlertRules } from "@ringrift/rules/internal";
 import type { ServerAccess } from "./access/server-access.ts";
 import { addApiRoutes } from "./api/api-routes.ts";
 import type { ServerConnection } from "./connect-server.ts";
@@ -39,7 +40,6 @@ import type { ServerRequeues } from "./requeue/server-requeues.ts";
 import { NodeRevocations } from "./revocation/node-revocations.ts";
 import { addRevocationRoutes } from "./revocation/revocation-routes.ts";
 import { addRuleTest } from "./rules/rule-test-route.ts";
-import type { ServerRules } from "./rules/server-rules.ts";
 import { addRunbookRoutes } from "./runbooks/runbook-route.ts";
 import { addServerRoutes } from "./servers/server-routes.ts";
 import { addRasRoute } from "./stacks/ras-route.ts";
@@ -58,8 +58,9 @@ interface AppParts {
   readonly access: ServerAccess;
   readonly connection: ServerConnection;
   readonly storage: ServerStorage;
-  readonly overview: Overview;
-  readonly rules: ServerRules;
+  readonly cluster: ClusterState;
+  readonly responses: ReturnType<typeof createResponses>;
+  readonly rules: () => AlertRules;
   readonly notifier: AlertMessages;
   readonly baselines: BaselineRequests;
   readonly requeues: ServerRequeues;
@@ -82,8 +83,9 @@ export function createServerApp(
   { log, version, clock }: ProgramContext,
   parts: AppParts,
 ): ServerApp {
-  const { access, connection, storage, overview, rules, notifier, recovery, usage, budget, tasks } = parts;
-  const { host, port, publicUrl } = config;
+  const { access, connection, storage, cluster, responses, rules, notifier, recovery, usage, budget, tasks } =
+    parts;
+  const { clusterId, dataDir, host, port, publicUrl } = config;
   const mesh = asServerMesh(connection.mesh);
   const { given, credentials } = connection;
   const { store, events } = storage;
@@ -92,7 +94,7 @@ export function createServerApp(
   const processMetrics = new ProcessMetrics("health-server", version);
   const page = new MetricsPage({
     families: [
-      overview.families,
+      responses.families,
       () => usage.families(),
       () => recovery.automation.families(),
       () => budgetFamilies(budget.status),
@@ -100,15 +102,15 @@ export function createServerApp(
       () => processMetrics.families(),
     ],
     exporter: new ReadingsExporter({ keepLines: true }),
-    readings: () => exportedReadings(overview.orchestrator.getNodes()),
+    readings: () => exportedReadings(cluster.orchestrator.getNodes()),
   });
-  overview.onDecision(() => page.clear());
+  cluster.onDecision(() => page.clear());
   const app = createEndpoints({
     health: () => new HealthCheckResult({ status: "healthy", timestamp: wallSeconds() }),
-    gates: () => gates(overview, mesh.status().elector),
+    gates: () => gates(responses.cluster(), mesh.status().elector),
     parts: { mesh, history: events, messages: notifier },
     metrics: (accept, withReadings) => page.read(accept, withReadings),
-    status: () => overview.status(),
+    status: () => responses.status(),
     beat,
     host,
     servers: () => [
@@ -120,7 +122,7 @@ export function createServerApp(
     access: access.policy,
     onError: (error, path) => log.error({ err: error, path }, "request failed"),
   });
-  const decisionParts = { mesh, overview, wallSeconds, notifier, rules };
+  const overview = { ...cluster, ...responses };
   addDashboardRoute(app, mesh);
   access.addRoutes(app);
   addReadingRoutes(app, overview);
@@ -128,51 +130,55 @@ export function createServerApp(
   addApiRoutes(app, { version, publicUrl });
   addRunbookRoutes(app);
   addManualRoutes(app);
-  addHttpSdRoute(app, overview);
-  const revocations = new NodeRevocations({ ...decisionParts, credentials });
+  addHttpSdRoute(app, mesh, cluster);
+  const revocations = new NodeRevocations({ mesh, cluster, credentials, wallSeconds });
   mesh.enforceRevocations(() => revocations.all());
   addRevocationRoutes(app, revocations);
   addJoinRoutes(app, {
-    ...config,
+    clusterId,
+    dataDir,
     revocations,
     servers: () => serverEntries(mesh.servers()),
     credentials,
     links: () => mesh.status().links,
-    isRetired: (id) => overview.orchestrator.getNodeHealth(id)?.retired != null,
+    isRetired: (id) => cluster.orchestrator.getNodeHealth(id)?.retired != null,
     wallSeconds,
   });
-  addHistoryRoute(app, { ...parts, store, wallSeconds });
-  addFaultHistoryRoute(app, overview, storage.usage);
-  addDaemonRoutes(app, decisionParts);
-  addStacksRoute(app, decisionParts);
-  addRasRoute(app, decisionParts);
-  addOperatorDecisions(app, tasks, decisionParts);
-  const { alerts, fleet } = overview;
-  addRuleTest(app, { store, events, rules: () => rules.current, alerts, nodes: fleet, wallSeconds });
-  addRetireRoutes(app, decisionParts);
+  addHistoryRoute(app, { store, lastHour: parts.lastHour, budget, wallSeconds });
+  addFaultHistoryRoute(app, cluster, responses.node, storage.usage);
+  addDaemonRoutes(app, { mesh, cluster });
+  addStacksRoute(app, mesh, responses.job);
+  addRasRoute(app, mesh, cluster, responses.job);
+  addOperatorDecisions(app, tasks, { mesh, cluster, notifier, rules });
+  addRuleTest(app, { store, events, alerts: cluster.alerts, nodes: cluster.fleet }, rules, wallSeconds);
+  addRetireRoutes(app, { mesh, cluster, wallSeconds });
   addForgetRoute(app, {
-    ...decisionParts,
+    mesh,
+    cluster,
     save: async () => {
-      storage.cluster.save(overview.toSave());
+      storage.cluster.save(cluster.toSave());
       // A hung disk has its own alert.
       await Promise.race([storage.cluster.flushed(), sleep(1000)]);
     },
   });
   addServerRoutes(app, {
     mesh,
-    election: () => overview.cluster().election,
+    election: () => responses.cluster().election,
     onChange: (change) => log.info({ change }, "server list changed by an operator"),
   });
   parts.baselines.addRoute(app);
   recovery.addRoutes(app);
   parts.requeues.addRoutes(app);
-  usage.addRoutes(app);
+  usage.addRoutes(
+    app,
+    config.gpuHourPrice,
+    async (name, signal) => (await responses.pastJobs({ name, limit: 1, signal })).array,
+  );
 
   return { app, watchdog: beat, stop: () => processMetrics.stop() };
 }
 
-function gates(overview: Overview, elector: MeshStatus["elector"]): ReadinessCheck[] {
-  const cluster = overview.cluster();
+function gates(cluster: StatusCluster, elector: MeshStatus["elector"]): ReadinessCheck[] {
   const { quorum, leaderId, epoch } = cluster;
   const { detail, problem } = cluster.election;
   // `ringrift up` prints these reasons while the other servers are not installed yet, so they give no advice on quorum loss.

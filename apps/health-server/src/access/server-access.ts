@@ -1,10 +1,10 @@
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import type { EndpointsApp } from "@ringrift/endpoints";
 import { type AccessPolicy, addSignIn, TokenFiles, type TrustedProxy } from "@ringrift/endpoints/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
-import type { Overview } from "@ringrift/overview";
 import { createStateFile, type ProgramContext, WatchedFiles } from "@ringrift/program";
 import { AuditLog, auditFilesSchema } from "../audit/audit-log.ts";
 import { addAuditRoute } from "../audit/audit-route.ts";
@@ -15,7 +15,7 @@ import { addTokenRoutes } from "./token-routes.ts";
 
 interface AccessParts {
   readonly mesh: ServerMesh;
-  readonly overview: Pick<Overview, "operatorDecisions" | "onMeshEvent">;
+  readonly cluster: Pick<ClusterState, "operatorDecisions" | "onMeshEvent">;
   readonly tasks: TaskRunner;
   readonly dataDir: string;
 }
@@ -35,7 +35,7 @@ export class ServerAccess {
   constructor(config: HealthServerConfig, context: ProgramContext, parts: AccessParts) {
     const { nodeId, apiTokenFile, viewerTokenFile, proxySecretFile, proxyCertFile } = config;
     const { log, clock } = context;
-    const { mesh, overview, tasks, dataDir } = parts;
+    const { mesh, cluster, tasks, dataDir } = parts;
     this.#config = config;
     this.#context = context;
     this.#parts = parts;
@@ -49,7 +49,7 @@ export class ServerAccess {
       onProblem: (problem) => log.error(problem),
     });
     const audit = new AuditLog({
-      ...clock,
+      wallSeconds: clock.wallSeconds,
       nodeId,
       directory: join(dataDir, "audit"),
       mesh,
@@ -69,7 +69,7 @@ export class ServerAccess {
       apiToken: this.#files.apiToken,
       tokens: () => [
         ...this.#files.tokens(),
-        ...(overview.operatorDecisions().tokens ?? []).map((token) => ({ ...token, via: "token" })),
+        ...(cluster.operatorDecisions().tokens ?? []).map((token) => ({ ...token, via: "token" })),
       ],
       proxy: () => this.#proxy,
       nodeOf: (token) => mesh.verifyNodeToken(token),
@@ -86,10 +86,11 @@ export class ServerAccess {
       dataDir: resolve(dataDir),
       userId: process.getuid?.() ?? 0,
     });
-    const parts = { ...this.#parts, ...this.#context.clock, audit: this.#audit };
+    const { mesh, cluster } = this.#parts;
+    const { wallSeconds } = this.#context.clock;
     addSignIn(app, null, help);
-    addTokenRoutes(app, parts);
-    addAuditRoute(app, parts);
+    addTokenRoutes(app, { mesh, cluster, wallSeconds });
+    addAuditRoute(app, { audit: this.#audit, mesh, wallSeconds });
   }
 
   reload(): void {

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { hashToken } from "@ringrift/endpoints/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
-import type { Overview } from "@ringrift/overview";
 import {
   createdTokenSchema,
   roles,
@@ -29,12 +29,12 @@ const tokenBody = z
 
 interface TokenRouteParts {
   readonly mesh: Pick<ServerMesh, "propose">;
-  readonly overview: Pick<Overview, "onMeshEvent" | "operatorDecisions">;
+  readonly cluster: Pick<ClusterState, "onMeshEvent" | "operatorDecisions">;
   readonly wallSeconds: () => number;
 }
 
 export function addTokenRoutes(app: EndpointsApp, parts: TokenRouteParts): void {
-  const { overview, wallSeconds } = parts;
+  const { cluster, wallSeconds } = parts;
   const addRoute = routeAdder(app, "access", {
     ...decisionRefusals,
     TOKEN_EXISTS: { status: 409, title: "Name in use" },
@@ -43,7 +43,7 @@ export function addTokenRoutes(app: EndpointsApp, parts: TokenRouteParts): void 
   });
   const list = (): TokenList => ({
     schema: "ringrift.tokens/1",
-    tokens: (overview.operatorDecisions().tokens ?? []).map(({ hash: _, ...token }) => token),
+    tokens: (cluster.operatorDecisions().tokens ?? []).map(({ hash: _, ...token }) => token),
     timestamp: wallSeconds(),
   });
   addRoute("GET /v1/tokens", {

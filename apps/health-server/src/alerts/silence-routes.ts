@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { silenceOf, silenceProblem } from "@ringrift/alerts/internal";
-import type { OperatorDecisions } from "@ringrift/decisions/internal";
+import type { OperatorDecisions, Proposal } from "@ringrift/decisions/internal";
 import { operatorSchema, reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { maxBodyBytes, operatorName } from "@ringrift/endpoints/internal";
@@ -11,7 +11,7 @@ import type { LabeledNode } from "@ringrift/rules/internal";
 import { labelsOf } from "@ringrift/rules/internal";
 import { z } from "zod";
 import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/proposals.ts";
-import { type AlertParts, alertsUnknownYet, refuseUnknownAlerts } from "./alert-routes.ts";
+import { alertsUnknownYet, refuseUnknownAlerts } from "./alert-routes.ts";
 import { releaseProposals } from "./drain-silences.ts";
 import { asDrainSilence, splitSilence } from "./silence-split.ts";
 
@@ -57,10 +57,13 @@ const silenceBody = z
   )
   .meta({ id: "SilenceBody" });
 
-export interface SilenceParts extends Omit<AlertParts, "resolvedAlerts"> {
+interface SilenceParts {
+  alerts(): readonly AlertRow[] | null;
   /** The replicated operator decisions. */
   decisions(): Pick<OperatorDecisions, "silences">;
   nodes(): readonly LabeledNode[];
+  propose(proposal: Proposal): Promise<unknown>;
+  readonly wallSeconds: () => number;
 }
 
 /** Adds the routes that list, create and expire silences. */

@@ -1,13 +1,13 @@
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { type Proposal, proposalText } from "@ringrift/decisions/internal";
 import type { Refusals } from "@ringrift/endpoints";
 import type { AgreedView, Mesh } from "@ringrift/mesh";
-import type { Overview } from "@ringrift/overview";
 import { RingRiftError } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 /** @throws RingRiftError unless the node is a known agent */
-export function assertAgent(orchestrator: Overview["orchestrator"], node: string): void {
+export function assertAgent(orchestrator: ClusterState["orchestrator"], node: string): void {
   const known = orchestrator.getNodeHealth(node);
   if (known === null)
     throw new RingRiftError(`Node ${node} was not found.`, {
@@ -27,15 +27,15 @@ export const nodeRefusals = {
   NODE_IS_SERVER: { status: 409, title: "Not an agent" },
 } as const;
 
-export interface ProposalParts {
+interface ProposalParts {
   readonly mesh: Pick<Mesh, "propose">;
-  readonly overview: Pick<Overview, "onMeshEvent">;
+  readonly cluster: Pick<ClusterState, "onMeshEvent">;
 }
 
 /** Replicates a decision, and applies it to this server's view immediately. @throws RingRiftError */
-export async function propose({ mesh, overview }: ProposalParts, proposal: Proposal): Promise<AgreedView> {
+export async function propose({ mesh, cluster }: ProposalParts, proposal: Proposal): Promise<AgreedView> {
   const agreed = await mesh.propose(proposalText(proposal));
-  overview.onMeshEvent({ type: "agreed", agreed });
+  cluster.onMeshEvent({ type: "agreed", agreed });
   return agreed;
 }
 
@@ -81,6 +81,6 @@ export const decisionRefusals: Refusals = {
 };
 
 /** Includes retired agents. */
-export function agentIds(orchestrator: Overview["orchestrator"]): readonly string[] {
+export function agentIds(orchestrator: ClusterState["orchestrator"]): readonly string[] {
   return orchestrator.getNodes().flatMap(({ id, role }) => (role === "agent" ? id : []));
 }

@@ -1,7 +1,7 @@
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
-import type { Overview } from "@ringrift/overview";
 import { type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import {
   expandNodeList,
@@ -36,7 +36,7 @@ type Selection = Pick<ForgetAnswer, "forgotten" | "skipped">;
 
 export interface ForgetParts {
   readonly mesh: Pick<Mesh, "forgetNodes" | "propose">;
-  readonly overview: Pick<Overview, "orchestrator" | "onMeshEvent" | "isSettled">;
+  readonly cluster: Pick<ClusterState, "orchestrator" | "onMeshEvent" | "isSettled">;
   /** Writes the node list to disk. */
   readonly save: () => Promise<void>;
 }
@@ -57,7 +57,7 @@ export function addForgetRoute(app: EndpointsApp, parts: ForgetParts): void {
     body: forgetBody,
     answers: { 200: forgetAnswerSchema, ...refusedOrUndecided },
     handle: async ({ body }): Promise<ForgetAnswer> => {
-      const selection = select(body, parts.overview);
+      const selection = select(body, parts.cluster);
       const isChange = !body.dryRun && selection.forgotten.length > 0;
       const outcome = isChange ? await forget(selection, body, parts) : selection;
       return { schema: "ringrift.forget/1", dryRun: body.dryRun, ...outcome };
@@ -66,7 +66,7 @@ export function addForgetRoute(app: EndpointsApp, parts: ForgetParts): void {
 }
 
 /** @throws RingRiftError `NODE_LIST_INVALID`, `NODES_UNKNOWN` */
-function select(body: ForgetBody, { orchestrator, isSettled }: ForgetParts["overview"]): Selection {
+function select(body: ForgetBody, { orchestrator, isSettled }: ForgetParts["cluster"]): Selection {
   const nodes = orchestrator.getNodes();
   const matches = [
     ...matchNodes(
@@ -109,7 +109,7 @@ async function forget(
   { reason, unretire }: ForgetBody,
   parts: ForgetParts,
 ): Promise<Selection> {
-  const { orchestrator } = parts.overview;
+  const { orchestrator } = parts.cluster;
   const text = `The node was forgotten by an operator${reason === "" ? "." : `: ${reason}`}`;
   await parts.mesh.forgetNodes(new Map(selection.forgotten.map((id) => [id, text])));
   const { forgotten = [], returned = [] } = Object.groupBy(selection.forgotten, (id) =>

@@ -1,9 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { createClusterState } from "@ringrift/cluster-state/internal";
 import { EventLog, MemoryStore } from "@ringrift/history";
 import { createMesh, type MemberView, type MeshStatus } from "@ringrift/mesh";
-import { createOverview } from "@ringrift/overview";
 import { HealthThresholds } from "@ringrift/protocol";
 import type { WorkScheduler } from "@ringrift/recovery";
 import { expect, it } from "vitest";
@@ -58,7 +58,7 @@ it("20,000 planned departures beside 100 live nodes raise no alert, cost no poin
   const events = new Map<string, number>();
   eventLog.onRecorded(({ name }) => events.set(name, (events.get(name) ?? 0) + 1));
   const scores = new Set<number | null>();
-  const overview = createOverview({
+  const cluster = createClusterState({
     identity,
     mesh: status,
     expectedNodes: 0,
@@ -77,20 +77,19 @@ it("20,000 planned departures beside 100 live nodes raise no alert, cost no poin
       onEvent: () => () => undefined,
       forgetNodes: async (nodes) => {
         for (const id of nodes.keys()) members.delete(id);
-        overview.nodeTable.remove([...nodes.keys()], { origin: "", number: now }, nodes);
+        cluster.nodeTable.remove([...nodes.keys()], { origin: "", number: now }, nodes);
       },
     },
-    overview: () => overview,
     file: { load: () => null, save: () => undefined },
     forgetOfflineSeconds: null,
     nowSeconds,
     warn: (text) => expect.fail(text),
   });
   const tasks = createTestRunner();
-  departures.addTasks(tasks, { allSchedulers: [scheduler as WorkScheduler] });
+  departures.addTasks(tasks, cluster, { allSchedulers: [scheduler as WorkScheduler] });
   leadWith(tasks, {
-    queries: (term, task) => departures.startQueries("kubernetes", term, task),
-    expiry: (_, task) => ({ tick: () => departures.forgetExpired(task) }),
+    queries: (term, task) => departures.startQueries(cluster, "kubernetes", term, task),
+    expiry: (_, task) => ({ tick: () => departures.forgetExpired(cluster, task) }),
   });
   const named = (prefix: string, length: number): string[] =>
     Array.from({ length }, (_, index) => `${prefix}-${index}`);
@@ -109,7 +108,7 @@ it("20,000 planned departures beside 100 live nodes raise no alert, cost no poin
   function join(ids: readonly string[], ephemeral: boolean): void {
     setLinks(ids, "alive");
     for (const id of ids)
-      overview.applyReport(id, {
+      cluster.applyReport(id, {
         full: true,
         seq: 1,
         sentAt: now,
@@ -122,7 +121,7 @@ it("20,000 planned departures beside 100 live nodes raise no alert, cost no poin
   }
   async function advance(seconds: number): Promise<void> {
     now += seconds;
-    overview.tick();
+    cluster.tick();
     tasks.tick();
     await setImmediate();
   }
@@ -150,6 +149,6 @@ it("20,000 planned departures beside 100 live nodes raise no alert, cost no poin
   expect(events.get("NODE_FORGOTTEN")).toBe(20_000);
   expect(events.get("ALERT_FIRING")).toBeUndefined();
   expect([...scores]).toEqual([100]);
-  expect(overview.toSave().nodes).toHaveLength(100);
+  expect(cluster.toSave().nodes).toHaveLength(100);
   expect(growthMb).toBeLessThanOrEqual(20);
 });

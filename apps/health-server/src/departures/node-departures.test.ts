@@ -20,14 +20,13 @@ it("forgets an ephemeral node after a clean shutdown, unless a repair is rebooti
         for (const id of departed.keys()) forgotten.add(id);
       },
     },
-    overview: () => host.overview,
     file: { load: () => null, save: () => undefined },
     forgetOfflineSeconds: null,
     nowSeconds: host.overview.wallSeconds,
     warn: (text) => expect.fail(text),
   });
   const tasks = createTestRunner();
-  leadWith(tasks, { expiry: (_, task) => ({ tick: () => departures.forgetExpired(task) }) });
+  leadWith(tasks, { expiry: (_, task) => ({ tick: () => departures.forgetExpired(host.overview, task) }) });
   const faults = [{ ...createFault("hardware_error", "node", "memory error"), ageSeconds: 100 }];
   for (const second of [0, 1000]) {
     host.at(second);
@@ -72,7 +71,6 @@ async function duringQuery() {
   const response = Promise.withResolvers<ReadonlyMap<string, "deleted">>();
   const departures = new NodeDepartures({
     mesh: { onEvent, forgetNodes },
-    overview: () => host.overview,
     file: { load: () => null, save: () => undefined },
     forgetOfflineSeconds: null,
     nowSeconds: host.overview.wallSeconds,
@@ -80,8 +78,10 @@ async function duringQuery() {
   });
   const tasks = createTestRunner();
   const slurm = { scheduler: "slurm", nodeNames: async () => ["a"], presence: () => response.promise };
-  departures.addTasks(tasks, { allSchedulers: [slurm as never] });
-  const elect = leadWith(tasks, { queries: (term, task) => departures.startQueries("slurm", term, task) });
+  departures.addTasks(tasks, host.overview, { allSchedulers: [slurm as never] });
+  const elect = leadWith(tasks, {
+    queries: (term, task) => departures.startQueries(host.overview, "slurm", term, task),
+  });
   const down = member("a", { link: "down", lastSeenSeconds: 5 });
   for (const second of [0, 10]) {
     host.at(second);

@@ -1,5 +1,5 @@
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import type { MemberView, Mesh, MeshStatus } from "@ringrift/mesh";
-import type { Overview } from "@ringrift/overview";
 import type { StateFile } from "@ringrift/program";
 import { RingRiftError, type Scheduler } from "@ringrift/protocol";
 import {
@@ -19,16 +19,17 @@ import { expiredNodes, hasCrashed } from "./departure-policy.ts";
 const batchDelayMs = 200;
 const maxHoldSeconds = 8;
 
-export interface NodeDeparturesOptions {
+type Cluster = Pick<ClusterState, "orchestrator" | "isSettled" | "recovery" | "alerts">;
+
+interface NodeDeparturesOptions {
   readonly mesh: Pick<Mesh, "forgetNodes" | "onEvent">;
-  readonly overview: () => Pick<Overview, "orchestrator" | "isSettled" | "recovery" | "alerts">;
   readonly file: Pick<StateFile<SavedScheduledNodes>, "load" | "save">;
   readonly forgetOfflineSeconds: number | null;
   readonly nowSeconds: () => number;
   readonly warn: (text: string) => void;
 }
 
-/** Forgets the nodes that have left permanently, while this server leads. */
+/** Forgets the nodes that have left permanently, while this server leads. The cluster state depends on `holdAll`. */
 export class NodeDepartures {
   readonly #options: NodeDeparturesOptions;
   readonly #schedulers = new Map<Scheduler, ScheduledNodes>();
@@ -83,27 +84,30 @@ export class NodeDepartures {
   }
 
   /** Every server tracks the schedulers' nodes. Each scheduler has its own task, so that a slow one delays no other. */
-  addTasks(tasks: TaskRunner, inventory: Pick<SchedulerInventory, "allSchedulers">): void {
-    const { overview, nowSeconds } = this.#options;
+  addTasks(
+    tasks: TaskRunner,
+    { orchestrator: { agents } }: Cluster,
+    inventory: Pick<SchedulerInventory, "allSchedulers">,
+  ): void {
     for (const name of ["slurm", "kubernetes"] as const)
       tasks.every(`${name}_nodes`, tickMs, (task) => {
         const scheduler = inventory.allSchedulers.find((each) => each.scheduler === name);
         const nodes = this.#schedulers.get(name) ?? (scheduler && this.#track(scheduler, task));
-        const { agents } = overview().orchestrator;
-        return nodes?.refresh(agents.ids(), agents.disconnected(nowSeconds()));
+        return nodes?.refresh(agents.ids(), agents.disconnected(this.#options.nowSeconds()));
       });
   }
 
   /** Queries a scheduler about the nodes that have disconnected. */
-  startQueries(name: Scheduler, term: LeaderTerm, task: Task): LeaderWork {
+  startQueries(cluster: Cluster, name: Scheduler, term: LeaderTerm, task: Task): LeaderWork {
     this.#queryTasks.set(name, task);
     term.onEnd(() => this.#queryTasks.delete(name));
-    return { tick: () => this.#query(this.#schedulers.get(name), term, task) };
+    return { tick: () => this.#query(cluster, this.#schedulers.get(name), term, task) };
   }
 
   #track(scheduler: SchedulerReader, listTask: Task): ScheduledNodes {
     const nodes = new ScheduledNodes({
-      ...this.#options,
+      nowSeconds: this.#options.nowSeconds,
+      warn: this.#options.warn,
       scheduler,
       saved: this.#saved,
       onChange: () => this.#save(),
@@ -120,21 +124,20 @@ export class NodeDepartures {
     this.#options.file.save({ version: 1, nodes: [...tracked, ...others] });
   }
 
-  forgetExpired(task: Task): void {
-    const { overview, forgetOfflineSeconds, nowSeconds } = this.#options;
-    const disconnected = overview().orchestrator.agents.disconnected(nowSeconds());
-    const kept = disconnected.length === 0 ? new Set() : this.#keptNodes();
+  forgetExpired(cluster: Cluster, task: Task): void {
+    const { forgetOfflineSeconds, nowSeconds } = this.#options;
+    const disconnected = cluster.orchestrator.agents.disconnected(nowSeconds());
+    const kept = disconnected.length === 0 ? new Set() : this.#keptNodes(cluster);
     const absent = disconnected.filter(({ id }) => !kept.has(id));
     // After a server outage, every node looks as if it had been offline until it reconnects.
-    void this.#forget(expiredNodes(absent, overview().isSettled() ? forgetOfflineSeconds : null), task);
+    void this.#forget(expiredNodes(absent, cluster.isSettled() ? forgetOfflineSeconds : null), task);
   }
 
   /** A repair's reboot is also a clean shutdown. A node that awaits an inspection would be undrained without its alert. */
-  #keptNodes(): ReadonlySet<string | null> {
-    const overview = this.#options.overview();
-    const { repairs = [], drains } = overview.recovery();
+  #keptNodes(cluster: Cluster): ReadonlySet<string | null> {
+    const { repairs = [], drains } = cluster.recovery();
     const drained = new Set<string | null>(drains.filter(holdsHiddenFaults).map(({ node }) => node));
-    const alerts = drains.length === 0 ? [] : (overview.alerts() ?? []);
+    const alerts = drains.length === 0 ? [] : (cluster.alerts() ?? []);
     const held = alerts.filter(
       (alert) =>
         alert.state !== "resolved" &&
@@ -152,10 +155,14 @@ export class NodeDepartures {
     }, batchDelayMs).unref();
   }
 
-  async #query(scheduler: ScheduledNodes | undefined, term: LeaderTerm, task: Task): Promise<void> {
-    const { overview, nowSeconds } = this.#options;
+  async #query(
+    cluster: Cluster,
+    scheduler: ScheduledNodes | undefined,
+    term: LeaderTerm,
+    task: Task,
+  ): Promise<void> {
     if (scheduler === undefined) return;
-    const disconnected = overview().orchestrator.agents.disconnected(nowSeconds());
+    const disconnected = cluster.orchestrator.agents.disconnected(this.#options.nowSeconds());
     const departures = await scheduler.departures(
       disconnected.map((node) => ({
         id: node.id,
@@ -166,7 +173,7 @@ export class NodeDepartures {
     if (departures.size === 0 || !term.mayAct()) return;
     void this.#forget(departures, task);
     // A large scale-down takes several queries.
-    await this.#query(scheduler, term, task);
+    await this.#query(cluster, scheduler, term, task);
   }
 
   /** After a failure, the nodes are found again. */

@@ -1,9 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { unknownNode } from "@ringrift/api/internal";
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import type { Overview } from "@ringrift/overview";
-import type { AlertRow } from "@ringrift/protocol";
+import type { AlertRow, NodeHealth } from "@ringrift/protocol";
 import { faultHistorySchema, gpuIdentities, isShareable } from "@ringrift/protocol/internal";
 import { offenderEvidence, type UsageStore } from "@ringrift/usage/internal";
 import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";
@@ -17,10 +16,11 @@ const noUsage = "Job failures are not included: the usage database is busy or un
 
 export function addFaultHistoryRoute(
   app: EndpointsApp,
-  overview: ClusterReader & Pick<Overview, "identity" | "node">,
+  cluster: Pick<ClusterState, "identity" | "events" | "alerts" | "wallSeconds">,
+  findNode: (id: string) => NodeHealth | null,
   usage: UsageStore,
 ): void {
-  const { events } = overview;
+  const { events } = cluster;
   const addRoute = routeAdder(app, "cluster", {
     NODE_UNKNOWN: { status: 404, title: "Node not found" },
     default: { status: 503, title: "History unavailable" },
@@ -34,19 +34,13 @@ export function addFaultHistoryRoute(
       404: "Node not found.",
       503: "The history is currently unavailable.",
     },
-    handle: async (
-      { id },
-      {
-        req: {
-          raw: { signal },
-        },
-      },
-    ) => {
+    handle: async ({ id }, { req }) => {
+      const { signal } = req.raw;
       await events.opened;
-      const now = overview.wallSeconds();
+      const now = cluster.wallSeconds();
       const start = now - periodSeconds;
-      const node = overview.node(id);
-      const firing = (overview.alerts() ?? []).filter(
+      const node = findNode(id);
+      const firing = (cluster.alerts() ?? []).filter(
         (alert) => alert.node === id && alert.state === "firing",
       );
       const [oldest, resolved, evidence, ...lists] = await Promise.all([
@@ -64,7 +58,7 @@ export function addFaultHistoryRoute(
       ]);
       const alerts = historyAlerts([...firing, ...resolved.rows]);
       const records = lists.flat();
-      if (node === null && alerts.length + records.length === 0) throw unknownNode(id, overview.identity);
+      if (node === null && alerts.length + records.length === 0) throw unknownNode(id, cluster.identity);
       const times = [...alerts.map(({ since }) => since), ...[...oldest, ...records].map(({ time }) => time)];
       const incomplete = [resolved.incomplete, evidence === undefined && noUsage].filter(Boolean).join(" ");
       return {

@@ -1,16 +1,16 @@
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { readOccurrence } from "@ringrift/protocol/internal";
 
 const maxQueriesPerRun = 50;
 
 /** Returns a task that reads the GPUs of nodes that have been offline since this server started from their events. */
 export function hardwareRestorer(
-  overview: Pick<ClusterReader, "orchestrator" | "events" | "isSettled">,
+  cluster: Pick<ClusterState, "orchestrator" | "events" | "isSettled">,
 ): () => Promise<void> {
-  const { orchestrator, events } = overview;
+  const { orchestrator, events } = cluster;
   let queried = new Set<string>();
   return async () => {
-    if (!overview.isSettled()) return;
+    if (!cluster.isSettled()) return;
     const unknown = orchestrator
       .getNodes()
       .flatMap(({ id, role }) =>

@@ -1,4 +1,4 @@
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { EventExchange, LastHour } from "@ringrift/history";
 import { HistoryRepair } from "@ringrift/history/internal";
 import type { Mesh, MeshEvent } from "@ringrift/mesh";
@@ -17,15 +17,18 @@ const sampleIntervalMs = 15_000;
 export interface HistoryParts {
   readonly storage: Pick<ServerStorage, "events" | "store" | "jobs">;
   readonly mesh: Pick<Mesh, "onEvent" | "sendHistory" | "servers" | "status">;
-  readonly overview: ClusterReader;
+  readonly cluster: Pick<
+    ClusterState,
+    "orchestrator" | "events" | "isSettled" | "leaderView" | "wallSeconds"
+  >;
   readonly budget: Pick<DiskBudget, "status">;
   readonly tasks: TaskRunner;
 }
 
 /** Replicates events, keeps each node's last hour of metrics, and stores one-minute averages. */
-export function startHistory({ storage, mesh, overview, budget, tasks }: HistoryParts): LastHour {
+export function startHistory({ storage, mesh, cluster, budget, tasks }: HistoryParts): LastHour {
   const { events, store } = storage;
-  const { wallSeconds } = overview;
+  const { wallSeconds } = cluster;
   const link = { log: events, send: mesh.sendHistory.bind(mesh), wallSeconds };
   const exchange = new EventExchange(link);
   const repair =
@@ -70,10 +73,10 @@ export function startHistory({ storage, mesh, overview, budget, tasks }: History
     storage.jobs.update().catch(task.reportFailure),
   );
   void events.opened.then(jobIndex.runNow);
-  tasks.every("hardware_history", sampleIntervalMs, hardwareRestorer(overview));
+  tasks.every("hardware_history", sampleIntervalMs, hardwareRestorer(cluster));
   tasks.every("metric_history", sampleIntervalMs, () => {
-    const nodes = overview.orchestrator.getNodes();
-    const minute = averages.sample(nodes, overview.leaderView(), wallSeconds());
+    const nodes = cluster.orchestrator.getNodes();
+    const minute = averages.sample(nodes, cluster.leaderView(), wallSeconds());
     if (minute !== null) store.addMinute(minute);
     lastHour.keepOnly(new Set(nodes.map(({ id }) => id)), wallSeconds());
   });

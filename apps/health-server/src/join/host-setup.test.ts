@@ -19,7 +19,7 @@ it.each([
 ])("suggests `up` for a new node only if it would work: %s with %j", (config, text, command) => {
   const machine = { ...thisMachine(), readFile: () => text, fileMode: () => 0o600 };
   expect(
-    hostSetup(loadConfig("health-server", { flags: { config }, env: {}, machine })).inviteCommand,
+    hostSetup(loadConfig("health-server", { flags: { config }, env: {}, machine }), [], {}).inviteCommand,
   ).toEqual(command);
 });
 
@@ -34,6 +34,6 @@ it.each([
   (config, text, api, is) => {
     const machine = { ...thisMachine(), readFile: () => text, fileMode: () => 0o600 };
     const settings = loadConfig("health-server", { flags: { config }, env: {}, machine });
-    expect(hostSetup(settings, { KUBERNETES_SERVICE_HOST: api }).isInPod ?? false).toBe(is);
+    expect(hostSetup(settings, [], { KUBERNETES_SERVICE_HOST: api }).isInPod ?? false).toBe(is);
   },
 );

@@ -1,17 +1,19 @@
 import { networkInterfaces } from "node:os";
-import type { OverviewOptions } from "@ringrift/cluster-state/internal";
+import type { OwnHost } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import { isLoopbackAddress, shellWord } from "@ringrift/protocol/internal";
 
-type HostSetup = ReturnType<NonNullable<OverviewOptions["ownHost"]>>;
-
 /** The details of this server's host that an operator needs to add a node. */
-export function hostSetup(config: HealthServerConfig, env: NodeJS.ProcessEnv = {}): HostSetup {
+export function hostSetup(
+  config: HealthServerConfig,
+  servers: readonly string[],
+  env: NodeJS.ProcessEnv,
+): OwnHost {
   const up = upCommand(config);
   if (!isLoopbackAddress(config.host)) {
     // A rented host can also be a pod. In that case, the server listens on loopback or was started by `ringrift up`.
     const isInPod = up === undefined && (env.KUBERNETES_SERVICE_HOST ?? "") !== "";
-    return { address: null, joinOptions: joinOptions(config), inviteCommand: up, isInPod };
+    return { address: null, joinOptions: joinOptions(config, servers), inviteCommand: up, isInPod };
   }
   const address = localAddress();
   return {
@@ -42,7 +44,8 @@ function localAddress(): string | null {
 }
 
 /** The options of an agent whose credentials are in its working directory. */
-function joinOptions({ publicUrl, servers, meshTls, meshTlsCaFile }: HealthServerConfig): string {
+function joinOptions(config: HealthServerConfig, servers: readonly string[]): string {
+  const { publicUrl, meshTls, meshTlsCaFile } = config;
   const addresses = publicUrl === null ? servers : [`${publicUrl.replace(/^http/, "ws")}mesh`];
   const trust =
     meshTls === null

@@ -1,29 +1,33 @@
-import { type DecisionCleanupParts, removeObsoleteDecisions } from "../decisions/operator-decisions.ts";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
+import type { Mesh } from "@ringrift/mesh";
+import type { SchedulerInventory } from "@ringrift/scheduler/internal";
+import { removeObsoleteDecisions } from "../decisions/operator-decisions.ts";
 import type { NodeDepartures } from "../departures/node-departures.ts";
 import type { BaselineRequests } from "../nodes/baseline-requests.ts";
-import { excuseFailures, type FailingNodeParts, startJobPolling } from "../nodes/failing-nodes.ts";
-import { type DiscoveryParts, startTopologyDiscovery } from "../nodes/topology-discovery.ts";
-import type { OwnerNotifications, OwnerParts } from "../notifications/owner-notifications.ts";
+import { excuseFailures, startJobPolling } from "../nodes/failing-nodes.ts";
+import { startTopologyDiscovery } from "../nodes/topology-discovery.ts";
+import type { OwnerNotifications } from "../notifications/owner-notifications.ts";
 import type { SchedulerMonitor } from "../recovery/scheduler-monitor.ts";
 import type { ServerRecovery } from "../recovery/server-recovery.ts";
 import type { ServerRequeues } from "../requeue/server-requeues.ts";
-import { type StackSamplingParts, startStackSampling } from "../stacks/stack-sampling.ts";
+import { startStackSampling } from "../stacks/stack-sampling.ts";
 import type { ServerUsage } from "../usage/server-usage.ts";
 import type { Leadership, StartWork } from "./leadership.ts";
 
-type LeaderParts = DecisionCleanupParts &
-  DiscoveryParts &
-  FailingNodeParts &
-  StackSamplingParts & {
-    readonly overview: OwnerParts["overview"];
-    readonly baselines: BaselineRequests;
-    readonly departures: NodeDepartures;
-    readonly owners: OwnerNotifications;
-    readonly recovery: ServerRecovery;
-    readonly requeues: ServerRequeues;
-    readonly schedulerMonitor: SchedulerMonitor;
-    readonly usage: ServerUsage;
-  };
+interface LeaderParts {
+  readonly mesh: Pick<Mesh, "ask" | "propose">;
+  readonly cluster: ClusterState;
+  readonly inventory: SchedulerInventory;
+  readonly nowSeconds: () => number;
+  readonly warn: (text: string) => void;
+  readonly baselines: BaselineRequests;
+  readonly departures: NodeDepartures;
+  readonly owners: OwnerNotifications;
+  readonly recovery: ServerRecovery;
+  readonly requeues: ServerRequeues;
+  readonly schedulerMonitor: SchedulerMonitor;
+  readonly usage: ServerUsage;
+}
 
 /** For a task without state, whose failure is expected during a failover or an outage. The next run repeats it. */
 function retrying(run: () => Promise<void>): StartWork {
@@ -32,16 +36,16 @@ function retrying(run: () => Promise<void>): StartWork {
 
 /** Every task that runs only on the leader. */
 export function addLeaderTasks(leader: Leadership, parts: LeaderParts): void {
-  const { baselines, departures, owners, recovery, requeues, schedulerMonitor, usage } = parts;
+  const { mesh, cluster, baselines, departures, owners, recovery, requeues, schedulerMonitor, usage } = parts;
   const tasks: Readonly<Record<string, readonly [intervalSeconds: number, StartWork]>> = {
-    stack_sampling: [1, (_, task) => startStackSampling(parts, task)],
-    decision_cleanup: [30, retrying(() => removeObsoleteDecisions(parts))],
+    stack_sampling: [1, (_, task) => startStackSampling(mesh, cluster, task)],
+    decision_cleanup: [30, retrying(() => removeObsoleteDecisions(mesh, cluster))],
     baseline_requests: [1, retrying(() => baselines.closeOne())],
-    owner_failures: [10, () => ({ tick: () => parts.overview.jobTracker.lastUpdate })],
+    owner_failures: [10, () => ({ tick: () => cluster.jobTracker.lastUpdate })],
     owner_notifications: [5, () => owners],
-    slurm_departures: [1, (term, task) => departures.startQueries("slurm", term, task)],
-    kubernetes_departures: [1, (term, task) => departures.startQueries("kubernetes", term, task)],
-    node_expiry: [1, (_, task) => ({ tick: () => departures.forgetExpired(task) })],
+    slurm_departures: [1, (term, task) => departures.startQueries(cluster, "slurm", term, task)],
+    kubernetes_departures: [1, (term, task) => departures.startQueries(cluster, "kubernetes", term, task)],
+    node_expiry: [1, (_, task) => ({ tick: () => departures.forgetExpired(cluster, task) })],
     topology: [1, (term, task) => startTopologyDiscovery(parts, term, task)],
     failing_nodes: [2, () => ({ tick: () => excuseFailures(parts) })],
     finished_jobs: [2, (term, task) => startJobPolling(parts, term, task)],

@@ -1,3 +1,4 @@
+import { readDecisions } from "@ringrift/decisions/internal";
 import type { MeshEvent } from "@ringrift/mesh";
 import type { TaskRunner } from "../tasks/task-runner.ts";
 import { Leadership, type StartWork } from "./leadership.ts";
@@ -14,8 +15,8 @@ export function leadWith(
     return () => undefined;
   };
   const mesh = { onEvent, isWaking, assertLeader: () => undefined };
-  const pause = () => ({ isPaused: false, isConfirmed: true });
-  const leader = new Leadership({ nowSeconds: () => 0, nodeId: "self", mesh, tasks, pause });
+  const cluster = { operatorDecisions: () => readDecisions(""), areDecisionsCurrent: () => true };
+  const leader = new Leadership({ nowSeconds: () => 0, nodeId: "self", mesh, tasks, cluster });
   for (const [name, start] of Object.entries(work)) leader.every(name, 1000, start);
   const elect = (isLeader: boolean): void =>
     emit({ type: "leader", leaderId: isLeader ? "self" : null, previous: null, term: 1 });

@@ -1,3 +1,4 @@
+import { readDecisions } from "@ringrift/decisions/internal";
 import type { MeshEvent } from "@ringrift/mesh";
 import { createFault } from "@ringrift/protocol";
 import { expect, it, vi } from "vitest";
@@ -15,7 +16,12 @@ function setUp() {
   };
   const tasks = createTestRunner();
   const mesh = { onEvent, assertLeader, isWaking: () => state.isWaking };
-  const leader = new Leadership({ nowSeconds: () => 0, nodeId: "a", mesh, tasks, pause: () => state });
+  const pause = { by: "", reason: "", at: 0 };
+  const cluster = {
+    operatorDecisions: () => ({ ...readDecisions(""), ...(state.isPaused && { pause }) }),
+    areDecisionsCurrent: () => state.isConfirmed,
+  };
+  const leader = new Leadership({ nowSeconds: () => 0, nodeId: "a", mesh, tasks, cluster });
   const terms: { readonly term: LeaderTerm; runs: number; ends: number }[] = [];
   leader.every("work", 1000, (term) => {
     const own = { term, runs: 0, ends: 0 };

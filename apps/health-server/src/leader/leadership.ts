@@ -1,3 +1,4 @@
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import type { Mesh } from "@ringrift/mesh";
 import { type OpenFault, RingRiftError } from "@ringrift/protocol";
 import type { AutomationState } from "@ringrift/recovery/internal";
@@ -28,7 +29,7 @@ interface LeadershipParts {
   readonly mesh: Pick<Mesh, "onEvent" | "assertLeader" | "isWaking">;
   readonly tasks: TaskRunner;
   readonly nowSeconds: () => number;
-  readonly pause: () => { readonly isPaused: boolean; readonly isConfirmed: boolean };
+  readonly cluster: Pick<ClusterState, "operatorDecisions" | "areDecisionsCurrent">;
 }
 
 /** Starts the leader's tasks when this server is elected, and ends them with the term. */
@@ -66,7 +67,7 @@ export class Leadership {
   }
 
   #createTerm(): LeaderTerm {
-    const { nodeId, mesh, pause, nowSeconds } = this.#parts;
+    const { nodeId, mesh, cluster, nowSeconds } = this.#parts;
     const since = nowSeconds();
     const term: LeaderTerm = {
       mayAct: () => {
@@ -82,9 +83,8 @@ export class Leadership {
           throw new RingRiftError(`${nodeId} is not the current leader.`, { code: "NOT_LEADER" });
       },
       automation: () => {
-        const { isPaused, isConfirmed } = pause();
-        if (isPaused) return "paused";
-        return isConfirmed && term.mayAct() ? "running" : "unknown";
+        if (cluster.operatorDecisions().pause !== undefined) return "paused";
+        return cluster.areDecisionsCurrent() && term.mayAct() ? "running" : "unknown";
       },
       ageSeconds: () => nowSeconds() - since,
       onEnd: (listener) => void this.#onEnd.push(listener),

@@ -1,7 +1,7 @@
+import { createClusterState } from "@ringrift/cluster-state/internal";
 import { type Listening, listen } from "@ringrift/endpoints";
 import { EventLog, MemoryStore } from "@ringrift/history";
 import type { MeshStatus } from "@ringrift/mesh";
-import { createOverview } from "@ringrift/overview";
 import { HealthThresholds, type NodeReport } from "@ringrift/protocol";
 import { afterEach, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
@@ -43,7 +43,7 @@ async function startServer(now: number, leaderId: string | null = "server-1") {
     dropped: {},
   };
   const nowSeconds = (): number => now;
-  const overview = createOverview({
+  const cluster = createClusterState({
     identity: {
       id: "server-1",
       role: "server",
@@ -63,14 +63,14 @@ async function startServer(now: number, leaderId: string | null = "server-1") {
     }),
     nowSeconds,
   });
-  overview.applyReport("gpu-1", report({ endpoint: { host: "10.0.0.7", port: 8791 }, provider: "lab" }));
-  overview.applyReport("gpu-2", report({ endpoint: { host: "fd00::7", port: 8791 } }));
-  overview.applyReport("gpu-3", report({ endpoint: { host: "127.0.0.1", port: 8795 } }));
-  overview.applyReport("gpu-4", report({}));
-  overview.applyReport("gpu-5", report({ endpoint: { host: "10.0.0.8", port: 8791 } }));
-  overview.orchestrator.retire("gpu-5", "sent back");
+  cluster.applyReport("gpu-1", report({ endpoint: { host: "10.0.0.7", port: 8791 }, provider: "lab" }));
+  cluster.applyReport("gpu-2", report({ endpoint: { host: "fd00::7", port: 8791 } }));
+  cluster.applyReport("gpu-3", report({ endpoint: { host: "127.0.0.1", port: 8795 } }));
+  cluster.applyReport("gpu-4", report({}));
+  cluster.applyReport("gpu-5", report({ endpoint: { host: "10.0.0.8", port: 8791 } }));
+  cluster.orchestrator.retire("gpu-5", "sent back");
   const app = createApp();
-  addHttpSdRoute(app, overview);
+  addHttpSdRoute(app, { status: () => status }, cluster);
   listening = await listen({ app, host: "127.0.0.1", port: 0 });
   return { app, url: `http://127.0.0.1:${listening.port}/v1/http_sd` };
 }

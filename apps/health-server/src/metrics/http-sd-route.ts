@@ -1,6 +1,6 @@
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import type { Overview } from "@ringrift/overview";
+import type { Mesh, MeshStatus } from "@ringrift/mesh";
 import { type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import { isLoopbackAddress } from "@ringrift/protocol/internal";
 import { z } from "zod";
@@ -20,7 +20,11 @@ const targetGroups = z
  * Adds Prometheus HTTP service discovery for agents. An incomplete list is an error, so that Prometheus keeps its
  * previous targets.
  */
-export function addHttpSdRoute(app: EndpointsApp, overview: ClusterReader & Pick<Overview, "cluster">): void {
+export function addHttpSdRoute(
+  app: EndpointsApp,
+  mesh: Pick<Mesh, "status">,
+  cluster: Pick<ClusterState, "orchestrator" | "isSettled">,
+): void {
   const refusals = {
     MEMBERS_UNKNOWN: { status: 503, title: "Membership not ready", retryAfterSeconds: 10 },
   } as const;
@@ -33,22 +37,21 @@ export function addHttpSdRoute(app: EndpointsApp, overview: ClusterReader & Pick
       503: "The target list is incomplete. Prometheus keeps its previous list.",
     },
     handle: (_, { env }) => {
-      const reason = incompleteReason(overview);
+      const reason = incompleteReason(mesh.status(), cluster.isSettled());
       if (reason !== null)
         throw new RingRiftError(`The agent list is incomplete: ${reason}.`, {
           code: "MEMBERS_UNKNOWN",
         });
       const isLocal = isLoopbackAddress(env.incoming.socket.remoteAddress);
-      return overview.orchestrator.getNodes().flatMap((node) => targetsOf(node, isLocal));
+      return cluster.orchestrator.getNodes().flatMap((node) => targetsOf(node, isLocal));
     },
   });
 }
 
-function incompleteReason({ cluster, isSettled }: ClusterReader & Pick<Overview, "cluster">): string | null {
-  const { leaderId, quorum } = cluster();
+function incompleteReason({ leaderId, quorum }: MeshStatus, isSettled: boolean): string | null {
   if (leaderId === null || !quorum.held) return "the cluster has no leader";
   // The list would contain only the first agents to connect.
-  return isSettled() ? null : "this server has just started, and agents need up to a minute to connect";
+  return isSettled ? null : "this server has just started, and agents need up to a minute to connect";
 }
 
 function targetsOf(node: NodeHealth, isLocal: boolean): z.output<typeof targetGroups> {

@@ -41,7 +41,7 @@ async function startServer(isConnected: boolean) {
   };
   const requests: BaselineRequests = new BaselineRequests({
     mesh,
-    overview: {
+    cluster: {
       orchestrator,
       isSettled: () => true,
       onMeshEvent: () => requests.setPending(readDecisions(value).accepts),

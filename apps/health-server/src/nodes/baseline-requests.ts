@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { proposalText } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
-import type { Overview } from "@ringrift/overview";
 import { type AcceptAnswer, acceptAnswerSchema } from "@ringrift/protocol/internal";
 import {
   assertAgent,
@@ -19,7 +19,7 @@ const pollMs = 100;
 
 export interface BaselineRequestParts {
   readonly mesh: Pick<Mesh, "propose" | "publishAccepts">;
-  readonly overview: Pick<Overview, "orchestrator" | "onMeshEvent" | "isSettled">;
+  readonly cluster: Pick<ClusterState, "orchestrator" | "onMeshEvent" | "isSettled">;
 }
 
 /**
@@ -43,9 +43,9 @@ export class BaselineRequests {
   /** On the leader, closes one request that its node has confirmed, or whose node was forgotten. */
   async closeOne(): Promise<void> {
     if (this.#pending.size === 0) return;
-    const { overview } = this.#parts;
+    const { cluster } = this.#parts;
     const isForgotten = (node: string): boolean =>
-      overview.isSettled() && !overview.orchestrator.agents.has(node);
+      cluster.isSettled() && !cluster.orchestrator.agents.has(node);
     const done = [...this.#pending].find(
       ([node, order]) => this.#isConfirmed(node, order) || isForgotten(node),
     );
@@ -55,7 +55,7 @@ export class BaselineRequests {
   }
 
   addRoute(app: EndpointsApp): void {
-    const { overview } = this.#parts;
+    const { cluster } = this.#parts;
     const addRoute = routeAdder(app, "alerts and decisions", decisionRefusals);
     addRoute("POST /v1/nodes/:id/accept", {
       does: "Sets the node's current hardware as its baseline.",
@@ -73,7 +73,7 @@ export class BaselineRequests {
         ...refusedOrUndecided,
       },
       handle: async ({ id: node }, context) => {
-        assertAgent(overview.orchestrator, node);
+        assertAgent(cluster.orchestrator, node);
         const order = randomBytes(8).toString("hex");
         await propose(this.#parts, { type: "accept", node, order });
         const confirmed = await this.#confirmation(node, order);
@@ -90,6 +90,6 @@ export class BaselineRequests {
   }
 
   #isConfirmed(node: string, order: string): boolean {
-    return this.#parts.overview.orchestrator.getNodeHealth(node)?.acceptedOrder === order;
+    return this.#parts.cluster.orchestrator.getNodeHealth(node)?.acceptedOrder === order;
   }
 }

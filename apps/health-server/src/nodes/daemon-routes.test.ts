@@ -31,7 +31,7 @@ async function startServer(
       throw error;
     },
   };
-  addDaemonRoutes(app, { mesh, overview: { orchestrator } });
+  addDaemonRoutes(app, { mesh, cluster: { orchestrator } });
   listening = await listen({ app, host: "127.0.0.1", port: 0 });
   const base = `http://127.0.0.1:${listening.port}/v1/nodes`;
   const call = async (method: "GET" | "POST", path: string) => {

@@ -1,7 +1,7 @@
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { type EndpointsApp, type Refusals, routeAdder } from "@ringrift/endpoints";
 import { logLines } from "@ringrift/endpoints/internal";
 import type { Mesh } from "@ringrift/mesh";
-import type { Overview } from "@ringrift/overview";
 import { type AgentAnswer, type AgentQuestion, RingRiftError } from "@ringrift/protocol";
 import {
   daemonActs,
@@ -15,7 +15,7 @@ import { assertAgent, nodeRefusals } from "../decisions/proposals.ts";
 
 export interface DaemonRouteParts {
   readonly mesh: Pick<Mesh, "ask">;
-  readonly overview: Pick<Overview, "orchestrator">;
+  readonly cluster: Pick<ClusterState, "orchestrator">;
 }
 
 /**
@@ -100,7 +100,7 @@ export const agentRefusals: Refusals = {
  * @throws RingRiftError with a next step
  */
 export async function sendAgentRequest(
-  { mesh, overview: { orchestrator } }: DaemonRouteParts,
+  { mesh, cluster: { orchestrator } }: DaemonRouteParts,
   node: string,
   request: AgentQuestion,
   timeoutAdvice: string = inspectAdvice(node),

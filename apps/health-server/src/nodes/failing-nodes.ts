@@ -1,6 +1,5 @@
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { addJobs, excuseNodes, judgeNodes, type RecentJobs } from "@ringrift/jobs/internal";
-import type { Overview } from "@ringrift/overview";
 import type { FailureRecord } from "@ringrift/protocol/internal";
 import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
@@ -8,27 +7,30 @@ import type { Task } from "../tasks/task-runner.ts";
 
 const pollSeconds = 60;
 
-export interface FailingNodeParts {
-  readonly overview: ClusterReader & Pick<Overview, "setRecovery">;
+interface FailingNodeParts {
+  readonly cluster: Pick<
+    ClusterState,
+    "recovery" | "setRecovery" | "isSettled" | "leaderView" | "fleet" | "wallSeconds"
+  >;
   readonly inventory: Pick<SchedulerInventory, "allSchedulers" | "finishedJobs">;
   readonly nowSeconds: () => number;
 }
 
 /** Reads the finished jobs from the scheduler, and records the nodes that keep failing them. */
 export function startJobPolling(parts: FailingNodeParts, term: LeaderTerm, task: Task): LeaderWork {
-  const { overview, inventory, nowSeconds } = parts;
+  const { cluster, inventory, nowSeconds } = parts;
   let history: RecentJobs = new Map();
   let dueAt = 0;
   return {
     tick: async () => {
       const from = inventory.allSchedulers.find(({ finishedJobs }) => finishedJobs);
       // Names cannot be matched before the agents are known.
-      if (from === undefined || nowSeconds() < dueAt || !overview.isSettled()) return;
+      if (from === undefined || nowSeconds() < dueAt || !cluster.isSettled()) return;
       dueAt = nowSeconds() + pollSeconds;
       // An outage has its own alert.
       const listed = await inventory.finishedJobs(from).catch(() => void task.reportFailure());
       if (listed === undefined || !term.mayAct()) return;
-      update(overview, (records, agents, now) => {
+      update(cluster, (records, agents, now) => {
         history = addJobs(history, listed, now);
         return judgeNodes(records, history, agents, now);
       });
@@ -37,34 +39,34 @@ export function startJobPolling(parts: FailingNodeParts, term: LeaderTerm, task:
 }
 
 /** Separate from the polling, so that an undrain ends a fault at once, even during a slow query. */
-export function excuseFailures({ overview, inventory }: FailingNodeParts): void {
-  const { drains, isKnown, failureRecords } = overview.recovery();
+export function excuseFailures({ cluster, inventory }: FailingNodeParts): void {
+  const { drains, isKnown, failureRecords } = cluster.recovery();
   const isUsed = failureRecords !== undefined || inventory.allSchedulers.some((each) => each.finishedJobs);
-  if (!isUsed || !overview.isSettled()) return;
+  if (!isUsed || !cluster.isSettled()) return;
   // Unknown drains have not ended.
   const out = isKnown ? drains : (failureRecords ?? []).filter(({ fault, isExcused }) => fault && isExcused);
   const outOfService = new Set(out.map(({ node }) => node));
   const withCriticalAlert = new Set(
-    (overview.leaderView()?.alerts ?? []).flatMap(({ node, kind, severity, goneSeconds }) =>
+    (cluster.leaderView()?.alerts ?? []).flatMap(({ node, kind, severity, goneSeconds }) =>
       severity === "critical" && goneSeconds === null && kind !== "node_failing_jobs" ? (node ?? []) : [],
     ),
   );
-  update(overview, (records, agents, now) =>
+  update(cluster, (records, agents, now) =>
     excuseNodes(records, { now, agents, outOfService, withCriticalAlert }),
   );
 }
 
 function update(
-  overview: FailingNodeParts["overview"],
+  cluster: FailingNodeParts["cluster"],
   step: (
     records: readonly FailureRecord[],
     agents: ReadonlySet<string>,
     now: number,
   ) => readonly FailureRecord[],
 ): void {
-  const { failureRecords: before = [], ...rest } = overview.recovery();
-  const agents = new Set(overview.fleet().map(({ id }) => id));
-  const failureRecords = [...step(before, agents, Math.floor(overview.wallSeconds()))];
+  const { failureRecords: before = [], ...rest } = cluster.recovery();
+  const agents = new Set(cluster.fleet().map(({ id }) => id));
+  const failureRecords = [...step(before, agents, Math.floor(cluster.wallSeconds()))];
   if (JSON.stringify(failureRecords) !== JSON.stringify(before))
-    overview.setRecovery(failureRecords.length === 0 ? rest : { ...rest, failureRecords }, []);
+    cluster.setRecovery(failureRecords.length === 0 ? rest : { ...rest, failureRecords }, []);
 }

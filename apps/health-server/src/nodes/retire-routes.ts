@@ -1,21 +1,22 @@
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import type { Overview } from "@ringrift/overview";
+import type { Mesh } from "@ringrift/mesh";
 import { type RetirementAnswer, retirementAnswerSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import {
   assertAgent,
   decisionRefusals,
   emptyBody,
-  type ProposalParts,
   propose,
   refusedOrUndecided,
 } from "../decisions/proposals.ts";
 
 const retireBody = z.strictObject({ reason: reasonSchema.default("") }).meta({ id: "RetireBody" });
 
-export interface RetireParts extends ProposalParts {
-  readonly overview: Pick<Overview, "orchestrator" | "onMeshEvent">;
+interface RetireParts {
+  readonly mesh: Pick<Mesh, "propose">;
+  readonly cluster: Pick<ClusterState, "orchestrator" | "onMeshEvent">;
   readonly wallSeconds: () => number;
 }
 
@@ -30,9 +31,9 @@ export function addRetireRoutes(app: EndpointsApp, parts: RetireParts): void {
     proposal: Parameters<typeof propose>[1] & { readonly node: string },
   ): Promise<RetirementAnswer> => {
     const { node } = proposal;
-    assertAgent(parts.overview.orchestrator, node);
+    assertAgent(parts.cluster.orchestrator, node);
     const { stamp } = await propose(parts, proposal);
-    const retired = parts.overview.orchestrator.retirement(node);
+    const retired = parts.cluster.orchestrator.retirement(node);
     return { schema: "ringrift.retirement/1", node, retired, stamp };
   };
   addRoute("POST /v1/nodes/:id/retire", {

@@ -1,4 +1,4 @@
-import type { Overview } from "@ringrift/overview";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { schedulerNames } from "@ringrift/presentation/internal";
 import type { Scheduler } from "@ringrift/protocol";
 import { errorText } from "@ringrift/protocol/internal";
@@ -10,8 +10,8 @@ const intervalSeconds = 60;
 /** After an agent joins. */
 const minIntervalSeconds = 5;
 
-export interface DiscoveryParts {
-  readonly overview: Pick<Overview, "orchestrator">;
+interface DiscoveryParts {
+  readonly cluster: Pick<ClusterState, "orchestrator">;
   readonly inventory: Pick<SchedulerInventory, "allSchedulers" | "topology">;
   readonly nowSeconds: () => number;
   readonly warn: (text: string) => void;
@@ -25,8 +25,8 @@ interface Query {
 
 /** Reads topology labels from the schedulers. */
 export function startTopologyDiscovery(parts: DiscoveryParts, term: LeaderTerm, task: Task): LeaderWork {
-  const { overview, inventory, nowSeconds, warn } = parts;
-  const { agents, topology } = overview.orchestrator;
+  const { cluster, inventory, nowSeconds, warn } = parts;
+  const { agents, topology } = cluster.orchestrator;
   const queries = new Map<Scheduler, Query>();
 
   function isDue({ scheduler }: SchedulerReader): boolean {

@@ -40,7 +40,7 @@ async function queued(
   let [current, now] = [attempts, 130];
   const requeue = { mode, records: records as never, intents: [] };
   const failures = () => track({ records: current.toReversed(), requeue, now }).ended.toReversed();
-  const overview = {
+  const cluster = {
     orchestrator: { getNodes: () => [] },
     jobTracker: {
       snapshot: () => ({ atRisk: () => [], failures, sources: {} }),
@@ -52,7 +52,7 @@ async function queued(
       state = next;
     },
   };
-  const parts = { overview, tokenToRead, hasReceiver: () => true };
+  const parts = { cluster, tokenToRead, hasReceiver: () => true };
   const owners = new OwnerNotifications(parts as never);
   owners.tick();
   if (later) {

@@ -1,4 +1,4 @@
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import type { JobSnapshot, StoredJob } from "@ringrift/job-tracker/internal";
 import { causingFault, jobProblem } from "@ringrift/jobs/internal";
 import {
@@ -7,7 +7,6 @@ import {
   ownerWindowSeconds,
   stepOwners,
 } from "@ringrift/notify/internal";
-import type { Overview } from "@ringrift/overview";
 import type { JobOwner, OpenFault } from "@ringrift/protocol";
 import { alertDelaySeconds, jobUser, ownerProblemKinds } from "@ringrift/protocol/internal";
 import { ownerFailure, ownerProblem, ownerRequeue, type Recipient } from "./owner-events.ts";
@@ -15,8 +14,17 @@ import { ownerFailure, ownerProblem, ownerRequeue, type Recipient } from "./owne
 /** An agent records an exit only after Slurm has ended the job, which can include an epilog. */
 const lastRecordSeconds = 120;
 
-export interface OwnerParts {
-  readonly overview: ClusterReader & Pick<Overview, "jobTracker" | "setOwnerState">;
+interface OwnerParts {
+  readonly cluster: Pick<
+    ClusterState,
+    | "jobTracker"
+    | "ownerState"
+    | "setOwnerState"
+    | "areDecisionsCurrent"
+    | "isSettled"
+    | "orchestrator"
+    | "wallSeconds"
+  >;
   readonly tokenToRead: boolean;
   hasReceiver(): boolean;
 }
@@ -32,31 +40,31 @@ export class OwnerNotifications {
   }
 
   tick(): void {
-    const { overview, hasReceiver } = this.#parts;
-    const before = overview.ownerState();
+    const { cluster, hasReceiver } = this.#parts;
+    const before = cluster.ownerState();
     if (!hasReceiver()) {
-      if (before?.since != null && overview.areDecisionsCurrent())
-        overview.setOwnerState({ since: null, queues: [] });
+      if (before?.since != null && cluster.areDecisionsCurrent())
+        cluster.setOwnerState({ since: null, queues: [] });
       return;
     }
-    const { jobTracker } = overview;
-    const [jobs, wallSeconds] = [jobTracker.snapshot(), overview.wallSeconds()];
+    const { jobTracker } = cluster;
+    const [jobs, wallSeconds] = [jobTracker.snapshot(), cluster.wallSeconds()];
     const since = Math.max(before?.since ?? wallSeconds, wallSeconds - ownerWindowSeconds);
     const facts: Parameters<typeof stepOwners>[1] = {
       problems: this.#problems(jobs),
       failures: [...this.#failures(jobs, since), ...this.#requeues()],
       resolutionOf: ({ type, subject, since }) =>
-        overview.isSettled()
+        cluster.isSettled()
           ? jobTracker.resolutionOf({ kind: ownerProblemKinds[type] ?? "job_stuck", subject, since }, jobs)
           : null,
     };
     const next = stepOwners(before, facts, wallSeconds);
-    if (JSON.stringify(next) !== JSON.stringify(before)) overview.setOwnerState(next);
+    if (JSON.stringify(next) !== JSON.stringify(before)) cluster.setOwnerState(next);
   }
 
   /** Unlike job alerts, they include those that a node fault explains. */
   #problems(jobs: JobSnapshot): readonly OwnerProblem[] {
-    const { orchestrator, wallSeconds } = this.#parts.overview;
+    const { orchestrator, wallSeconds } = this.#parts.cluster;
     const { now } = jobs.sources;
     const faultsOf = (node: string): readonly OpenFault[] => orchestrator.getNodeHealth(node)?.faults ?? [];
     return jobs.atRisk().flatMap((job) => {
@@ -73,7 +81,7 @@ export class OwnerNotifications {
   }
 
   #failures(jobs: JobSnapshot, since: number): readonly OwnerFailure[] {
-    const now = this.#parts.overview.wallSeconds();
+    const now = this.#parts.cluster.wallSeconds();
     for (const [key, at] of this.#partialSince) {
       if (now - at <= ownerWindowSeconds) break;
       this.#partialSince.delete(key);
@@ -103,7 +111,7 @@ export class OwnerNotifications {
   }
 
   #requeues(): readonly OwnerFailure[] {
-    const { jobTracker, wallSeconds } = this.#parts.overview;
+    const { jobTracker, wallSeconds } = this.#parts.cluster;
     return jobTracker.requeues.since(wallSeconds() - ownerWindowSeconds).flatMap((record) => {
       const recipient = this.#recipient(record.job);
       return recipient ? ownerRequeue(record, recipient) : [];

@@ -1,4 +1,4 @@
-import { assertAddable } from "@ringrift/decisions/internal";
+import { assertAddable, type Proposal } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { type AlertMessages, completeReceiver } from "@ringrift/notify";
 import { receiverForms, targetTag } from "@ringrift/notify/internal";
@@ -11,7 +11,6 @@ import {
   receiverTestSchema,
 } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import type { AlertParts } from "../alerts/alert-routes.ts";
 import { decisionRefusals, refusedOrUndecided } from "../decisions/proposals.ts";
 import { receiversHeadline } from "./receivers-headline.ts";
 
@@ -27,10 +26,12 @@ const receiverBody = receiverSettingsSchema
   .meta({ id: "ReceiverBody" });
 const fieldsResponse = z.object({ fields }).meta({ id: "ReceiverFields" });
 
-export interface ReceiverParts extends Pick<AlertParts, "propose" | "wallSeconds"> {
+interface ReceiverParts {
   readonly notifier: AlertMessages;
   /** Whether the rules file names this receiver. */
   isInFile(name: string): boolean;
+  propose(proposal: Proposal): Promise<unknown>;
+  readonly wallSeconds: () => number;
 }
 
 /** Adds the routes that manage and test notification receivers. */

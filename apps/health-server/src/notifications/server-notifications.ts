@@ -1,22 +1,16 @@
-import { memoize, type NotificationSource, notifierFacts } from "@ringrift/cluster-state/internal";
+import { type ClusterState, memoize, notifierFacts } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import { AlertMessages, type SavedOutage } from "@ringrift/notify";
 import { targetTag } from "@ringrift/notify/internal";
-import type { Overview } from "@ringrift/overview";
 import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import type { Clock, StateFile } from "@ringrift/program";
 import type { OpenFault, ReceiverSettings } from "@ringrift/protocol";
 import { isLoopbackAddress } from "@ringrift/protocol/internal";
 import type { AlertRules } from "@ringrift/rules/internal";
-import { OwnerNotifications, type OwnerParts } from "./owner-notifications.ts";
-
-type Source = OwnerParts["overview"] &
-  NotificationSource &
-  Pick<Overview, "onDecision" | "changeNotification">;
 
 export interface NotificationParts {
-  readonly config: Pick<HealthServerConfig, "clusterId" | "nodeId" | "publicUrl" | "tokenToRead">;
+  readonly config: Pick<HealthServerConfig, "clusterId" | "nodeId" | "publicUrl">;
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
   /** This server's URL in the server list. */
   readonly meshUrl: string | undefined;
@@ -25,7 +19,7 @@ export interface NotificationParts {
   warn(text: string): void;
 }
 
-/** This server's alert notifications. It is created before the overview, whose alerts depend on the receivers. */
+/** This server's alert notifications. It is created before the cluster state, whose alerts depend on the receivers. */
 export class ServerNotifications {
   readonly #parts: NotificationParts;
   #notifier: AlertMessages | null = null;
@@ -50,17 +44,18 @@ export class ServerNotifications {
   readonly criticalOnly = (): readonly string[] =>
     this.#settings().flatMap(({ name, severity }) => (severity === "critical" ? name : []));
   readonly hasAlertmanager = (): boolean => this.#settings().some(({ type }) => type === "alertmanager");
+  readonly hasOwnerReceiver = (): boolean => this.#settings().some(isOwnerReceiver);
   /** Delivery failures. */
   readonly faults = (): readonly OpenFault[] => this.#notifier?.faults() ?? [];
 
   /** Starts sending notifications after every evaluation. */
-  start(overview: Source, rules: () => AlertRules): AlertMessages {
+  start(cluster: ClusterState, rules: () => AlertRules): AlertMessages {
     const { config, clock, meshUrl, mesh, file, warn } = this.#parts;
     const added = (): readonly ReceiverSettings[] => {
-      const unconfirmed = overview.unconfirmedDecisions();
+      const unconfirmed = cluster.unconfirmedDecisions();
       // A leader can fail between a successful change and the heartbeat that confirms it to its followers.
       const isUsed = unconfirmed !== null && mesh.statusOfServers().leaderId === null;
-      return (isUsed ? unconfirmed : overview.operatorDecisions()).receivers;
+      return (isUsed ? unconfirmed : cluster.operatorDecisions()).receivers;
     };
     const settingsOf = memoize(allReceivers);
     this.#settings = () => settingsOf(rules().receivers, added());
@@ -68,26 +63,20 @@ export class ServerNotifications {
       cluster: config.clusterId,
       nodeId: config.nodeId,
       servers: () => ({
-        ...notifierFacts(mesh.statusOfServers(), (id) => overview.orchestrator.getNodeHealth(id)),
+        ...notifierFacts(mesh.statusOfServers(), (id) => cluster.orchestrator.getNodeHealth(id)),
         isWaking: mesh.isWaking(),
       }),
-      alerts: () => overview,
+      alerts: () => cluster,
       receivers: this.#settings,
       pageUrl: config.publicUrl ?? dashboardUrl(meshUrl),
       nowSeconds: clock.nowSeconds,
       wallSeconds: clock.wallSeconds,
       file,
-      owners: { state: overview.ownerState, setState: overview.setOwnerState, warn },
+      owners: { state: cluster.ownerState, setState: cluster.setOwnerState, warn },
     });
     this.#notifier = notifier;
-    overview.onDecision(() => notifier.run());
+    cluster.onDecision(() => notifier.run());
     return notifier;
-  }
-
-  owners(overview: OwnerParts["overview"]): OwnerNotifications {
-    const { tokenToRead } = this.#parts.config;
-    const hasReceiver = (): boolean => this.#settings().some(isOwnerReceiver);
-    return new OwnerNotifications({ overview, tokenToRead, hasReceiver });
   }
 }
 

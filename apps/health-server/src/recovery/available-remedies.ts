@@ -1,6 +1,6 @@
 import type { RecoveryMemory } from "@ringrift/protocol";
 import type { SchedulerReader } from "@ringrift/scheduler/internal";
-import type { ManualRepairParts } from "./manual-repairs.ts";
+import type { ManualParts } from "./manual-repairs.ts";
 import { repairableNodes } from "./repairable-nodes.ts";
 
 interface Access {
@@ -13,25 +13,25 @@ const recheckSeconds = 300;
 
 /** On the leader: finds out whether `ringrift drain` and `repair` would work, so that no advice names them in vain. */
 export class AvailableRemedies {
-  readonly #parts: ManualRepairParts;
+  readonly #parts: ManualParts;
   #access: Access | undefined;
 
-  constructor(parts: ManualRepairParts) {
+  constructor(parts: ManualParts) {
     this.#parts = parts;
   }
 
   /** Queries the schedulers once, and after that only while a node is faulty. */
   async tick(): Promise<void> {
-    const { overview, inventory, wallSeconds } = this.#parts;
-    const { isKnown, schedulable = [], drains, remedies: before } = overview.recovery();
-    const at = wallSeconds();
+    const { cluster, inventory } = this.#parts;
+    const { isKnown, schedulable = [], drains, remedies: before } = cluster.recovery();
+    const at = cluster.wallSeconds();
     // Published before the query, during which this server can lose its leadership.
     const remedies = this.#current();
     if (JSON.stringify(remedies) !== JSON.stringify(before))
-      overview.setRecovery({ ...overview.recovery(), remedies }, []);
+      cluster.setRecovery({ ...cluster.recovery(), remedies }, []);
     const hasFaults = (): boolean =>
       schedulable.length > 0 ||
-      drains.some(({ node }) => overview.orchestrator.getNodeHealth(node)?.state === "unhealthy");
+      drains.some(({ node }) => cluster.orchestrator.getNodeHealth(node)?.state === "unhealthy");
     const isDue =
       this.#access === undefined
         ? isKnown || schedulable.length > 0
@@ -43,10 +43,10 @@ export class AvailableRemedies {
   }
 
   #current(): RecoveryMemory["remedies"] {
-    const { overview, limits, hostsServer } = this.#parts;
+    const { cluster, limits, hostsServer } = this.#parts;
     const schedulers = this.#access?.schedulers;
     if (schedulers === undefined || schedulers.size === 0) return undefined;
-    const recovery = overview.recovery();
+    const recovery = cluster.recovery();
     const { schedulable = [], drains, policies = [] } = recovery;
     if (schedulable.length + drains.length === 0) return { repairable: [] };
     // Servers cannot see a node's rebootCommand, but a site that enables repairs has a reboot method.
@@ -54,8 +54,8 @@ export class AvailableRemedies {
     return {
       repairable: repairableNodes({
         recovery,
-        alerts: overview.alerts() ?? [],
-        nodeOf: (id) => overview.orchestrator.getNodeHealth(id),
+        alerts: cluster.alerts() ?? [],
+        nodeOf: (id) => cluster.orchestrator.getNodeHealth(id),
         canReboot: (node, scheduler) =>
           (usesRepairs || schedulers.get(scheduler) === true) && !hostsServer(node),
         maxDrains: limits.lastReturn,

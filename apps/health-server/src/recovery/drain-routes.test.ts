@@ -6,7 +6,7 @@ import type { WorkScheduler } from "@ringrift/recovery";
 import { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { afterEach, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
-import { addDrainRoutes, type DrainRouteParts } from "./drain-routes.ts";
+import { addDrainRoutes } from "./drain-routes.ts";
 
 let listening: Listening | undefined;
 afterEach(() => listening?.close());
@@ -22,23 +22,20 @@ async function served(schedulers: readonly WorkScheduler[], jobs: NodeHealth["jo
     0,
   );
   const app = createApp();
-  const overview = {
+  const cluster = {
     orchestrator,
     fleet: () => orchestrator.getNodes().map((node) => ({ ...node, jobs })),
     recovery: () => noRecovery,
     leaderView: () => null,
-  };
-  addDrainRoutes(app, {
-    overview,
-    inventory: new SchedulerInventory({ adapters: () => schedulers, agentIds: () => known }),
     wallSeconds: () => 1000,
-    onChange: () => undefined,
-    isLeader: () => true,
+  };
+  const inventory = new SchedulerInventory({ adapters: () => schedulers, agentIds: () => known });
+  addDrainRoutes(app, { cluster, inventory, onChange: () => undefined, isLeader: () => true } as never, {
     isRepairEnabled: () => false,
     isRequeueEnabled: () => false,
     beforeUndrain: async () => undefined,
     afterUndrain: async () => ({}),
-  } as unknown as DrainRouteParts);
+  });
   listening = await listen({ app, host: "127.0.0.1", port: 0 });
   const base = `http://127.0.0.1:${listening.port}/v1`;
   const answerOf = async (answer: Response) => ({ status: answer.status, json: await answer.json() });

@@ -7,11 +7,11 @@ import { finishedRebootAt } from "@ringrift/recovery/internal";
 import type { NodeRef, SchedulerReader } from "@ringrift/scheduler/internal";
 import { z } from "zod";
 import { emptyBody, nodeRefusals } from "../decisions/proposals.ts";
-import { drainManually, type ManualDrainParts } from "./manual-drains.ts";
-import { nodeToChange } from "./manual-repairs.ts";
+import { drainManually } from "./manual-drains.ts";
+import { type ManualParts, nodeToChange } from "./manual-repairs.ts";
 import type { SilenceOutcome } from "./planned-work.ts";
 
-export interface DrainRouteParts extends ManualDrainParts {
+interface DrainHooks {
   readonly isRepairEnabled: () => boolean;
   readonly isRequeueEnabled: () => boolean;
   /** Stops a running validation. @throws RingRiftError if the node must not be undrained yet */
@@ -45,8 +45,8 @@ const drainBody = z
   .meta({ id: "DrainBody" });
 
 /** Adds the routes that list, drain and undrain nodes. */
-export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void {
-  const { overview, inventory, wallSeconds, onChange } = parts;
+export function addDrainRoutes(app: EndpointsApp, parts: ManualParts, hooks: DrainHooks): void {
+  const { cluster, inventory, onChange } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", drainRefusals);
   const common = {
     parameters: { id: "Node ID." },
@@ -67,13 +67,13 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
   /** Any viewer can request this, and each check starts processes, so concurrent requests share one. */
   const access = async (): Promise<SchedulerAccess[]> => {
     pendingAccess ??= Promise.all(
-      inventory.schedulers.map((scheduler) => accessTo(scheduler, parts)),
+      inventory.schedulers.map((scheduler) => accessTo(scheduler, hooks)),
     ).finally(() => {
       pendingAccess = null;
     });
     const found = (await pendingAccess).filter((each) => each !== null);
     const runsSlurm = ({ jobs }: NodeHealth): boolean => jobs?.some(({ kind }) => kind === "slurm") === true;
-    return found.length === 0 && overview.fleet().some(runsSlurm) ? [slurmNotFound] : found;
+    return found.length === 0 && cluster.fleet().some(runsSlurm) ? [slurmNotFound] : found;
   };
   addRoute("GET /v1/drains", {
     does: "Lists drained nodes, and whether this server can drain nodes.",
@@ -82,8 +82,8 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
     handle: async () => ({
       schema: "ringrift.drains/1" as const,
       schedulers: await access(),
-      drains: [...overview.recovery().drains],
-      timestamp: wallSeconds(),
+      drains: [...cluster.recovery().drains],
+      timestamp: cluster.wallSeconds(),
     }),
   });
   addRoute("POST /v1/nodes/:id/drain", {
@@ -96,7 +96,7 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
     handle: async ({ id, body: { reason, by, confirmed, others } }, context) => {
       const found = await nodeToChange(parts, id);
       if (found.drain === null && !confirmed) {
-        const nodes = new Set(overview.fleet().map((node) => node.id));
+        const nodes = new Set(cluster.fleet().map((node) => node.id));
         const drains = (await inventory.drains(found.in)).filter(({ node }) => nodes.has(node));
         assertWithinDrainLimit(new Set([...drains.map(({ node }) => node), id, ...others]).size, nodes.size);
       }
@@ -115,11 +115,11 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
       const found = await nodeToChange(parts, id);
       const isOut = found.drain !== null || found.down !== undefined;
       if (isOut) {
-        await parts.beforeUndrain(id);
-        await inventory.undrain(found, finishedRebootAt(parts.overview.recovery(), id));
+        await hooks.beforeUndrain(id);
+        await inventory.undrain(found, finishedRebootAt(cluster.recovery(), id));
       }
       // A node that is still down can accept jobs at any moment, so its silence ends too.
-      const silences = await parts.afterUndrain(id);
+      const silences = await hooks.afterUndrain(id);
       return { ...(await responseOf(found, id, isOut)), ...silences };
     },
   });
@@ -127,7 +127,7 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
 
 async function accessTo(
   scheduler: SchedulerReader,
-  { isRepairEnabled, isRequeueEnabled }: DrainRouteParts,
+  { isRepairEnabled, isRequeueEnabled }: DrainHooks,
 ): Promise<SchedulerAccess | null> {
   const access = await scheduler.access();
   if (access?.problem !== null) return access;

@@ -11,13 +11,7 @@ import {
   withoutSlurmText,
 } from "@ringrift/scheduler/internal";
 import { assertAgent, propose } from "../decisions/proposals.ts";
-import { type ManualRepairParts, manualRepairOf, nodeToChange } from "./manual-repairs.ts";
-
-export interface ManualDrainParts extends ManualRepairParts {
-  readonly isLeader: () => boolean;
-  /** Whether this fault kind has a policy that drains the node. */
-  readonly mayDrain: (kind: string, node: string) => boolean;
-}
+import { type ManualParts, manualRepairOf, nodeToChange } from "./manual-repairs.ts";
 
 type Result = Pick<DrainAnswer, "changed" | "drain" | "canceledRepair" | "warnings">;
 
@@ -36,14 +30,14 @@ const leaderChangeMs = 2000;
  * @throws RingRiftError
  */
 export async function drainManually(
-  parts: ManualDrainParts,
+  parts: ManualParts,
   found: NodeRef,
   request: DrainRequest,
 ): Promise<Result> {
-  const { overview } = parts;
+  const { cluster } = parts;
   const { id } = found;
   const { alert, manualRepair, repairBoot } = withMark(parts, found) ?? {};
-  const repair = overview.recovery().repairs?.find(({ node }) => node === id);
+  const repair = cluster.recovery().repairs?.find(({ node }) => node === id);
   const hasEnded = repair?.alert === (manualRepair?.id ?? alert) && repair?.state !== "running";
   const isRepairing = (manualRepair ?? repairBoot) !== undefined && !hasEnded;
   const now = await addHold(parts, await writeDrain(parts, found, request), request);
@@ -71,11 +65,11 @@ export async function drainManually(
 }
 
 /** The node stays drained. An automatic drain becomes a manual one, because its policy could start the repair again. */
-export async function cancelRepair(parts: ManualDrainParts, node: string, by: string): Promise<Result> {
-  const { overview, inventory } = parts;
-  assertAgent(overview.orchestrator, node);
-  const request = manualRepairOf(overview, node);
-  const isAutomatic = overview.recovery().drains.some((each) => each.node === node && each.alert !== null);
+export async function cancelRepair(parts: ManualParts, node: string, by: string): Promise<Result> {
+  const { cluster, inventory } = parts;
+  assertAgent(cluster.orchestrator, node);
+  const request = manualRepairOf(cluster, node);
+  const isAutomatic = cluster.recovery().drains.some((each) => each.node === node && each.alert !== null);
   // A manual repair under a manual drain can be canceled without the scheduler.
   const found = isAutomatic ? await nodeToChange(parts, node) : await inventory.read(node).catch(() => null);
   const drain = found && withMark(parts, found);
@@ -95,20 +89,17 @@ export async function cancelRepair(parts: ManualDrainParts, node: string, by: st
   return { changed: true, drain: null };
 }
 
-function withMark({ overview }: ManualDrainParts, { id, drain, down }: NodeRef): Result["drain"] {
-  const before = overview.recovery().drains.find(({ node }) => node === id);
+function withMark({ cluster }: ManualParts, { id, drain, down }: NodeRef): Result["drain"] {
+  const before = cluster.recovery().drains.find(({ node }) => node === id);
   return drain ? keepOwn(drain, before) : (down ?? null);
 }
 
 /** @returns the same reference if the node already had a lasting drain */
-async function writeDrain(parts: ManualDrainParts, first: NodeRef, request: DrainRequest): Promise<NodeRef> {
-  const { overview, inventory } = parts;
+async function writeDrain(parts: ManualParts, first: NodeRef, request: DrainRequest): Promise<NodeRef> {
+  const { cluster, inventory } = parts;
   const { id } = first;
   const isLasting = (found: NodeRef): boolean =>
-    hasLastingDrain(
-      found,
-      overview.leaderView() && overview.recovery().drains.find(({ node }) => node === id),
-    );
+    hasLastingDrain(found, cluster.leaderView() && cluster.recovery().drains.find(({ node }) => node === id));
   let found = first;
   for (let writes = 0; !isLasting(found); writes += 1) {
     if (writes === maxWrites) {
@@ -144,7 +135,7 @@ function drainOrder({ drain, down }: NodeRef, { by, reason }: DrainRequest): Dra
 }
 
 /** The owner of a drain may repair under it, which a second person's drain must prevent. */
-async function addHold(parts: ManualDrainParts, found: NodeRef, request: DrainRequest): Promise<NodeRef> {
+async function addHold(parts: ManualParts, found: NodeRef, request: DrainRequest): Promise<NodeRef> {
   if ((found.drain?.owner ?? request.by) === request.by) return found;
   await parts.inventory.drain(found, drainOrder(found, request));
   parts.onChange();
@@ -152,27 +143,24 @@ async function addHold(parts: ManualDrainParts, found: NodeRef, request: DrainRe
 }
 
 /** Reads a node again, after any change that the leader may have begun. On the leader, the inventory waits for it. */
-async function readAfterLeader(parts: ManualDrainParts, { id, drain, isDown }: NodeRef): Promise<NodeRef> {
-  const { overview, isLeader, mayDrain } = parts;
-  const faults = overview.orchestrator.getNodeHealth(id)?.faults ?? [];
+async function readAfterLeader(parts: ManualParts, { id, drain, isDown }: NodeRef): Promise<NodeRef> {
+  const { cluster, isLeader, mayDrain } = parts;
+  const faults = cluster.orchestrator.getNodeHealth(id)?.faults ?? [];
   const mayChange = drain !== null || isDown || faults.some(({ kind }) => mayDrain(kind, id));
   if (mayChange && !isLeader()) await new Promise((resolve) => setTimeout(resolve, leaderChangeMs));
   return await nodeToChange(parts, id);
 }
 
-function drainWarnings(
-  { overview }: ManualDrainParts,
-  { id, name, resumesAfter, in: from }: NodeRef,
-): string[] {
-  const { bootId, maintenance } = overview.orchestrator.getNodeHealth(id) ?? {};
-  const repair = overview.recovery().repairs?.find(({ node }) => node === id);
+function drainWarnings({ cluster }: ManualParts, { id, name, resumesAfter, in: from }: NodeRef): string[] {
+  const { bootId, maintenance } = cluster.orchestrator.getNodeHealth(id) ?? {};
+  const repair = cluster.recovery().repairs?.find(({ node }) => node === id);
   // The agent's approval precedes the leader's record of the request.
   const isApproved =
     repair?.rebootAt === undefined &&
     repair?.state === "running" &&
     maintenance?.reboot?.alert === repair.alert;
   const mayReboot =
-    isApproved || (repair !== undefined && isRebootPending(repair, bootId, overview.wallSeconds()));
+    isApproved || (repair !== undefined && isRebootPending(repair, bootId, cluster.wallSeconds()));
   return [
     mayReboot && "The repair had already requested a reboot, which is not canceled.",
     maintenance?.validation?.result === null &&

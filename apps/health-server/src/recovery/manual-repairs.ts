@@ -1,8 +1,7 @@
 import { randomBytes } from "node:crypto";
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import type { ClusterReader, ClusterState } from "@ringrift/cluster-state/internal";
 import { applyProposal, type Proposal, proposalText } from "@ringrift/decisions/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
-import type { Overview } from "@ringrift/overview";
 import { problemText, schedulerNames } from "@ringrift/presentation/internal";
 import { type Drain, type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import {
@@ -21,15 +20,18 @@ import {
 } from "@ringrift/scheduler/internal";
 import { assertAgent, propose } from "../decisions/proposals.ts";
 
-export interface ManualRepairParts {
+/** What an operator's drain or repair needs. */
+export interface ManualParts {
   readonly inventory: SchedulerInventory;
-  readonly wallSeconds: () => number;
   /** Makes the leader list the drained nodes soon. */
   readonly onChange: () => void;
   readonly mesh: Pick<ServerMesh, "propose">;
-  readonly overview: ClusterReader & Pick<Overview, "onMeshEvent" | "setRecovery">;
+  readonly cluster: ClusterReader & Pick<ClusterState, "onMeshEvent" | "setRecovery">;
   readonly limits: RecoveryLimits;
   readonly hostsServer: (node: NodeHealth) => boolean;
+  readonly isLeader: () => boolean;
+  /** Whether this fault kind has a policy that drains the node. */
+  readonly mayDrain: (kind: string, node: string) => boolean;
 }
 
 interface RepairRequest {
@@ -44,8 +46,8 @@ interface RepairRequest {
 type Result = Pick<RepairAnswer, "changed" | "drain">;
 
 /** @throws RingRiftError if no scheduler on this server manages the node */
-export async function nodeToChange({ overview, inventory }: ManualRepairParts, id: string): Promise<NodeRef> {
-  assertAgent(overview.orchestrator, id);
+export async function nodeToChange({ cluster, inventory }: ManualParts, id: string): Promise<NodeRef> {
+  assertAgent(cluster.orchestrator, id);
   if (inventory.schedulers.length === 0)
     throw new RingRiftError(
       "This server cannot drain nodes: neither Slurm nor Kubernetes is available on it.",
@@ -67,42 +69,43 @@ export async function nodeToChange({ overview, inventory }: ManualRepairParts, i
 
 /** A server whose replicated state may be outdated also trusts the last leader, so that it cancels no repair. */
 export function manualRepairOf(
-  overview: ClusterReader & Pick<Overview, "onMeshEvent" | "setRecovery">,
+  cluster: Pick<ClusterState, "operatorDecisions" | "areDecisionsCurrent" | "recovery">,
   node: string,
 ): ManualRepair | undefined {
-  const agreed = overview.operatorDecisions().repairs?.get(node);
-  if (agreed !== undefined || overview.areDecisionsCurrent()) return agreed;
-  return overview.recovery().drains.find((drain) => drain.node === node)?.manualRepair;
+  const agreed = cluster.operatorDecisions().repairs?.get(node);
+  if (agreed !== undefined || cluster.areDecisionsCurrent()) return agreed;
+  return cluster.recovery().drains.find((drain) => drain.node === node)?.manualRepair;
 }
 
 /** Drains the node if necessary, and replicates the request. The leader runs the other steps. @throws RingRiftError */
 export async function startManualRepair(
-  parts: ManualRepairParts,
+  parts: ManualParts,
   node: string,
   request: RepairRequest,
 ): Promise<Result> {
-  const { overview } = parts;
+  const { cluster } = parts;
   const found = await nodeToChange(parts, node);
-  if (overview.leaderView() === null)
+  if (cluster.leaderView() === null)
     throw new RingRiftError("A repair needs a leader. No changes were made.", { code: "NO_LEADER" });
-  const health = overview.orchestrator.getNodeHealth(node);
-  if (health?.link === "alive" && overview.orchestrator.awaitsFullReport(node))
+  const health = cluster.orchestrator.getNodeHealth(node);
+  if (health?.link === "alive" && cluster.orchestrator.awaitsFullReport(node))
     throw new RingRiftError(`This server has no full report from ${node} yet. No changes were made.`, {
       code: "REPORT_PENDING",
       nextStep: "Try again in a few seconds.",
     });
   const drains = request.confirmed ? [] : await parts.inventory.drains(found.in);
   const plan = planManualRepair({
-    ...parts,
     ...request,
+    limits: parts.limits,
+    hostsServer: parts.hostsServer,
     found,
     drains,
-    nodes: overview.fleet(),
-    memory: overview.recovery(),
+    nodes: cluster.fleet(),
+    memory: cluster.recovery(),
     newId: randomBytes(5).toString("hex"),
   });
   if (plan === null) return { changed: false, drain: found.drain && { ...found.drain, node } };
-  const replaces = overview.operatorDecisions().repairs?.get(node)?.id;
+  const replaces = cluster.operatorDecisions().repairs?.get(node)?.id;
   const proposalFor = (drain: string, claim: string): Proposal => ({
     type: "repair",
     node,
@@ -110,7 +113,7 @@ export async function startManualRepair(
     replaces,
   });
   // A full state must refuse the request before the node is drained.
-  applyProposal(overview.serializedDecisions(), proposalText(proposalFor("-".repeat(8), "-".repeat(8))));
+  applyProposal(cluster.serializedDecisions(), proposalText(proposalFor("-".repeat(8), "-".repeat(8))));
   // An identical drain would revive the previous request.
   if (found.drain === null && replaces !== undefined)
     await propose(parts, { type: "end_repair", node, id: replaces });
@@ -124,12 +127,12 @@ export async function startManualRepair(
       },
     );
   });
-  const manualRepair = manualRepairOf(overview, node);
+  const manualRepair = manualRepairOf(cluster, node);
   return { changed: manualRepair?.id === plan.id, drain: { ...drain, node, manualRepair } };
 }
 
 async function drainForRepair(
-  { inventory }: ManualRepairParts,
+  { inventory }: ManualParts,
   found: NodeRef,
   { by, reason }: RepairRequest,
 ): Promise<Drain> {
@@ -142,15 +145,15 @@ async function drainForRepair(
 }
 
 /** On the leader: removes each request whose repair has ended, or whose node or drain is gone. @throws RingRiftError */
-export async function removeEndedRequests(parts: ManualRepairParts): Promise<void> {
-  const { overview, inventory } = parts;
-  if (!overview.isSettled() || !overview.areDecisionsCurrent()) return;
-  const { drains, repairs = [] } = overview.recovery();
-  for (const [node, { id }] of overview.operatorDecisions().repairs ?? []) {
+export async function removeEndedRequests(parts: ManualParts): Promise<void> {
+  const { cluster, inventory } = parts;
+  if (!cluster.isSettled() || !cluster.areDecisionsCurrent()) return;
+  const { drains, repairs = [] } = cluster.recovery();
+  for (const [node, { id }] of cluster.operatorDecisions().repairs ?? []) {
     const state = repairs.find((each) => each.node === node && each.alert === id)?.state;
     const isClosed = state === "completed" || state === "canceled";
     if (!isClosed && drains.some(({ manualRepair }) => manualRepair?.id === id)) continue;
-    if (!isClosed && overview.orchestrator.getNodeHealth(node)?.retired === null) {
+    if (!isClosed && cluster.orchestrator.getNodeHealth(node)?.retired === null) {
       // The listing can predate the request.
       const found = await inventory.read(node);
       if (inventory.schedulers.length === 0 || (found?.drain ?? found?.down)?.manualRepair) continue;

@@ -1,16 +1,28 @@
 import { silenceOf } from "@ringrift/alerts/internal";
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
+import type { Mesh } from "@ringrift/mesh";
 import { isDrainSilence, silencedNodes } from "@ringrift/presentation/internal";
-import { RingRiftError, type Silence } from "@ringrift/protocol";
+import { type NodeHealth, RingRiftError, type Silence } from "@ringrift/protocol";
 import type { DrainAnswer } from "@ringrift/protocol/internal";
-import type { RecoveryCluster } from "@ringrift/recovery";
 import { labelsOf } from "@ringrift/rules/internal";
 import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { releaseProposals } from "../alerts/drain-silences.ts";
-import { type ProposalParts, propose } from "../decisions/proposals.ts";
+import { propose } from "../decisions/proposals.ts";
 
-type Parts = ProposalParts & { readonly overview: ClusterReader & Pick<Overview, "setRecovery"> };
+interface PlannedWorkParts {
+  readonly mesh: Pick<Mesh, "propose">;
+  readonly cluster: Pick<
+    ClusterState,
+    | "orchestrator"
+    | "fleet"
+    | "recovery"
+    | "operatorDecisions"
+    | "areDecisionsCurrent"
+    | "onMeshEvent"
+    | "wallSeconds"
+  >;
+}
+
 export type SilenceOutcome = Pick<DrainAnswer, "unsilenced" | "silence">;
 
 /** Undraining a rack can exceed the limit of 10 changes per second. */
@@ -21,48 +33,45 @@ const minSilenceSeconds = 60;
 
 /** The nodes that an operator has drained with a silence. */
 export class PlannedWork {
-  readonly #parts: Parts;
+  readonly #parts: PlannedWorkParts;
   /** Each release rewrites a silence's node list, so concurrent ones would undo each other. */
   #queue: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: Parts) {
+  constructor(parts: PlannedWorkParts) {
     this.#parts = parts;
   }
 
-  /** The cluster as automatic recovery sees it: these nodes must not return to service. */
-  cluster(): RecoveryCluster {
-    const { overview } = this.#parts;
-    const fleet: RecoveryCluster["fleet"] = () => {
-      const lists = this.#silences().filter(isDrainSilence);
-      if (lists.length === 0) return overview.fleet();
-      const held = new Set(lists.flatMap(({ node = "" }) => silencedNodes(node)));
-      return overview.fleet().map((node) => (held.has(node.id) ? { ...node, hasPlannedWork: true } : node));
-    };
-    return { ...overview, fleet };
+  /** The fleet as automatic recovery sees it: these nodes must not return to service. */
+  fleet(): readonly (NodeHealth & { readonly hasPlannedWork?: boolean })[] {
+    const fleet = this.#parts.cluster.fleet();
+    const silences = this.#silences().filter(isDrainSilence);
+    if (silences.length === 0) return fleet;
+    const held = new Set(silences.flatMap(({ node = "" }) => silencedNodes(node)));
+    return fleet.map((node) => (held.has(node.id) ? { ...node, hasPlannedWork: true } : node));
   }
 
   /** Ends the drain silence of a node that is in service again, and reports any silence that still covers all its alerts. */
   async end(node: string): Promise<SilenceOutcome> {
-    const { overview } = this.#parts;
+    const { cluster } = this.#parts;
     const release = this.#queue.then(() => this.#release(node));
     this.#queue = release.catch(() => undefined);
     const isReleased = await release;
-    const health = overview.orchestrator.getNodeHealth(node);
+    const health = cluster.orchestrator.getNodeHealth(node);
     const labels = health === null ? {} : labelsOf(health);
-    const silence = silenceOf({ node, kind: "" }, labels, this.#silences(), overview.wallSeconds());
+    const silence = silenceOf({ node, kind: "" }, labels, this.#silences(), cluster.wallSeconds());
     if (silence !== null) return { silence };
     return isReleased ? { unsilenced: true } : {};
   }
 
   /** On the leader: a node that was undrained directly in its scheduler runs jobs again, so it must not stay silenced. */
   async endForNodesInService(inventory: SchedulerInventory): Promise<void> {
-    const { overview } = this.#parts;
-    const { isKnown, drains } = overview.recovery();
+    const { cluster } = this.#parts;
+    const { isKnown, drains } = cluster.recovery();
     const drained = new Set(drains.map(({ node }) => node));
     const unlisted = (): string[] =>
       this.#silences()
         .filter(
-          (silence) => isDrainSilence(silence) && overview.wallSeconds() - silence.at >= minSilenceSeconds,
+          (silence) => isDrainSilence(silence) && cluster.wallSeconds() - silence.at >= minSilenceSeconds,
         )
         .flatMap(({ node = "" }) => silencedNodes(node))
         .filter((node) => !drained.has(node));
@@ -75,7 +84,7 @@ export class PlannedWork {
 
   async #release(node: string, retries: number = maxRetries): Promise<boolean> {
     // An outdated copy could restore a silence that has been expired.
-    if (!this.#parts.overview.areDecisionsCurrent()) return false;
+    if (!this.#parts.cluster.areDecisionsCurrent()) return false;
     const proposals = releaseProposals(this.#silences(), [node]);
     try {
       for (const proposal of proposals) await propose(this.#parts, proposal);
@@ -90,7 +99,7 @@ export class PlannedWork {
   }
 
   #silences(): readonly Silence[] {
-    const { overview } = this.#parts;
-    return overview.operatorDecisions().silences.filter(({ until }) => until > overview.wallSeconds());
+    const { cluster } = this.#parts;
+    return cluster.operatorDecisions().silences.filter(({ until }) => until > cluster.wallSeconds());
   }
 }

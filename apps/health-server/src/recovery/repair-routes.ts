@@ -4,8 +4,8 @@ import { operatorName } from "@ringrift/endpoints/internal";
 import { repairAnswerSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { decisionRefusals, refusedOrUndecided } from "../decisions/proposals.ts";
-import { cancelRepair, type ManualDrainParts } from "./manual-drains.ts";
-import { startManualRepair } from "./manual-repairs.ts";
+import { cancelRepair } from "./manual-drains.ts";
+import { type ManualParts, startManualRepair } from "./manual-repairs.ts";
 
 const repairBody = z
   .strictObject({
@@ -28,7 +28,7 @@ const repairBody = z
 
 const cancelBody = z.strictObject({ by: operatorSchema.default("") }).meta({ id: "CancelRepairBody" });
 
-export function addRepairRoutes(app: EndpointsApp, parts: ManualDrainParts): void {
+export function addRepairRoutes(app: EndpointsApp, parts: ManualParts): void {
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
     NO_SCHEDULER: { status: 503, title: "No scheduler available" },

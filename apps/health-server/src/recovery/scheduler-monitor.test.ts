@@ -24,7 +24,7 @@ async function readingOf(given: Given): Promise<SchedulerReading | undefined> {
   let now = 0;
   let memory: RecoveryMemory = { ...noRecovery, drains: drains as Drain[], readings: given.before };
   const monitor = new SchedulerMonitor({
-    overview: {
+    cluster: {
       isSettled: () => true,
       setRecovery: (next) => {
         memory = next;

@@ -1,5 +1,4 @@
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import type { RecoveryMemory, Scheduler } from "@ringrift/protocol";
 import {
   clip,
@@ -21,7 +20,7 @@ const maxReasonLength = 300;
 const detectionSeconds = 600;
 
 interface MonitorParts {
-  readonly overview: Pick<ClusterReader, "alerts" | "isSettled" | "recovery"> & Pick<Overview, "setRecovery">;
+  readonly cluster: Pick<ClusterState, "alerts" | "isSettled" | "recovery" | "setRecovery">;
   readonly inventory: Pick<SchedulerInventory, "allSchedulers" | "serviceStates">;
   /** Whether the scheduler has listed one of our nodes. */
   readonly isInUse: (scheduler: Scheduler) => boolean;
@@ -40,18 +39,18 @@ export class SchedulerMonitor {
   }
 
   start(scheduler: Scheduler, term: LeaderTerm, task: Task): LeaderWork {
-    const { overview, pollSeconds, nowSeconds } = this.#parts;
+    const { cluster, pollSeconds, nowSeconds } = this.#parts;
     const startedAt = nowSeconds();
     let dueAt = startedAt;
     let drained = "";
     return {
       tick: async () => {
-        const { drains } = overview.recovery();
+        const { drains } = cluster.recovery();
         const current = drains
           .flatMap((each) => (each.scheduler === scheduler ? [each.node, each.reason] : []))
           .join();
         // Names cannot be matched before the agents are known.
-        if ((nowSeconds() < dueAt && current === drained) || !overview.isSettled()) return;
+        if ((nowSeconds() < dueAt && current === drained) || !cluster.isSettled()) return;
         [dueAt, drained] = [nowSeconds() + Math.max(minIntervalSeconds, pollSeconds), current];
         const reading = await this.#read(scheduler);
         if (reading?.state === "unresponsive") task.reportFailure();
@@ -62,8 +61,8 @@ export class SchedulerMonitor {
   }
 
   #store(scheduler: Scheduler, result: Reading | null): void {
-    const { overview } = this.#parts;
-    const before = overview.recovery();
+    const { cluster } = this.#parts;
+    const before = cluster.recovery();
     const last = this.#last(scheduler);
     if (result === null && last === undefined) return;
     const { drainedGpus, ...reading } = result ?? { scheduler, state: null };
@@ -74,21 +73,21 @@ export class SchedulerMonitor {
     const keepsGpus = scheduler !== "slurm" || result === null || result.state === "unresponsive";
     const gpus = keepsGpus ? before.drainedGpus : drainedGpus?.length ? drainedGpus : undefined;
     if (JSON.stringify([readings, gpus]) !== JSON.stringify([before.readings, before.drainedGpus]))
-      overview.setRecovery({ ...before, readings, drainedGpus: gpus }, []);
+      cluster.setRecovery({ ...before, readings, drainedGpus: gpus }, []);
   }
 
   #last(scheduler: Scheduler): SchedulerReading | undefined {
-    return this.#parts.overview.recovery().readings?.find((each) => each.scheduler === scheduler);
+    return this.#parts.cluster.recovery().readings?.find((each) => each.scheduler === scheduler);
   }
 
   /** Null for a scheduler that is not in use. */
   async #read(scheduler: Scheduler): Promise<Reading | null> {
-    const { overview, inventory, isInUse } = this.#parts;
+    const { cluster, inventory, isInUse } = this.#parts;
     const reader = inventory.allSchedulers.find((each) => each.scheduler === scheduler);
     if (reader === undefined) return { scheduler, state: "absent" };
     // A server that was added during an outage has never had a listing.
     const hasAlert = (): boolean =>
-      (overview.alerts() ?? []).some(
+      (cluster.alerts() ?? []).some(
         (alert) => isSchedulerFault(alert) && alert.subject === `scheduler:${scheduler}`,
       );
     const wasRead = (this.#last(scheduler)?.state ?? "absent") !== "absent";
@@ -96,7 +95,7 @@ export class SchedulerMonitor {
     try {
       const { drainedGpus, unlisted, ...listed } = await inventory.serviceStates(reader);
       const managed = new Set(
-        overview.recovery().drains.flatMap((drain) => (isManagedDrain(drain) ? drain.node : [])),
+        cluster.recovery().drains.flatMap((drain) => (isManagedDrain(drain) ? drain.node : [])),
       );
       const outOfService = listed.outOfService.map((each) => ({
         ...each,

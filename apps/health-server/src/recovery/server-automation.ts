@@ -1,11 +1,9 @@
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
-import { listPolicies, shownRepairs } from "@ringrift/cluster-state/internal";
+import { type ClusterState, listPolicies, shownRepairs } from "@ringrift/cluster-state/internal";
 import { operatorSchema, pauseEnd, readDecisions, reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { operatorName } from "@ringrift/endpoints/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
-import type { Overview } from "@ringrift/overview";
 import { RingRiftError } from "@ringrift/protocol";
 import {
   type AutomationAnswer,
@@ -24,7 +22,10 @@ import { reportedLimits } from "./live-limits.ts";
 
 interface AutomationParts {
   readonly mesh: Pick<ServerMesh, "propose">;
-  readonly overview: ClusterReader & Pick<Overview, "onMeshEvent" | "setRecovery">;
+  readonly cluster: Pick<
+    ClusterState,
+    "automation" | "operatorDecisions" | "onMeshEvent" | "fleet" | "recovery" | "setRecovery" | "wallSeconds"
+  >;
   readonly rules: () => AlertRules;
   readonly leader: Pick<Leadership, "term">;
   readonly limits: RecoveryLimits;
@@ -61,22 +62,22 @@ export class ServerAutomation {
 
   /** Only the leader's rules file has an effect, so the leader sends its policies and limits to the other servers. */
   sharePolicies(): void {
-    const { overview, leader, limits } = this.#parts;
+    const { cluster, leader, limits } = this.#parts;
     const policies = this.#ownPolicies();
     const reason =
-      (policies.length > 0 && suspension(leader.term?.ageSeconds() ?? 0, overview.fleet(), limits)) ||
+      (policies.length > 0 && suspension(leader.term?.ageSeconds() ?? 0, cluster.fleet(), limits)) ||
       undefined;
-    const before = overview.recovery();
+    const before = cluster.recovery();
     const shared = { policies, limits: reportedLimits(limits), suspension: reason };
     if (
       JSON.stringify(Object.values(shared)) !==
       JSON.stringify([before.policies, before.limits, before.suspension])
     )
-      overview.setRecovery({ ...before, ...shared }, []);
+      cluster.setRecovery({ ...before, ...shared }, []);
   }
 
   families(): MetricFamily[] {
-    const { pause } = this.#parts.overview.operatorDecisions();
+    const { pause } = this.#parts.cluster.operatorDecisions();
     return [
       {
         name: "ringrift_automation_paused",
@@ -94,15 +95,15 @@ export class ServerAutomation {
   }
 
   addRoutes(app: EndpointsApp): void {
-    const { overview } = this.#parts;
+    const { cluster } = this.#parts;
     const addRoute = routeAdder(app, "alerts and decisions", {
       ...decisionRefusals,
       LEADER_OUTDATED: { status: 409, title: "Rejected" },
     });
     const response = (): AutomationAnswer => ({
       schema: "ringrift.automation/1",
-      ...overview.automation(),
-      repairs: shownRepairs(overview.recovery(), overview.operatorDecisions(), overview.wallSeconds()).filter(
+      ...cluster.automation(),
+      repairs: shownRepairs(cluster.recovery(), cluster.operatorDecisions(), cluster.wallSeconds()).filter(
         ({ state }) => state === "running",
       ),
     });
@@ -123,7 +124,7 @@ export class ServerAutomation {
         `Pause automation${durationSeconds ? ` for ${durationText(durationSeconds)}` : ""}`,
       body: pauseBody,
       handle: async ({ body: { reason, by, durationSeconds } }, context) => {
-        const at = Math.round(overview.wallSeconds());
+        const at = Math.round(cluster.wallSeconds());
         const until = durationSeconds && at + Math.ceil(durationSeconds);
         const warnings = await this.#pause({ by: operatorName(context, by), reason, at, until });
         const current = response();
@@ -173,10 +174,10 @@ export class ServerAutomation {
   }
 
   #ownPolicies(): RecoveryPolicy[] {
-    const { overview } = this.#parts;
-    const [rules, at] = [this.#parts.rules(), overview.wallSeconds()];
+    const { cluster } = this.#parts;
+    const [rules, at] = [this.#parts.rules(), cluster.wallSeconds()];
     if (this.#listed?.rules !== rules || Math.abs(at - this.#listed.at) >= recountSeconds)
-      this.#listed = { rules, at, policies: listPolicies(rules, overview.fleet) };
+      this.#listed = { rules, at, policies: listPolicies(rules, cluster.fleet) };
     return this.#listed.policies;
   }
 }

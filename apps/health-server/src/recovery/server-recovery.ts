@@ -1,7 +1,6 @@
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import type { ClusterReader, ClusterState } from "@ringrift/cluster-state/internal";
 import type { EndpointsApp } from "@ringrift/endpoints";
 import type { ServerMesh } from "@ringrift/mesh/internal";
-import type { Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import { type NodeHealth, RingRiftError } from "@ringrift/protocol";
 import { errorText, type MaintenanceAnswer, type MaintenanceOrder } from "@ringrift/protocol/internal";
@@ -11,7 +10,6 @@ import {
   type LeaderRepairsOptions,
   LeaderValidations,
   ProblemPublisher,
-  recoveryLimits,
 } from "@ringrift/recovery/internal";
 import type { AlertRules } from "@ringrift/rules/internal";
 import { type RecoveryMode, recoveryOf } from "@ringrift/rules/internal";
@@ -21,8 +19,7 @@ import { sendAgentRequest } from "../nodes/daemon-routes.ts";
 import type { Task } from "../tasks/task-runner.ts";
 import { AvailableRemedies } from "./available-remedies.ts";
 import { addDrainRoutes } from "./drain-routes.ts";
-import type { ManualDrainParts } from "./manual-drains.ts";
-import { removeEndedRequests } from "./manual-repairs.ts";
+import { type ManualParts, removeEndedRequests } from "./manual-repairs.ts";
 import { PlannedWork } from "./planned-work.ts";
 import { rebootPostponement } from "./reboot-postponement.ts";
 import { addRepairRoutes } from "./repair-routes.ts";
@@ -30,24 +27,24 @@ import { ServerAutomation } from "./server-automation.ts";
 import { hostsServer } from "./server-hosts.ts";
 import { addValidationRoutes, stopTestsForUndrain, type ValidationParts } from "./validation-routes.ts";
 
-export interface RecoveryParts {
+interface RecoveryParts {
   readonly mesh: Pick<ServerMesh, "ask" | "servers" | "onEvent" | "propose">;
   readonly leader: Pick<Leadership, "term">;
-  readonly overview: ClusterReader & Pick<Overview, "onMeshEvent" | "setRecovery">;
+  readonly cluster: ClusterReader & Pick<ClusterState, "onMeshEvent" | "setRecovery">;
   readonly rules: () => AlertRules;
   readonly context: Pick<ProgramContext, "log" | "clock">;
   readonly schedulers: Pick<SchedulerConnection, "inventory" | "nodeApi">;
   /** Whether the saved record of earlier drains and reboots cannot be read. */
   readonly isStateUnreadable: () => boolean;
   readonly pollSeconds: number;
-  readonly limits: RecoveryLimits | undefined;
+  readonly limits: RecoveryLimits;
   readonly kubernetesConditions: boolean;
 }
 
 /** Drains, validations and repairs: manual ones through any server, and automatic ones on the leader. */
 export class ServerRecovery {
   readonly automation: ServerAutomation;
-  readonly #manual: ManualDrainParts;
+  readonly #manual: ManualParts;
   readonly #plannedWork: PlannedWork;
   readonly #parts: RecoveryParts;
   readonly #links: ValidationParts;
@@ -57,60 +54,64 @@ export class ServerRecovery {
 
   constructor(parts: RecoveryParts) {
     this.#parts = parts;
-    const { mesh, leader, overview, context, limits = recoveryLimits } = parts;
+    const { mesh, leader, cluster, rules, context, limits } = parts;
     const { inventory } = parts.schedulers;
-    this.#links = { cluster: overview, inventory, send: this.#send.bind(this) };
-    this.#plannedWork = new PlannedWork(parts);
-    this.automation = new ServerAutomation({ ...parts, limits });
-    const policyOf = this.#policyOf.bind(this);
+    const { recovery, setRecovery, alerts, isSettled, leaderView, orchestrator } = cluster;
+    const send = this.#send.bind(this);
+    const policyOf = (kind: string, node: string = ""): RecoveryMode =>
+      recoveryOf(rules(), kind, () => orchestrator.getNodeHealth(node));
+    const mayDrain = (kind: string, node?: string): boolean => policyOf(kind, node) !== "advise";
+    const isHost: LeaderRepairsOptions["hostsServer"] = (node) =>
+      hostsServer(
+        node,
+        orchestrator.getNodes().filter(({ role }) => role === "server"),
+        mesh.servers().map(({ url }) => url),
+      );
+    this.#links = { cluster, inventory, send };
+    this.#plannedWork = new PlannedWork({ mesh, cluster });
+    this.automation = new ServerAutomation({ mesh, cluster, rules, leader, limits });
     this.#options = {
-      ...this.#links,
-      cluster: this.#plannedWork.cluster(),
+      cluster: {
+        recovery,
+        setRecovery,
+        alerts,
+        isSettled,
+        leaderView,
+        fleet: () => this.#plannedWork.fleet(),
+      },
+      inventory,
+      send,
       limits,
       nowSeconds: context.clock.nowSeconds,
       wallSeconds: context.clock.wallSeconds,
-      mayDrain: (kind, node) => policyOf(kind, node) !== "advise",
+      mayDrain,
       mayRepair: (kind, node) => policyOf(kind, node) === "repair",
-      hostsServer: (node) =>
-        hostsServer(
-          node,
-          overview.orchestrator.getNodes().filter(({ role }) => role === "server"),
-          mesh.servers().map(({ url }) => url),
-        ),
-      rebootPostponement: (node) => rebootPostponement(node, overview),
+      hostsServer: isHost,
+      rebootPostponement: (node) => rebootPostponement(node, cluster),
       log: (level, text) => context.log[level](text),
     };
-    this.#manual = {
-      ...this.#options,
-      mesh,
-      overview,
-      isLeader: () => leader.term !== null,
-      onChange: () => this.#drains?.lookSoon(),
-    };
+    const isLeader = (): boolean => leader.term !== null;
+    const onChange = (): void => this.#drains?.lookSoon();
+    this.#manual = { mesh, cluster, inventory, limits, hostsServer: isHost, mayDrain, isLeader, onChange };
     let requests = "";
     mesh.onEvent((event) => {
       if (event.type !== "agreed") return;
       const before = requests;
-      requests = [...(overview.operatorDecisions().repairs?.values() ?? [])].map(({ id }) => id).join();
+      requests = [...(cluster.operatorDecisions().repairs?.values() ?? [])].map(({ id }) => id).join();
       if (requests !== before) this.#drains?.lookSoon();
     });
   }
 
   /** Decides each node's next step. The tasks execute it. */
   decide(): void {
-    const { overview } = this.#parts;
+    const { cluster } = this.#parts;
     try {
       this.#drains?.decide();
     } catch (error) {
       // A page must not wait for a step that is no longer renewed.
-      overview.setRecovery({ ...overview.recovery(), steps: undefined }, []);
+      cluster.setRecovery({ ...cluster.recovery(), steps: undefined }, []);
       throw error;
     }
-  }
-
-  #policyOf(kind: string, node: string = ""): RecoveryMode {
-    const { rules, overview } = this.#parts;
-    return recoveryOf(rules(), kind, () => overview.orchestrator.getNodeHealth(node));
   }
 
   startDrains(term: LeaderTerm, task: Task): LeaderWork {
@@ -135,9 +136,10 @@ export class ServerRecovery {
   }
 
   startValidations(term: LeaderTerm, task: Task): LeaderWork {
-    const { mesh, overview } = this.#parts;
-    const nodes = (): readonly NodeHealth[] => overview.orchestrator.getNodes();
-    const validations = new LeaderValidations({ ...this.#options, nodes });
+    const { mesh, cluster } = this.#parts;
+    const { inventory, send, nowSeconds } = this.#options;
+    const nodes = (): readonly NodeHealth[] => cluster.orchestrator.getNodes();
+    const validations = new LeaderValidations({ inventory, send, nodes, nowSeconds });
     term.onEnd(
       mesh.onEvent((event) => {
         if (event.type === "report" && event.report.maintenance?.validation?.result === null)
@@ -148,11 +150,11 @@ export class ServerRecovery {
   }
 
   startNodeConditions(term: LeaderTerm, task: Task): LeaderWork {
-    const { overview, schedulers, kubernetesConditions } = this.#parts;
+    const { cluster, schedulers, kubernetesConditions } = this.#parts;
     if (!kubernetesConditions) return { tick: () => undefined };
     return new ProblemPublisher({
       ...this.#optionsOf(term, task),
-      cluster: overview,
+      cluster: cluster,
       api: schedulers.nodeApi,
       agentIds: schedulers.inventory.agentIds,
       isLeader: term.mayAct,
@@ -200,10 +202,8 @@ export class ServerRecovery {
   }
 
   addRoutes(app: EndpointsApp): void {
-    const { rules, context } = this.#parts;
-    addDrainRoutes(app, {
-      ...this.#manual,
-      wallSeconds: context.clock.wallSeconds,
+    const { rules } = this.#parts;
+    addDrainRoutes(app, this.#manual, {
       isRepairEnabled: () => [...rules().faults.values()].some(({ mayRepair }) => mayRepair),
       isRequeueEnabled: () => (rules().requeue ?? "off") !== "off",
       afterUndrain: (node) => this.#plannedWork.end(node),

@@ -26,5 +26,5 @@ it.each([
   host.at(0);
   const ask = async () =>
     slurmJobs instanceof Error ? Promise.reject(slurmJobs) : { maintenance: {}, slurmJobs };
-  expect(await slurmJobsOn({ mesh: { ask }, overview: host.overview }, "gpu-1")).toEqual(expected);
+  expect(await slurmJobsOn({ ask }, host.overview, "gpu-1")).toEqual(expected);
 });

@@ -1,7 +1,7 @@
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { operatorSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { operatorName } from "@ringrift/endpoints/internal";
-import type { Overview } from "@ringrift/overview";
 import { RingRiftError } from "@ringrift/protocol";
 import {
   fabricLimits,
@@ -23,8 +23,10 @@ import { z } from "zod";
 import { assertAgent } from "../decisions/proposals.ts";
 import { agentRefusals, agentResponses } from "../nodes/daemon-routes.ts";
 
-export interface ValidationParts extends MaintenanceLinks {
-  readonly cluster: Pick<Overview, "orchestrator" | "recovery" | "fleet">;
+export interface ValidationParts {
+  readonly inventory: MaintenanceLinks["inventory"];
+  readonly send: MaintenanceLinks["send"];
+  readonly cluster: Pick<ClusterState, "orchestrator" | "recovery" | "fleet">;
 }
 
 const body = z.strictObject({ by: operatorSchema.default("") }).meta({ id: "ValidationBody" });

@@ -1,6 +1,6 @@
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { type EndedAttempt, faultRole, type JobSnapshot } from "@ringrift/job-tracker/internal";
 import type { RunningJob } from "@ringrift/jobs";
-import type { Overview } from "@ringrift/overview";
 import { type Candidate, failureAgeSeconds } from "@ringrift/recovery/internal";
 import { failureCandidate, incidentNodes, runningCandidate, startCandidate } from "./candidates.ts";
 
@@ -38,22 +38,20 @@ function findJobsOnFaultyHardware(jobs: JobSnapshot): Iterable<RunningJob> {
 /** The failed and the hung jobs, and those that a fatal fault has stopped. A later entry for a job takes precedence. */
 export function findInterruptions(
   jobs: JobSnapshot,
-  overview: Pick<Overview, "hungJobs" | "alerts">,
+  cluster: Pick<ClusterState, "hungJobs" | "alerts">,
 ): Candidate[] {
-  const running = [...overview.hungJobs(), ...findJobsOnFaultyHardware(jobs)].filter(
+  const running = [...cluster.hungJobs(), ...findJobsOnFaultyHardware(jobs)].filter(
     ({ owner }) => owner.kind === "slurm",
   );
   const failures = findFailures(jobs);
   if (running.length + failures.length === 0) return [];
-  const cluster = {
+  const facts = {
     ...jobs.sources,
-    inIncident: incidentNodes(overview.alerts() ?? []),
+    inIncident: incidentNodes(cluster.alerts() ?? []),
     faultsOf: jobs.faultsOf,
   };
   return [
-    ...failures.flatMap(({ record }) => failureCandidate(record, cluster) ?? []),
-    ...running.flatMap(
-      (job) => runningCandidate(job, jobs.job(job.owner).ended.at(-1)?.record, cluster) ?? [],
-    ),
+    ...failures.flatMap(({ record }) => failureCandidate(record, facts) ?? []),
+    ...running.flatMap((job) => runningCandidate(job, jobs.job(job.owner).ended.at(-1)?.record, facts) ?? []),
   ];
 }

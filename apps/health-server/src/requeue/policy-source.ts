@@ -1,34 +1,27 @@
 import type { RequeuePolicy } from "@ringrift/protocol/internal";
+import type { AlertRules } from "@ringrift/rules/internal";
 import type { SchedulerReader } from "@ringrift/scheduler/internal";
-import type { RecoveryParts } from "../recovery/server-recovery.ts";
 
 const checkSeconds = { granted: 600, denied: 20, warned: 60 } as const;
 export const noSlurm = "This server has no access to Slurm.";
 
-type PolicyParts = Pick<RecoveryParts, "rules" | "context" | "schedulers">;
-
-export function findSlurm({ schedulers }: Pick<PolicyParts, "schedulers">): SchedulerReader | undefined {
-  return schedulers.inventory.schedulers.find(({ jobControl }) => jobControl);
-}
-
 /** Combines this server's restart settings with what Slurm and the other servers allow. */
 export class PolicySource {
-  readonly #parts: PolicyParts;
+  readonly #rules: () => AlertRules;
   #problem: string | undefined;
   #warnings: readonly string[] = [];
   #checkAt = Number.NEGATIVE_INFINITY;
 
-  constructor(parts: PolicyParts) {
-    this.#parts = parts;
+  constructor(rules: () => AlertRules) {
+    this.#rules = rules;
   }
 
   mode(): RequeuePolicy["mode"] {
-    return this.#parts.rules().requeue ?? "off";
+    return this.#rules().requeue ?? "off";
   }
 
   current(): RequeuePolicy {
-    const { rules } = this.#parts;
-    const { requeue: mode = "off", requeueLimit: limit, requeueReservations = false } = rules();
+    const { requeue: mode = "off", requeueLimit: limit, requeueReservations = false } = this.#rules();
     if (mode === "off") return { mode };
     const problem = this.#problem;
     return {
@@ -41,10 +34,8 @@ export class PolicySource {
   }
 
   /** Reads the server's permissions and Slurm's settings, if that is due. */
-  async check(): Promise<void> {
-    const now = this.#parts.context.clock.nowSeconds();
+  async check(slurm: SchedulerReader | undefined, now: number): Promise<void> {
     if (now < this.#checkAt) return;
-    const slurm = findSlurm(this.#parts);
     const access = await slurm?.access();
     this.#problem = access == null ? noSlurm : (access.problem ?? undefined);
     const found = this.#problem === undefined ? await slurm?.restartWarnings?.().catch(() => null) : null;

@@ -1,8 +1,7 @@
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { currentDecisions } from "@ringrift/job-tracker/internal";
 import type { RunningJob } from "@ringrift/jobs";
-import type { Overview } from "@ringrift/overview";
 import {
   errorText,
   type JobRequeueAnswer,
@@ -26,14 +25,14 @@ function unknown(why: string): RequeueCoverage {
 
 export function addRequeueRoute(
   app: EndpointsApp,
-  overview: ClusterReader & Pick<Overview, "jobTracker">,
+  cluster: Pick<ClusterState, "jobTracker" | "recovery" | "operatorDecisions">,
   links: Pick<RequeueLinks, "readJob" | "nowSeconds" | "wallSeconds">,
 ): void {
-  const { requeues: records } = overview.jobTracker;
+  const { requeues: records } = cluster.jobTracker;
   const reads = new Map<string, { readonly at: number; readonly facts: Promise<RequeueFacts | null> }>();
 
   async function coverageOf(job: RunningJob): Promise<RequeueCoverage> {
-    const policy = overview.recovery().requeue;
+    const policy = cluster.recovery().requeue;
     if (policy === undefined) return unknown("The leader has not reported its policy.");
     if (policy.mode === "off") return { state: "off", text: "Not enabled on this cluster.", advice: [] };
     const now = links.nowSeconds();
@@ -47,7 +46,7 @@ export function addRequeueRoute(
     const facts = await reads.get(id)?.facts;
     if (facts?.queued.state !== "running") return unknown("Slurm does not list the job as running.");
     const isInstrumented = job.run.ranks.some(({ progress, isStarting }) => progress !== null || isStarting);
-    const obstacle = clusterObstacle(policy, overview.operatorDecisions().pause !== undefined, [], 0);
+    const obstacle = clusterObstacle(policy, cluster.operatorDecisions().pause !== undefined, [], 0);
     return describeCoverage({ ...attempt, isInstrumented }, facts, { ...policy, obstacle });
   }
 
@@ -58,7 +57,7 @@ export function addRequeueRoute(
     answers: { 200: jobRequeueAnswerSchema },
     handle: async ({ id }): Promise<JobRequeueAnswer> => {
       const incomplete = await records.update().then(() => records.incomplete(), errorText);
-      const facts = overview.jobTracker.snapshot().factsOf({ kind: "slurm", id, name: "", user: null }, []);
+      const facts = cluster.jobTracker.snapshot().factsOf({ kind: "slurm", id, name: "", user: null }, []);
       const job = facts.running;
       return {
         schema: "ringrift.job-requeue/1",

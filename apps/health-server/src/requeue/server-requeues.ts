@@ -1,7 +1,9 @@
+import type { ClusterReader, ClusterState } from "@ringrift/cluster-state/internal";
 import type { EndpointsApp } from "@ringrift/endpoints";
 import { hangEvents, isObservedHang, readHang } from "@ringrift/jobs/internal";
-import type { Overview } from "@ringrift/overview";
+import type { Mesh } from "@ringrift/mesh";
 import { isRequeued, restartOf } from "@ringrift/presentation/internal";
+import type { ProgramContext } from "@ringrift/program";
 import type { Alert } from "@ringrift/protocol";
 import {
   type AuditRecord,
@@ -25,14 +27,14 @@ import {
   type RequeueLinks,
   ReservationCleanup,
 } from "@ringrift/recovery/internal";
-import type { JobControl, SchedulerReader } from "@ringrift/scheduler/internal";
+import type { AlertRules } from "@ringrift/rules/internal";
+import type { JobControl, SchedulerInventory, SchedulerReader } from "@ringrift/scheduler/internal";
 import { propose } from "../decisions/proposals.ts";
-import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
-import type { RecoveryParts } from "../recovery/server-recovery.ts";
+import type { Leadership, LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import type { Task } from "../tasks/task-runner.ts";
 import { isFitForJobs } from "./candidates.ts";
 import { findFailures, findInterruptions, findStarts } from "./find-candidates.ts";
-import { findSlurm, noSlurm, PolicySource } from "./policy-source.ts";
+import { noSlurm, PolicySource } from "./policy-source.ts";
 import { addRequeueRoute } from "./requeue-route.ts";
 
 const startScanSeconds = 30;
@@ -40,9 +42,15 @@ const graceSeconds = 300;
 const maxHangEvents = 20_000;
 const maxConsented = 50_000;
 
-interface RequeueParts
-  extends Pick<RecoveryParts, "mesh" | "leader" | "rules" | "context" | "schedulers" | "limits"> {
-  readonly overview: RecoveryParts["overview"] & Pick<Overview, "jobTracker" | "hungJobs" | "recordEvent">;
+interface RequeueParts {
+  readonly mesh: Pick<Mesh, "propose">;
+  readonly cluster: ClusterReader &
+    Pick<ClusterState, "jobTracker" | "hungJobs" | "recordEvent" | "onMeshEvent" | "setRecovery">;
+  readonly leader: Pick<Leadership, "term">;
+  readonly rules: () => AlertRules;
+  readonly context: Pick<ProgramContext, "log" | "clock">;
+  readonly inventory: SchedulerInventory;
+  readonly graceSeconds: number | undefined;
   readonly audit: (record: AuditRecord) => void;
   readonly canSaveHistory: () => boolean;
 }
@@ -50,7 +58,7 @@ interface RequeueParts
 /** Connects the automatic restart of Slurm jobs to a server. */
 export class ServerRequeues {
   readonly #parts: RequeueParts;
-  readonly #records: Overview["jobTracker"]["requeues"];
+  readonly #records: ClusterState["jobTracker"]["requeues"];
   readonly #links: Omit<RequeueLinks, "automation" | "assertLeader" | "candidates" | "onError">;
   readonly #policy: PolicySource;
   /** The restart count of the consenting jobs that this server has read, least recent first. */
@@ -60,31 +68,32 @@ export class ServerRequeues {
   #decisions: LeaderRequeues | undefined;
 
   constructor(parts: RequeueParts) {
-    const { overview, context } = parts;
+    const { cluster, inventory, context } = parts;
     this.#parts = parts;
-    this.#policy = new PolicySource(parts);
-    this.#records = overview.jobTracker.requeues;
+    this.#policy = new PolicySource(parts.rules);
+    this.#records = cluster.jobTracker.requeues;
     this.#links = {
-      ...context.clock,
-      graceSeconds: parts.limits?.hangGraceSeconds ?? graceSeconds,
+      nowSeconds: context.clock.nowSeconds,
+      wallSeconds: context.clock.wallSeconds,
+      graceSeconds: parts.graceSeconds ?? graceSeconds,
       slurm: () => this.#slurm().jobControl,
       policy: () => this.#policy.current(),
       readJob: (attempt) => this.#readJob(attempt),
       consentedAttempt: (job) => this.#consented.get(job),
       isDrained: (node) =>
-        parts.schedulers.inventory.read(node, [this.#slurm().scheduler]).then(
+        inventory.read(node, [this.#slurm().scheduler]).then(
           (found) => Boolean(found?.drain),
           () => false,
         ),
       hasRecovered: async (name) => {
-        const id = await parts.schedulers.inventory.idOf(this.#slurm().scheduler, name);
-        return overview.orchestrator.getNodes().some((node) => node.id === id && isFitForJobs(node));
+        const id = await inventory.idOf(this.#slurm().scheduler, name);
+        return cluster.orchestrator.getNodes().some((node) => node.id === id && isFitForJobs(node));
       },
       isDiagnosisSaved: (candidate) => this.#isDiagnosisSaved(candidate),
-      intents: () => overview.operatorDecisions().requeues ?? [],
+      intents: () => cluster.operatorDecisions().requeues ?? [],
       propose: (type, intent) => propose(parts, { type, intent }),
       records: (job) => this.#records.of(job),
-      record: (record) => overview.recordEvent({ name: "JOB_REQUEUE", data: this.#records.add(record) }),
+      record: (record) => cluster.recordEvent({ name: "JOB_REQUEUE", data: this.#records.add(record) }),
       audit: (summary, outcome) =>
         parts.audit({
           category: "change",
@@ -98,14 +107,14 @@ export class ServerRequeues {
   }
 
   addRoutes(app: EndpointsApp): void {
-    addRequeueRoute(app, this.#parts.overview, this.#links);
+    addRequeueRoute(app, this.#parts.cluster, this.#links);
   }
 
   /** Stores what the automatic restart does about each job's alert. */
   publishRestarts(): void {
-    const { overview } = this.#parts;
-    if (!overview.isSettled()) return;
-    const open = overview
+    const { cluster } = this.#parts;
+    if (!cluster.isSettled()) return;
+    const open = cluster
       .leaderView()
       ?.alerts.filter(({ node, state }) => node === null && state !== "resolved");
     const entries = (open ?? []).flatMap((alert) => {
@@ -116,22 +125,22 @@ export class ServerRequeues {
         : [[alert.id, { ...automation, text: clip(automation.text, 1000) }] as const];
     });
     const restarts = Object.fromEntries(entries);
-    if (JSON.stringify(restarts) !== JSON.stringify(overview.recovery().restarts))
-      overview.setRecovery({ ...overview.recovery(), restarts }, []);
+    if (JSON.stringify(restarts) !== JSON.stringify(cluster.recovery().restarts))
+      cluster.setRecovery({ ...cluster.recovery(), restarts }, []);
   }
 
   #automationOf(alert: Alert): AutomationVerdict {
-    const { overview, leader } = this.#parts;
+    const { cluster, leader } = this.#parts;
     const job = jobOfSubject(alert.subject);
     if (job?.kind !== "slurm" || (alert.kind !== "job_stuck" && alert.kind !== "job_may_be_stuck"))
       return undefined;
-    const hung = overview.jobTracker.hung.find(({ owner }) => owner.kind === job.kind && owner.id === job.id);
+    const hung = cluster.jobTracker.hung.find(({ owner }) => owner.kind === job.kind && owner.id === job.id);
     const watched = this.#decisions?.watchedJob(job.id);
     const isObserved = alert.kind === "job_stuck" && (hung === undefined || isObservedHang(hung));
     const isConfirmed = isObserved || watched?.candidate.fatal !== undefined;
     return jobAutomation(alert, {
       mode: this.#policy.mode(),
-      isPaused: overview.operatorDecisions().pause !== undefined,
+      isPaused: cluster.operatorDecisions().pause !== undefined,
       intent: restartOf(alert, this.#links.intents()),
       hang: !isConfirmed ? "suspected" : hung === undefined ? "over" : "confirmed",
       watched,
@@ -143,14 +152,14 @@ export class ServerRequeues {
   }
 
   start({ automation, assertMayAct, onEnd }: LeaderTerm, task: Task): LeaderWork {
-    const { overview, context } = this.#parts;
-    const { jobTracker } = overview;
-    const isActive = (): boolean => this.#policy.mode() !== "off" && overview.isSettled();
+    const { cluster, context } = this.#parts;
+    const { jobTracker } = cluster;
+    const isActive = (): boolean => this.#policy.mode() !== "off" && cluster.isSettled();
     let starts = { found: [] as readonly Candidate[], at: Number.NEGATIVE_INFINITY };
     const candidates = (): readonly Candidate[] => {
       const [jobs, at] = [jobTracker.snapshot(), context.clock.nowSeconds()];
       if (at - starts.at >= startScanSeconds) starts = { found: findStarts(jobs), at };
-      const all = [...starts.found, ...findInterruptions(jobs, overview)];
+      const all = [...starts.found, ...findInterruptions(jobs, cluster)];
       return [...new Map(all.map((candidate) => [candidate.job.id, candidate])).values()];
     };
     const links: RequeueLinks = {
@@ -167,8 +176,8 @@ export class ServerRequeues {
     const tick = async (): Promise<void> => {
       const requeue = await this.#publishPolicy();
       // First, so that an unreadable history leaves no job waiting.
-      if (overview.areDecisionsCurrent()) await open.advance();
-      if (overview.areDecisionsCurrent()) await reservations.tick();
+      if (cluster.areDecisionsCurrent()) await open.advance();
+      if (cluster.areDecisionsCurrent()) await reservations.tick();
       if (requeue.mode !== "off" || links.intents().length > 0) await this.#records.update();
       if (requeue.mode !== "off") await jobTracker.update();
       const failures = isActive() ? findFailures(jobTracker.snapshot()) : [];
@@ -176,29 +185,33 @@ export class ServerRequeues {
       for (const attempt of failures)
         if (attempt.record.interruption && decisions.hasDeclined(attempt.record.job.id))
           jobTracker.decline(attempt);
-      if (overview.areDecisionsCurrent()) await open.report();
+      if (cluster.areDecisionsCurrent()) await open.report();
     };
     return { tick: () => tick().catch((error) => this.#onError(task, "Automatic job restarts", error)) };
   }
 
   async #publishPolicy(): Promise<RequeuePolicy> {
-    const { overview } = this.#parts;
-    if (this.#policy.mode() !== "off") await this.#policy.check();
+    const { cluster } = this.#parts;
+    if (this.#policy.mode() !== "off") await this.#policy.check(this.#findSlurm(), this.#links.nowSeconds());
     const requeue = this.#policy.current();
-    if (JSON.stringify(requeue) !== JSON.stringify(overview.recovery().requeue))
-      overview.setRecovery({ ...overview.recovery(), requeue }, []);
+    if (JSON.stringify(requeue) !== JSON.stringify(cluster.recovery().requeue))
+      cluster.setRecovery({ ...cluster.recovery(), requeue }, []);
     return requeue;
   }
 
+  #findSlurm(): SchedulerReader | undefined {
+    return this.#parts.inventory.schedulers.find(({ jobControl }) => jobControl);
+  }
+
   #slurm(): { readonly scheduler: SchedulerReader; readonly jobControl: JobControl } {
-    const scheduler = findSlurm(this.#parts);
+    const scheduler = this.#findSlurm();
     if (scheduler?.jobControl === undefined) throw new SchedulerError(noSlurm, { code: "SCHEDULER_FAILED" });
     return { scheduler, jobControl: scheduler.jobControl };
   }
 
   async #readJob({ job, nodes }: ObservedAttempt): Promise<RequeueFacts | null> {
     const { scheduler, jobControl } = this.#slurm();
-    const { inventory } = this.#parts.schedulers;
+    const { inventory } = this.#parts;
     const queued = await jobControl.read(job.id);
     if (queued === null) {
       // The site may have lowered MinJobAge.
@@ -226,14 +239,14 @@ export class ServerRequeues {
         (a, b) => a.attempt - b.attempt,
       ),
       isHistoryComplete: this.#records.incomplete() === undefined,
-      limit: this.#parts.overview.recovery().requeue?.limit ?? defaultRestartLimit,
+      limit: this.#parts.cluster.recovery().requeue?.limit ?? defaultRestartLimit,
     };
   }
 
   async #isDiagnosisSaved({ kind, fatal, job, startedAt }: Candidate): Promise<boolean> {
     if (!this.#parts.canSaveHistory()) return false;
     if (kind !== "hang" || fatal !== undefined) return true;
-    const events = await this.#parts.overview.events.query({
+    const events = await this.#parts.cluster.events.query({
       names: hangEvents,
       since: startedAt,
       limit: maxHangEvents,

@@ -1,13 +1,13 @@
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import type { Credentials } from "@ringrift/mesh";
 import { caFingerprints, fingerprint, keyType, type ServerMesh } from "@ringrift/mesh/internal";
-import type { Overview } from "@ringrift/overview";
 import { RingRiftError } from "@ringrift/protocol";
 import type { Revocation, Revocations } from "@ringrift/protocol/internal";
 import { propose } from "../decisions/proposals.ts";
 
 export interface RevocationParts {
   readonly mesh: Pick<ServerMesh, "propose" | "status">;
-  readonly overview: Pick<Overview, "orchestrator" | "onMeshEvent" | "operatorDecisions">;
+  readonly cluster: Pick<ClusterState, "orchestrator" | "onMeshEvent" | "operatorDecisions">;
   readonly credentials: () => Credentials;
   readonly wallSeconds: () => number;
 }
@@ -21,17 +21,17 @@ export class NodeRevocations {
   }
 
   all(): Revocations {
-    return this.#parts.overview.operatorDecisions().revocations ?? new Map();
+    return this.#parts.cluster.operatorDecisions().revocations ?? new Map();
   }
 
   /** @param force Accept a name that is not in the node list. */
   async revoke(node: string, force: boolean): Promise<void> {
-    const { mesh, overview, wallSeconds } = this.#parts;
+    const { mesh, cluster, wallSeconds } = this.#parts;
     if (!/^[\w.:@[\]-]{1,128}$/.test(node))
       throw new RingRiftError("Invalid node ID: expected 1 to 128 letters, digits or . : @ [ ] _ -", {
         code: "PROPOSAL_INVALID",
       });
-    const role = overview.orchestrator.getNodeHealth(node)?.role;
+    const role = cluster.orchestrator.getNodeHealth(node)?.role;
     if (
       role === "server" ||
       mesh.status().servers?.some(({ name, voter }) => name === node || voter === node)

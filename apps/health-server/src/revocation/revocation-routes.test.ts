@@ -27,7 +27,7 @@ function setUp(kid?: string, credentials: object = {}) {
       ],
     }),
   };
-  const overview = {
+  const cluster = {
     onMeshEvent: vi.fn(),
     operatorDecisions: () => readDecisions(value),
     orchestrator: {
@@ -36,7 +36,7 @@ function setUp(kid?: string, credentials: object = {}) {
   };
   const parts = {
     mesh,
-    overview,
+    cluster,
     credentials: () => ({ keyring, tls: null, ...credentials }),
     wallSeconds: () => 1000,
   } as never;

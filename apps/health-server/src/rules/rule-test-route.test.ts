@@ -21,19 +21,22 @@ async function createServer(runs: readonly MinuteRun[] = []) {
   if ("mistake" in condition) throw new Error(condition.mistake);
   const hot = { name: "hot_gpu", condition, severity: "critical", summary: null, action: "" } as const;
   const app = createApp();
-  addRuleTest(app, {
-    store: {
-      runs: async (query) => {
-        asked.push(query);
-        return { from: query.from, runs };
+  addRuleTest(
+    app,
+    {
+      store: {
+        runs: async (query) => {
+          asked.push(query);
+          return { from: query.from, runs };
+        },
       },
+      events,
+      alerts: () => [],
+      nodes: () => [{ id: "gpu-1", labels: { rack: "r12" }, provider: null, version: "1" }],
     },
-    events,
-    alerts: () => [],
-    nodes: () => [{ id: "gpu-1", labels: { rack: "r12" }, provider: null, version: "1" }],
-    rules: () => ({ ...noRules, rules: [{ ...hot, nodes: null, label: "rack=r12" }] }),
-    wallSeconds: () => now,
-  });
+    () => ({ ...noRules, rules: [{ ...hot, nodes: null, label: "rack=r12" }] }),
+    () => now,
+  );
   const ask = async (rule: string, more = "") => {
     const answer = await app.request(
       `http://127.0.0.1/v1/alerts/test?rule=${encodeURIComponent(rule)}${more}`,

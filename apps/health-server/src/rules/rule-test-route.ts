@@ -6,15 +6,15 @@ import type { AlertRules } from "@ringrift/rules/internal";
 import { type ReplayParts, replayRule } from "./rule-replay.ts";
 import { findRule } from "./tested-rule.ts";
 
-export interface RuleTestParts extends ReplayParts {
-  readonly rules: () => AlertRules;
-  readonly wallSeconds: () => number;
-}
-
 const weekLong = 7 * 86_400;
 
 /** Adds the route that says how often a rule would have raised an alert. */
-export function addRuleTest(app: EndpointsApp, parts: RuleTestParts): void {
+export function addRuleTest(
+  app: EndpointsApp,
+  parts: ReplayParts,
+  rules: () => AlertRules,
+  wallSeconds: () => number,
+): void {
   // The thread that reads the past also writes what happens now.
   let isBusy = false;
   const refusals = {
@@ -38,11 +38,11 @@ export function addRuleTest(app: EndpointsApp, parts: RuleTestParts): void {
       503: "Another rule test is in progress, or the history is unavailable.",
     },
     handle: async ({ rule = "", since }) => {
-      const to = parts.wallSeconds();
+      const to = wallSeconds();
       const from = since ?? to - weekLong;
       if (from >= to)
         throw new QueryError("since", "Invalid parameter since: expected a past time in Unix seconds.");
-      const tested = findRule(rule.trim(), parts.rules());
+      const tested = findRule(rule.trim(), rules());
       if (typeof tested === "string") throw new QueryError("rule", tested);
       if (isBusy)
         throw new RingRiftError("Another rule test is in progress.", {

@@ -5,7 +5,7 @@ import { type HostProblems, ServerReport } from "./server-report.ts";
 
 const start = 1_800_000_000;
 const daySeconds = 86_400;
-const noProblem: HostProblems = { address: null, files: null, history: null, damaged: [] };
+const noProblem: HostProblems = { files: null, history: null, damaged: [] };
 const noKey = { kid: null, keyExpiresAt: null, keyringExpiresAt: null, certificateExpiresAt: null };
 type Vote = NonNullable<MeshStatus["elector"]>;
 
@@ -32,9 +32,14 @@ it.each([
   [{ history: "full" }, {}, ["The server cannot save its history"]],
   [{ files: "full", history: "full" }, {}, ["The server cannot save its data"]],
   [{ files: "full" }, { cannotSave: true }, ["The server cannot save its election state and is not voting"]],
-  [{ address: "gone" }, { cannotSave: false }, ["The server cannot listen on its address"]],
 ])("a server with the problems %j and the vote %j reports %j", (problems, vote, faults) => {
   expect(server().update(0, problems, vote)).toEqual(faults);
+});
+
+it("reports an address that it cannot listen on", () => {
+  const { report, update } = server();
+  report.addressProblem = "gone";
+  expect(update(0, {}, { cannotSave: false })).toEqual(["The server cannot listen on its address"]);
 });
 
 it.each([

@@ -20,8 +20,6 @@ const damageShownSeconds = 86_400;
 
 /** Problems with the server's host. Null means no problem. */
 export interface HostProblems {
-  /** Why it cannot listen on its address. */
-  readonly address: string | null;
   /** Why files cannot be saved. */
   readonly files: string | null;
   /** Why events cannot be stored. */
@@ -51,6 +49,8 @@ export class ServerReport {
   /** Whether a job has recently polled this server's training gate. */
   gateAsked = false;
   diskBudget: CheckReport | null = null;
+  /** Why the server cannot listen on its address. */
+  addressProblem: string | null = null;
 
   constructor(options: ServerReportOptions) {
     this.#options = options;
@@ -100,7 +100,7 @@ export class ServerReport {
 
   #hostFaults(
     vote: MeshStatus["elector"],
-    { address, files, history, lostHistory, damaged }: HostProblems,
+    { files, history, lostHistory, damaged }: HostProblems,
   ): readonly Fault[] {
     const { clock } = this.#options;
     const faults: Fault[] = [];
@@ -116,6 +116,7 @@ export class ServerReport {
       );
     else if (files !== null) add("server_cannot_save", "The server cannot save its data", files);
     else if (history !== null) add("server_cannot_save", "The server cannot save its history", history);
+    const address = this.addressProblem;
     if (address !== null) add("address_missing", "The server cannot listen on its address", address);
     const lost = [...(vote?.damagedFiles ?? []), ...damaged];
     if (lost.length > this.#damage.count) this.#damage = { count: lost.length, foundAt: clock.nowSeconds() };

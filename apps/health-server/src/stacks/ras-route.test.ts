@@ -34,8 +34,8 @@ async function post(jobs: ReturnType<typeof jobsOf>, responses: (RasFinding | Er
     if (ras instanceof Error) throw ras;
     return { ras };
   };
-  const overview = { job: () => ({ job: owner }), jobTracker: { snapshot: () => ({ running: () => jobs }) } };
-  addRasRoute(app, { mesh: { ask }, overview: overview as never });
+  const cluster = { jobTracker: { snapshot: () => ({ running: () => jobs }) } };
+  addRasRoute(app, { ask }, cluster as never, () => ({ job: owner }) as never);
   const headers = { host: "127.0.0.1", authorization: `Bearer ${token}` };
   const response = await app.request("http://127.0.0.1/v1/jobs/7/nccl-ras", { method: "POST", headers });
   return { status: response.status, text: await response.text(), asked: asked.length };

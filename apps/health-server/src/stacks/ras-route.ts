@@ -1,14 +1,17 @@
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { describeRas, hasStartedTraining, isHung, isRasFailure, rasNodes } from "@ringrift/jobs/internal";
-import type { Overview } from "@ringrift/overview";
-import { RingRiftError } from "@ringrift/protocol";
+import type { Mesh } from "@ringrift/mesh";
+import { type JobDetail, RingRiftError } from "@ringrift/protocol";
 import { errorText, jobRasSchema } from "@ringrift/protocol/internal";
-import type { StacksRouteParts } from "./stacks-route.ts";
-
-type Parts = StacksRouteParts & { readonly overview: Pick<Overview, "jobTracker"> };
 
 /** Adds an operator's explicit query, which replaces only the consent of the job's owner. */
-export function addRasRoute(app: EndpointsApp, { mesh, overview }: Parts): void {
+export function addRasRoute(
+  app: EndpointsApp,
+  mesh: Pick<Mesh, "ask">,
+  { jobTracker }: Pick<ClusterState, "jobTracker">,
+  findJob: (name: string) => JobDetail | null,
+): void {
   const addRoute = routeAdder(app, "cluster", { RAS_REFUSED: { status: 409, title: "No NCCL RAS report" } });
   addRoute("POST /v1/jobs/:id/nccl-ras", {
     does: "Queries NCCL's RAS service in a job that may be stuck, even without its owner's consent.",
@@ -17,8 +20,8 @@ export function addRasRoute(app: EndpointsApp, { mesh, overview }: Parts): void 
     parameters: { id: "Job ID or name." },
     answers: { 200: jobRasSchema, 409: "The query was refused, or failed." },
     handle: async ({ id: name }) => {
-      const { kind, id } = overview.job(name)?.job ?? {};
-      const snapshot = overview.jobTracker.snapshot();
+      const { kind, id } = findJob(name)?.job ?? {};
+      const snapshot = jobTracker.snapshot();
       const [job] = snapshot.running((run) => run.kind === kind && run.id === id).values();
       if (job === undefined || !isHung(job.judged)) throw refusal("The job is not suspected of a hang.");
       if (!hasStartedTraining(job.run)) throw refusal("The job may still be starting.");

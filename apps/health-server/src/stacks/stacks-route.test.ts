@@ -16,10 +16,9 @@ function serve(count: number, respond: (node: number) => NodeStacks) {
   const nodes = Array.from({ length: count }, (_, index) => ({ node: String(index), endedAt: null }));
   const detail = { job: { kind: "slurm", id: "7", name: "", user: null, endedAt: null, nodes }, ranks: [] };
   const app = createApp({ token: "secret" });
-  addStacksRoute(app, {
-    mesh: { ask: async (node) => respond(Number(node)) },
-    overview: { job: (id) => (id === "7" ? (detail as unknown as JobDetail) : null) },
-  });
+  addStacksRoute(app, { ask: async (node) => respond(Number(node)) }, (id) =>
+    id === "7" ? (detail as unknown as JobDetail) : null,
+  );
   return async (id: string, token: string | null = "secret"): Promise<Response> =>
     await app.request(`http://127.0.0.1/v1/jobs/${id}/stacks`, {
       method: "POST",

@@ -1,15 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
-import type { Overview } from "@ringrift/overview";
-import { type JobOwner, RingRiftError } from "@ringrift/protocol";
+import { type JobDetail, type JobOwner, RingRiftError } from "@ringrift/protocol";
 import { errorText, jobStacksSchema } from "@ringrift/protocol/internal";
 import { mergeStacks, type NodeResult } from "./merge-stacks.ts";
-
-export interface StacksRouteParts {
-  readonly mesh: Pick<Mesh, "ask">;
-  readonly overview: Pick<Overview, "job">;
-}
 
 /** No further node is asked after this time. */
 const deadlineMs = 20_000;
@@ -17,7 +11,11 @@ const concurrentNodes = 128;
 const retryMs = 500;
 
 /** Adds the only route through which frames leave a node. They are returned to the caller and never stored. */
-export function addStacksRoute(app: EndpointsApp, { mesh, overview }: StacksRouteParts): void {
+export function addStacksRoute(
+  app: EndpointsApp,
+  mesh: Pick<Mesh, "ask">,
+  findJob: (name: string) => JobDetail | null,
+): void {
   const addRoute = routeAdder(app, "cluster", { JOB_UNKNOWN: { status: 404, title: "Job not found" } });
   addRoute("POST /v1/jobs/:id/stacks", {
     does: "Captures the Python stacks of a job's ranks and their workers with py-spy, and groups equal stacks.",
@@ -26,7 +24,7 @@ export function addStacksRoute(app: EndpointsApp, { mesh, overview }: StacksRout
     parameters: { id: "Job ID or name." },
     answers: { 200: jobStacksSchema, 404: "No such job is running." },
     handle: async ({ id: name }, context) => {
-      const detail = overview.job(name);
+      const detail = findJob(name);
       if (detail === null || detail.job.endedAt !== null)
         throw new RingRiftError(`Job ${name} was not found among the running jobs.`, {
           code: "JOB_UNKNOWN",

@@ -1,13 +1,12 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { SavedOverview } from "@ringrift/cluster-state/internal";
+import type { ClusterState, SavedOverview } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import { createSqliteStore, EventLog, type SqliteStore } from "@ringrift/history";
 import type { HistorySpace, JobIndex } from "@ringrift/history/internal";
 import { jobProjection, type StoredJob } from "@ringrift/job-tracker/internal";
 import type { SavedOutage } from "@ringrift/notify";
 import { savedOutageSchema } from "@ringrift/notify/internal";
-import type { Overview } from "@ringrift/overview";
 import { type Clock, createStateFile, type ProgramContext, type StateFile } from "@ringrift/program";
 import { type SavedScheduledNodes, savedScheduledNodesSchema } from "@ringrift/recovery/internal";
 import { type UsageSpace, UsageStore, usageSpace } from "@ringrift/usage/internal";
@@ -113,16 +112,16 @@ export function openServerStorage(
 /** Returns a function that saves the cluster state: immediately after an urgent change, and otherwise every 10 s. */
 export function createClusterSaver(
   file: StateFile<SavedOverview>,
-  overview: Pick<Overview, "urgentPart" | "toSave">,
+  cluster: Pick<ClusterState, "urgentPart" | "toSave">,
   { nowSeconds }: Pick<Clock, "nowSeconds">,
 ): () => void {
   let savedPart = "";
   let savedAt = Number.NEGATIVE_INFINITY;
   return () => {
-    const urgent = overview.urgentPart();
+    const urgent = cluster.urgentPart();
     if (urgent === savedPart && nowSeconds() - savedAt < saveIntervalSeconds) return;
     savedPart = urgent;
     savedAt = nowSeconds();
-    file.save(overview.toSave());
+    file.save(cluster.toSave());
   };
 }

@@ -1,6 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { send } from "@ringrift/endpoints/test-kit";
 import * as history from "@ringrift/history/internal";
+import * as jobTracker from "@ringrift/job-tracker/internal";
 import { type ClusterAllocations, type UsageMessage, usageSchema } from "@ringrift/protocol/internal";
 import { UsageRecorder, UsageReplication, UsageStore } from "@ringrift/usage/internal";
 import { createMemoryFile, reportedNode } from "@ringrift/usage/test-kit";
@@ -30,6 +31,11 @@ function startCluster() {
   };
   const readAllocations = vi.fn(async (_: readonly string[]) => noAllocations);
   vi.spyOn(history, "createHistoryFile").mockImplementation(createMemoryFile);
+  vi.spyOn(jobTracker, "scanPastJobs").mockImplementation(async (_sources, { since }, _isOpen, visit) => {
+    if (since !== start) return true;
+    state.jobsRead += (state.pastJobs.jobs as never[]).map(visit).length;
+    return !state.pastJobs.truncated;
+  });
   const receive = vi.spyOn(UsageReplication.prototype, "receive");
   const addSample = vi.spyOn(UsageRecorder.prototype, "addSample");
   const listeners = new Map<string, (event: object) => void>();
@@ -43,8 +49,7 @@ function startCluster() {
       sendUsage: (message: UsageMessage) =>
         state.lost.includes(message.kind) || listeners.get(peer)?.({ type: "usage", nodeId: id, message }),
     };
-    const overview = {
-      ...clock,
+    const cluster = {
       orchestrator: { getNodes: () => state.nodes, getNodeHealth: () => null },
       recovery: () => ({ drains: state.drains }),
       alerts: () => [],
@@ -52,11 +57,7 @@ function startCluster() {
         query: async ({ names }: { readonly names?: unknown }) => (names ? [] : state.events),
         coverage: { incomplete: () => undefined },
       },
-      scanPastJobs: async ({ since }: { readonly since: number }, visit: (job: object) => void) => {
-        if (since !== start) return true;
-        state.jobsRead += state.pastJobs.jobs.map(visit).length;
-        return !state.pastJobs.truncated;
-      },
+      jobTracker: { snapshot: () => ({}) },
     };
     const store = new UsageStore({ path: "", onReplaced: () => {} });
     stores.push(store);
@@ -64,10 +65,9 @@ function startCluster() {
     const usage = new ServerUsage({
       store,
       mesh,
-      overview,
+      cluster,
       context,
       schedulers: { allocations: (ids: readonly string[]) => readAllocations(ids) },
-      config: { gpuHourPrice: null },
     } as never);
     onTestFinished(() => usage.stop());
     return usage;
@@ -122,12 +122,12 @@ function startCluster() {
       }),
     async exportHeadersOfB() {
       const app = createApp();
-      servers[1].addRoutes(app);
+      servers[1].addRoutes(app, null, async () => undefined);
       return Object.fromEntries((await send(app, "GET /v1/usage.csv")).headers);
     },
     async reportOfB() {
       const app = createApp();
-      servers[1].addRoutes(app);
+      servers[1].addRoutes(app, null, async () => undefined);
       return usageSchema.parse(await (await send(app, "GET /v1/usage")).json());
     },
   };

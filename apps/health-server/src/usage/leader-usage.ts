@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
-import type { Overview } from "@ringrift/overview";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import type { Clock } from "@ringrift/program";
 import type { ClusterAllocations } from "@ringrift/protocol/internal";
 import { type BlockStore, sampleNodes, UsageRecorder } from "@ringrift/usage/internal";
@@ -16,7 +15,7 @@ const noAllocations: ClusterAllocations = { nodes: new Map(), problem: null };
 
 interface LeaderUsageParts {
   readonly store: BlockStore;
-  readonly overview: ClusterReader & Pick<Overview, "scanPastJobs">;
+  readonly cluster: Pick<ClusterState, "orchestrator" | "recovery" | "events" | "alerts" | "jobTracker">;
   readonly clock: Clock;
   readonly readAllocations: (nodeIds: readonly string[]) => Promise<ClusterAllocations>;
   readonly mayRecord: () => boolean;
@@ -34,7 +33,7 @@ export class LeaderUsage {
   constructor(parts: LeaderUsageParts) {
     this.#parts = parts;
     this.#recorder = new UsageRecorder(parts.store);
-    this.#outcomes = new OutcomeCounter(parts.overview, parts.clock);
+    this.#outcomes = new OutcomeCounter(parts.cluster, parts.clock);
   }
 
   isDue(): boolean {
@@ -43,9 +42,9 @@ export class LeaderUsage {
 
   /** @throws HistoryError */
   async record(): Promise<void> {
-    const { overview, clock, readAllocations, mayRecord } = this.#parts;
+    const { cluster, clock, readAllocations, mayRecord } = this.#parts;
     const startedAt = clock.nowSeconds();
-    const ids = overview.orchestrator
+    const ids = cluster.orchestrator
       .getNodes()
       .filter(
         ({ role, gpus, expectedGpus }) => role === "agent" && (gpus?.length !== 0 || Boolean(expectedGpus)),
@@ -61,10 +60,10 @@ export class LeaderUsage {
     this.#dueAt = startedAt + this.#interval;
     if (!mayRecord()) return;
     const wall = clock.wallSeconds();
-    const { drains, repairs } = overview.recovery();
+    const { drains, repairs } = cluster.recovery();
     // Nothing is known about the allocations of a node that joined during the query.
     const queried = new Set(ids);
-    const nodes = overview.orchestrator.getNodes().filter(({ id }) => queried.has(id));
+    const nodes = cluster.orchestrator.getNodes().filter(({ id }) => queried.has(id));
     await this.#recorder.addSample({
       at: Math.floor(wall),
       maxGapSeconds: Math.max(previousInterval, this.#interval) + delaySeconds,

@@ -1,4 +1,5 @@
-import type { Overview } from "@ringrift/overview";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
+import { scanPastJobs } from "@ringrift/job-tracker/internal";
 import type { Clock } from "@ringrift/program";
 import { HourOutcomes, hourOf, hourSeconds } from "@ringrift/usage/internal";
 import { readRestartedJobs } from "./restarted-jobs.ts";
@@ -11,15 +12,15 @@ const jobsPerSecond = 100;
 
 /** Recounts the ended jobs of the current hour, the previous one, and the rest of the week in rotation. */
 export class OutcomeCounter {
-  readonly #overview: Pick<Overview, "events" | "alerts" | "scanPastJobs">;
+  readonly #cluster: Pick<ClusterState, "events" | "alerts" | "jobTracker">;
   readonly #clock: Clock;
   readonly #dueAt = [0, 0, 0];
   readonly #counted = new Map<number, HourOutcomes>();
   #running: Promise<void> | null = null;
   #rotation = 0;
 
-  constructor(overview: Pick<Overview, "events" | "alerts" | "scanPastJobs">, clock: Clock) {
-    this.#overview = overview;
+  constructor(cluster: Pick<ClusterState, "events" | "alerts" | "jobTracker">, clock: Clock) {
+    this.#cluster = cluster;
     this.#clock = clock;
   }
 
@@ -52,13 +53,15 @@ export class OutcomeCounter {
   async #count(since: number): Promise<number> {
     const until = since + hourSeconds;
     // A history that was lost or is being rebuilt must not erase what the ledger knows.
-    const [oldest] = await this.#overview.events.query({ after: 0, limit: 1 });
+    const [oldest] = await this.#cluster.events.query({ after: 0, limit: 1 });
     if (oldest === undefined || oldest.time >= until) return 0;
     const outcomes = new HourOutcomes();
-    const isShared = await readSharedFailures(this.#overview, { since, until });
-    const isRestarted = await readRestartedJobs(this.#overview.events, { since, until });
+    const isShared = await readSharedFailures(this.#cluster, { since, until });
+    const isRestarted = await readRestartedJobs(this.#cluster.events, { since, until });
     let jobs = 0;
-    outcomes.isComplete = await this.#overview.scanPastJobs({ since, until }, (job) => {
+    const { jobTracker } = this.#cluster;
+    const { isOpen } = jobTracker.snapshot();
+    outcomes.isComplete = await scanPastJobs(jobTracker.history, { since, until }, isOpen, (job) => {
       outcomes.add(job, isShared(job), isRestarted(job));
       jobs += 1;
     });

@@ -19,13 +19,13 @@ function failingLeader(error: Error) {
   const log = { error: vi.fn() };
   let now = 0;
   const clock = { nowSeconds: () => now, wallSeconds: () => 1_800_000_000 + now };
-  const overview = {
+  const cluster = {
     orchestrator: { getNodes: () => [] },
     recovery: () => ({ drains: [] }),
     events: { query: async () => [] },
   };
   const context = { clock, log, startedAtSeconds: 0 };
-  const usage = new ServerUsage({ store, mesh, overview, context, config: {} } as never);
+  const usage = new ServerUsage({ store, mesh, cluster, context } as never);
   onTestFinished(async () => {
     await usage.stop();
     rmSync(directory, { recursive: true });

@@ -1,10 +1,8 @@
-import type { ClusterReader } from "@ringrift/cluster-state/internal";
-import type { HealthServerConfig } from "@ringrift/config";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import type { EndpointsApp } from "@ringrift/endpoints";
 import { HistoryError } from "@ringrift/history/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
-import type { Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import { errorText, type UsageNote } from "@ringrift/protocol/internal";
 import type { SchedulerConnection } from "@ringrift/scheduler/internal";
@@ -21,7 +19,7 @@ import type { LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import { type Task, type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 import { LeaderUsage } from "./leader-usage.ts";
 import { usageFamilies } from "./usage-metrics.ts";
-import { addUsageRoutes } from "./usage-routes.ts";
+import { addUsageRoutes, type UsageRouteParts } from "./usage-routes.ts";
 
 const announceSeconds = 30;
 /** Agents reconnect, and the other servers list their blocks, within this time. */
@@ -31,10 +29,9 @@ type Operation = "recording" | "buffer" | "storage";
 
 interface UsageParts {
   readonly store: UsageStore;
-  readonly mesh: ServerMesh;
-  readonly overview: ClusterReader & Pick<Overview, "scanPastJobs" | "pastJobs">;
+  readonly mesh: Pick<ServerMesh, "onEvent" | "sendUsage">;
+  readonly cluster: Pick<ClusterState, "orchestrator" | "recovery" | "events" | "alerts" | "jobTracker">;
   readonly context: ProgramContext;
-  readonly config: Pick<HealthServerConfig, "gpuHourPrice">;
   readonly schedulers: Pick<SchedulerConnection, "allocations">;
   /** The disk space for restoring dropped detail. None by default. */
   readonly roomBytes?: () => number;
@@ -56,11 +53,12 @@ export class ServerUsage {
   constructor(parts: UsageParts) {
     const { mesh, roomBytes = () => 0 } = parts;
     const store = new BufferedBlocks(parts.store);
-    const { clock } = parts.context;
+    const { nowSeconds, wallSeconds } = parts.context.clock;
     this.#parts = parts;
     this.#blocks = store;
     this.#replication = new UsageReplication({
-      ...clock,
+      nowSeconds,
+      wallSeconds,
       store,
       roomBytes,
       send: (message, to) => mesh.sendUsage(message, to),
@@ -86,11 +84,11 @@ export class ServerUsage {
   }
 
   startSampling(term: LeaderTerm, task: Task): LeaderWork {
-    const { overview, schedulers, context } = this.#parts;
+    const { cluster, schedulers, context } = this.#parts;
     const { clock, startedAtSeconds } = context;
     const usage = new LeaderUsage({
       store: this.#blocks,
-      overview,
+      cluster,
       clock,
       readAllocations: (ids) => schedulers.allocations(ids, task.reportFailure),
       mayRecord: () =>
@@ -121,18 +119,22 @@ export class ServerUsage {
     return error === undefined ? null : problemText(error);
   }
 
-  addRoutes(app: EndpointsApp): void {
-    const { store, config, overview } = this.#parts;
+  addRoutes(
+    app: EndpointsApp,
+    price: UsageRouteParts["price"],
+    findArray: UsageRouteParts["findArray"],
+  ): void {
+    const { store, cluster, context } = this.#parts;
     addUsageRoutes(app, {
       store,
-      price: config.gpuHourPrice,
-      wallSeconds: overview.wallSeconds,
-      hasNode: (id) => overview.orchestrator.getNodeHealth(id)?.retired === null,
+      price,
+      wallSeconds: context.clock.wallSeconds,
+      hasNode: (id) => cluster.orchestrator.getNodeHealth(id)?.retired === null,
       currentProfile: (id) => {
-        const node = overview.orchestrator.getNodeHealth(id);
+        const node = cluster.orchestrator.getNodeHealth(id);
         return node ? profileOf(node) : null;
       },
-      findArray: async (name, signal) => (await overview.pastJobs({ name, limit: 1, signal })).array,
+      findArray,
       notes: () => this.#notes(),
     });
   }

@@ -31,11 +31,11 @@ const events = alerts.map(({ id, node, since, ...rest }) => ({
 }));
 
 it.each([true, false])("finds the jobs that failed in a shared incident (still open: %s)", async (isOpen) => {
-  const overview = {
+  const cluster = {
     alerts: () => (isOpen ? (alerts as AlertRow[]) : []),
     events: { query: async () => (isOpen ? [] : events), coverage: { incomplete: () => undefined } },
   };
-  const isShared = await readSharedFailures(overview as never, { since: 0, until: 3600 });
+  const isShared = await readSharedFailures(cluster as never, { since: 0, until: 3600 });
   const failed = (node: string, endedAt: number): boolean =>
     isShared({ endedAt, diagnosis: { node, verdict: "node" } } as PastJob);
   expect([500, 950, 1400, 2500].map((at) => failed("gpu-1", at))).toEqual([false, true, true, isOpen]);

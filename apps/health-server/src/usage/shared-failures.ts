@@ -1,4 +1,4 @@
-import type { Overview } from "@ringrift/overview";
+import type { ClusterState } from "@ringrift/cluster-state/internal";
 import type { AlertRow, PastJob } from "@ringrift/protocol";
 import { isSharedFault, memberKindOf, sharedWindowSeconds } from "@ringrift/protocol/internal";
 import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";
@@ -10,12 +10,12 @@ const timeoutSeconds = 600;
 
 /** Returns a test for the jobs of a period that failed on a node during its shared incident or group outage. */
 export async function readSharedFailures(
-  overview: Pick<Overview, "alerts" | "events">,
+  cluster: Pick<ClusterState, "alerts" | "events">,
   { since, until }: { readonly since: number; readonly until: number },
 ): Promise<(job: PastJob) => boolean> {
-  const current = overview.alerts() ?? [];
+  const current = cluster.alerts() ?? [];
   async function read(kind: string): Promise<readonly AlertRow[]> {
-    const { rows } = await readResolvedAlerts(overview.events, since - timeoutSeconds, { kind });
+    const { rows } = await readResolvedAlerts(cluster.events, since - timeoutSeconds, { kind });
     return [...current, ...rows].filter(
       (alert) => alert.kind === kind && alert.since - detectionSeconds < until,
     );

@@ -47,7 +47,7 @@ const parameters = {
 const limit = wholeNumber(1, 1000).optional().describe("Maximum number of rows. Defaults to 100.");
 type Given = { readonly [Name in keyof typeof parameters]: z.output<(typeof parameters)[Name]> };
 
-interface UsageRouteParts extends Pick<ReliabilityQuery, "price" | "hasNode" | "currentProfile"> {
+export interface UsageRouteParts extends Pick<ReliabilityQuery, "price" | "hasNode" | "currentProfile"> {
   readonly store: UsageStore;
   readonly wallSeconds: () => number;
   readonly findArray: (id: string, signal: AbortSignal) => Promise<JobArray | undefined>;
