@@ -68,6 +68,21 @@ describe("the floor plan", () => {
     ]);
   });
 
+  it("keeps the API responses out of the server's features", () => {
+    const source = 'import "@ringrift/api";\n';
+    addPackage("packages/api", "@ringrift/api", [], { "index.ts": "" });
+    addPackage("apps/health-server", "@ringrift/health-server", ["@ringrift/api"], {
+      "compose-server.ts": source,
+      "server-app.ts": source,
+      "usage/export-route.ts": source,
+      "usage/usage-routes.ts": source,
+      "usage/counter.ts": source,
+    });
+    expect(found()).toEqual([
+      expect.stringContaining("counter.ts:1 only the server's composition and routes"),
+    ]);
+  });
+
   it("refuses a package without a rank", () => {
     addPackage("packages/extra", "@ringrift/extra", [], { "index.ts": "" });
     expect(found()).toEqual([expect.stringContaining("@ringrift/extra has no rank")]);
