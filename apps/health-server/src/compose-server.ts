@@ -19,7 +19,6 @@ import { startHistory } from "./history/server-history.ts";
 import { hostSetup } from "./join/host-setup.ts";
 import { addLeaderTasks } from "./leader/leader-tasks.ts";
 import { Leadership } from "./leader/leadership.ts";
-import { BaselineRequests } from "./nodes/baseline-requests.ts";
 import { HostReachability } from "./nodes/host-reachability.ts";
 import { OwnerNotifications } from "./notifications/owner-notifications.ts";
 import { ServerNotifications } from "./notifications/server-notifications.ts";
@@ -147,12 +146,11 @@ export async function composeServer(
   cluster.addFaultSource(() => leader.faults());
   cluster.addFaultSource(() => stalledFaults(cluster.operatorDecisions().requeues ?? [], wallSeconds()));
   mesh.syncNodes(cluster.nodeTable);
-  const baselines = new BaselineRequests({ mesh, cluster });
   mesh.onEvent((event) => {
     cluster.onMeshEvent(
       event.type === "member" ? { ...event, member: departures.hold(event.member) } : event,
     );
-    if (event.type === "agreed") baselines.setPending(cluster.operatorDecisions().accepts);
+    if (event.type === "agreed") mesh.publishAccepts(cluster.operatorDecisions().accepts);
   });
   const { orchestrator } = cluster;
   const serverRules = new ServerRules({ file: config.rulesFile, orchestrator, events, clock, warn });
@@ -228,7 +226,6 @@ export async function composeServer(
     responses,
     rules,
     notifier,
-    baselines,
     requeues,
     recovery,
     lastHour,
@@ -260,7 +257,6 @@ export async function composeServer(
     inventory,
     nowSeconds,
     warn,
-    baselines,
     departures,
     owners,
     recovery,

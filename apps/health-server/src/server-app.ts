@@ -32,7 +32,7 @@ import { addJoinRoutes } from "./join/join-routes.ts";
 import { addManualRoutes } from "./manual/manual-route.ts";
 import { exportedReadings } from "./metrics/exported-readings.ts";
 import { addHttpSdRoute } from "./metrics/http-sd-route.ts";
-import type { BaselineRequests } from "./nodes/baseline-requests.ts";
+import { addBaselineRoute } from "./nodes/baseline-requests.ts";
 import { addDaemonRoutes } from "./nodes/daemon-routes.ts";
 import { addRetireRoutes } from "./nodes/retire-routes.ts";
 import type { ServerRecovery } from "./recovery/server-recovery.ts";
@@ -62,7 +62,6 @@ interface AppParts {
   readonly responses: ReturnType<typeof createResponses>;
   readonly rules: () => AlertRules;
   readonly notifier: AlertMessages;
-  readonly baselines: BaselineRequests;
   readonly requeues: ServerRequeues;
   readonly recovery: ServerRecovery;
   readonly lastHour: LastHour;
@@ -166,7 +165,7 @@ export function createServerApp(
     election: () => responses.cluster().election,
     onChange: (change) => log.info({ change }, "server list changed by an operator"),
   });
-  parts.baselines.addRoute(app);
+  addBaselineRoute(app, { mesh, cluster });
   recovery.addRoutes(app);
   parts.requeues.addRoutes(app);
   usage.addRoutes(

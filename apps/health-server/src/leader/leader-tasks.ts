@@ -3,7 +3,7 @@ import type { Mesh } from "@ringrift/mesh";
 import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { removeObsoleteDecisions } from "../decisions/operator-decisions.ts";
 import type { NodeDepartures } from "../departures/node-departures.ts";
-import type { BaselineRequests } from "../nodes/baseline-requests.ts";
+import { closeBaselineRequest } from "../nodes/baseline-requests.ts";
 import { excuseFailures, startJobPolling } from "../nodes/failing-nodes.ts";
 import { startTopologyDiscovery } from "../nodes/topology-discovery.ts";
 import type { OwnerNotifications } from "../notifications/owner-notifications.ts";
@@ -20,7 +20,6 @@ interface LeaderParts {
   readonly inventory: SchedulerInventory;
   readonly nowSeconds: () => number;
   readonly warn: (text: string) => void;
-  readonly baselines: BaselineRequests;
   readonly departures: NodeDepartures;
   readonly owners: OwnerNotifications;
   readonly recovery: ServerRecovery;
@@ -36,11 +35,11 @@ function retrying(run: () => Promise<void>): StartWork {
 
 /** Every task that runs only on the leader. */
 export function addLeaderTasks(leader: Leadership, parts: LeaderParts): void {
-  const { mesh, cluster, baselines, departures, owners, recovery, requeues, schedulerMonitor, usage } = parts;
+  const { mesh, cluster, departures, owners, recovery, requeues, schedulerMonitor, usage } = parts;
   const tasks: Readonly<Record<string, readonly [intervalSeconds: number, StartWork]>> = {
     stack_sampling: [1, (_, task) => startStackSampling(mesh, cluster, task)],
     decision_cleanup: [30, retrying(() => removeObsoleteDecisions(mesh, cluster))],
-    baseline_requests: [1, retrying(() => baselines.closeOne())],
+    baseline_requests: [1, retrying(() => closeBaselineRequest({ mesh, cluster }))],
     owner_failures: [10, () => ({ tick: () => cluster.jobTracker.lastUpdate })],
     owner_notifications: [5, () => owners],
     slurm_departures: [1, (term, task) => departures.startQueries(cluster, "slurm", term, task)],
