@@ -149,6 +149,22 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       minutes: 5,
       load: async () => ({ run: (await import("./server/gpu-fleet.ts")).compareWithRelease }),
     },
+    reads: {
+      measures:
+        "CPU time of every read route, and time of every read command, with 200 and 2,048 mixed nodes",
+      minutes: 5,
+      load: () => import("./server/reads.ts"),
+    },
+    "reads-release": {
+      measures: "CPU usage, memory and the main read routes with 2,048 mixed nodes, vs. the last release",
+      minutes: 5,
+      load: async () => ({ run: (await import("./server/reads.ts")).runCosts }),
+    },
+    "read-flood": {
+      measures: "stalls, elections and lost agents while one client reads back to back, vs. the last release",
+      minutes: 5,
+      load: async () => ({ run: (await import("./server/reads.ts")).runFlood }),
+    },
     server: {
       measures: "scrape time and event loop delay with 60,000 series, vs. prom-client",
       minutes: 4,

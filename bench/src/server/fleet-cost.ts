@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Cluster, type Member, startCluster } from "@ringrift/e2e/cluster";
-import { startCommand, waitFor } from "@ringrift/e2e/program";
+import { type Program, startCommand, waitFor } from "@ringrift/e2e/program";
 import type { StatusDocument } from "@ringrift/protocol";
 import { processCost } from "../process-cost.ts";
 import { sleep } from "../timed.ts";
@@ -61,7 +61,18 @@ export async function measureFleets<Name extends string>(
   }
 }
 
-async function measure(plan: FleetPlan, { servers }: Cluster): Promise<FleetCost> {
+export interface LoadedCluster {
+  readonly elected: StatusDocument["cluster"];
+  /** The servers that get the reports. */
+  readonly loaded: readonly Member[];
+  readonly load: Program;
+}
+
+/** Connects the simulated nodes to a cluster, and lets it warm up. */
+export async function startLoad(
+  plan: Omit<FleetPlan, "seconds">,
+  { servers }: Cluster,
+): Promise<LoadedCluster> {
   const elected = await waitFor("a leader", async () => {
     const status = await servers[0]?.status();
     return status?.cluster.leaderId ? status.cluster : null;
@@ -86,6 +97,12 @@ async function measure(plan: FleetPlan, { servers }: Cluster): Promise<FleetCost
     120_000,
   );
   await scrapeFor(loaded, plan.warmUpSeconds);
+  return { elected, loaded, load };
+}
+
+async function measure(plan: FleetPlan, cluster: Cluster): Promise<FleetCost> {
+  const { servers } = cluster;
+  const { elected, loaded, load } = await startLoad(plan, cluster);
   // A busy machine may hold an election while the nodes connect. That only matters if the load depends on the role.
   const before = (plan.only === undefined && (await servers[0]?.status())?.cluster) || elected;
   const meters = servers.map(({ program }) => startMeter(program.pid));
@@ -110,7 +127,7 @@ async function measure(plan: FleetPlan, { servers }: Cluster): Promise<FleetCost
   };
 }
 
-function startMeter(pid: number): () => ServerCost {
+export function startMeter(pid: number): () => ServerCost {
   const [from, startMs] = [processCost(pid).cpuSeconds, performance.now()];
   return () => ({
     cores: (processCost(pid).cpuSeconds - from) / ((performance.now() - startMs) / 1000),
@@ -119,7 +136,7 @@ function startMeter(pid: number): () => ServerCost {
 }
 
 /** Returns the number of scrapes that failed or timed out. */
-async function scrapeFor(servers: readonly Member[], seconds: number): Promise<number> {
+export async function scrapeFor(servers: readonly Member[], seconds: number): Promise<number> {
   let failed = 0;
   for (let elapsed = 0; elapsed < seconds; elapsed += scrapeSeconds) {
     const scrapes = servers.map(({ url }) => get(`${url}/metrics?nodes=no`, scrapeTimeoutMs));
@@ -129,6 +146,6 @@ async function scrapeFor(servers: readonly Member[], seconds: number): Promise<n
   return failed;
 }
 
-async function get(url: string, timeoutMs = 60_000): Promise<string> {
+export async function get(url: string, timeoutMs = 60_000): Promise<string> {
   return (await fetch(url, { signal: AbortSignal.timeout(timeoutMs) })).text();
 }

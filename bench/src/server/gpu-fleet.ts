@@ -1,27 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { startEtcd } from "@ringrift/e2e/etcd";
-import type { Recording } from "@ringrift/e2e/gpu-load";
 import { todaysPrograms } from "@ringrift/e2e/program";
 import { releasedVersion, unpackRelease } from "@ringrift/e2e/released";
-import { TrainingRun } from "@ringrift/local/training-run";
 import type { Figure } from "../figure.ts";
 import { type FleetCost, type FleetPlan, measureFleets, type Role } from "./fleet-cost.ts";
-import { watchHost } from "./watched-host.ts";
+import { recordFleet } from "./recordings.ts";
 
-const gpusPerNode = 8;
-const nodesPerJob = 64;
-/** Every check that has readings runs at least once in this time. */
-const periodSeconds = 60;
-/** The first checks of an agent are not yet on their schedule. */
-const startupSeconds = 8;
 /** A leader and a follower. A third server does not fit on two cores beside the load. */
 const servers = 2;
 const usualNodes = 2_048;
-
-/** Shared by the benchmarks of one invocation. */
-let recorded: Promise<string> | undefined;
 
 /** Measures one server. */
 export async function run(
@@ -71,7 +57,7 @@ async function planFor(role: Role, nodes: number, minutes: number): Promise<Flee
     nodes,
     warmUpSeconds: 30,
     seconds: minutes * 60,
-    recording: await recording(),
+    recording: await recordFleet("uniform"),
   };
 }
 
@@ -81,23 +67,4 @@ function figuresOf(role: Role, nodes: number, cost: FleetCost): Figure[] {
     { name: `${role}_${nodes}_gpu_nodes_peak_rss_mb`, unit: "MB", value: cost[role].peakRssBytes / 1e6 },
     { name: "false_suspicions", unit: "events", value: cost.suspicions, note: cost.note },
   ];
-}
-
-function recording(): Promise<string> {
-  recorded ??= record();
-  return recorded;
-}
-
-/** Records one period of a real agent on a host that trains, and returns the file. */
-async function record(): Promise<string> {
-  const directory = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
-  process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
-  const jobs = [{ id: 88_121, name: "llama-70b", run: new TrainingRun(nodesPerJob * gpusPerNode) }];
-  const host = { gpus: gpusPerNode, varies: true, jobs };
-  const { full, later } = await watchHost(directory, host, (startupSeconds + periodSeconds) * 1000);
-  // The margin excludes the previous run of the last report's checks.
-  const reports = later.filter(({ sentAt }) => sentAt > full.sentAt - periodSeconds + 0.5);
-  const file = join(directory, "recording.json");
-  writeFileSync(file, JSON.stringify({ full, reports, periodSeconds, nodesPerJob } satisfies Recording));
-  return file;
 }

@@ -4,11 +4,12 @@ import { deflateRawSync } from "node:zlib";
 import type { NodeReport } from "@ringrift/protocol";
 import { encodeFrame, nextReportChain, toReportUpdate } from "@ringrift/protocol/internal";
 import { connectInTime, type LoadConnection, sendHeartbeat } from "./load-connection.ts";
+import { faultOf, personalizer } from "./mixed-nodes.ts";
 import { nodeIdOf, reportTemplate } from "./report-template.ts";
 
 // Simulates many GPU nodes by replaying the reports of a real agent in a loop. Like an agent, each node
 // connects to every server and sends it one heartbeat and three pings per second.
-// Arguments: a JSON file with a `Recording`, the number of nodes, the comma-separated mesh URLs of the
+// Arguments: a JSON file with a list of recordings, the number of nodes, the comma-separated mesh URLs of the
 // servers, and optionally the URL of another server, which only gets heartbeats and empty reports.
 
 export interface Recording {
@@ -17,10 +18,14 @@ export interface Recording {
   readonly reports: readonly NodeReport[];
   readonly periodSeconds: number;
   readonly nodesPerJob: number;
+  /** The share of the nodes that replay it. Several recordings make a mixed fleet, and the last gets the rest. */
+  readonly share: number;
 }
 
 interface SimulatedNode {
   readonly index: number;
+  readonly replay: ReturnType<typeof prepare>;
+  readonly personalize: (report: string) => string;
   readonly connections: (LoadConnection & { chain: number })[];
   idleConnection?: LoadConnection;
   ticks: number;
@@ -29,6 +34,8 @@ interface SimulatedNode {
   next: number;
   laterSeconds: number;
 }
+
+type Scheduled = SimulatedNode["replay"]["schedule"][number];
 
 const heartbeatMs = 1_000;
 const ticksPerHeartbeat = 4;
@@ -43,31 +50,48 @@ const connectingAtOnce = 64;
 const wantReport = Buffer.from(encodeFrame({ type: "want_report" }));
 
 const [file = "", countText = "0", urls = "", idleUrl] = process.argv.slice(2);
-const { full, reports, periodSeconds, nodesPerJob } = JSON.parse(readFileSync(file, "utf8")) as Recording;
-const fullTemplate = reportTemplate(full, nodesPerJob);
-const lastRuns = new Map(full.checks.map((check) => [check.check, check]));
-const schedule = reports.map((report) => {
-  const update = toReportUpdate(report, lastRuns);
-  for (const check of report.checks) lastRuns.set(check.check, check);
-  return {
-    at: report.sentAt,
-    template: reportTemplate(report, nodesPerJob),
-    updateTemplate: update && reportTemplate(report, nodesPerJob, update),
-  };
-});
+const recordings = JSON.parse(readFileSync(file, "utf8")) as readonly Recording[];
+const isMixed = recordings.length > 1;
 const nodes: SimulatedNode[] = [];
 
-function encode(node: SimulatedNode, template: typeof fullTemplate, laterSeconds: number): Buffer {
-  node.seq += 1;
-  return deflateRawSync(template({ node: node.index, seq: node.seq, laterSeconds }), {
-    level: 1,
-    memLevel: 5,
-    chunkSize: 2048,
+function prepare({ full, reports, periodSeconds, nodesPerJob }: Recording) {
+  const lastRuns = new Map(full.checks.map((check) => [check.check, check]));
+  const schedule = reports.map((report) => {
+    const update = toReportUpdate(report, lastRuns);
+    for (const check of report.checks) lastRuns.set(check.check, check);
+    return {
+      at: report.sentAt,
+      template: reportTemplate(report, nodesPerJob),
+      updateTemplate: update && reportTemplate(report, nodesPerJob, update),
+    };
   });
+  return { full, periodSeconds, nodesPerJob, schedule, fullTemplate: reportTemplate(full, nodesPerJob) };
+}
+
+function encode(
+  node: SimulatedNode,
+  template: ReturnType<typeof reportTemplate>,
+  laterSeconds: number,
+): Buffer {
+  node.seq += 1;
+  const text = node.personalize(template({ node: node.index, seq: node.seq, laterSeconds }));
+  return deflateRawSync(text, { level: 1, memLevel: 5, chunkSize: 2048 });
+}
+
+function sendFault(node: SimulatedNode): void {
+  const fault = faultOf(node.index);
+  if (fault === undefined) return;
+  const { version, startedAt } = node.replay.full;
+  const state = fault.severity === "critical" ? "unhealthy" : "degraded";
+  const header = { full: false, sentAt: Date.now() / 1000, version, startedAt, checks: [] };
+  const updateTemplate: Scheduled["template"] = ({ seq }) =>
+    JSON.stringify({ ...header, seq, state, faults: [{ ...fault, ageSeconds: 0 }] });
+  sendPartial({ ...node, personalize: (text) => text }, { at: 0, template: updateTemplate, updateTemplate });
+  node.seq += 1;
 }
 
 function sendEmptyReport(node: SimulatedNode, fields: Partial<NodeReport>): void {
-  const { version, startedAt } = full;
+  const { version, startedAt } = node.replay.full;
   const report = {
     full: false,
     seq: node.seq,
@@ -81,11 +105,11 @@ function sendEmptyReport(node: SimulatedNode, fields: Partial<NodeReport>): void
 }
 
 /** Like an agent, it omits unchanged series while it is connected to all servers. */
-function sendPartial(node: SimulatedNode, { template, updateTemplate }: (typeof schedule)[number]): void {
+function sendPartial(node: SimulatedNode, { template, updateTemplate }: Scheduled): void {
   const { connections, index, laterSeconds } = node;
   if (updateTemplate !== null && connections.length === urls.split(",").length) {
     node.seq += 1;
-    const update = updateTemplate({ node: index, seq: node.seq, laterSeconds });
+    const update = node.personalize(updateTemplate({ node: index, seq: node.seq, laterSeconds }));
     for (const { socket, chain } of connections)
       socket.send(`{"type":"report_update","chain":${chain},"update":${update}}`);
   } else {
@@ -103,6 +127,7 @@ function tick(node: SimulatedNode): void {
   }
   if (node.idleConnection && node.ticks % ticksPerHeartbeat === 0) sendHeartbeat(node.idleConnection);
   if (node.ticks % ticksPerEmptyReport === 0) sendEmptyReport(node, {});
+  const { schedule, periodSeconds } = node.replay;
   const report = schedule[node.next];
   if (report === undefined || report.at + node.laterSeconds > Date.now() / 1000) return;
   sendPartial(node, report);
@@ -113,6 +138,7 @@ function tick(node: SimulatedNode): void {
 async function connect(node: SimulatedNode, url: string): Promise<void> {
   const connection = { ...(await connectInTime(url, nodeIdOf(node.index), 1, heartbeatMs)), chain: 0 };
   const { socket } = connection;
+  const { full, fullTemplate } = node.replay;
   const sendFull = (): void => {
     socket.send(encode(node, fullTemplate, Date.now() / 1000 - full.sentAt));
     connection.chain = nextReportChain(0, { full: true, seq: node.seq });
@@ -144,14 +170,27 @@ setInterval(() => {
 
 const connecting: Promise<unknown>[] = [];
 const startMs = performance.now();
-for (let index = 0; index < Number(countText); index += 1) {
+const count = Number(countText);
+const replays = recordings.flatMap((recording, index) => {
+  const { share, nodesPerJob } = recording;
+  const length =
+    index === recordings.length - 1 ? count : Math.round((share * count) / nodesPerJob) * nodesPerJob;
+  return new Array<SimulatedNode["replay"]>(length).fill(prepare(recording));
+});
+for (const [index, replay] of replays.slice(0, count).entries()) {
+  const { full, schedule, periodSeconds, nodesPerJob } = replay;
   const waitMs = startMs + (index * 1000) / connectionsPerSecond - performance.now();
   if (waitMs > 0) await sleep(waitMs);
   await connecting[index - connectingAtOnce];
   const position = full.sentAt - Math.random() * periodSeconds;
-  const next = schedule.findIndex(({ at }) => at >= position);
+  const next = Math.max(
+    0,
+    schedule.findIndex(({ at }) => at >= position),
+  );
   const node = {
     index,
+    replay,
+    personalize: isMixed ? personalizer(index, nodesPerJob) : (text: string) => text,
     connections: [],
     ticks: index,
     seq: 0,
@@ -162,4 +201,5 @@ for (let index = 0; index < Number(countText); index += 1) {
   connecting.push(connectAll(node));
 }
 await Promise.all(connecting);
+if (isMixed) nodes.forEach(sendFault);
 console.log("connected");

@@ -4,7 +4,7 @@ import { inventoryFlag, inventoryGroupText, inventoryNodesText } from "@ringrift
 import { type CheckReport, type GpuStatus, HealthCheckResult } from "@ringrift/protocol";
 import { nodeListSchema, searchResultsSchema } from "@ringrift/protocol/internal";
 import { jobOutcome } from "@ringrift/protocol/test-kit";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { createHost } from "./host.test.kit.ts";
 import { addReadingRoutes } from "./routes.ts";
 
@@ -158,15 +158,6 @@ describe("the inventory", () => {
     const response = await setUp().app.request(`/v1/gpus.csv?${query}`);
     const nodes = new Set((await response.text()).match(/^n\d/gm));
     expect(response.ok ? [...nodes].join(" ") : response.status).toBe(expected);
-  });
-
-  it("reads the nodes once to select them by label", async () => {
-    const { overview, list } = setUp();
-    const getNodes = vi.spyOn(overview.orchestrator, "getNodes");
-    await list("");
-    const forAll = getNodes.mock.calls.length;
-    expect((await list("label=rack=*r1")).nodes).toMatchObject([{ id: "n1" }]);
-    expect(getNodes).toHaveBeenCalledTimes(2 * forAll);
   });
 
   it("has one metric series per node", () => {

@@ -36,7 +36,8 @@ export function createNodeResponses(store: ClusterStore): NodeResponses {
     if (found === undefined) return null;
     const aheadSeconds = wallSeconds() - nowSeconds();
     const checks = found.checks.map((check) => ({ ...check, observedAt: check.observedAt + aheadSeconds }));
-    return { ...found, checks };
+    const { unmonitored: _, ...sent } = found;
+    return { ...sent, checks };
   }
 
   return {

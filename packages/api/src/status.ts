@@ -178,7 +178,7 @@ function statusStage({ id, link, circuits }: NodeHealth, report: StageReport): S
 const maxGpuErrors = 8;
 
 export function statusNode(node: NodeHealth): StatusNode {
-  const notMonitored = unmonitoredSources(node.checks);
+  const notMonitored = node.unmonitored ?? unmonitoredSources(node.checks);
   return {
     id: node.id,
     role: node.role,

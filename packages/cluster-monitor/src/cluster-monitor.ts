@@ -1,6 +1,7 @@
 // core: pure
 
 import { JobLocations } from "@ringrift/jobs/internal";
+import { unmonitoredSources } from "@ringrift/presentation/internal";
 import {
   type CheckReport,
   HealthThresholds,
@@ -59,6 +60,8 @@ export interface NodeRecord extends NodeFacts {
   readonly checks: readonly CheckReport[];
   /** @internal The states of those checks that are not healthy. */
   readonly otherStates?: readonly CheckReport["state"][];
+  /** @internal The sources that the checks cannot monitor. */
+  readonly unmonitored?: readonly string[];
 }
 
 /** What is kept of a node over a restart of the server. Times are seconds since 1970. */
@@ -146,7 +149,7 @@ const blankRecord: Required<NodeRecord> = {
   ...{ id: "", role: "agent", sighted: false, link: "down", linkReason: "", hostAnswers: false, version: "" },
   ...{ lastSeenSeconds: null, answersSeconds: 0, reportAgeSeconds: null, reportsForSeconds: 0 },
   ...{ refusal: undefined, hasFullReport: false, lastGpuCount: undefined, labelSources: undefined },
-  ...{ checks: [], otherStates: [] },
+  ...{ checks: [], otherStates: [], unmonitored: [] },
 };
 
 interface Entry {
@@ -164,6 +167,7 @@ interface Entry {
   /** Derived from `checks`, and null after a change. Visiting every check of every node each second is expensive. */
   checkList: readonly CheckReport[] | null;
   otherStates: readonly CheckReport["state"][] | null;
+  unmonitored: readonly string[] | null;
   hasReadings: boolean;
   reportedAt: number;
   /** When the report came that held the faults: their ages count from then. */
@@ -256,7 +260,7 @@ export function createClusterMonitor({
     entry.checkList = null;
     if (report.full || isNewStart) {
       entry.checks = new Map();
-      entry.otherStates = null;
+      entry.otherStates = entry.unmonitored = null;
     }
     for (const check of report.checks) {
       if (entry.checks.size >= maxChecksPerNode && !entry.checks.has(check.check))
@@ -264,6 +268,7 @@ export function createClusterMonitor({
       else {
         const last = before.get(check.check);
         if (last?.state !== check.state) entry.otherStates = null;
+        if (last?.details.notMonitored ?? check.details.notMonitored) entry.unmonitored = null;
         entry.checks.set(check.check, pool.check(last, check, check.observedAt + aheadSeconds));
       }
     }
@@ -430,7 +435,7 @@ function dropOldReadings(entry: Entry, nowSeconds: number): void {
   const { hasReadings, answersSince, lastSeenAt, checks } = entry;
   if (!hasReadings || answersSince !== null || nowSeconds - (lastSeenAt ?? 0) < keepReadingsSeconds) return;
   entry.hasReadings = false;
-  entry.checkList = null;
+  entry.checkList = entry.unmonitored = null;
   for (const [id, check] of checks) {
     // The cluster's total memory includes offline nodes.
     const readings = check.readings.filter(({ name }) => name === "memory_total_bytes");
@@ -477,6 +482,7 @@ function emptyEntry(id: string): Entry {
     checks: new Map(),
     checkList: null,
     otherStates: null,
+    unmonitored: null,
     hasReadings: false,
     reportedAt: 0,
     faultsAt: 0,
@@ -493,6 +499,7 @@ function record(id: string, entry: Entry, nowSeconds: number, topology?: Topolog
   const { sighting, report, facts, lastSeenAt } = entry;
   entry.checkList ??= [...entry.checks.values()];
   entry.otherStates ??= entry.checkList.map(({ state }) => state).filter((state) => state !== "healthy");
+  entry.unmonitored ??= unmonitoredSources(entry.checkList);
   const effective = topology?.labelsOf(id, facts.labels, entry.hasFullReport);
   return {
     ...facts,
@@ -514,6 +521,7 @@ function record(id: string, entry: Entry, nowSeconds: number, topology?: Topolog
     lastGpuCount: entry.gpuCount,
     checks: entry.checkList,
     otherStates: entry.otherStates,
+    unmonitored: entry.unmonitored,
   };
 }
 

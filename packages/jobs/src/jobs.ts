@@ -12,6 +12,7 @@ import type {
   OpenFault,
 } from "@ringrift/protocol";
 import {
+  cachedByIdentity,
   faultSeverities,
   isSameFault,
   type JobNode,
@@ -262,9 +263,11 @@ function exits(parts: readonly Part[], job: RunningJob | undefined): Pick<JobRow
   return exitedRanks === 0 ? {} : { exitedRanks };
 }
 
+const noProcesses: NodeJob["processes"] = [];
+
 function asNodeJob(run: NodeRun): NodeJob & { readonly command: string } {
   const { startedAt, command } = run;
-  return { ...jobOwnerOf(run), startedAt, command, processes: [], omittedProcesses: 0 };
+  return { ...jobOwnerOf(run), startedAt, command, processes: noProcesses, omittedProcesses: 0 };
 }
 
 /** False for the fault of a stage that other jobs of the node report, or none. */
@@ -287,18 +290,34 @@ function worstForJobs(faults: readonly OpenFault[]): OpenFault | undefined {
   );
 }
 
+interface ProcessTotals {
+  readonly command: string | undefined;
+  readonly usedGpus: number;
+  readonly memoryBytes: number | null;
+}
+
+/** A job's processes rarely change, and reading those of all jobs is slow. */
+const totalsOf = cachedByIdentity(
+  (processes: NodeJob["processes"]): ProcessTotals => ({
+    command: processes[0]?.command,
+    usedGpus: new Set(processes.map(({ gpu }) => gpu)).size,
+    memoryBytes: sum(processes.map(({ memoryBytes }) => memoryBytes)),
+  }),
+);
+
 function runningPart(node: NodeHealth, job: NodeJob & { readonly command?: string }): Part {
   const { id, gpus } = node;
+  const { command, usedGpus, memoryBytes } = totalsOf(job.processes);
   const faults = node.faults.filter((fault) => concernsJob(fault, job, node));
   const worst = faults.length === 0 ? undefined : worstForJobs(joinGpuFaults(faults, gpus?.length ?? null));
   return {
     owner: jobOwnerOf(job),
-    command: job.processes[0]?.command ?? job.command ?? "",
+    command: command ?? job.command ?? "",
     startedAt: job.startedAt,
     on: {
       node: id,
-      gpus: new Set(job.processes.map(({ gpu }) => gpu)).size,
-      memoryBytes: sum(job.processes.map(({ memoryBytes }) => memoryBytes)),
+      gpus: usedGpus,
+      memoryBytes,
       endedAt: null,
       fault:
         worst === undefined || worst.severity === "info"

@@ -5,12 +5,11 @@ import type { NodeHealth, NodeRun } from "@ringrift/protocol";
 export function requeuedRuns(
   nodes: readonly (Pick<NodeHealth, "runs"> & Partial<Pick<NodeHealth, "link">>)[],
 ): ReadonlySet<NodeRun> {
-  const slurmRuns = (isDown: boolean): readonly NodeRun[] =>
-    nodes
-      .filter(({ link }) => (link === "down") === isDown)
-      .flatMap(({ runs }) => runs.filter(({ kind }) => kind === "slurm"));
-  const lost = slurmRuns(true);
-  const running = Map.groupBy(lost.length === 0 ? [] : slurmRuns(false), ({ id }) => id);
+  const isDown = ({ link }: (typeof nodes)[number]): boolean => link === "down";
+  const lost = nodes.filter(isDown).flatMap(({ runs }) => runs.filter(({ kind }) => kind === "slurm"));
+  const running = new Map(lost.map(({ id }) => [id, [] as NodeRun[]]));
+  for (const node of lost.length === 0 ? [] : nodes)
+    for (const run of isDown(node) ? [] : node.runs) if (run.kind === "slurm") running.get(run.id)?.push(run);
   return new Set(
     lost.filter(({ id, seenAt, world, ranks }) => {
       const others = running.get(id) ?? [];

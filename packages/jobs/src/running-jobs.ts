@@ -2,6 +2,7 @@
 
 import type { JobOwner, NodeHealth, NodeRun } from "@ringrift/protocol";
 import {
+  cachedByIdentity,
   gpuNumbers,
   type JobSlowdown,
   jobOwnerOf,
@@ -175,9 +176,12 @@ function hasTwins(ranks: readonly PlacedRank[]): boolean {
   );
 }
 
+/** Each job on a node needs them. */
+const numbersOf = cachedByIdentity(gpuNumbers);
+
 /** A spread takes several times as long, and its varying shapes slow down all later code. */
 function placedRanks({ node, run }: Part, now: number): PlacedRank[] {
-  const numbers = gpuNumbers(node.gpus ?? []);
+  const numbers = numbersOf(node.gpus ?? []);
   return run.ranks.map(
     (rank): Required<PlacedRank> => ({
       pid: rank.pid,

@@ -51,6 +51,7 @@ export class ReadingsExporter {
       const { node, valueCount = 0 } = each;
       if (valueCount <= this.#maxSeriesPerNode && total + valueCount > this.#maxSeries) {
         this.#dropped += valueCount;
+        yield "";
         continue;
       }
       const all = each.readings;

@@ -2,7 +2,7 @@
 
 import { stateText } from "@ringrift/presentation/internal";
 import type { CheckReport, Fault, GpuStatus, NodeHealth, NodeJob } from "@ringrift/protocol";
-import { gpuIndexOf, maxReasonLength } from "@ringrift/protocol/internal";
+import { cachedByIdentity, gpuIndexOf, maxReasonLength } from "@ringrift/protocol/internal";
 
 /** Where the measured values of a node are. */
 type NodeValues = Pick<NodeHealth, "gpus" | "jobs" | "resources" | "checks">;
@@ -72,17 +72,8 @@ export function withoutOldValues({ gpus, jobs, resources, checks }: NodeValues):
 }
 
 /** Nodes are composed every second, and thousands of them can be offline at once. */
-function once<From extends object, To>(make: (from: From) => To): (from: From) => To {
-  const made = new WeakMap<From, To>();
-  return (from) => {
-    const to = made.get(from) ?? make(from);
-    made.set(from, to);
-    return to;
-  };
-}
-
-const oldCheck = once(asOld);
-const oldJobs = once((jobs: readonly NodeJob[]) => withoutMemory(jobs, () => true));
+const oldCheck = cachedByIdentity(asOld);
+const oldJobs = cachedByIdentity((jobs: readonly NodeJob[]) => withoutMemory(jobs, () => true));
 
 function asOld(check: CheckReport): CheckReport {
   if (check.state === "not_applicable") return check;

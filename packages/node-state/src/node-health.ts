@@ -74,8 +74,8 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
     present.length === 0 ? present : withOneAdvicePerGpu(present).map(decided.changed).sort(byUrgency);
   const last = withoutLostGpus(record, record.faults);
   // The last report of an agent that has ended still gives the node's state, but no values.
-  const { gpus, jobs, resources, checks } =
-    hasFreshReport && !isAgentStopped(record) ? last : withoutOldValues(last);
+  const hasValues = hasFreshReport && !isAgentStopped(record);
+  const { gpus, jobs, resources, checks } = hasValues ? last : withoutOldValues(last);
   const hasGpus = isCurrent && gpus !== null;
   // A spread would take several times as long as the rest of this function.
   return {
@@ -119,6 +119,7 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
     score: isCurrent && record.checks.length > 0 ? Math.max(0, 100 - points) : null,
     reasons: reasonsOf(record, decided, faults),
     retired,
+    unmonitored: hasValues ? record.unmonitored : undefined,
   } satisfies Record<keyof NodeHealth, unknown>;
 }
 

@@ -179,6 +179,7 @@ export {
   validationAnswerSchema,
   validationListSchema,
 } from "./api/validations.ts";
+export { cachedByIdentity } from "./cached-by-identity.ts";
 export type { JobEffect } from "./faults/cataloged-fault.ts";
 export { commonSummary } from "./faults/common-summary.ts";
 export {
@@ -461,6 +462,7 @@ export {
   readingsNamed,
   toColumns,
   toReadings,
+  valueCount,
   withColumns,
 } from "./messages/reading-columns.ts";
 export { encodeTimes } from "./messages/reading-times.ts";

@@ -63,7 +63,7 @@ export function composeLiveHome(facts: HomeFacts): LiveHome {
     hasPipeline: nodes.some(
       ({ stages, circuits, gateAsked }) => stages.length + circuits.length > 0 || gateAsked,
     ),
-    setupNote: setupNote(nodes.map(({ checks }) => unmonitoredSources(checks))),
+    setupNote: setupNote(nodes.map((node) => node.unmonitored ?? unmonitoredSources(node.checks))),
     hasDaemons: nodes.some(({ daemons }) => daemons.length > 0),
   };
 }

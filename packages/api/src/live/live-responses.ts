@@ -95,6 +95,7 @@ export function createLiveResponses({
       return composeLiveNodePage(own, {
         ...charts(),
         ...cardInputs(schedulerOf(orchestrator.reports()), jobs),
+        node: () => own,
       });
     },
     alertsPage: (search, scheduler, jobs) =>

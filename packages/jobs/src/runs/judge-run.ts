@@ -36,7 +36,7 @@ export function judgeRun(run: JobRun, now: number): JudgedRun {
   const going = all.filter(({ phase }) => phase !== "done");
   // The ranks are in the order of their numbers.
   const told = going.length > 0 ? going : all;
-  const [slowest] = told.toSorted((a, b) => a.step - b.step);
+  const slowest = lowest(told, ({ step }) => step);
   const stepSeconds = Math.max(...told.map((progress) => progress.stepSeconds ?? 0));
   const losses = valuesOf(told, ({ loss }) => loss);
   const invalid = valuesOf(told, ({ invalidLossSince }) => invalidLossSince);
@@ -52,7 +52,7 @@ export function judgeRun(run: JobRun, now: number): JudgedRun {
     stepsPerMinute: makesNoStep ? 0 : stepSeconds > 0 ? 60 / stepSeconds : null,
     loss: losses.find((loss) => typeof loss === "string") ?? losses[0] ?? null,
     invalidLossSince: invalid.length === 0 ? null : Math.min(...invalid),
-    checkpoint: saved.toSorted((a, b) => b.at - a.at)[0] ?? null,
+    checkpoint: lowest(saved, ({ at }) => -at) ?? null,
     ...(log && loggedProgress(log, found, now)),
     ...(slowest !== undefined && losses.length === 0 && loggedLoss(run)),
     ranks: alive.length,
@@ -60,6 +60,13 @@ export function judgeRun(run: JobRun, now: number): JudgedRun {
     heldUpBy: motion === "moving" ? null : heldUpBy,
     ...withRas(run, found, { heldUpBy, evidence }),
   };
+}
+
+/** The first item with the lowest value. */
+function lowest<Item>(items: readonly Item[], select: (item: Item) => number): Item | undefined {
+  let found = items[0];
+  for (const item of items) if (select(item) < select(found as Item)) found = item;
+  return found;
 }
 
 function withRas(

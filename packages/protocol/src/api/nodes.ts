@@ -34,7 +34,10 @@ const nodeHealth = nodeFactsSchema
   })
   .meta({ id: "NodeHealth" });
 /** One node: what it says of itself and what the servers know of it. Null is unknown. */
-export interface NodeHealth extends Shape<typeof nodeHealth> {}
+export interface NodeHealth extends Shape<typeof nodeHealth> {
+  /** @internal The sources that its checks cannot monitor, if already derived. It is never sent. */
+  readonly unmonitored?: readonly string[] | undefined;
+}
 
 export const statusNodeSchema = nodeHealth
   .pick({

@@ -84,6 +84,14 @@ export function columnsOf(check: CheckReport | undefined): ReadingColumns | unde
   return (check as { readonly [columnsKey]?: ReadingColumns } | undefined)?.[columnsKey];
 }
 
+/** The number of readings that have a value, without creating their objects. */
+export function valueCount(check: CheckReport): number {
+  const columns = columnsOf(check);
+  return columns === undefined
+    ? check.readings.filter(({ value }) => value !== null).length
+    : columns.values.length - columns.absent.length / 2;
+}
+
 /** Creates no objects for the other readings. `names` must never change, because its selection is cached. */
 export function readingsNamed(check: CheckReport, names: NameFilter): readonly Reading[] {
   const columns = columnsOf(check);
