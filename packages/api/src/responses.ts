@@ -1,8 +1,8 @@
 import type { ClusterState } from "@ringrift/cluster-state/internal";
-import { createJobResponses, type JobResponses } from "./job-responses.ts";
+import { createJobResponses, type JobResponses } from "./jobs/job-responses.ts";
 import { createLiveResponses, type LiveResponses } from "./live/live-responses.ts";
-import { createNodeResponses, type NodeResponses } from "./node-responses.ts";
-import { createStatusResponses, type StatusResponses } from "./status-responses.ts";
+import { createNodeResponses, type NodeResponses } from "./nodes/node-responses.ts";
+import { createStatusResponses, type StatusResponses } from "./status/status-responses.ts";
 
 /** What the API, the dashboard and Prometheus read. Each response is composed from the nodes that it returns. */
 export interface Responses extends StatusResponses, NodeResponses, JobResponses, LiveResponses {}

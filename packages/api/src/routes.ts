@@ -20,7 +20,7 @@ import {
   searchResultsSchema,
 } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { addEventRoute } from "./event-route.ts";
+import { addEventRoute } from "./events/event-route.ts";
 import type { Overview } from "./responses.ts";
 import { createSearch } from "./search.ts";
 

@@ -1,6 +1,7 @@
 import type { CheckReport, NodeReport, OpenFault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { createClusterMonitor, type MemberSighting } from "./cluster-monitor.ts";
+import { createClusterMonitor } from "./cluster-monitor.ts";
+import type { MemberSighting } from "./node-entry.ts";
 
 const check = (name: string, observedAt: number): CheckReport => ({
   check: name,

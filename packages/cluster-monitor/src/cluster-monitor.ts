@@ -1,87 +1,24 @@
 // core: pure
-
 import { JobLocations } from "@ringrift/jobs/internal";
-import { unmonitoredSources } from "@ringrift/presentation/internal";
+import { HealthThresholds, type NodeFacts, type NodeReport } from "@ringrift/protocol";
 import {
-  type CheckReport,
-  HealthThresholds,
-  type LinkState,
-  type NodeFacts,
-  type NodeReport,
-  type NodeRole,
-  type OpenFault,
-} from "@ringrift/protocol";
-import { unknownFacts } from "@ringrift/protocol/internal";
+  beginStart,
+  dropOldReadings,
+  type Entry,
+  emptyEntry,
+  gpuCountOf,
+  type KnownNode,
+  keepFaultAges,
+  knownNode,
+  type MemberSighting,
+  mergeFacts,
+  type NodeRecord,
+  record,
+} from "./node-entry.ts";
 import { type Refusal, RefusedNodes } from "./refused-nodes.ts";
-import { aged, agedStages, inOwnTime, withOlderAge } from "./report-times.ts";
-import { SharedReports, shared } from "./shared-reports.ts";
+import { inOwnTime } from "./report-times.ts";
+import { SharedReports } from "./shared-reports.ts";
 import { Topology } from "./topology.ts";
-
-/** What the mesh says of one member. */
-export interface MemberSighting {
-  readonly id: string;
-  readonly role: NodeRole;
-  readonly link: LinkState;
-  readonly lastSeenSeconds: number | null;
-  readonly reason: string;
-  readonly version: string;
-  /** Of one that is down: its host ended the connection or refuses new ones, so the host lives. */
-  readonly hostAnswers?: boolean | undefined;
-  /** Where an agent's connection came from last. */
-  readonly address?: string | undefined;
-}
-
-/** One node: what the mesh says of it and what it said of itself, with the age of both. */
-export interface NodeRecord extends NodeFacts {
-  readonly id: string;
-  readonly role: NodeRole;
-  /** False while the mesh has not listed it since this process started. */
-  readonly sighted: boolean;
-  readonly link: LinkState;
-  readonly linkReason: string;
-  /** Its program is down, and its host is not. */
-  readonly hostAnswers: boolean;
-  /** Why its program runs without a connection; while it has one, why a second host has none. */
-  readonly refusal?: OpenFault | undefined;
-  readonly version: string;
-  /** Null when it was never seen. */
-  readonly lastSeenSeconds: number | null;
-  /** For how long it has answered this process without a break; 0 while it does not. */
-  readonly answersSeconds: number;
-  /** By this process' clock, since a node's own clock may be wrong; null when it never reported. */
-  readonly reportAgeSeconds: number | null;
-  /** For how long this start of the node has reported, and whether its full report was among that. */
-  readonly reportsForSeconds: number;
-  readonly hasFullReport: boolean;
-  /** How many GPUs it had or should have had when it last listed them. */
-  readonly lastGpuCount?: number | undefined;
-  /** The source of each discovered label in `labels`. */
-  readonly labelSources?: Readonly<Record<string, string>> | undefined;
-  readonly checks: readonly CheckReport[];
-  /** @internal The states of those checks that are not healthy. */
-  readonly otherStates?: readonly CheckReport["state"][];
-  /** @internal The sources that the checks cannot monitor. */
-  readonly unmonitored?: readonly string[];
-}
-
-/** What is kept of a node over a restart of the server. Times are seconds since 1970. */
-export interface KnownNode {
-  readonly id: string;
-  /** Only 0.4.0 needs it, to open the file after a rollback. */
-  readonly knownSince: number;
-  readonly lastSeenAt: number;
-  /** Its agent was stopped cleanly. */
-  readonly left: boolean;
-  /** What a node that is down has in common with others; absent where it has none, and in older files. */
-  readonly labels?: Readonly<Record<string, string>> | undefined;
-  readonly provider?: string | undefined;
-  /** Where its connection came from last; absent in older files. */
-  readonly address?: string | undefined;
-  readonly ephemeral?: boolean | undefined;
-  readonly gpuCount?: number | undefined;
-  /** @internal Where to probe its host while its agent is down. */
-  readonly endpoint?: NodeFacts["endpoint"] | undefined;
-}
 
 export interface ClusterMonitor {
   /** Takes over the nodes that an earlier run of this server knew. */
@@ -136,51 +73,7 @@ export interface DroppedCounts {
 
 /** As many as one report may hold. */
 const maxChecksPerNode = 200;
-/** By then the connection of a silent node is closed, so it sends a full report if it returns. */
-const keepReadingsSeconds = 30;
-/** Servers pass on reports of an earlier start for a moment. */
-const rememberedStarts = 3;
-
 const jobFacts = ["jobs", "runs", "endedRuns", "endedJobs"] as const;
-
-/** Facts are stored with all fields of a record: V8 copies an object many times faster if the copy gains no field. */
-const blankRecord: Required<NodeRecord> = {
-  ...(unknownFacts as Required<NodeFacts>),
-  ...{ id: "", role: "agent", sighted: false, link: "down", linkReason: "", hostAnswers: false, version: "" },
-  ...{ lastSeenSeconds: null, answersSeconds: 0, reportAgeSeconds: null, reportsForSeconds: 0 },
-  ...{ refusal: undefined, hasFullReport: false, lastGpuCount: undefined, labelSources: undefined },
-  ...{ checks: [], otherStates: [], unmonitored: [] },
-};
-
-interface Entry {
-  role: NodeRole;
-  sighting: MemberSighting | null;
-  answersSince: number | null;
-  report: Pick<NodeReport, "seq" | "startedAt" | "version"> | null;
-  /** Since when this start has reported. Until its full report, a disconnection restarts it. */
-  reportsSince: number;
-  hasFullReport: boolean;
-  /** The starts before the one that reports now, the newest first. */
-  formerStarts: readonly number[];
-  facts: NodeFacts & { readonly id: string };
-  checks: Map<string, CheckReport>;
-  /** Derived from `checks`, and null after a change. Visiting every check of every node each second is expensive. */
-  checkList: readonly CheckReport[] | null;
-  otherStates: readonly CheckReport["state"][] | null;
-  unmonitored: readonly string[] | null;
-  hasReadings: boolean;
-  reportedAt: number;
-  /** When the report came that held the faults: their ages count from then. */
-  faultsAt: number;
-  /** The same of the stages. */
-  stagesAt: number;
-  /** Faults of the node's start before, until the checks of this one have run: it may have lost their ages with its disk. */
-  earlierFaults: NodeFacts["faults"];
-  lastSeenAt: number | null;
-  left: boolean;
-  address: string | undefined;
-  gpuCount: number | undefined;
-}
 
 /**
  * The table of every node known. Pure: the caller brings the time.
@@ -407,136 +300,4 @@ export function createClusterMonitor({
     },
     dropped,
   };
-}
-
-/** What is kept of an agent over a restart of the server; null for a server, and for what was never seen. */
-function knownNode(
-  id: string,
-  { role, lastSeenAt, left, facts, address, gpuCount }: Entry,
-): KnownNode | null {
-  if (role === "server" || lastSeenAt === null) return null;
-  const { labels, provider, ephemeral, endpoint } = facts;
-  return {
-    id,
-    knownSince: lastSeenAt,
-    lastSeenAt,
-    left,
-    ...(Object.keys(labels).length === 0 ? {} : { labels }),
-    ...(provider === null ? {} : { provider }),
-    ...(address === undefined ? {} : { address }),
-    ...(ephemeral === true ? { ephemeral } : {}),
-    ...(gpuCount ? { gpuCount } : {}),
-    ...(endpoint === null ? {} : { endpoint }),
-  };
-}
-
-/** Readings take most of a node's memory, and those of an offline node are never shown. */
-function dropOldReadings(entry: Entry, nowSeconds: number): void {
-  const { hasReadings, answersSince, lastSeenAt, checks } = entry;
-  if (!hasReadings || answersSince !== null || nowSeconds - (lastSeenAt ?? 0) < keepReadingsSeconds) return;
-  entry.hasReadings = false;
-  entry.checkList = entry.unmonitored = null;
-  for (const [id, check] of checks) {
-    // The cluster's total memory includes offline nodes.
-    const readings = check.readings.filter(({ name }) => name === "memory_total_bytes");
-    checks.set(id, { ...check, details: {}, readings });
-  }
-}
-
-function gpuCountOf({ facts: { gpus, expectedGpus }, gpuCount }: Entry): number | undefined {
-  return Math.max(gpus?.length ?? gpuCount ?? 0, expectedGpus ?? 0) || undefined;
-}
-
-function keepFaultAges(entry: Entry, nowSeconds: number): void {
-  const earlier = aged(entry.earlierFaults, nowSeconds - entry.faultsAt);
-  entry.facts = { ...entry.facts, faults: entry.facts.faults.map((fault) => withOlderAge(fault, earlier)) };
-  entry.earlierFaults = earlier;
-  entry.faultsAt = nowSeconds;
-}
-
-/** Prepares for the first report of another start of the node. */
-function beginStart(entry: Entry, nowSeconds: number): void {
-  if (entry.report !== null)
-    entry.formerStarts = [entry.report.startedAt, ...entry.formerStarts].slice(0, rememberedStarts);
-  if (entry.facts.faults.length > 0)
-    entry.earlierFaults = aged(entry.facts.faults, nowSeconds - entry.faultsAt);
-  entry.faultsAt = nowSeconds;
-  entry.reportsSince = nowSeconds;
-}
-
-/** A node of which nothing is known but its id. Pure. */
-export function unseenNode(id: string): NodeRecord {
-  return record(id, emptyEntry(id), 0);
-}
-
-function emptyEntry(id: string): Entry {
-  return {
-    role: "agent",
-    sighting: null,
-    answersSince: null,
-    report: null,
-    reportsSince: 0,
-    hasFullReport: false,
-    formerStarts: [],
-    facts: { ...blankRecord, id },
-    checks: new Map(),
-    checkList: null,
-    otherStates: null,
-    unmonitored: null,
-    hasReadings: false,
-    reportedAt: 0,
-    faultsAt: 0,
-    stagesAt: 0,
-    earlierFaults: [],
-    lastSeenAt: null,
-    left: false,
-    address: undefined,
-    gpuCount: undefined,
-  };
-}
-
-function record(id: string, entry: Entry, nowSeconds: number, topology?: Topology): NodeRecord {
-  const { sighting, report, facts, lastSeenAt } = entry;
-  entry.checkList ??= [...entry.checks.values()];
-  entry.otherStates ??= entry.checkList.map(({ state }) => state).filter((state) => state !== "healthy");
-  entry.unmonitored ??= unmonitoredSources(entry.checkList);
-  const effective = topology?.labelsOf(id, facts.labels, entry.hasFullReport);
-  return {
-    ...facts,
-    labels: effective?.labels ?? facts.labels,
-    labelSources: effective?.labelSources,
-    faults: aged(facts.faults, nowSeconds - entry.faultsAt),
-    stages: agedStages(facts.stages, Math.max(0, nowSeconds - entry.stagesAt)),
-    role: entry.role,
-    sighted: sighting !== null,
-    link: sighting?.link ?? (entry.left ? "left" : "down"),
-    linkReason: sighting?.reason ?? "No server is connected to this node.",
-    hostAnswers: sighting?.link === "down" && sighting.hostAnswers === true,
-    version: report?.version ?? sighting?.version ?? "",
-    lastSeenSeconds: lastSeenAt === null ? null : Math.max(0, nowSeconds - lastSeenAt),
-    answersSeconds: entry.answersSince === null ? 0 : Math.max(0, nowSeconds - entry.answersSince),
-    reportAgeSeconds: report === null ? null : Math.max(0, nowSeconds - entry.reportedAt),
-    reportsForSeconds: report === null ? 0 : Math.max(0, nowSeconds - entry.reportsSince),
-    hasFullReport: entry.hasFullReport,
-    lastGpuCount: entry.gpuCount,
-    checks: entry.checkList,
-    otherStates: entry.otherStates,
-    unmonitored: entry.unmonitored,
-  };
-}
-
-const factNames: ReadonlySet<string> = new Set(Object.keys(unknownFacts));
-const isFactName = (name: string): name is keyof NodeFacts => factNames.has(name);
-
-/** The facts of a report; where it is silent, those before. */
-function mergeFacts(before: Entry["facts"], report: NodeReport, startsAnew: boolean): Entry["facts"] {
-  const base = startsAnew ? { ...blankRecord, id: before.id } : before;
-  // Most reports have one fact or none.
-  let merged: Partial<Record<keyof NodeFacts, unknown>> | undefined;
-  for (const name in report) {
-    if (!isFactName(name) || report[name] === undefined) continue;
-    merged ??= { ...base };
-    merged[name] = shared(before[name], report[name]);
-  }
-  return (merged as Entry["facts"] | undefined) ?? base;
 }

@@ -1,6 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
-export { unseenNode } from "./cluster-monitor.ts";
+export { unseenNode } from "./node-entry.ts";
 export { byRoleAndId } from "./order.ts";
 export { isGpuBusy } from "./resource-list.ts";
 export {

@@ -18,7 +18,8 @@ export type RetireProposal =
 /** @throws RingRiftError `ALREADY_RETIRED`, `TOO_MANY_RETIRED` */
 export function applyRetirement(decisions: StoredDecisions, proposal: RetireProposal): StoredDecisions {
   const { node } = proposal;
-  const { [node]: before, ...others } = decisions.retired;
+  const { [node]: found, ...others } = decisions.retired;
+  const before = Object.hasOwn(decisions.retired, node) ? found : undefined;
   if (proposal.type === "unretire")
     return before === undefined ? decisions : { ...decisions, retired: others };
   const { reason, at } = proposal;

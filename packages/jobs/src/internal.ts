@@ -24,21 +24,12 @@ export {
   type RecordedHang,
   readHang,
 } from "./hangs.ts";
+export { hitJobs, interruptedJobs, mostHitJobs } from "./interrupted-jobs.ts";
 export { JobCurves } from "./job-curves.ts";
 export { causingFault, coincidingFault, isUnallocated, jobProblem } from "./job-faults.ts";
 export { type IndexedJob, JobLocations } from "./job-locations.ts";
-export {
-  concernsJob,
-  hitJobs,
-  interruptedJobs,
-  isRecent,
-  JobPlacements,
-  type LivePart,
-  liveParts,
-  mostHitJobs,
-  silentNodeSeconds,
-  urgencyOf,
-} from "./jobs.ts";
+export { concernsJob, JobPlacements, urgencyOf } from "./jobs.ts";
+export { isRecent, type LivePart, liveParts, silentNodeSeconds } from "./live-parts.ts";
 export { lostParts } from "./lost-parts.ts";
 export { composePastJob, hasFailed } from "./past-jobs.ts";
 export { requeuedRuns } from "./requeued-runs.ts";

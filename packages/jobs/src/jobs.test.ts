@@ -3,7 +3,8 @@ import { createFault, type EndedJob, type NodeJob } from "@ringrift/protocol";
 import { jobListSchema } from "@ringrift/protocol/internal";
 import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
-import { composeJobs, hitJobs } from "./jobs.ts";
+import { hitJobs } from "./interrupted-jobs.ts";
+import { composeJobs } from "./jobs.ts";
 
 const now = 1_800_000_000;
 const owner = { kind: "slurm", id: "88121", name: "llama", user: "alice" } as const;

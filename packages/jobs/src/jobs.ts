@@ -8,31 +8,23 @@ import type {
   JobRow,
   NodeHealth,
   NodeJob,
-  NodeRun,
   OpenFault,
 } from "@ringrift/protocol";
 import {
   cachedByIdentity,
   faultSeverities,
-  isSameFault,
   type JobNode,
   jobOwnerOf,
-  jobText,
   joinGpuFaults,
 } from "@ringrift/protocol/internal";
 import { jobKey } from "./job-key.ts";
-import { requeuedRuns } from "./requeued-runs.ts";
+import { isKnown, isSame, jobsByNode } from "./live-parts.ts";
 import { ReportedJobs, type RunningJob, type RunningJobs } from "./running-jobs.ts";
-
-/** What a silent node said last counts for so long: people ask which jobs ran on it. */
-export const silentNodeSeconds = 3600;
 
 /** The nodes of a Slurm job start their ranks within this time. */
 const launchSeconds = 20;
 /** The GPU check can notice the end of an attempt after a requeue has started the next one. */
 const endLagSeconds = 120;
-/** A check can find a fault this long after the job that it ended. */
-const faultLagSeconds = 90;
 
 /** One job's part on one node, with what the whole job is made of. */
 interface Part {
@@ -102,125 +94,6 @@ export function composeJobs(
   return { schema: "ringrift.jobs/1", jobs, unknownNodes: placements.unknownNodes, timestamp: wallSeconds };
 }
 
-export const mostHitJobs = 8;
-
-/**
- * The jobs whose ranks exited when an open fault of the node began, and those that ran when it stopped
- * responding. The node cannot know whether a job has ended on its other nodes.
- */
-export function hitJobs(node: NodeHealth): readonly string[] {
-  // A job that starts again keeps its number, and may end each time that a fault comes back.
-  const texts = interruptedJobs(node).map(
-    ({ job, isLost, ranks }) => `${jobText(job)} ${isLost ? "was running on it" : lostRanksText(ranks)}`,
-  );
-  return [...new Set(texts)].slice(0, mostHitJobs);
-}
-
-/** An old saved record has no count. */
-function lostRanksText(ranks = 0): string {
-  return ranks === 0 ? "lost ranks" : `lost ${ranks} ${ranks === 1 ? "rank" : "ranks"}`;
-}
-
-/** The jobs that ended with one of the node's open faults, or were running when it went down. */
-export function interruptedJobs(
-  node: NodeHealth,
-): readonly { readonly job: JobOwner; readonly isLost: boolean; readonly ranks?: number | undefined }[] {
-  const { faults, endedJobs, link, state, jobs } = node;
-  if (endedJobs.length === 0 && link !== "down") return [];
-  // A fault that began after the job had ended is a recurrence.
-  const isOpen = ({ fault, endedAt }: EndedJob): boolean =>
-    faults.some((open) => isSameFault(open, fault) && earliestOnset(open, node) <= endedAt + faultLagSeconds);
-  const lost = link === "down" && state === "offline" && isKnown(node) ? (jobs ?? []) : [];
-  return [
-    ...endedJobs.filter(isOpen).map((job) => ({ job, isLost: false, ranks: job.ranks })),
-    ...lost.filter(({ kind }) => kind !== "unknown").map((job) => ({ job, isLost: true })),
-  ];
-}
-
-/** Faults have only an age. The node's last check dates its last report, on the clock of `endedAt`. */
-function earliestOnset({ ageSeconds }: OpenFault, { checks, reportAgeSeconds }: NodeHealth): number {
-  return Math.max(...checks.map(({ observedAt }) => observedAt)) + (reportAgeSeconds ?? 0) - ageSeconds;
-}
-
-function isKnown(node: NodeHealth): boolean {
-  return node.jobs !== null && isRecent(node);
-}
-
-/** Whether the jobs in the node's last report are still listed. */
-export function isRecent({ link, reportAgeSeconds }: NodeHealth): boolean {
-  return link !== "left" && (reportAgeSeconds ?? 0) <= silentNodeSeconds;
-}
-
-/** A job that is running on a node, or was when the node stopped responding. */
-export interface LivePart {
-  readonly owner: JobOwner;
-  readonly node: string;
-  readonly startedAt: number | null;
-  readonly meeting: string | undefined;
-}
-
-/** The parts of all jobs that count as running. */
-export function liveParts(nodes: readonly NodeHealth[]): readonly LivePart[] {
-  return [...jobsByNode(nodes)].flatMap(([node, jobs]) =>
-    jobs.map((job) => ({
-      owner: job,
-      node: node.id,
-      startedAt: job.startedAt,
-      meeting: node.runs.find(isSame(job))?.meeting,
-    })),
-  );
-}
-
-function isSame({ kind, id, user }: JobOwner): (other: JobOwner) => boolean {
-  return (other) => other.kind === kind && (kind === "unknown" ? other.user === user : other.id === id);
-}
-
-/** The running jobs of each agent. A job is over once its ranks have exited on every node that still responds. */
-function jobsByNode(nodes: readonly NodeHealth[]): ReadonlyMap<NodeHealth, readonly NodeJob[]> {
-  const agents = nodes.filter((node) => node.role === "agent" && node.retired === null);
-  const all = new Map(agents.map((node) => [node, jobsOn(node)]));
-  const down = agents.filter((node) => node.link === "down" && all.get(node)?.length);
-  if (down.length === 0) return all;
-  const responding = agents.filter(({ link }) => link !== "down");
-  const lost = new Set(down.flatMap((node) => all.get(node) ?? []).map(({ id }) => id));
-  const running = new Set<string>();
-  for (const node of responding)
-    for (const job of all.get(node) ?? []) if (lost.has(job.id)) running.add(jobKey(job, ""));
-  const ended = Map.groupBy(
-    responding.flatMap(({ endedRuns = [] }) => endedRuns),
-    (run) => jobKey(run, ""),
-  );
-  const isOver = (job: NodeJob): boolean =>
-    job.kind !== "user" &&
-    !running.has(jobKey(job, "")) &&
-    (ended.get(jobKey(job, "")) ?? []).some(({ ranks }) =>
-      ranks.some(({ processAt }) => processAt > (job.startedAt ?? Infinity)),
-    );
-  const requeued = new Set([...requeuedRuns(agents)].map((run) => jobKey(run, "")));
-  for (const node of down)
-    all.set(
-      node,
-      (all.get(node) ?? []).filter((job) => !isOver(job) && !requeued.has(jobKey(job, ""))),
-    );
-  return all;
-}
-
-function jobsOn(node: NodeHealth): readonly NodeJob[] {
-  const onGpus = isKnown(node) ? (node.jobs ?? []) : [];
-  // Training on the CPU holds no GPU, and its ranks report themselves.
-  const others = isRecent(node) ? node.runs.filter((run) => !onGpus.some(isSame(run))).map(asNodeJob) : [];
-  return [...onGpus.map((job) => withCurrentStart(job, node.runs)), ...others];
-}
-
-/** After a restart, the GPU check still lists the previous processes for a while. */
-function withCurrentStart(job: NodeJob, runs: readonly NodeRun[]): NodeJob {
-  const run = runs.find(({ kind, id }) => kind === job.kind && id === job.id);
-  const isRestarted = run?.ranks.every(({ pid }) => pid > 0 && !job.processes.some((one) => one.pid === pid));
-  return isRestarted && (run?.startedAt ?? 0) > (job.startedAt ?? Infinity)
-    ? { ...job, startedAt: run?.startedAt ?? null }
-    : job;
-}
-
 function partsOn(
   node: NodeHealth,
   running: readonly NodeJob[],
@@ -261,13 +134,6 @@ function exits(parts: readonly Part[], job: RunningJob | undefined): Pick<JobRow
     ends.reduce((sum, { ranks = 0 }) => sum + ranks, 0),
   );
   return exitedRanks === 0 ? {} : { exitedRanks };
-}
-
-const noProcesses: NodeJob["processes"] = [];
-
-function asNodeJob(run: NodeRun): NodeJob & { readonly command: string } {
-  const { startedAt, command } = run;
-  return { ...jobOwnerOf(run), startedAt, command, processes: noProcesses, omittedProcesses: 0 };
 }
 
 /** False for the fault of a stage that other jobs of the node report, or none. */

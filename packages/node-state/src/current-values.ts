@@ -4,7 +4,7 @@ import { stateText } from "@ringrift/presentation/internal";
 import type { CheckReport, Fault, GpuStatus, NodeHealth, NodeJob } from "@ringrift/protocol";
 import { cachedByIdentity, gpuIndexOf, maxReasonLength } from "@ringrift/protocol/internal";
 
-/** Where the measured values of a node are. */
+/** The fields that contain a node's measurements. */
 type NodeValues = Pick<NodeHealth, "gpus" | "jobs" | "resources" | "checks">;
 
 /** Their readings come from nvidia-smi. Those of the kernel log count errors, also of a lost GPU. */
@@ -38,7 +38,7 @@ export function withoutLostGpus(values: NodeValues, faults: readonly Fault[]): N
   return {
     gpus,
     jobs: withoutMemory(values.jobs, (busId) => losses.some(({ subject }) => subject === `gpu:${busId}`)),
-    resources: values.resources && { ...values.resources, gpuUtilizationRatio: meanUse(gpus) },
+    resources: values.resources && { ...values.resources, gpuUtilizationRatio: meanUtilization(gpus) },
     checks: values.checks.map((check) =>
       smiChecks.has(check.check) ? withoutGpus(check, lostUuids) : check,
     ),
@@ -56,7 +56,7 @@ function withoutGpus(original: CheckReport, uuids: ReadonlySet<string | undefine
   };
 }
 
-/** For a node that sends no reports now: which parts it has stays known, and what they measure does not. */
+/** For a node that is not reporting: its components stay known, and their measurements do not. */
 export function withoutOldValues({ gpus, jobs, resources, checks }: NodeValues): NodeValues {
   return {
     gpus: gpus?.map((gpu) => ({ ...gpu, ...noValues })) ?? null,
@@ -82,7 +82,7 @@ function asOld(check: CheckReport): CheckReport {
     state: "unknown",
     reason: `The last result was ${stateText(check.state)}: ${check.reason}`.slice(0, maxReasonLength),
     details: {},
-    // The cluster's total of memory includes nodes that do not answer.
+    // The cluster's total memory includes unresponsive nodes.
     readings:
       check.check === "memory" ? check.readings.filter(({ name }) => name === "memory_total_bytes") : [],
   };
@@ -106,7 +106,7 @@ function asLost(gpu: GpuStatus, loss: Fault): GpuStatus {
   return { ...lost, state: severity === "info" ? "unknown" : "unhealthy", reason: summary };
 }
 
-function meanUse(gpus: readonly GpuStatus[]): number | null {
+function meanUtilization(gpus: readonly GpuStatus[]): number | null {
   const ratios = gpus.flatMap(({ utilizationRatio }) => utilizationRatio ?? []);
   return ratios.length === 0 ? null : ratios.reduce((sum, ratio) => sum + ratio, 0) / ratios.length;
 }

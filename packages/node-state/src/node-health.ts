@@ -20,10 +20,7 @@ import {
 import { withoutLostGpus, withoutOldValues } from "./current-values.ts";
 import { failedTestFaults, withDrainedGpus, withGpuStates } from "./gpu-states.ts";
 
-/**
- * Points that a check in each state costs a node; from 100, at least 0. A suspect connection costs
- * as much as a degraded check.
- */
+/** The points that each check subtracts from a score of 100. A suspect connection counts as a degraded check. */
 const cost: Readonly<Record<SignalState, number>> = {
   healthy: 0,
   not_applicable: 0,
@@ -32,11 +29,11 @@ const cost: Readonly<Record<SignalState, number>> = {
   unhealthy: 50,
 };
 
-/** For this long the last report of an agent that has ended counts. */
+/** The last report of an agent that has exited stays valid for this long. */
 export const lastReportSeconds = 300;
 /** A reboot takes less time than this. */
 export const notBackSeconds = 900;
-/** The first checks of a new agent take less time than this, and a due report comes sooner. */
+/** Longer than a new agent's first checks, and than the interval between reports. */
 const noReportSeconds = 90;
 /** An agent sends its full report as soon as it is connected. */
 export const noFullReportSeconds = 60;
@@ -51,18 +48,13 @@ interface DecidedState {
   /** The faults for which the node is held for inspection. */
   readonly hiddenFaults: readonly OpenFault[];
   readonly drainedGpus: readonly DrainedGpu[];
-  /** The fault with what a user changed about its kind. */
+  /** Applies the user's overrides. */
   readonly changed: (fault: OpenFault) => OpenFault;
-  /** The faults as an automatic repair changes them. */
+  /** Applies the effects of an automatic repair. */
   readonly withRepair: (faults: readonly OpenFault[]) => readonly OpenFault[];
 }
 
-/**
- * Joins the facts of a node with its state. Pure.
- *
- * @param hasFreshReport False when its report is old or its connection is closed: the last report
- *   of a silent node is not its present state.
- */
+/** Combines a node's record with its state. Without a fresh report, its measurements are omitted. */
 export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealth {
   const { state, retired, hasFreshReport } = decided;
   const isCurrent = hasFreshReport && state !== "unknown" && state !== "offline";
@@ -73,7 +65,7 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
   const faults =
     present.length === 0 ? present : withOneAdvicePerGpu(present).map(decided.changed).sort(byUrgency);
   const last = withoutLostGpus(record, record.faults);
-  // The last report of an agent that has ended still gives the node's state, but no values.
+  // The last report of an agent that has exited still gives the node's state, but no values.
   const hasValues = hasFreshReport && !isAgentStopped(record);
   const { gpus, jobs, resources, checks } = hasValues ? last : withoutOldValues(last);
   const hasGpus = isCurrent && gpus !== null;
@@ -123,20 +115,17 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
   } satisfies Record<keyof NodeHealth, unknown>;
 }
 
-/** True where an agent runs, and the servers refuse it. */
+/** True for a running agent that the servers reject. */
 export function isAgentRefused({ refusal }: NodeRecord): boolean {
   return refusal?.kind === "agent_refused";
 }
 
-/** True where an agent has ended without a message, and its host still answers. */
+/** True if the agent has exited without notice, and its host still responds. */
 export function isAgentStopped({ role, hostAnswers }: NodeRecord): boolean {
   return role === "agent" && hostAnswers;
 }
 
-/**
- * Whether the last report of an agent that ended still counts: most agents come back, as after an
- * upgrade.
- */
+/** Most agents that exit come back, as after an upgrade. */
 export function isLastReportValid({ lastSeenSeconds }: NodeRecord): boolean {
   return lastSeenSeconds !== null && lastSeenSeconds <= lastReportSeconds;
 }
@@ -155,10 +144,7 @@ export function statusOfState(state: NodeState): HealthStatus | "unknown" {
   }
 }
 
-/**
- * The present faults of the node. A node that does not answer has only that one, since the faults
- * of its parts follow from it.
- */
+/** An unresponsive node has only that fault, which explains those of its components. */
 function faultsOf(
   record: NodeRecord,
   { state, why, hasFreshReport, isInMaintenance }: DecidedState,
@@ -189,7 +175,7 @@ function faultsOf(
   }
 }
 
-/** How many GPUs the node has or should have; null where that is unknown. */
+/** The number of GPUs that the node has or should have; null if unknown. */
 export function gpusOf({ gpus, expectedGpus }: Pick<NodeRecord, "gpus" | "expectedGpus">): number | null {
   return gpus === null ? expectedGpus : Math.max(gpus.length, expectedGpus ?? 0);
 }
@@ -198,13 +184,10 @@ function agentStopped(ageSeconds: number): OpenFault {
   return { ...createFault("agent_stopped", "node", "agent stopped"), ageSeconds };
 }
 
-/**
- * An agent that answers and does not report has a fault. One that has just connected may take a
- * minute.
- */
+/** A connected agent that sends no reports has a fault. Its first report may take 1 minute. */
 function silentFaults(record: NodeRecord): OpenFault[] {
   const { link, role, reportAgeSeconds, answersSeconds } = record;
-  // Before it answered, or before this server started, it could not report here.
+  // It could not report before it connected, or before this server started.
   const silentSeconds = Math.min(reportAgeSeconds ?? answersSeconds, answersSeconds);
   if (link !== "alive" || role === "server") return [];
   if (silentSeconds <= noReportSeconds) return incompleteFaults(record);
@@ -212,7 +195,7 @@ function silentFaults(record: NodeRecord): OpenFault[] {
   return [{ ...fault, ageSeconds: Math.round(silentSeconds) }];
 }
 
-/** Of an agent that sends something, but not all. */
+/** For an agent that sends only partial reports. */
 function incompleteFaults(record: NodeRecord): OpenFault[] {
   const { link, pendingChecks, reportsForSeconds, hasFullReport } = record;
   if (link !== "alive" || hasFullReport || reportsForSeconds <= noFullReportSeconds) return [];
@@ -273,9 +256,9 @@ function lastReport(ageSeconds: number | null): string {
   return ageSeconds === null ? "no report yet" : `last report ${Math.round(ageSeconds)} s ago`;
 }
 
-const mostNamed = 5;
+const maxNamed = 5;
 
 function named(checks: readonly string[]): string {
-  const more = checks.length - mostNamed;
-  return checks.slice(0, mostNamed).join(", ") + (more > 0 ? ` and ${more} more checks` : "");
+  const more = checks.length - maxNamed;
+  return checks.slice(0, maxNamed).join(", ") + (more > 0 ? ` and ${more} more checks` : "");
 }

@@ -45,7 +45,7 @@ export interface OrchestratorOptions {
   readonly emit: (occurrence: EventOccurrence) => void;
   readonly thresholds?: ThresholdValues;
   readonly maxNodes?: number;
-  /** The agents run in pods of Kubernetes, so advice names `kubectl`. */
+  /** The agents run in Kubernetes pods, so advice uses `kubectl`. */
   readonly isInPod?: boolean;
   /** The latest automatic repair of a node. */
   readonly repairOf?: (node: string) => Repair | undefined;
@@ -63,23 +63,23 @@ export interface OrchestratorOptions {
   readonly wasRebootOrdered?: (node: Pick<NodeRecord, "id" | "maintenance">, boot: string) => boolean;
 }
 
-/** What the list of servers says of a server, by its node id. */
+/** The effect of the server list on each server, by node ID. */
 export interface ServerListing {
   readonly isRemoved: (id: string) => boolean;
-  /** Why it may run without a connection; null where nothing explains that. */
+  /** Why it may be running although it is not connected; null if there is no known reason. */
   readonly disconnectionReason: (id: string) => string | null;
 }
 
 const maxProviders = 1000;
 /** An agent reports as soon as it has connected. */
 const firstReportSeconds = 10;
-/** A node that has been away for longer is not compared with others. */
+/** A node that has been unreachable for longer is not compared with its peers. */
 const comparedSeconds = 86_400;
 
 /**
- * Joins the reports of mesh and nodes into node states and a cluster summary, and emits an event at
- * each transition. It has no clock: calls that depend on time bring `nowSeconds`, and answers are
- * as of the last one. `getHealthOrchestrator()` returns an instance that has a clock and needs no mesh.
+ * Derives node states and a cluster summary from membership and reports, and emits an event at each
+ * transition. It has no clock: time-dependent calls pass `nowSeconds`, and results are as of the last
+ * one. `getHealthOrchestrator()` returns an instance that has a clock and needs no mesh.
  *
  * @example
  * import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
@@ -93,7 +93,7 @@ const comparedSeconds = 86_400;
  * console.log(orchestrator.getNodeHealth("gpu-1")?.state); // offline
  */
 export class HealthCheckOrchestrator {
-  /** What the alert rules of a user find and change. */
+  /** The faults and overrides from the user's alert rules. */
   readonly rules: RuleFaults = new RuleFaults(() => this.#changed());
   /** @internal */
   readonly boots: NodeBoots = new NodeBoots();
@@ -119,7 +119,7 @@ export class HealthCheckOrchestrator {
   #retirementChanges = 0;
   /** Until the mesh has listed its members for the first time, none of them is offline. */
   #isSettled = false;
-  /** All nodes, as they were composed for the first who asked after a change. */
+  /** Cached until the next change. */
   #nodes: readonly NodeHealth[] | null = null;
 
   constructor(options: Partial<OrchestratorOptions> = {}) {
@@ -141,9 +141,9 @@ export class HealthCheckOrchestrator {
   }
 
   /**
-   * Takes over the nodes that an earlier run of this server knew. Their old states are no events.
+   * Restores the nodes of an earlier run of this server, without emitting events for their old states.
    *
-   * @param states Of the nodes that were not healthy; empty where that is not known.
+   * @param states Of the nodes that were not healthy; empty if unknown.
    */
   restoreNodes(nodes: readonly KnownNode[], states: ReadonlyMap<string, NodeState> = new Map()): void {
     this.#changed();
@@ -156,29 +156,29 @@ export class HealthCheckOrchestrator {
     }
   }
 
-  /** Takes over since when nodes differ from their like, as a leader decided it at that time. */
+  /** Adopts the leader's record of how long nodes have differed from their peers. */
   restoreDifferences(...decided: Parameters<PeerComparison["adopt"]>): void {
     this.#changed();
     this.#peers.adopt(...decided);
   }
 
-  /** Takes over the alert rules of a user, and judges by them what the nodes reported last. */
+  /** Replaces the user's alert rules, and evaluates the last reports against them. */
   setRules(rules: AlertRules): void {
     this.rules.replaceRules(rules);
     for (const record of this.#monitor.nodes(this.#nowSeconds))
       this.rules.judge(record, { ...record, full: true }, this.#nowSeconds);
   }
 
-  /** The agents to remember over a restart. */
+  /** The agents to persist across a restart. */
   knownNodes(): readonly KnownNode[] {
     return this.#monitor.known();
   }
 
   /**
-   * Takes over the mesh's whole list of members, with all that {@link tick} does.
+   * Applies the mesh's complete member list, and calls {@link tick}.
    *
-   * @param isSettled False while agents may still be connecting: a node that was not seen yet is
-   *   unknown then, and offline later.
+   * @param isSettled False while agents may still be connecting: a node that has not connected is then
+   *   unknown instead of offline.
    */
   applyMembers(members: readonly MemberSighting[], nowSeconds: number, isSettled = true): void {
     this.#changed(nowSeconds);
@@ -187,7 +187,7 @@ export class HealthCheckOrchestrator {
     for (const member of members) this.#linkTransition(member);
     if (isSettled) this.#peers.compare((id) => this.#isCompared(id), nowSeconds);
     this.tick(nowSeconds);
-    this.#forgetTheForgotten(members);
+    this.#dropRemovedNodes(members);
   }
 
   /** The known agents. A retirement alone does not make a node known. */
@@ -223,17 +223,14 @@ export class HealthCheckOrchestrator {
     this.#keepOnly((id) => !removed.has(id));
   }
 
-  /** Forgets the servers that were removed. One that is apart is unknown, and not offline. */
+  /** Forgets removed servers. One that is disconnected for a known reason is unknown, not offline. */
   applyServers({ isRemoved, disconnectionReason }: ServerListing): void {
     this.#changed();
     this.#monitor.forgetServers(isRemoved);
     this.#disconnectionReason = disconnectionReason;
   }
 
-  /**
-   * Takes over the change of one member. To go over all members at each change would cost members
-   * times changes.
-   */
+  /** Applies one member's change in constant time. */
   applyMember(member: MemberSighting, nowSeconds: number): void {
     this.#changed(nowSeconds);
     this.#monitor.applyMember(member, nowSeconds);
@@ -242,12 +239,12 @@ export class HealthCheckOrchestrator {
     if (record !== null) this.#stateTransition(record);
   }
 
-  /** A report costs the same, however many nodes there are. */
+  /** Applies a report in constant time. */
   applyReport(nodeId: string, report: NodeReport, nowSeconds: number): void {
     this.#changed(nowSeconds);
-    const isTaken = this.#monitor.applyReport(nodeId, report, nowSeconds);
+    const isApplied = this.#monitor.applyReport(nodeId, report, nowSeconds);
     const record = this.#monitor.node(nodeId, nowSeconds);
-    if (!isTaken || record === null) return;
+    if (!isApplied || record === null) return;
     this.#retired.reported(nodeId);
     const reboot = this.boots.applyReport(record, nowSeconds, (boot) => this.#wasRebootOrdered(record, boot));
     if (reboot !== null) this.#emit(reboot);
@@ -257,17 +254,16 @@ export class HealthCheckOrchestrator {
     this.hardware.applyReport(nodeId, report.gpus ?? null, report);
     const { checks, full } = report;
     this.rules.judge(record, { checks, full, pendingChecks: record.pendingChecks }, nowSeconds);
-    // Only this node: going over all of them at each report would cost nodes times reports.
     this.#stateTransition(record);
   }
 
-  /** Takes over that a node runs and was refused. Its state is unknown then, and not offline. */
+  /** Records that a running node was rejected, which makes it unknown instead of offline. */
   applyRefusal(refusal: Parameters<ClusterMonitor["applyRefusal"]>[0], nowSeconds: number): void {
-    // Strangers may come by the hundred, and the next tick renews the nodes.
+    // The cache stays valid until the next tick, because unauthenticated peers can cause this.
     this.#monitor.applyRefusal(refusal, nowSeconds);
   }
 
-  /** True for an agent that runs, and that the servers refuse. */
+  /** True for a running agent that the servers reject. */
   isRefused(id: string): boolean {
     const record = this.#monitor.node(id, this.#nowSeconds);
     return record !== null && isAgentRefused(record);
@@ -295,12 +291,12 @@ export class HealthCheckOrchestrator {
     return record.pendingChecks.length > 0 || backSeconds !== undefined;
   }
 
-  /** For what else the mesh says of refused nodes. */
+  /** For the mesh's other events about rejected nodes. */
   get refused(): ClusterMonitor["refused"] {
     return this.#monitor.refused;
   }
 
-  /** Applies what depends on time alone: reports grow old. */
+  /** Applies the transitions that depend only on time, such as a report becoming stale. */
   tick(nowSeconds: number): void {
     this.#changed(nowSeconds);
     this.#stateTransitions();
@@ -313,8 +309,8 @@ export class HealthCheckOrchestrator {
   }
 
   /**
-   * Agents that were stopped cleanly a moment ago, as for an upgrade, and how many of them took
-   * work. Shares that can pause training include them.
+   * The agents that have just shut down cleanly, as during an upgrade, and how many of them were
+   * available. The ratios that can pause training include them.
    */
   justLeft(): { readonly online: number; readonly total: number } {
     const states: NodeState[] = [];
@@ -329,10 +325,10 @@ export class HealthCheckOrchestrator {
     this.#changed();
   }
 
-  /** Every node that is known, and the retired ones whether they are or not. */
+  /** All known nodes, and all retired ones. */
   getNodes(): readonly NodeHealth[] {
     this.#nodes ??= this.#composeNodes();
-    // A caller in JavaScript may sort its list.
+    // A JavaScript caller may sort it.
     return [...this.#nodes];
   }
 
@@ -351,18 +347,18 @@ export class HealthCheckOrchestrator {
   }
 
   /**
-   * Takes over the whole set of retired nodes. They are out of every count and emit no events. A
-   * node that is back is unknown until it reports. Differences are emitted as NODE_RETIRED and
+   * Replaces the retired nodes, which are not counted and emit no events. An unretired node is unknown
+   * until it reports. Differences are emitted as NODE_RETIRED and
    * NODE_UNRETIRED.
    *
-   * @param newsSince For a process that has just started: only retirements from then on are
-   *   emitted, in seconds since 1970. Null: every difference is.
+   * @param emitSince For a process that has just started: only retirements since this Unix
+   *   timestamp are emitted. Null emits every difference.
    */
-  setRetired(retired: ReadonlyMap<string, Retirement>, newsSince: number | null): void {
+  setRetired(retired: ReadonlyMap<string, Retirement>, emitSince: number | null): void {
     this.#changed();
     this.#retirementChanges += 1;
-    const { returned, events } = this.#retired.replace(retired, newsSince);
-    // Its link state now is a new event.
+    const { returned, events } = this.#retired.replace(retired, emitSince);
+    // Its current link state is emitted again.
     for (const id of returned) this.#lastLink.delete(id);
     for (const event of events) this.#emit(event);
     this.#stateTransitions();
@@ -373,13 +369,13 @@ export class HealthCheckOrchestrator {
     return this.#retired.of(id);
   }
 
-  /** As {@link setRetired} with this node too, where no servers agree on the set. */
+  /** Adds a node to the retired ones, for callers without replicated decisions. */
   retire(id: string, reason: string): void {
     if (this.#retired.of(id) !== null) return;
     this.setRetired(new Map([...this.#retired.all, [id, { reason, at: this.#nowSeconds }]]), null);
   }
 
-  /** As {@link setRetired} without this node. */
+  /** Removes a node from the retired ones. */
   unretire(id: string): void {
     this.setRetired(new Map([...this.#retired.all].filter(([retired]) => retired !== id)), null);
   }
@@ -408,19 +404,17 @@ export class HealthCheckOrchestrator {
     if (this.#providersDown.delete(provider)) this.#stateTransitions();
   }
 
-  /**
-   * Runs health checks of this process, each at its own interval, until the schedule is stopped.
-   */
+  /** Runs health checks in this process, each at its own interval, until the schedule is stopped. */
   schedule<Outcome>(options: ScheduleOptions<Outcome>): Schedule<Outcome> {
     return createSchedule(options);
   }
 
-  /** Reports, nodes and checks that were left out, since the start. */
+  /** The reports, nodes and checks that were dropped since startup. */
   dropped(): DroppedCounts {
     return { ...this.#monitor.dropped };
   }
 
-  /** Each change begins with this, since a listener of its events may ask for the nodes. */
+  /** Call it before each change, because an event listener may read the nodes. */
   #changed(nowSeconds: number = this.#nowSeconds): void {
     this.#nowSeconds = nowSeconds;
     this.#nodes = null;
@@ -441,43 +435,39 @@ export class HealthCheckOrchestrator {
   #stateOf(record: NodeRecord): NodeState {
     if (this.#retired.of(record.id) !== null) return "retired";
     if (record.provider !== null && this.#providersDown.has(record.provider)) return "provider_down";
-    if (isAgentRefused(record) || this.#apart(record) !== null) return "unknown";
+    if (isAgentRefused(record) || this.#disconnection(record) !== null) return "unknown";
     if (record.link === "left") return "offline";
     if (!record.sighted && !this.#isSettled) return "unknown";
     if (record.link === "down") return this.#downState(record);
-    // A server need not report: that it answers in the mesh may be all there is to know of it.
+    // A server need not send reports: its connection is enough.
     const known =
       record.role === "server" && !this.#isFresh(record) ? "healthy" : this.#reportedState(record);
-    // A node that does not answer is not healthy, whatever it reported last. The mesh decides
-    // whether it is down.
+    // An unresponsive node is not healthy, whatever it last reported.
     if (known !== "healthy") return known;
-    return record.link === "suspect" || this.#hasFoundFault(record) ? "degraded" : known;
+    return record.link === "suspect" || this.#hasServerFault(record) ? "degraded" : known;
   }
 
-  /** Why a server has no connection, though it may run. */
-  #apart({ id, role, link }: NodeRecord): string | null {
+  /** Why a server that may be running is not connected. */
+  #disconnection({ id, role, link }: NodeRecord): string | null {
     return role === "server" && link !== "alive" ? this.#disconnectionReason(id) : null;
   }
 
-  /**
-   * The state of a node that is down. An agent that ended says nothing of its host, so its last
-   * report counts for a while.
-   */
+  /** An agent that has exited is no evidence about its host, so its last report stays valid for a while. */
   #downState(record: NodeRecord): NodeState {
     if (!isAgentStopped(record)) return "offline";
     if (!isLastReportValid(record)) return "unknown";
     return record.state === "healthy" ? "degraded" : record.state;
   }
 
-  /** As with a daemon that fails: the node is degraded and takes work. */
-  #hasFoundFault(record: NodeRecord): boolean {
+  /** Such a node is degraded and remains available, as with a failed daemon. */
+  #hasServerFault(record: NodeRecord): boolean {
     if (this.#repairOf?.(record.id)?.state === "failed" || this.#heldFaultsOf(record.id).length > 0)
       return true;
-    return this.#foundFaults(record).some(({ severity }) => severity !== "info");
+    return this.#serverFaults(record).some(({ severity }) => severity !== "info");
   }
 
-  /** Faults that the node cannot know itself. */
-  #foundFaults(record: NodeRecord): readonly OpenFault[] {
+  /** The faults that only a server can detect. */
+  #serverFaults(record: NodeRecord): readonly OpenFault[] {
     const ofRules = this.rules.of(record, this.#nowSeconds);
     const differences = this.#peers.of(record.id, this.#nowSeconds);
     const ofJobs = this.#jobFaultsOf(record.id).map((fault) => this.rules.changed(fault));
@@ -485,8 +475,8 @@ export class HealthCheckOrchestrator {
   }
 
   #isCompared(id: string): boolean {
-    const awaySeconds = this.#monitor.node(id, this.#nowSeconds)?.lastSeenSeconds ?? comparedSeconds;
-    return awaySeconds < comparedSeconds && this.#retired.of(id) === null;
+    const unreachableSeconds = this.#monitor.node(id, this.#nowSeconds)?.lastSeenSeconds ?? comparedSeconds;
+    return unreachableSeconds < comparedSeconds && this.#retired.of(id) === null;
   }
 
   #reportedState(record: NodeRecord): NodeState {
@@ -499,17 +489,17 @@ export class HealthCheckOrchestrator {
   }
 
   #healthOf(known: NodeRecord): NodeHealth {
-    const isNotHeardYet =
+    const isNotConnectedYet =
       !known.sighted && !this.#isSettled && known.link === "down" && !isAgentRefused(known);
     const linkReason = "This server has just started and has had no contact with the node yet.";
-    const heard = isNotHeardYet
+    const observed = isNotConnectedYet
       ? { ...known, link: "suspect" as const, linkReason, hostAnswers: false }
       : known;
-    const apart = this.#apart(known);
-    const record = apart === null ? heard : { ...known, linkReason: apart };
+    const disconnection = this.#disconnection(known);
+    const record = disconnection === null ? observed : { ...known, linkReason: disconnection };
     const isLinked = record.link === "alive" || record.link === "suspect";
     const retired = this.#retired.of(record.id);
-    const found = this.#foundFaults(record);
+    const found = this.#serverFaults(record);
     const whole = found.length === 0 ? record : { ...record, faults: [...record.faults, ...found] };
     const repair = this.#repairOf?.(record.id);
     const hiddenFaults = this.#heldFaultsOf(record.id);
@@ -553,7 +543,7 @@ export class HealthCheckOrchestrator {
 
   #stateTransition(record: NodeRecord): void {
     const state = this.#stateOf(record);
-    // To know nothing for a while changes nothing.
+    // An unknown state is not a transition.
     if (state === "unknown") return;
     const previous = this.#lastState.get(record.id) ?? "unknown";
     this.#lastState.set(record.id, state);
@@ -566,11 +556,8 @@ export class HealthCheckOrchestrator {
     this.#emit({ name: failing ? "HEALTH_CHECK_FAILED" : "HEALTH_CHECK_PASSED", data });
   }
 
-  /**
-   * Drops what is kept here of nodes that left the table, so that hosts under new names do not add
-   * up.
-   */
-  #forgetTheForgotten(members: readonly MemberSighting[]): void {
+  /** Drops the state of nodes that have left the table, which would accumulate as hosts are replaced. */
+  #dropRemovedNodes(members: readonly MemberSighting[]): void {
     const listed = new Set(members.map((member) => member.id));
     this.#keepOnly((id) => listed.has(id) || this.#monitor.has(id));
   }

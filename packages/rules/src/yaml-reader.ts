@@ -46,7 +46,7 @@ export class YamlReader {
       const entry = entryAt([...of.path, key], value);
       if (keys === null || keys.includes(key)) return [entry];
       const accepted = `expected one of ${keys.join(", ")}.${didYouMean(key, keys)}`;
-      this.error(entry, `is unknown; ${hints[key] ?? accepted}`);
+      this.error(entry, `is unknown; ${Object.hasOwn(hints, key) ? hints[key] : accepted}`);
       return [];
     });
   }

@@ -10,9 +10,9 @@ import type {
   Scheduler,
 } from "@ringrift/protocol";
 import { withAlertedFaults } from "../alerted-faults.ts";
-import { refusedNote } from "../refused-note.ts";
-import { composeSituation } from "../situation.ts";
-import { statusPipeline } from "../status.ts";
+import { refusedNote } from "../status/refused-note.ts";
+import { composeSituation } from "../status/situation.ts";
+import { statusPipeline } from "../status/status.ts";
 import type { AlertCardInputs } from "./alert-card.ts";
 import { receiversOf } from "./alert-impact.ts";
 import { composeLiveAlerts } from "./live-alerts.ts";

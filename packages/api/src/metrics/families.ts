@@ -14,7 +14,7 @@ import {
   nodeStates,
   type StatusDaemon,
 } from "@ringrift/protocol/internal";
-import { meshFamilies } from "./mesh-view.ts";
+import { meshFamilies } from "../status/mesh-view.ts";
 import { counter, gauge, one } from "./samples.ts";
 
 /** Converts a status document to metric families. Unknown values have no sample. */

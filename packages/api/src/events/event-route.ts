@@ -5,8 +5,8 @@ import type { EventName } from "@ringrift/protocol";
 import { type EventList, eventListSchema, toCloudEvent } from "@ringrift/protocol/internal";
 import type { SSEStreamingApi } from "hono/streaming";
 import { z } from "zod";
+import type { Overview } from "../responses.ts";
 import { positionAfter, resumeAfter, streamId } from "./event-position.ts";
-import type { Overview } from "./responses.ts";
 
 type EventSource = Pick<Overview, "events" | "identity" | "withCauses">;
 

@@ -19,7 +19,7 @@ import {
   jobText,
   type StatusHeadline,
 } from "@ringrift/protocol/internal";
-import { isUnhandledCritical } from "./alerted-faults.ts";
+import { isUnhandledCritical } from "../alerted-faults.ts";
 import { lostCapacity } from "./lost-capacity.ts";
 
 const maxDescribed = 3;

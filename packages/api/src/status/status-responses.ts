@@ -12,8 +12,8 @@ import {
   type StatusMember,
 } from "@ringrift/protocol";
 import type { RevokedNode } from "@ringrift/protocol/internal";
-import { withAlertedFaults } from "./alerted-faults.ts";
-import { statusFamilies } from "./families.ts";
+import { withAlertedFaults } from "../alerted-faults.ts";
+import { statusFamilies } from "../metrics/families.ts";
 import { statusMember } from "./mesh-view.ts";
 import { composeSituation, diskProblems } from "./situation.ts";
 import { composeStatus, nodesInUse, statusCluster, statusDaemons, statusPipeline } from "./status.ts";

@@ -5,8 +5,8 @@ import { type CheckReport, type GpuStatus, HealthCheckResult } from "@ringrift/p
 import { nodeListSchema, searchResultsSchema } from "@ringrift/protocol/internal";
 import { jobOutcome } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
-import { createHost } from "./host.test.kit.ts";
-import { addReadingRoutes } from "./routes.ts";
+import { createHost } from "../host.test.kit.ts";
+import { addReadingRoutes } from "../routes.ts";
 
 const check = (name: string, details: CheckReport["details"]): CheckReport => ({
   ...{ check: name, state: "healthy", reason: "", details },

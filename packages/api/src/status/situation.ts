@@ -13,10 +13,10 @@ import {
 import type { MeshStatus } from "@ringrift/mesh";
 import type { ClusterScore } from "@ringrift/protocol";
 import type { ScoreComponent } from "@ringrift/protocol/internal";
-import { AlertedFaults } from "./alerted-faults.ts";
-import { composeFirstRun } from "./first-run/first-run.ts";
+import { AlertedFaults } from "../alerted-faults.ts";
+import { composeFirstRun } from "../first-run/first-run.ts";
+import { receiversOf } from "../live/alert-impact.ts";
 import { composeHeadline, waitingHeadline } from "./headline.ts";
-import { receiversOf } from "./live/alert-impact.ts";
 import { refusedNote } from "./refused-note.ts";
 import type { StatusParts } from "./status.ts";
 

@@ -12,9 +12,9 @@ import {
 } from "@ringrift/presentation/internal";
 import type { JobDetail, JobProgress, JobRow, NodeHealth } from "@ringrift/protocol";
 import { capitalized, durationText } from "@ringrift/protocol/internal";
-import { jobParts } from "./without-steps/job-parts.ts";
-import { lossHeadline, utilizationHeadline } from "./without-steps/known-headline.ts";
-import { composeWithoutSteps } from "./without-steps/without-steps.ts";
+import { jobParts } from "./job-parts.ts";
+import { lossHeadline, utilizationHeadline } from "./known-headline.ts";
+import { composeWithoutSteps } from "./without-steps.ts";
 
 export interface HeadlineFacts {
   readonly row: JobRow;

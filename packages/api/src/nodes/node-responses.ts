@@ -4,11 +4,11 @@ import type { Lazy } from "@ringrift/endpoints/internal";
 import { planAdvice } from "@ringrift/presentation/internal";
 import type { ClusterHealthSummary, GpuList, NodeHealth, NodeList, ResourceList } from "@ringrift/protocol";
 import { jobText, joinGpuFaults, type NodeDetail } from "@ringrift/protocol/internal";
-import { withAlertedFaults } from "./alerted-faults.ts";
+import { withAlertedFaults } from "../alerted-faults.ts";
+import { isSilent } from "../live/live-node.ts";
+import { statusNode } from "../status/status.ts";
 import { gpuCsv } from "./gpu-csv.ts";
-import { isSilent } from "./live/live-node.ts";
 import { type NodeSelection, selectedIds } from "./node-selection.ts";
-import { statusNode } from "./status.ts";
 
 export interface NodeResponses {
   nodes(selection?: NodeSelection): NodeList["nodes"];

@@ -3,7 +3,7 @@ import type { MemberView, MeshStatus } from "@ringrift/mesh";
 import { type MetricFamily, type MetricSample, singleValue, stateSet } from "@ringrift/metrics";
 import type { HealthCheckResult, StatusMember } from "@ringrift/protocol";
 import { healthStatuses, maxMeshEntries, type StatusMesh } from "@ringrift/protocol/internal";
-import { counter, gauge, one, perLabelValue } from "./samples.ts";
+import { counter, gauge, one, perLabelValue } from "../metrics/samples.ts";
 
 /** The mesh section of the status document. */
 export function meshView(mesh: MeshStatus, credentials: HealthCheckResult | null): StatusMesh {

@@ -11,14 +11,14 @@ const shownSeconds = 1800;
 
 export interface JobDetailParts extends HeadlineFacts {
   readonly alerts: readonly AlertRow[];
-  /** By this program's clock, as the times of `job`. */
+  /** By the monotonic clock, like the times of `job`. */
   readonly points: JobDetail["points"];
   readonly checkpoints: JobDetail["checkpoints"];
   /** In the order of the ranks of `job`. */
   readonly loaderShares?: readonly (number | null)[];
 }
 
-/** All that is known of one job. */
+/** The response for one job. */
 export function composeJobDetail(parts: JobDetailParts): JobDetail {
   const { row, job, nodes, alerts, nowSeconds, wallSeconds } = parts;
   const aheadSeconds = wallSeconds - nowSeconds;
@@ -51,14 +51,14 @@ export function composeJobDetail(parts: JobDetailParts): JobDetail {
       ...(row.isCrashLooping && state.headline.tone !== "critical" && { tone: "warning" }),
       more: [restartText(row), partialExitText(row), ...state.headline.more].filter(Boolean),
     },
-    ranks: (isUnclear(job) ? markOdd(ranks) : ranks).toSorted(
+    ranks: (hasUnknownCause(job) ? markOutliers(ranks) : ranks).toSorted(
       (a, b) => order.indexOf(a.tone) - order.indexOf(b.tone),
     ),
     points: parts.points.map(([at, ...values]) => [shown(at), ...values]),
     checkpoints: parts.checkpoints.map(({ step, at }) => ({ step, at: shown(at) })),
     faults: alerts
       .filter(isOwn)
-      // What may have ended the job is named at once.
+      // A fault that may have killed the job is listed before its alert fires.
       .filter(({ state, severity }) => state !== "pending" || severity === "critical")
       .flatMap(({ node, severity, summary, since, resolvedAt }) =>
         node === null || (resolvedAt ?? wallSeconds) < from
@@ -92,8 +92,8 @@ function jobRank(
   const { node, pid, isHeard, progress, load } = rank;
   const since = rank.isStarting ? rank.startedAt : progress?.phaseAt;
   const held = judged.heldUpBy ?? judged.rasSuspect;
-  const isHolding = held?.node === node && held.pid === pid;
-  // The GPU of a rank that has ended may do the work of another job.
+  const isBlocking = held?.node === node && held.pid === pid;
+  // The GPU of a rank that has exited may be used by another job.
   const used = rank.process === "ended" ? undefined : gpu;
   return {
     node,
@@ -101,9 +101,9 @@ function jobRank(
     pid,
     ...(rank.pod === undefined ? {} : { pod: rank.pod }),
     gpu: rank.gpuIndex,
-    tone: isHolding ? motionTones[judged.motion] : isHeard && rank.process !== "ended" ? "ok" : "unknown",
-    doing: doingOf(rank, judged, isHolding),
-    doingSince: since === undefined || makesSteps(rank, judged, now) ? null : shown(since),
+    tone: isBlocking ? motionTones[judged.motion] : isHeard && rank.process !== "ended" ? "ok" : "unknown",
+    doing: doingOf(rank, judged, isBlocking),
+    doingSince: since === undefined || isProgressing(rank, judged, now) ? null : shown(since),
     ...((currentWork(rank, judged) ?? "job") === "job" ? {} : { isBusy: true }),
     process: processText(rank),
     step: progress?.step ?? null,
@@ -114,10 +114,10 @@ function jobRank(
   };
 }
 
-/** A report may be so old. A rank that makes steps has gone on since then. */
+/** The maximum age of a report. A progressing rank has left its reported phase since. */
 const reportSeconds = 30;
 
-function makesSteps({ progress }: PlacedRank, { motion, since }: JobProgress, now: number): boolean {
+function isProgressing({ progress }: PlacedRank, { motion, since }: JobProgress, now: number): boolean {
   const isInLoop = progress?.phase === "data" || progress?.phase === "step";
   return motion === "moving" && since === null && isInLoop && now - progress.phaseAt <= reportSeconds;
 }
@@ -135,7 +135,7 @@ function currentWork(rank: PlacedRank, { work, since }: JobProgress): RankWork["
   return isCurrent ? rank.work?.by : undefined;
 }
 
-function doingOf(rank: PlacedRank, judged: JobProgress, isHolding: boolean): string {
+function doingOf(rank: PlacedRank, judged: JobProgress, isBlocking: boolean): string {
   const { motion, work } = judged;
   const phase = rank.opensLoader ? "data" : rank.isStarting ? "starting" : rank.progress?.phase;
   if (rank.process === "ended" || phase === undefined) return "";
@@ -143,17 +143,17 @@ function doingOf(rank: PlacedRank, judged: JobProgress, isHolding: boolean): str
   if (by !== undefined) return working[by];
   if (rank.isInteractive && motion === "idle") return "waiting for user input";
   if (phase !== "step" || (motion !== "stuck" && work === undefined)) return doing[phase];
-  return isHolding ? "in a step" : "waiting for other ranks";
+  return isBlocking ? "in a step" : "waiting for other ranks";
 }
 
-/** Whether a job stands still, and no rank is sure to be the reason. */
-function isUnclear(job: RunningJob | undefined): boolean {
+/** Whether a job is stalled, and no rank has been identified as the cause. */
+function hasUnknownCause(job: RunningJob | undefined): boolean {
   const { motion, heldUpBy = null, rasSuspect } = job?.judged ?? {};
   return (motion === "stuck" || motion === "may_be_stuck") && heldUpBy === null && !rasSuspect;
 }
 
-/** Lets those ranks stand out that do something else than most. */
-function markOdd(ranks: readonly JobRank[]): readonly JobRank[] {
+/** Highlights the ranks whose activity differs from the majority. */
+function markOutliers(ranks: readonly JobRank[]): readonly JobRank[] {
   const workOf = ({ doing, process }: JobRank): string => `${doing}, ${process}`;
   const counts = new Map([...Map.groupBy(ranks, workOf)].map(([work, { length }]) => [work, length]));
   const most = Math.max(...counts.values());
@@ -163,7 +163,7 @@ function markOdd(ranks: readonly JobRank[]): readonly JobRank[] {
 }
 
 function processText({ process, end, isHeard, pid }: PlacedRank): string {
-  // One that reports over HTTP has no process that the agent could see.
+  // The agent cannot see the process of a rank that reports over HTTP.
   if (!isHeard) return `unknown: ${pid === 0 ? "no recent reports" : "node unreachable"}`;
   if (process === "ended") return end === undefined ? "exited" : `exited: ${end}`;
   return process === "disk_wait" ? "blocked on disk or driver I/O" : process;
