@@ -18,6 +18,8 @@ const id = "server-1";
 interface LeaderOptions extends Omit<SimulatedServerOptions, "id" | "mesh" | "disk" | "onError"> {
   readonly agents: () => Iterable<MemberView>;
   readonly mesh: Partial<ServerMesh>;
+  /** For a test that expects logged errors. By default, they fail the step. */
+  readonly onError?: SimulatedServerOptions["onError"];
   /** The last view that arrived from the previous leader. */
   readonly view?: LeaderView | null | undefined;
 }
@@ -57,10 +59,10 @@ export class ScriptedLeader {
     this.disk = new SimulatedDisk();
     const serverOptions: SimulatedServerOptions = {
       uptimeSeconds: 3600,
+      onError: (error) => this.#errors.push(error),
       ...options,
       id,
       disk: this.disk,
-      onError: (error) => this.#errors.push(error),
       mesh: stubMesh({
         servers: () => [{ voter: id, url: `ws://${id}.invalid/mesh` }],
         status: () =>

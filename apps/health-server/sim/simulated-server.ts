@@ -5,6 +5,7 @@ import type { Overview } from "@ringrift/api/internal";
 import { loadConfig } from "@ringrift/config";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { Logger } from "@ringrift/program/internal";
+import type { UsageStore } from "@ringrift/usage/internal";
 import { composeServer, type ServerPorts } from "../src/compose-server.ts";
 import type { SimulatedDisk } from "./simulated-disk.ts";
 import { clock, now } from "./virtual-clock.ts";
@@ -17,6 +18,8 @@ export interface SimulatedServerOptions
   readonly id: string;
   readonly mesh: ServerMesh;
   readonly disk: SimulatedDisk;
+  /** By default, usage is not stored. */
+  readonly usage?: UsageStore;
   /** The content of the rules file. */
   readonly rules: string;
   /** Settings, as `RINGRIFT_` variables. */
@@ -38,7 +41,7 @@ export interface SimulatedServer {
 
 /** Starts the production wiring. A `VirtualClock` must be installed. */
 export async function startSimulatedServer(options: SimulatedServerOptions): Promise<SimulatedServer> {
-  const { id, mesh, disk, onError } = options;
+  const { id, mesh, disk, usage, schedulerAdapters, limits, onError } = options;
   const directory = mkdtempSync(join(tmpdir(), "ringrift-sim-"));
   const write = (name: string, text: string): string => {
     writeFileSync(join(directory, name), text, { mode: 0o600 });
@@ -61,8 +64,9 @@ export async function startSimulatedServer(options: SimulatedServerOptions): Pro
     config,
     { log: log as Logger, version: "1.0.0", clock, startedAtSeconds: now() - (options.uptimeSeconds ?? 0) },
     {
-      ...options,
-      storage: disk.open(id, directory),
+      schedulerAdapters,
+      limits,
+      storage: { ...disk.open(id, directory), ...(usage && { usage }) },
       connect: async () => ({
         mesh,
         given: [],
