@@ -96,7 +96,7 @@ export async function startSimulatedServer(options: SimulatedServerOptions): Pro
     stop: async () => {
       await server.stop();
       // The shutdown's own timeout for this write expires in virtual time.
-      await server.access.flush();
+      await server.access.audit.flush();
       rmSync(directory, { recursive: true });
     },
   };

@@ -182,25 +182,18 @@ export async function composeServer(
     context,
     inventory,
     graceSeconds: limits.hangGraceSeconds,
-    audit: (record) => access.policy.audit?.(record),
+    audit: (record) => access.audit.record(record),
     canSaveHistory: () => store.problem() === null,
   });
   const roomBytes = (): number => budget.roomBytes;
   const usage = new ServerUsage({ store: storage.usage, mesh, cluster, context, schedulers, roomBytes });
   const notifier = notifications.start(cluster, rules);
   const isBusy = (): boolean => notifier.isSending || tasks.isRunning("repairs");
-  const historyProblem = (): string | null => store.problem() ?? access.problem() ?? usage.problem();
+  const historyProblem = (): string | null => store.problem() ?? access.audit.problem() ?? usage.problem();
   const hasProblem = (): boolean => (clusterFile.problem() ?? historyProblem()) !== null;
   const probe = new WriteProbe(storage.disk, nowSeconds);
-  const handover = new StorageHandover({
-    mesh,
-    leader,
-    probe,
-    file: storage.handover,
-    context,
-    hasProblem,
-    isBusy,
-  });
+  const file = storage.handover;
+  const handover = new StorageHandover({ mesh, leader, probe, file, context, hasProblem, isBusy });
   // The following tasks read the results of these two.
   tasks.every("server_report", tickMs, () => {
     report.gateAsked = cluster.wasGateQueried();

@@ -23,13 +23,13 @@ interface AccessParts {
 /** Connects a server's token files, named tokens, SSO proxy and audit log. */
 export class ServerAccess {
   readonly policy: AccessPolicy;
+  readonly audit: AuditLog;
   /** Call `reload` when they change. */
   readonly watchedFiles: WatchedFiles;
   readonly #config: HealthServerConfig;
   readonly #context: ProgramContext;
   readonly #parts: AccessParts;
   readonly #files: TokenFiles;
-  readonly #audit: AuditLog;
   #proxy: TrustedProxy | null;
 
   constructor(config: HealthServerConfig, context: ProgramContext, parts: AccessParts) {
@@ -56,7 +56,7 @@ export class ServerAccess {
       log,
       knownFiles,
     });
-    this.#audit = audit;
+    this.audit = audit;
     mesh.onEvent((event) => audit.onMeshEvent(event));
     tasks.every("audit_replication", tickMs, () => audit.tick());
     tasks.every("audit_flush", tickMs, async (task) => {
@@ -90,7 +90,7 @@ export class ServerAccess {
     const { wallSeconds } = this.#context.clock;
     addSignIn(app, null, help);
     addTokenRoutes(app, { mesh, cluster, wallSeconds });
-    addAuditRoute(app, { audit: this.#audit, mesh, wallSeconds });
+    addAuditRoute(app, { audit: this.audit, mesh, wallSeconds });
   }
 
   reload(): void {
@@ -98,19 +98,10 @@ export class ServerAccess {
     this.#proxy = loadProxy(this.#config);
   }
 
-  /** Why the audit log is not being saved. */
-  problem(): string | null {
-    return this.#audit.problem();
-  }
-
-  flush(): Promise<void> {
-    return this.#audit.flush();
-  }
-
   async stop(): Promise<void> {
     this.watchedFiles.stop();
-    this.#audit.endRateWindow();
+    this.audit.endRateWindow();
     // A hung disk must not delay the shutdown.
-    await Promise.race([this.flush(), sleep(2000, undefined, { ref: false })]);
+    await Promise.race([this.audit.flush(), sleep(2000, undefined, { ref: false })]);
   }
 }

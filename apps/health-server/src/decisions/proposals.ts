@@ -79,8 +79,3 @@ export const decisionRefusals: Refusals = {
   BAD_RECEIVER: badRequest,
   PROPOSAL_INVALID: badRequest,
 };
-
-/** Includes retired agents. */
-export function agentIds(orchestrator: ClusterState["orchestrator"]): readonly string[] {
-  return orchestrator.getNodes().flatMap(({ id, role }) => (role === "agent" ? id : []));
-}

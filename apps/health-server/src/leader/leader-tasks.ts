@@ -7,6 +7,8 @@ import { closeBaselineRequest } from "../nodes/baseline-requests.ts";
 import { excuseFailures, startJobPolling } from "../nodes/failing-nodes.ts";
 import { startTopologyDiscovery } from "../nodes/topology-discovery.ts";
 import type { OwnerNotifications } from "../notifications/owner-notifications.ts";
+import { AvailableRemedies } from "../recovery/available-remedies.ts";
+import { removeEndedRequests } from "../recovery/manual-repairs.ts";
 import type { SchedulerMonitor } from "../recovery/scheduler-monitor.ts";
 import type { ServerRecovery } from "../recovery/server-recovery.ts";
 import type { ServerRequeues } from "../requeue/server-requeues.ts";
@@ -35,7 +37,7 @@ function retrying(run: () => Promise<void>): StartWork {
 
 /** Every task that runs only on the leader. */
 export function addLeaderTasks(leader: Leadership, parts: LeaderParts): void {
-  const { mesh, cluster, departures, owners, recovery, requeues, schedulerMonitor, usage } = parts;
+  const { mesh, cluster, inventory, departures, owners, recovery, requeues, schedulerMonitor, usage } = parts;
   const tasks: Readonly<Record<string, readonly [intervalSeconds: number, StartWork]>> = {
     stack_sampling: [1, (_, task) => startStackSampling(mesh, cluster, task)],
     decision_cleanup: [30, retrying(() => removeObsoleteDecisions(mesh, cluster))],
@@ -55,9 +57,9 @@ export function addLeaderTasks(leader: Leadership, parts: LeaderParts): void {
     kubernetes_health: [2, (term, task) => schedulerMonitor.start("kubernetes", term, task)],
     repairs: [2, (term, task) => recovery.startRepairs(term, task)],
     recovery_policies: [2, () => ({ tick: () => recovery.automation.sharePolicies() })],
-    repair_requests: [10, retrying(() => recovery.removeEndedRequests())],
-    drain_silences: [10, retrying(() => recovery.endDrainSilences())],
-    remedies: [2, () => recovery.startRemedies()],
+    repair_requests: [10, retrying(() => removeEndedRequests(recovery.manual))],
+    drain_silences: [10, retrying(() => recovery.plannedWork.endForNodesInService(inventory))],
+    remedies: [2, () => new AvailableRemedies(recovery.manual)],
     validations: [2, (term, task) => recovery.startValidations(term, task)],
     node_conditions: [2, (term, task) => recovery.startNodeConditions(term, task)],
     requeues: [2, (term, task) => requeues.start(term, task)],

@@ -11,15 +11,13 @@ import {
   LeaderValidations,
   ProblemPublisher,
 } from "@ringrift/recovery/internal";
-import type { AlertRules } from "@ringrift/rules/internal";
-import { type RecoveryMode, recoveryOf } from "@ringrift/rules/internal";
+import { type AlertRules, type RecoveryMode, recoveryOf } from "@ringrift/rules/internal";
 import type { SchedulerConnection } from "@ringrift/scheduler/internal";
 import type { Leadership, LeaderTerm, LeaderWork } from "../leader/leadership.ts";
 import { sendAgentRequest } from "../nodes/daemon-routes.ts";
 import type { Task } from "../tasks/task-runner.ts";
-import { AvailableRemedies } from "./available-remedies.ts";
 import { addDrainRoutes } from "./drain-routes.ts";
-import { type ManualParts, removeEndedRequests } from "./manual-repairs.ts";
+import type { ManualParts } from "./manual-repairs.ts";
 import { PlannedWork } from "./planned-work.ts";
 import { rebootPostponement } from "./reboot-postponement.ts";
 import { addRepairRoutes } from "./repair-routes.ts";
@@ -44,8 +42,8 @@ interface RecoveryParts {
 /** Drains, validations and repairs: manual ones through any server, and automatic ones on the leader. */
 export class ServerRecovery {
   readonly automation: ServerAutomation;
-  readonly #manual: ManualParts;
-  readonly #plannedWork: PlannedWork;
+  readonly manual: ManualParts;
+  readonly plannedWork: PlannedWork;
   readonly #parts: RecoveryParts;
   readonly #links: ValidationParts;
   readonly #options: Omit<LeaderRepairsOptions, "assertLeader">;
@@ -68,17 +66,11 @@ export class ServerRecovery {
         mesh.servers().map(({ url }) => url),
       );
     this.#links = { cluster, inventory, send };
-    this.#plannedWork = new PlannedWork({ mesh, cluster });
+    this.plannedWork = new PlannedWork({ mesh, cluster });
     this.automation = new ServerAutomation({ mesh, cluster, rules, leader, limits });
+    const fleet = this.plannedWork.fleet.bind(this.plannedWork);
     this.#options = {
-      cluster: {
-        recovery,
-        setRecovery,
-        alerts,
-        isSettled,
-        leaderView,
-        fleet: () => this.#plannedWork.fleet(),
-      },
+      cluster: { recovery, setRecovery, alerts, isSettled, leaderView, fleet },
       inventory,
       send,
       limits,
@@ -92,7 +84,7 @@ export class ServerRecovery {
     };
     const isLeader = (): boolean => leader.term !== null;
     const onChange = (): void => this.#drains?.lookSoon();
-    this.#manual = { mesh, cluster, inventory, limits, hostsServer: isHost, mayDrain, isLeader, onChange };
+    this.manual = { mesh, cluster, inventory, limits, hostsServer: isHost, mayDrain, isLeader, onChange };
     let requests = "";
     mesh.onEvent((event) => {
       if (event.type !== "agreed") return;
@@ -154,23 +146,11 @@ export class ServerRecovery {
     if (!kubernetesConditions) return { tick: () => undefined };
     return new ProblemPublisher({
       ...this.#optionsOf(term, task),
-      cluster: cluster,
+      cluster,
       api: schedulers.nodeApi,
       agentIds: schedulers.inventory.agentIds,
       isLeader: term.mayAct,
     });
-  }
-
-  startRemedies(): LeaderWork {
-    return new AvailableRemedies(this.#manual);
-  }
-
-  removeEndedRequests(): Promise<void> {
-    return removeEndedRequests(this.#manual);
-  }
-
-  endDrainSilences(): Promise<void> {
-    return this.#plannedWork.endForNodesInService(this.#links.inventory);
   }
 
   /** Failures are expected during a failover or a scheduler outage. */
@@ -203,14 +183,14 @@ export class ServerRecovery {
 
   addRoutes(app: EndpointsApp): void {
     const { rules } = this.#parts;
-    addDrainRoutes(app, this.#manual, {
+    addDrainRoutes(app, this.manual, {
       isRepairEnabled: () => [...rules().faults.values()].some(({ mayRepair }) => mayRepair),
       isRequeueEnabled: () => (rules().requeue ?? "off") !== "off",
-      afterUndrain: (node) => this.#plannedWork.end(node),
+      afterUndrain: (node) => this.plannedWork.end(node),
       beforeUndrain: (node) => stopTestsForUndrain(this.#links, node),
     });
     addValidationRoutes(app, this.#links);
-    addRepairRoutes(app, this.#manual);
+    addRepairRoutes(app, this.manual);
     this.automation.addRoutes(app);
   }
 }

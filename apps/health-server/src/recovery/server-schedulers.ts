@@ -2,7 +2,6 @@ import type { ClusterState } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import type { Mesh } from "@ringrift/mesh";
 import { type ConnectionOptions, SchedulerConnection } from "@ringrift/scheduler/internal";
-import { agentIds } from "../decisions/proposals.ts";
 import { manualRepairOf } from "./manual-repairs.ts";
 
 interface SchedulerParts {
@@ -20,6 +19,8 @@ export async function connectSchedulers(
   config: HealthServerConfig,
   { adapters, mesh, cluster, reservedIds, nowSeconds }: SchedulerParts,
 ): Promise<SchedulerConnection> {
+  // Including retired agents.
+  const agents = () => cluster.orchestrator.getNodes().filter(({ role }) => role === "agent");
   const connection = new SchedulerConnection({
     env: process.env,
     adapters,
@@ -30,7 +31,7 @@ export async function connectSchedulers(
     jobLabels: config.jobLabels ?? [],
     workerLabels: config.slurmWorkerLabels ?? [],
     topologyLabels: config.kubernetesTopologyLabels ?? [],
-    agentIds: () => [...new Set([...agentIds(cluster.orchestrator), ...reservedIds()])],
+    agentIds: () => [...new Set([...agents().map(({ id }) => id), ...reservedIds()])],
     agentJobs: (id) => slurmJobsOn(mesh, cluster, id),
   });
   await connection.detectSlurm();

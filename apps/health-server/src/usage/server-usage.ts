@@ -33,8 +33,8 @@ interface UsageParts {
   readonly cluster: Pick<ClusterState, "orchestrator" | "recovery" | "events" | "alerts" | "jobTracker">;
   readonly context: ProgramContext;
   readonly schedulers: Pick<SchedulerConnection, "allocations">;
-  /** The disk space for restoring dropped detail. None by default. */
-  readonly roomBytes?: () => number;
+  /** The disk space for restoring dropped detail. */
+  readonly roomBytes: () => number;
 }
 
 /** Usage accounting on one server: the leader records it, and every server replicates and serves it. */
@@ -51,7 +51,7 @@ export class ServerUsage {
   #announceAt = 0;
 
   constructor(parts: UsageParts) {
-    const { mesh, roomBytes = () => 0 } = parts;
+    const { mesh, roomBytes } = parts;
     const store = new BufferedBlocks(parts.store);
     const { nowSeconds, wallSeconds } = parts.context.clock;
     this.#parts = parts;
