@@ -62,7 +62,8 @@ export function createAgentMaintenance(
   if (bootId !== null) host.set({ bootId });
   const actions = createHostActions(config);
   const maintenance = new NodeMaintenance({
-    ...clock,
+    nowSeconds: clock.nowSeconds,
+    wallSeconds: clock.wallSeconds,
     host: {
       ...actions,
       validate: async (...args) => withAgentFaults(await actions.validate(...args), host.report.faults()),

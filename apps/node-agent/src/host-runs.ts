@@ -5,9 +5,8 @@ import type { EventDataByName, EventOccurrence, NodeJob, NodeRun } from "@ringri
 import { type JobErrorDetail, type JobOutcome, maskEvent, maskReport } from "@ringrift/protocol/internal";
 import type { HostReport } from "./host-report.ts";
 
-export interface HostRunsOptions extends Omit<RunWatchOptions, "folder"> {
+export interface HostRunsOptions extends RunWatchOptions {
   readonly nodeId: string;
-  readonly runsFolder: string;
   readonly jobErrors?: JobErrorDetail;
   readonly report: Pick<
     HostReport,
@@ -33,7 +32,7 @@ export interface HostRuns extends Pick<RunWatch, "remembered" | "rememberedEnds"
 
 export function createHostRuns(options: HostRunsOptions): HostRuns {
   const { nodeId, report, reported, nowSeconds, wallSeconds, onEvent, onChange, onError } = options;
-  const watch = createRunWatch({ ...options, folder: options.runsFolder });
+  const watch = createRunWatch(options);
   const never = new AbortController().signal;
   let isFinding = false;
   let looking: Promise<void> | null = null;

@@ -54,7 +54,7 @@ export class Host extends EventEmitter<HostSignals> {
   /** @throws RingRiftError when the file of daemons cannot be used */
   constructor(config: NodeAgentConfig, context: ProgramContext, memory: AgentMemory) {
     super();
-    const { nodeId, thresholds, daemonsFile } = config;
+    const { nodeId, thresholds, daemonsFile, hostRoot, jobStacks, pySpy, ncclRas } = config;
     const { log, clock, version, startedAtSeconds } = context;
     const { nowSeconds, wallSeconds } = clock;
     this.#memory = memory;
@@ -95,10 +95,15 @@ export class Host extends EventEmitter<HostSignals> {
           `Failed to read pod labels, so pods are grouped into jobs by MASTER_ADDR only. The agent needs permission to get pods. ${errorText(error)}`,
         ),
     });
-    this.stacks = createJobStacks({ ...config, nowSeconds, warn: (message) => log.warn(message) });
-    this.ras = createJobRas({ ...config, nowSeconds });
+    const warn = (message: string): void => log.warn(message);
+    this.stacks = createJobStacks({ jobStacks, pySpy, hostRoot, nowSeconds, warn });
+    this.ras = createJobRas({ jobStacks, ncclRas, hostRoot, nowSeconds });
     this.runs = createHostRuns({
-      ...config,
+      nodeId,
+      hostRoot,
+      folder: config.runsFolder,
+      readJobOutput: config.readJobOutput,
+      jobErrors: config.jobErrors,
       jobOfPod: this.jobOfPod,
       nowSeconds,
       wallSeconds,
@@ -106,7 +111,7 @@ export class Host extends EventEmitter<HostSignals> {
       endedBefore: saved?.endedRuns,
       endedJobsBefore: saved?.endedJobs,
       readPodEnd,
-      warn: (message) => log.warn(message),
+      warn,
       report: this.report,
       withStacks: (runs) => this.ras.decorate(this.stacks.decorate(runs)),
       reported: () => memory.stages.runs(nowSeconds()),

@@ -36,7 +36,7 @@ const noServerMs = 10_000;
  * @throws RingRiftError when the port or a file is unusable.
  */
 export async function startNodeAgent(config: NodeAgentConfig, context: ProgramContext): Promise<Running> {
-  const { log } = context;
+  const { log, clock } = context;
   // Open.
   // The other files wait for SIGHUP: one that is saved half edited would stop daemons or checks.
   const credentialFiles = new WatchedFiles([
@@ -54,8 +54,11 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
   const { mesh, overview, work, maintenance, trustFiles, publish } = connection;
   const { report, wasLateSince, jobOfPod } = host;
   const checks = createHostChecks({
-    ...context,
-    ...memory,
+    clock,
+    log,
+    dataDir: memory.dataDir,
+    damaged: memory.damaged,
+    files: memory.files,
     config,
     mesh,
     report,
@@ -119,7 +122,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
       { name: "stages", files: [stagesFile], reload: () => host.watchStages(loadStages(stagesFile)) },
     ],
     configFiles(config),
-    (faults) => report.setFaults("reloads", faults, context.clock.nowSeconds()),
+    (faults) => report.setFaults("reloads", faults, clock.nowSeconds()),
   );
   credentialFiles.start(reloadCredentials, log);
   log.info(
