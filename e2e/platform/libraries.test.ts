@@ -1,6 +1,6 @@
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -19,7 +19,9 @@ let oldestNode = "";
 let alone: readonly string[] = [];
 const tarballOf = (name: string): string =>
   alone.find((path) => new RegExp(`/ringrift-${name}-\\d`).test(path)) ?? "";
-const libraries = readdirSync(join(root, "packages")).filter((name) => name !== "README.md");
+const packages = readdirSync(join(root, "packages")).filter((name) => name !== "README.md");
+/** The other packages have no public API. */
+const libraries = packages.filter((name) => existsSync(join(root, "packages", name, "src/index.ts")));
 /** A project with all libraries. */
 let together = "";
 const programNames = ["health-server", "node-agent", "cli"];
@@ -28,7 +30,7 @@ const programNames = ["health-server", "node-agent", "cli"];
 beforeAll(async () => {
   oldestNode = await installNode(join(folder, "node"), oldestNodeVersion());
   alone = await pack(...libraries, ...programNames);
-  together = await install(...(await pack(...libraries, "dashboard", "--together")));
+  together = await install(...(await pack(...packages, "dashboard", "--together")));
 }, 900_000);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 

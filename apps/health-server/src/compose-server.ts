@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { createResponses } from "@ringrift/api/internal";
+import { createResponses, type Responses } from "@ringrift/api/internal";
 import { type ClusterState, createClusterState, type SavedOverview } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import { serverEntries } from "@ringrift/config/internal";
@@ -65,7 +65,7 @@ export interface ComposedServer {
   readonly app: EndpointsApp;
   readonly connection: ServerConnection;
   readonly cluster: ClusterState;
-  readonly responses: ReturnType<typeof createResponses>;
+  readonly responses: Responses;
   readonly report: ServerReport;
   readonly tasks: TaskRunner;
   readonly rules: ServerRules;

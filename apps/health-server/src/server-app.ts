@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { addLiveRoute, addReadingRoutes, type createResponses } from "@ringrift/api/internal";
-import type { ClusterState } from "@ringrift/cluster-state/internal";
+import { addLiveRoute, addReadingRoutes, type Responses } from "@ringrift/api/internal";
+import { type ClusterState, electionOf } from "@ringrift/cluster-state/internal";
 import type { HealthServerConfig } from "@ringrift/config";
 import { serverEntries } from "@ringrift/config/internal";
 import {
@@ -17,7 +17,7 @@ import { MetricsPage, ReadingsExporter } from "@ringrift/metrics";
 import { ProcessMetrics } from "@ringrift/metrics/internal";
 import type { AlertMessages } from "@ringrift/notify";
 import type { ProgramContext } from "@ringrift/program";
-import { faultCatalog, HealthCheckResult, type StatusCluster } from "@ringrift/protocol";
+import { faultCatalog, HealthCheckResult } from "@ringrift/protocol";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import type { AlertRules } from "@ringrift/rules/internal";
 import type { ServerAccess } from "./access/server-access.ts";
@@ -59,7 +59,7 @@ interface AppParts {
   readonly connection: ServerConnection;
   readonly storage: ServerStorage;
   readonly cluster: ClusterState;
-  readonly responses: ReturnType<typeof createResponses>;
+  readonly responses: Responses;
   readonly rules: () => AlertRules;
   readonly notifier: AlertMessages;
   readonly requeues: ServerRequeues;
@@ -106,7 +106,7 @@ export function createServerApp(
   cluster.onDecision(() => page.clear());
   const app = createEndpoints({
     health: () => new HealthCheckResult({ status: "healthy", timestamp: wallSeconds() }),
-    gates: () => gates(responses.cluster(), mesh.status().elector),
+    gates: () => gates(mesh.statusOfServers()),
     parts: { mesh, history: events, messages: notifier },
     metrics: (accept, withReadings) => page.read(accept, withReadings),
     status: () => responses.status(),
@@ -162,7 +162,7 @@ export function createServerApp(
   });
   addServerRoutes(app, {
     mesh,
-    election: () => responses.cluster().election,
+    election: () => electionOf(mesh.statusOfServers()),
     onChange: (change) => log.info({ change }, "server list changed by an operator"),
   });
   addBaselineRoute(app, { mesh, cluster });
@@ -177,9 +177,9 @@ export function createServerApp(
   return { app, watchdog: beat, stop: () => processMetrics.stop() };
 }
 
-function gates(cluster: StatusCluster, elector: MeshStatus["elector"]): ReadinessCheck[] {
-  const { quorum, leaderId, epoch } = cluster;
-  const { detail, problem } = cluster.election;
+function gates(mesh: MeshStatus): ReadinessCheck[] {
+  const { quorum, leaderId, epoch, elector } = mesh;
+  const { detail, problem } = electionOf(mesh);
   // `ringrift up` prints these reasons while the other servers are not installed yet, so they give no advice on quorum loss.
   const explanation =
     problem?.cause == null ? "" : `: ${problem.cause}. ${detail} ${problem.impact} ${problem.action}`;

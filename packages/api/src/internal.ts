@@ -2,5 +2,5 @@
 
 export { homeSteps } from "./first-run/next-steps.ts";
 export { addLiveRoute } from "./live/live-route.ts";
-export { createResponses, type Overview } from "./responses.ts";
+export { createResponses, type Overview, type Responses } from "./responses.ts";
 export { addReadingRoutes, unknownNode } from "./routes.ts";

@@ -87,7 +87,8 @@ export class ServerRequeues {
         ),
       hasRecovered: async (name) => {
         const id = await inventory.idOf(this.#slurm().scheduler, name);
-        return cluster.orchestrator.getNodes().some((node) => node.id === id && isFitForJobs(node));
+        const node = cluster.orchestrator.getNodeHealth(id);
+        return node !== null && isFitForJobs(node);
       },
       isDiagnosisSaved: (candidate) => this.#isDiagnosisSaved(candidate),
       intents: () => cluster.operatorDecisions().requeues ?? [],

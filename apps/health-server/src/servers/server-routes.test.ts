@@ -16,7 +16,7 @@ async function startServer(code?: string) {
   const app = createApp({ token: "secret" });
   const made: unknown[] = [];
   const mesh = {
-    status: () => ({ leaderId: "a", quorum: { have: 1 }, servers: [] }),
+    statusOfServers: () => ({ leaderId: "a", quorum: { have: 1 }, servers: [] }),
     changeServers: async () => {
       if (code !== undefined) throw new RingRiftError("No.", { code, nextStep: "Do this." });
     },

@@ -29,7 +29,9 @@ const refusals: Refusals = {
 
 export interface ServerRouteParts {
   readonly mesh: Pick<Mesh, "changeServers"> & {
-    status(): Pick<MeshStatus, "leaderId" | "servers"> & { readonly quorum: { readonly have: number } };
+    statusOfServers(): Pick<MeshStatus, "leaderId" | "servers"> & {
+      readonly quorum: { readonly have: number };
+    };
   };
   readonly election: () => ServersAnswer["election"];
   /** Called after each change that an operator makes through this server. */
@@ -40,7 +42,7 @@ export interface ServerRouteParts {
 export function addServerRoutes(app: EndpointsApp, { mesh, election, onChange }: ServerRouteParts): void {
   const addRoute = routeAdder(app, "cluster", refusals);
   const response = (): ServersAnswer => {
-    const { leaderId, quorum, servers = [] } = mesh.status();
+    const { leaderId, quorum, servers = [] } = mesh.statusOfServers();
     return { schema: "ringrift.servers/1", leaderId, voting: quorum.have, election: election(), servers };
   };
   const change = async (requested: Change): Promise<ServersAnswer> => {
