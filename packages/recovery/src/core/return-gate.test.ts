@@ -13,9 +13,9 @@ it.each<[Partial<Repair>, boolean]>([
   [{ node: "gpu-2" }, false],
   [{ alert: otherAlert }, false],
 ])("a validation that passed for a repair with %j allows the undrain: %s", async (fields, allows) => {
-  const [node, cluster] = await repairAt("undrain waiting");
-  const [drain] = await cluster.slurm.drains();
-  const repair = { ...(cluster.repair() as Repair), ...fields };
+  const [node, { slurm, repair: passed }] = await repairAt("undrain waiting");
+  const [drain] = await slurm.drains();
+  const repair = { ...(passed as Repair), ...fields };
   node.amendValidation({ alert: repair.alert });
   expect(mayReturn(drain as Drain, node.health(), [repair])).toBe(allows);
 });

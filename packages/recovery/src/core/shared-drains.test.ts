@@ -1,7 +1,7 @@
 import { createFault, type OpenFault } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { VirtualCluster } from "../virtual/cluster.test.kit.ts";
-import { lostGpu, UnguardedNode } from "../virtual/node.test.kit.ts";
+import { RepairCase } from "../repair/stages.test.kit.ts";
+import { lostGpu } from "../virtual/node.test.kit.ts";
 import type { RecoveryAlert } from "./shared-faults.ts";
 
 const port = createFault("port_down", "port:mlx5_4/1", "mlx5_4 is down");
@@ -16,9 +16,10 @@ const parent: RecoveryAlert = {
 const incident = [parent, { ...own, explainedBy: parent.id }];
 
 function rackNode() {
-  const cluster = new VirtualCluster(UnguardedNode, 3);
-  const [node] = cluster.nodes;
-  /** Runs for 2 minutes with a port fault of this age. */
+  const repair = new RepairCase();
+  const { node, alerts: gpuAlerts } = repair;
+  let reboots = 0;
+  /** Executes the orders of 2 minutes with a port fault of this age. */
   async function run(ageSeconds: number | null, alerts: readonly RecoveryAlert[], ...others: OpenFault[]) {
     node.report({
       labels: { rack: "r3" },
@@ -26,12 +27,19 @@ function rackNode() {
       faults: [{ ...port, ageSeconds: ageSeconds ?? 0 }, ...others],
     });
     if (ageSeconds === null) node.recover();
-    cluster.otherAlerts = alerts;
-    await cluster.run(120);
-    const { drains = [], past = [] } = cluster.memories.at(-1) ?? {};
-    return { drains: drains.length, counted: past[0]?.drainedAt.length ?? 0, reboots: node.reboots };
+    repair.alerts = [...gpuAlerts, ...alerts];
+    for (let step = 0; step < 4; step += 1) {
+      await repair.decide(30);
+      await repair.schedule();
+      if (repair.due === "evidence") repair.saveEvidence();
+      if (repair.due !== "reboot") continue;
+      reboots += 1;
+      await repair.acceptReboot();
+    }
+    const { drains, past } = repair.memory;
+    return { drains: drains.length, counted: past[0]?.drainedAt.length ?? 0, reboots };
   }
-  return { cluster, node, run };
+  return { repair, node, run };
 }
 
 it("does not drain a member, except for a fault of its own", async () => {
@@ -48,13 +56,13 @@ it("reboots only after a shared incident is ruled out", async () => {
 });
 
 it("returns a node that was drained before its incident, without a reboot or a count", async () => {
-  const { cluster, run } = rackNode();
+  const { repair, run } = rackNode();
   expect(await run(60, [own])).toEqual({ drains: 1, counted: 1, reboots: 0 });
   expect(await run(900, incident)).toEqual({ drains: 1, counted: 0, reboots: 0 });
-  expect(cluster.repair()?.steps.at(-1)?.detail).toContain("part of a shared incident");
-  cluster.killLeader();
+  expect(repair.repair?.steps.at(-1)?.detail).toContain("part of a shared incident");
+  repair.changeLeader();
   expect(await run(null, [])).toEqual({ drains: 0, counted: 0, reboots: 0 });
-  expect(cluster.repair()?.state).toBe("canceled");
+  expect(repair.repair?.state).toBe("canceled");
 });
 
 it.each([
@@ -68,11 +76,11 @@ it.each([
 });
 
 it("lets the validation of another repair wait for the end of the incident", async () => {
-  const { cluster, node, run } = rackNode();
+  const { repair, node, run } = rackNode();
   await run(900, incident, lostGpu);
   node.boot();
   await run(900, incident);
-  await cluster.tick(3600);
+  await repair.decide(3600);
   await run(null, []);
-  expect(cluster.repair()?.steps.at(-1)).toMatchObject({ step: "validate", state: "running" });
+  expect([repair.stage, repair.due]).toEqual(["validate waiting", "validate"]);
 });

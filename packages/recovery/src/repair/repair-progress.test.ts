@@ -1,187 +1,196 @@
 import { noRecovery } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
-import { recoveryLimits } from "../core/recovery-limits.ts";
-import { alert, type Change, failCall, otherAlert, repairAt, stageOf } from "./stages.test.kit.ts";
+import { alert, type Change, otherAlert, type RepairCase, repairAt } from "./stages.test.kit.ts";
+
+/** Applies the drain that is due, and continues until the reboot would be due. */
+async function drainAndWait(repair: RepairCase): Promise<void> {
+  await repair.decide();
+  await repair.schedule();
+  repair.saveEvidence();
+  await repair.decide(0, 30);
+}
 
 describe("a faulty node", () => {
-  it.each<[string, number, string, Change]>([
-    ["every precondition holds", 1, "reboot running", () => undefined],
-    ["the policy is act", 0, "healthy", (_, cluster) => Object.assign(cluster, { mode: "act" })],
-    ["the policy is advise", 0, "healthy", (_, cluster) => Object.assign(cluster, { mode: "advise" })],
-    ["an operator has drained it", 0, "healthy", ({ id }, { slurm }) => slurm.set(id, "new fans")],
-    ["a job is running", 0, "wait running", (node) => Object.assign(node, { hasJob: true })],
-    ["its job count is unknown", 0, "wait running", (node) => Object.assign(node, { hasJob: null })],
-    ["it hosts a server", 0, "reboot failed", ({ id }, { serverHosts }) => serverHosts.add(id)],
-    ["it reports no boot ID", 0, "reboot failed", (node) => node.report({ bootId: undefined })],
-  ])("if %s, is rebooted %d times and reaches '%s'", async (_, reboots, stage, change) => {
-    const [node, cluster] = await repairAt("healthy");
+  it.each<[string, string | null, string, Change]>([
+    ["every precondition holds", "reboot", "reboot waiting", () => undefined],
+    ["the policy is act", null, "healthy", (_, repair) => Object.assign(repair, { policy: "act" })],
+    ["the policy is advise", null, "healthy", (_, repair) => Object.assign(repair, { policy: "advise" })],
+    ["an operator has drained it", null, "healthy", ({ id }, { slurm }) => slurm.set(id, "new fans")],
+    ["a job is running", null, "wait running", (node) => Object.assign(node, { hasJob: true })],
+    ["its job count is unknown", null, "wait running", (node) => Object.assign(node, { hasJob: null })],
+    ["it hosts a server", null, "reboot failed", (_, repair) => Object.assign(repair, { hostsServer: true })],
+    ["it reports no boot ID", null, "reboot failed", (node) => node.report({ bootId: undefined })],
+  ])("if %s, gets the order %s and reaches '%s'", async (_, due, stage, change) => {
+    const [node, repair] = await repairAt("healthy");
     node.loseGpu();
-    change(node, cluster);
-    await cluster.run(90);
-    expect([node.reboots, stageOf(cluster)]).toEqual([reboots, stage]);
-    expect(cluster.slurm.isDrained(node.id)).toBe(cluster.mode !== "advise");
+    change(node, repair);
+    await drainAndWait(repair);
+    expect([repair.due, repair.stage]).toEqual([due, stage]);
+    expect(repair.slurm.isDrained(node.id)).toBe(repair.policy !== "advise");
   });
 
   it.each([
-    [1, 1],
-    [2, 0],
-  ])("with %d earlier drains is rebooted %d times", async (earlier, reboots) => {
-    const [node, cluster] = await repairAt("healthy");
+    [1, "reboot"],
+    [2, null],
+  ])("with %d earlier drains gets the order %s", async (earlier, due) => {
+    const [node, repair] = await repairAt("healthy");
     const past = (id: string, length: number) => {
-      const drainedAt = Array.from({ length }, (_, day) => cluster.now - (day + 1) * 86_400);
+      const drainedAt = Array.from({ length }, (_, day) => repair.now - (day + 1) * 86_400);
       return { node: id, drainedAt, backAt: null, byPerson: false };
     };
-    cluster.memories.push({
-      isKnown: true,
-      drains: [],
-      undrained: [],
-      past: [past("gpu-2", 5), past(node.id, earlier)],
-    });
+    repair.memory = { ...repair.memory, past: [past("gpu-2", 5), past(node.id, earlier)] };
     node.loseGpu();
-    await cluster.run(90);
-    expect(node.reboots).toBe(reboots);
+    await drainAndWait(repair);
+    expect(repair.due).toBe(due);
   });
 
   it("is not considered rebooted when it reports its first boot ID", async () => {
-    const [node, cluster] = await repairAt("healthy");
+    const [node, repair] = await repairAt("healthy");
     node.report({ bootId: undefined });
     node.loseGpu();
-    await cluster.tick(1);
+    await repair.decide();
     node.report({ bootId: "first" });
-    await cluster.run(60);
-    expect([node.reboots, stageOf(cluster)]).toEqual([0, "reboot failed"]);
+    await repair.schedule();
+    await drainAndWait(repair);
+    expect([repair.due, repair.stage]).toEqual([null, "reboot failed"]);
   });
 
-  it("is not rebooted if repairs are enabled after its drain", async () => {
-    const [node, cluster] = await repairAt("healthy");
-    cluster.mode = "act";
+  it("is not repaired if repairs are enabled after its drain", async () => {
+    const [node, repair] = await repairAt("healthy");
+    repair.policy = "act";
     node.loseGpu();
-    await cluster.run(10);
-    cluster.mode = "repair";
-    await cluster.run(90);
-    expect([cluster.repair(), node.orders]).toEqual([undefined, []]);
+    await drainAndWait(repair);
+    repair.policy = "repair";
+    await repair.decide(0, 90);
+    expect([repair.repair, repair.due]).toEqual([undefined, null]);
   });
 });
 
-describe("a reboot that is due", () => {
+describe("a reboot that is waiting", () => {
   const offline =
     (count: number): Change =>
-    (_, { nodes }) => {
-      for (const other of nodes.slice(1, 1 + count)) other.report({ link: "down", state: "offline" });
+    (_, { peers }) => {
+      for (const peer of peers.slice(0, count)) peer.report({ link: "down", state: "offline" });
     };
+  const approved =
+    (reboot: { alert: string; error?: string }): Change =>
+    (node) =>
+      node.record({ reboot });
 
-  it.each<[string, number, string, Change]>([
-    ["repairs were disabled", 0, "reboot failed", (_, cluster) => Object.assign(cluster, { mode: "act" })],
-    ["a validation is running", 0, "reboot waiting", (_, cluster) => cluster.validate()],
-    ["a local validation is running", 0, "reboot waiting", (node) => node.record({ isTestingLocally: true })],
-    ["2 nodes are unavailable", 1, "reboot running", offline(1)],
-    ["3 nodes are unavailable", 0, "reboot waiting", offline(2)],
+  it.each<[string, string | null, string, Change]>([
+    ["repairs were disabled", null, "reboot failed", (_, repair) => Object.assign(repair, { policy: "act" })],
+    ["a validation is running", null, "reboot waiting", (_, repair) => repair.startValidation()],
     [
-      "the drain's alert is unknown",
-      0,
-      "reboot failed",
-      ({ id }, { slurm }) => slurm.amend(id, { alert: otherAlert }),
+      "a local validation is running",
+      null,
+      "reboot waiting",
+      (node) => node.record({ isTestingLocally: true }),
     ],
+    ["2 nodes are unavailable", "reboot", "reboot waiting", offline(1)],
+    ["3 nodes are unavailable", null, "reboot waiting", offline(2)],
     [
       "the drain lost its repair mark",
-      0,
+      null,
       "reboot skipped",
       ({ id }, { slurm }) => slurm.amend(id, { repairBoot: undefined }),
     ],
-    ["the node has rebooted", 0, "validate running", (node) => node.boot()],
-    ["the node was retired", 0, "reboot skipped", ({ id }, { retired }) => retired.add(id)],
-    ["another leader has the approval", 0, "reboot running", (node) => node.record({ reboot: { alert } })],
+    ["the node has rebooted", "validate", "validate waiting", (node) => node.boot()],
     [
-      "the reboot command failed",
-      0,
-      "reboot failed",
-      (node) => node.record({ reboot: { alert, error: "x" } }),
+      "the node was retired",
+      null,
+      "reboot skipped",
+      (_, repair) => Object.assign(repair, { overrides: { nodes: [], drains: [] } }),
     ],
+    ["another leader has the approval", null, "reboot running", approved({ alert })],
+    ["the reboot command failed", null, "reboot failed", approved({ alert, error: "x" })],
+    ["an older alert had a reboot", "reboot", "reboot waiting", approved({ alert: otherAlert })],
     [
-      "an older alert had a reboot",
-      1,
-      "reboot running",
-      (node) => node.record({ reboot: { alert: otherAlert } }),
+      "a new leader lost the repair",
+      "reboot",
+      "reboot waiting",
+      (_, repair) => repair.changeLeader(noRecovery),
     ],
-    ["a new leader lost the repair", 1, "reboot running", (_, cluster) => cluster.killLeader(1000)],
     [
       "a new leader also lost the alert",
-      0,
+      null,
       "reboot failed",
-      (_, cluster) => Object.assign(cluster, { hasAlerts: false }).killLeader(1000),
+      (_, repair) => Object.assign(repair, { alerts: [] }).changeLeader(noRecovery),
     ],
-  ])("if %s, happens %d times and reaches '%s'", async (_, reboots, stage, change) => {
-    const [node, cluster] = await repairAt("reboot waiting");
-    await change(node, cluster);
-    await cluster.run(60);
-    expect([node.reboots, stageOf(cluster)]).toEqual([reboots, stage]);
+  ])("if %s, leads to the order %s and '%s'", async (_, due, stage, change) => {
+    const [node, repair] = await repairAt("reboot waiting");
+    await change(node, repair);
+    await repair.decide(0, 600);
+    expect([repair.due, repair.stage]).toEqual([due, stage]);
   });
+
+  it("fails if the drain's alert is unknown", async () => {
+    const [node, repair] = await repairAt("reboot waiting");
+    repair.slurm.amend(node.id, { alert: otherAlert });
+    await drainAndWait(repair);
+    expect([repair.due, repair.stage]).toEqual([null, "reboot failed"]);
+  });
+
+  const earlierReboots: Change = (_, repair) => {
+    const repairs = repair.peers.map(
+      ({ id }) =>
+        ({ node: id, alert: id, kind: null, state: "completed", steps: [], rebootAt: repair.now }) as const,
+    );
+    repair.limits = { ...repair.limits, drainsPerHour: 2 };
+    repair.memory = { ...repair.memory, repairs: [...repairs, ...(repair.memory.repairs ?? [])] };
+  };
 
   it.each<[number, string, Change]>([
     [30, "the last job", () => undefined],
-    [600, "a leader change", (_, cluster) => cluster.killLeader()],
-  ])("waits for %d s after %s", async (seconds, _, change) => {
-    const [node, cluster] = await repairAt("reboot waiting", recoveryLimits);
-    change(node, cluster);
-    const waited = seconds === 30 ? cluster.now - (cluster.repair()?.steps[1]?.at ?? 0) : 0;
-    await cluster.tick(seconds - waited - 1);
-    expect(node.reboots).toBe(0);
-    await cluster.tick(1);
-    expect(node.reboots).toBe(1);
-  });
-
-  it("respects the hourly limit when nodes become empty together", async () => {
-    const [, cluster] = await repairAt("healthy", { drainsPerHour: 2, drainedShare: 1, illNodes: 3 });
-    const reboots = (): number[] => cluster.nodes.map((node) => node.reboots);
-    for (const node of cluster.nodes) {
-      Object.assign(node, { hasJob: true }).loseGpu();
-      await cluster.tick(3600);
-      node.recover();
-    }
-    for (const node of cluster.nodes) node.hasJob = false;
-    await cluster.run(120);
-    await cluster.tick((cluster.repair()?.rebootAt ?? 0) + 3599 - cluster.now);
-    expect(reboots()).toEqual([1, 1, 0]);
-    await cluster.tick(1);
-    expect(reboots()).toEqual([1, 1, 1]);
+    [600, "a leader change", (_, repair) => repair.changeLeader()],
+    [3600, "the reboots that reached the hourly limit", earlierReboots],
+  ])("is due %d s after %s", async (seconds, _, change) => {
+    const [node, repair] = await repairAt("reboot waiting");
+    change(node, repair);
+    await repair.decide(seconds - 1);
+    expect(repair.due).toBeNull();
+    await repair.decide(1);
+    expect(repair.due).toBe("reboot");
   });
 });
 
 describe("a repair", () => {
   it("records each step once, and completes", async () => {
-    const [, cluster] = await repairAt("undrain done");
-    await cluster.run(30);
-    const steps = cluster.events.flatMap(({ name, data }) =>
+    const [, repair] = await repairAt("undrain done");
+    await repair.decide(30);
+    const steps = repair.events.flatMap(({ name, data }) =>
       name === "REPAIR_STEP" ? `${data.step} ${data.state}` : [],
     );
     expect(steps.join(", ")).toBe(
       "drain done, wait running, wait done, evidence done, reboot running, reboot done, validate running, validate done, undrain done",
     );
-    expect(cluster.repair()?.state).toBe("completed");
+    expect(repair.repair?.state).toBe("completed");
   });
 
   it("does not repeat its reboot after a leader change", async () => {
-    const [node, cluster] = await repairAt("reboot running");
-    cluster.killLeader();
-    await cluster.run(90);
-    expect([node.reboots, stageOf(cluster)]).toEqual([1, "reboot running"]);
+    const [, repair] = await repairAt("reboot running");
+    repair.changeLeader();
+    await repair.decide(0, 600);
+    expect([repair.due, repair.stage]).toEqual([null, "reboot running"]);
   });
 
   it("keeps its passed validation if a new leader lost the repair", async () => {
-    const [node, cluster] = await repairAt("undrain waiting");
-    cluster.killLeader(1000);
-    await cluster.run(90);
-    expect([node.reboots, node.count("validate"), cluster.repair()?.state]).toEqual([1, 1, "completed"]);
+    const [, repair] = await repairAt("undrain waiting");
+    repair.changeLeader(noRecovery);
+    await repair.decide();
+    expect([repair.due, repair.stage]).toEqual([null, "undrain waiting"]);
+    await repair.decide(0, 60);
+    await repair.schedule();
+    expect(repair.repair?.state).toBe("completed");
   });
 
   it("reuses neither the reboot nor the passed validation if the same alert returns", async () => {
-    const [node, cluster] = await repairAt("undrain done");
+    const [node, repair] = await repairAt("undrain done");
     node.loseGpu();
-    await cluster.run(30);
+    await drainAndWait(repair);
     node.recover();
-    await cluster.run(120);
-    expect([node.reboots, stageOf(cluster), cluster.slurm.isDrained(node.id)]).toEqual([
-      1,
+    await repair.decide(0, 120);
+    expect([repair.due, repair.stage, repair.slurm.isDrained(node.id)]).toEqual([
+      null,
       "reboot failed",
       true,
     ]);
@@ -191,30 +200,21 @@ describe("a repair", () => {
     ["another leader's approval", { alert }, "done"],
     ["no approval", undefined, "skipped"],
   ])("uses up its reboot only if it was approved: a boot with %s", async (_, reboot, state) => {
-    const [node, cluster] = await repairAt("reboot waiting");
+    const [node, repair] = await repairAt("reboot waiting");
     node.record({ reboot });
     node.boot();
-    await cluster.tick(1);
-    expect(cluster.repair()?.steps[3]).toMatchObject({ step: "reboot", state });
-    expect(cluster.repair()?.rebootAt).toBe(reboot && cluster.now);
-  });
-
-  it("fails, and is not canceled, if the leader has no scheduler access", async () => {
-    const [, cluster] = await repairAt("wait running");
-    cluster.memories.push({ ...noRecovery, repairs: cluster.memories.at(-1)?.repairs });
-    failCall(cluster, "list", "SCHEDULER_FAILED");
-    cluster.killLeader();
-    await cluster.tick(1);
-    expect(cluster.repair()?.state).toBe("failed");
+    await repair.decide(1);
+    expect(repair.repair?.steps[3]).toMatchObject({ step: "reboot", state });
+    expect(repair.repair?.rebootAt).toBe(reboot && repair.now);
   });
 
   it("does not resume after a failure, even if the cause disappears", async () => {
-    const [node, cluster] = await repairAt("reboot waiting");
-    cluster.serverHosts.add(node.id);
-    await cluster.run(5);
-    cluster.serverHosts.clear();
-    await cluster.run(90);
-    expect([node.reboots, cluster.repair()?.state]).toEqual([0, "failed"]);
+    const [, repair] = await repairAt("reboot waiting");
+    repair.hostsServer = true;
+    await repair.decide();
+    repair.hostsServer = false;
+    await repair.decide(90);
+    expect([repair.due, repair.repair?.state]).toEqual([null, "failed"]);
   });
 
   it.each([
@@ -223,12 +223,9 @@ describe("a repair", () => {
     ["validate running", null],
     ["undrain waiting", "new fans"],
   ] as const)("is canceled at '%s' if an operator sets the drain to %s", async (stage, reason) => {
-    const [node, cluster] = await repairAt(stage);
-    cluster.slurm.set(node.id, reason);
-    await cluster.run(90);
-    expect([cluster.repair()?.state, cluster.slurm.isDrained(node.id)]).toEqual([
-      "canceled",
-      reason !== null,
-    ]);
+    const [node, repair] = await repairAt(stage);
+    repair.slurm.set(node.id, reason);
+    await repair.decide(0, 90);
+    expect([repair.repair?.state, repair.due]).toEqual(["canceled", null]);
   });
 });

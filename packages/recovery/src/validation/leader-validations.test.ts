@@ -1,21 +1,38 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import type { GpuStatus } from "@ringrift/protocol";
 import { describe, expect, it, vi } from "vitest";
 import { endpointOf } from "../fabric/simulated-fabric.test.kit.ts";
-import { type Change, type Cluster, failCall } from "../repair/stages.test.kit.ts";
-import { VirtualCluster } from "../virtual/cluster.test.kit.ts";
-import { UnguardedNode } from "../virtual/node.test.kit.ts";
+import type { UnguardedNode } from "../virtual/node.test.kit.ts";
+import { LeaderValidations } from "./leader-validations.ts";
+import { type Change, failScheduler, TestLinks } from "./links.test.kit.ts";
+import { findEmptyNode, startValidation } from "./start-validation.ts";
+
+type Tick = (...intervalsSeconds: number[]) => Promise<void>;
+
+/** Returns the function that ticks after each interval. Like the server, it ignores scheduler failures. */
+function supervise(links: TestLinks): Tick {
+  const nodes = () => links.nodes.map((node) => node.health());
+  const validations = new LeaderValidations({ ...links, nodes, nowSeconds: () => links.now });
+  return async (...intervalsSeconds) => {
+    for (const seconds of intervalsSeconds) {
+      links.now += seconds;
+      await validations.tick().catch((error) => expect(error).toMatchObject({ code: "SCHEDULER_FAILED" }));
+      await nextTurn();
+    }
+  };
+}
 
 /** Nodes whose validations have just been renewed. */
-async function validating(count: number = 1): Promise<[UnguardedNode, Cluster]> {
-  const cluster = new VirtualCluster(UnguardedNode, count);
-  await cluster.tick(1);
-  for (const { id } of cluster.nodes) {
-    cluster.slurm.set(id, "validation");
-    await cluster.validate(id);
+async function validating(count: number = 1): Promise<[UnguardedNode, TestLinks, Tick]> {
+  const links = new TestLinks(count);
+  for (const { id } of links.nodes) {
+    links.slurm.set(id, "validation");
+    await startValidation(links, id, await findEmptyNode(links, id), "operator");
   }
-  await cluster.tick(1);
-  for (const { orders } of cluster.nodes) orders.length = 0;
-  return [cluster.nodes[0], cluster];
+  const tick = supervise(links);
+  await tick(1);
+  for (const { orders } of links.nodes) orders.length = 0;
+  return [links.nodes[0], links, tick];
 }
 
 describe("the lease of a validation", () => {
@@ -25,17 +42,17 @@ describe("the lease of a validation", () => {
     ["the connection is suspect", (node) => node.report({ link: "suspect" })],
     [
       "the node has no scheduler, and the scheduler of other nodes fails",
-      (node, cluster) => {
+      (node, links) => {
         node.amendValidation({ scheduler: null });
-        failCall(cluster, "list", "SCHEDULER_FAILED");
+        failScheduler(links, "drains");
       },
     ],
   ])("is renewed every 20 s if %s", async (_, change) => {
-    const [node, cluster] = await validating();
-    change(node, cluster);
-    await cluster.tick(19);
+    const [node, links, tick] = await validating();
+    change(node, links);
+    await tick(19);
     expect(node.orders).toEqual([]);
-    await cluster.tick(1);
+    await tick(1);
     expect(node.orders).toEqual([{ type: "renew", id: node.health().maintenance?.validation?.id }]);
   });
 
@@ -45,41 +62,40 @@ describe("the lease of a validation", () => {
     ["gets a job", (node) => Object.assign(node, { hasJob: true })],
     ["leaves the scheduler", ({ id }, { slurm }) => slurm.remove(id)],
   ])("is revoked at once if the node %s", async (_, change) => {
-    const [node, cluster] = await validating(2);
-    change(node, cluster);
-    await cluster.tick(1);
+    const [node, links, tick] = await validating(2);
+    change(node, links);
+    await tick(1);
     const abort = { type: "abort", id: node.health().maintenance?.validation?.id };
-    expect(cluster.nodes.map(({ orders }) => orders)).toMatchObject([[abort], []]);
+    expect(links.nodes.map(({ orders }) => orders)).toMatchObject([[abort], []]);
   });
 
   it.each<[string, Change]>([
-    ["the scheduler fails", (_, cluster) => failCall(cluster, "list", "SCHEDULER_FAILED")],
+    ["the scheduler fails", (_, links) => failScheduler(links, "drains")],
     ["the scheduler's list is stale", (_, { slurm }) => vi.spyOn(slurm, "drains").mockResolvedValue([])],
     ["the node is disconnected", (node) => node.report({ link: "down" })],
     ["the validation has finished", (node) => node.finishValidation("passed")],
   ])("is neither renewed nor revoked if %s", async (_, change) => {
-    const [node, cluster] = await validating();
-    change(node, cluster);
-    await cluster.run(30);
+    const [node, links, tick] = await validating();
+    change(node, links);
+    await tick(1, 29);
     expect(node.orders).toEqual([]);
   });
 
   it("is renewed at once by a new leader, with or without a scheduler", async () => {
-    const [node, cluster] = await validating(2);
+    const [node, links] = await validating(2);
     node.amendValidation({ scheduler: null });
-    cluster.killLeader();
-    await cluster.tick(1);
-    expect(cluster.nodes.map((each) => each.count("renew"))).toEqual([1, 1]);
+    await supervise(links)(1);
+    expect(links.nodes.map((each) => each.count("renew"))).toEqual([1, 1]);
   });
 
   it("is revoked before others are renewed, with at most 40 orders per tick", async () => {
-    const [, cluster] = await validating(41);
-    await cluster.tick(1);
-    for (const { orders } of cluster.nodes) orders.length = 0;
-    cluster.slurm.set("gpu-41", null);
-    await cluster.tick(20);
-    expect(cluster.nodes.flatMap(({ orders }) => orders)).toHaveLength(40);
-    expect(cluster.nodes.at(-1)?.count("abort")).toBe(1);
+    const [, links, tick] = await validating(41);
+    await tick(1);
+    for (const { orders } of links.nodes) orders.length = 0;
+    links.slurm.set("gpu-41", null);
+    await tick(20);
+    expect(links.nodes.flatMap(({ orders }) => orders)).toHaveLength(40);
+    expect(links.nodes.at(-1)?.count("abort")).toBe(1);
   });
 });
 
@@ -94,11 +110,11 @@ describe("the bandwidth comparison", () => {
     ["measured nothing", 2, 210, (peer) => measure(peer, 0)],
     ["is still testing", 2, 210, (peer) => peer.amendValidation({ comparing: undefined })],
   ])("if one peer %s, uses %d peers with a median of %d", async (_, nodes, medianBytesPerSecond, change) => {
-    const [peer, cluster] = await validating(4);
-    for (const [index, each] of cluster.nodes.entries()) measure(each, [900, 200, 220][index] ?? 100);
-    change(peer, cluster);
-    await cluster.tick(1);
-    expect(cluster.nodes.at(-1)?.orders).toMatchObject([
+    const [peer, links, tick] = await validating(4);
+    for (const [index, each] of links.nodes.entries()) measure(each, [900, 200, 220][index] ?? 100);
+    change(peer, links);
+    await tick(1);
+    expect(links.nodes.at(-1)?.orders).toMatchObject([
       { type: "compare", peers: { nodes, medianBytesPerSecond } },
     ]);
   });
@@ -110,11 +126,11 @@ describe("the bandwidth comparison", () => {
     ["is disconnected", 0, (peer) => peer.report({ link: "down" })],
     ["has another GPU model", 0, (peer) => peer.report({ gpus: [{ name: "B200" } as GpuStatus] })],
   ])("proceeds without peers within 300 s if the only peer %s", async (_, renewals, change) => {
-    const [peer, cluster] = await validating(2);
-    const node = cluster.nodes[1] as UnguardedNode;
+    const [peer, links, tick] = await validating(2);
+    const node = links.nodes[1] as UnguardedNode;
     measure(node, 100);
-    change(peer, cluster);
-    for (const seconds of [1, 299, 1]) await cluster.tick(seconds);
+    change(peer, links);
+    await tick(1, 299, 1);
     expect([node.count("renew"), node.orders.at(-1)]).toMatchObject([
       renewals,
       { type: "compare", peers: null },
@@ -128,28 +144,26 @@ it.each<[string, Change, boolean]>([
   ["has a job", (node) => Object.assign(node, { hasJob: true }), false],
   ["is disconnected", (node) => node.report({ link: "down" }), false],
 ])("a fabric test uses only reserved nodes: one that %s", async (_, change, isUsed) => {
-  const [node, cluster] = await validating(4);
-  for (const [index, each] of cluster.nodes.entries())
+  const [node, links, tick] = await validating(4);
+  for (const [index, each] of links.nodes.entries())
     each.amendValidation({ fabric: { run: "r1", endpoint: endpointOf(index, 1) } });
-  await cluster.tick(1);
-  change(node, cluster);
-  await cluster.tick(10);
-  expect(cluster.nodes.filter((each) => each.count("fabric_step") > 0).length).toBeGreaterThan(1);
+  await tick(1);
+  change(node, links);
+  await tick(10);
+  expect(links.nodes.filter((each) => each.count("fabric_step") > 0).length).toBeGreaterThan(1);
   expect(node.count("fabric_step") > 0).toBe(isUsed);
 });
 
 it("a fabric test waits 60 s for a node that has gone silent", async () => {
-  const [node, cluster] = await validating(3);
-  for (const [index, each] of cluster.nodes.entries())
+  const [node, links, tick] = await validating(3);
+  for (const [index, each] of links.nodes.entries())
     each.amendValidation({ fabric: { run: "r1", endpoint: endpointOf(index, 1) } });
   const isFinished = (): boolean =>
-    cluster.nodes.some(({ orders }) =>
-      orders.some((order) => "step" in order && order.step.role === "finish"),
-    );
+    links.nodes.some(({ orders }) => orders.some((order) => "step" in order && order.step.role === "finish"));
   node.report({ link: "down", lastSeenSeconds: 59 });
-  await cluster.run(1500);
+  await tick(...Array(300).fill(5));
   expect([isFinished(), node.orders]).toEqual([false, []]);
   node.report({ lastSeenSeconds: 60 });
-  await cluster.run(10);
+  await tick(5, 5);
   expect(isFinished()).toBe(true);
 });

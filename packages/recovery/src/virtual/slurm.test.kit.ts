@@ -9,6 +9,13 @@ export interface SlurmCall {
   readonly at: number;
 }
 
+/** A node's state according to the scheduler. */
+interface HostState {
+  /** Null if the scheduler cannot count the jobs. */
+  readonly hasJob: boolean | null;
+  readonly isUp: boolean;
+}
+
 /** A job scheduler in virtual time. Like Slurm, it overwrites the reason of a node that is drained again. */
 export class VirtualSlurm implements WorkScheduler {
   readonly scheduler = "slurm";
@@ -18,8 +25,11 @@ export class VirtualSlurm implements WorkScheduler {
   readonly #drains = new Map<string, Drain>();
   readonly #nodes: Set<string>;
   readonly #now: () => number;
+  readonly #hostOf: ((node: string) => HostState) | undefined;
 
-  constructor(nodes: Iterable<string>, now: () => number) {
+  /** @param hostOf Without it, every node is up and runs the jobs in `jobs`. */
+  constructor(nodes: Iterable<string>, now: () => number, hostOf?: (node: string) => HostState) {
+    this.#hostOf = hostOf;
     this.#nodes = new Set(nodes);
     this.#now = now;
   }
@@ -71,7 +81,7 @@ export class VirtualSlurm implements WorkScheduler {
     if (!this.#nodes.has(node)) return null;
     const drain = this.#withJobs(node);
     return drain?.state === undefined
-      ? { name: node, drain, isDown: false }
+      ? { name: node, drain, isDown: this.#hostOf?.(node).isUp === false }
       : { name: node, drain: null, isDown: true, down: drain };
   }
 
@@ -90,6 +100,8 @@ export class VirtualSlurm implements WorkScheduler {
 
   #withJobs(node: string): Drain | null {
     const [drain = null, jobIds] = [this.#drains.get(node), this.jobs.get(node)];
+    const hasJob = this.#hostOf?.(node).hasJob;
+    if (drain && hasJob !== undefined) return { ...drain, jobs: hasJob === null ? null : Number(hasJob) };
     return drain && jobIds ? { ...drain, jobs: jobIds.length, jobIds } : drain;
   }
 

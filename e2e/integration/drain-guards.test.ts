@@ -1,15 +1,25 @@
 import { SchedulerError } from "@ringrift/protocol/internal";
+import { lostGpu } from "@ringrift/recovery/test-kit";
 import { expect, it, vi } from "vitest";
-import { type Change, failCall, otherAlert, repairAt } from "./repair/stages.test.kit.ts";
-import { VirtualCluster } from "./virtual/cluster.test.kit.ts";
-import { lostGpu, UnguardedNode } from "./virtual/node.test.kit.ts";
+import {
+  type Change,
+  otherAlert,
+  repairAt,
+  taskSeconds,
+  UnguardedCluster,
+} from "../harness/recovery/unguarded-cluster.ts";
 
 const either: [string, number, Change][] = [
   ["nothing changes", 1, () => undefined],
   ["the leader loses its lease", 0, (_, cluster) => Object.assign(cluster, { hasLease: false })],
+  [
+    "the state file becomes unreadable",
+    0,
+    (_, { leader }) => Object.assign(leader.disk, { readProblem: "EIO" }),
+  ],
   ["an operator drains the node", 0, ({ id }, { slurm }) => slurm.set(id, "new fans")],
   ["the node leaves the scheduler", 0, ({ id }, { slurm }) => slurm.remove(id)],
-  ["the scheduler fails", 0, (_, cluster) => failCall(cluster, "look", "SCHEDULER_FAILED")],
+  ["the scheduler fails", 0, (_, cluster) => cluster.failCall("look", "SCHEDULER_FAILED")],
 ];
 
 it.each<[string, number, Change]>([
@@ -19,7 +29,7 @@ it.each<[string, number, Change]>([
   const [node, cluster] = await repairAt("healthy");
   node.loseGpu();
   cluster.onCall = (call) => call === "look" && change(node, cluster);
-  await cluster.run(30);
+  await cluster.tick(10, 10, 10);
   expect(cluster.slurm.calls.filter(({ act }) => act === "drain")).toHaveLength(count);
 });
 
@@ -50,10 +60,10 @@ it.each<[string, Change]>([
   change(node, cluster);
   await cluster.tick(30);
   node.report(healthy);
-  await cluster.tick(1);
-  await cluster.tick(59);
+  await cluster.tick(taskSeconds);
+  await cluster.tick(60 - taskSeconds);
   expect(cluster.slurm.isDrained(node.id)).toBe(true);
-  await cluster.tick(1);
+  await cluster.tick(taskSeconds);
   expect(cluster.slurm.isDrained(node.id)).toBe(false);
 });
 
@@ -66,13 +76,13 @@ it.each([
   "without a repair, the validation outcome %s keeps a recovered node drained: %s",
   async (outcome, isDrained) => {
     const [node, cluster] = await repairAt("healthy");
-    cluster.mode = "act";
+    cluster.setPolicy("act");
     node.loseGpu();
-    await cluster.run(10);
+    await cluster.tick(10);
     node.recover();
     await cluster.validate();
     if (outcome !== null) node.finishValidation(outcome);
-    await cluster.run(90);
+    await cluster.tick(10, 20, 60);
     expect(cluster.slurm.isDrained(node.id)).toBe(isDrained);
   },
 );
@@ -80,18 +90,19 @@ it.each([
 it("drains for a warning if the policy allows it", async () => {
   const [node, cluster] = await repairAt("healthy");
   node.report({ state: "degraded", faults: [{ ...lostGpu, severity: "warning" }] });
-  await cluster.tick(1);
+  await cluster.tick(taskSeconds);
   expect(cluster.slurm.isDrained(node.id)).toBe(true);
 });
 
 it("still requires a validation after Slurm replaces the mark while agents are connecting", async () => {
   const [node, cluster] = await repairAt("wait running");
   cluster.slurm.set(node.id, "Kill task failed");
-  cluster.isSettled = false;
-  await cluster.run(10);
-  cluster.isSettled = true;
+  await cluster.startLeader(true);
+  await cluster.tick(10);
+  expect(cluster.leader.overview.isSettled()).toBe(false);
+  await cluster.tick(60);
   node.recover();
-  await cluster.run(90);
+  await cluster.tick(10, 20, 60);
   expect([cluster.repair()?.state, cluster.slurm.isDrained(node.id)]).toEqual(["running", true]);
 });
 
@@ -101,52 +112,48 @@ it("sends no order for any node for 10 minutes after a permission error", async 
   const drain = vi.spyOn(cluster.slurm, "drain").mockRejectedValue(error);
   node.loseGpu();
   cluster.nodes[1]?.loseGpu();
-  for (const seconds of [1, 599]) await cluster.tick(seconds);
+  await cluster.tick(taskSeconds, 600 - taskSeconds);
   expect(drain).toHaveBeenCalledTimes(1);
-  await cluster.tick(1);
+  await cluster.tick(taskSeconds);
   expect(drain).toHaveBeenCalledTimes(2);
 });
 
 it.each(["active", "retired"])("never uses the scheduler's node of another, %s agent", async (state) => {
-  class Namesake extends UnguardedNode {
-    constructor(id: string) {
-      super(id === "gpu-1" ? "gpu-2.lab" : id);
-    }
-  }
-  const cluster = new VirtualCluster(Namesake, 2);
+  const cluster = new UnguardedCluster(["gpu-2.lab", "gpu-2"]);
   const [node] = cluster.nodes;
-  if (state === "retired") cluster.retired.add("gpu-2");
+  await cluster.startLeader();
+  if (state === "retired") cluster.leader.overview.orchestrator.retire("gpu-2", "new fans");
   cluster.slurm.remove(node.id);
   node.loseGpu();
-  await cluster.run(30);
+  await cluster.tick(10, 10, 10);
   expect(cluster.slurm.isDrained("gpu-2")).toBe(false);
   cluster.slurm.set("gpu-2", "new fans");
   await cluster.validate(node.id);
   node.amendValidation({ scheduler: "slurm" });
-  await cluster.run(10);
+  await cluster.tick(10);
   expect(node.orders).toMatchObject([{ request: { scheduler: null } }, { type: "abort" }]);
-  expect(cluster.memories.at(-1)?.drains.map((drain) => drain.node)).not.toContain(node.id);
+  expect(cluster.leader.overview.recovery().drains.map((drain) => drain.node)).not.toContain(node.id);
 });
 
 it("does not repeat NODE_EMPTY after the job count was unknown", async () => {
   const [node, cluster] = await repairAt("reboot running");
   for (const hasJob of [null, false]) {
     node.hasJob = hasJob;
-    await cluster.run(30);
+    await cluster.tick(10, 10, 10);
   }
-  expect(cluster.events.filter(({ name }) => name === "NODE_EMPTY")).toHaveLength(1);
+  expect(cluster.leader.overview.events.newest.filter(({ name }) => name === "NODE_EMPTY")).toHaveLength(1);
 });
 
 it.each([
-  ["its check has not run yet", { pendingChecks: ["gpu"], checks: [] }],
+  ["its check has not run yet", { pendingChecks: ["gpu"] }],
   ["its check no longer finds it", { faults: [{ ...lostGpu, backSeconds: 1 }] }],
 ])("does not drain for a fault from before a reboot while %s", async (_, report) => {
   const [node, cluster] = await repairAt("healthy");
   node.loseGpu();
   node.report(report);
-  await cluster.run(30);
+  await cluster.tick(10, 10, 10);
   expect(cluster.slurm.isDrained(node.id)).toBe(false);
   node.report({ pendingChecks: [], faults: [lostGpu] });
-  await cluster.run(30);
+  await cluster.tick(10, 10, 10);
   expect(cluster.slurm.isDrained(node.id)).toBe(true);
 });
