@@ -10,23 +10,24 @@ function seeded(seed: number): () => number {
   };
 }
 
-describe("a leader that is killed between a fault and its end", () => {
-  it("loses no message, opens no second incident, and causes at most one repeat, which says so", async () => {
+describe("a leader that is killed between a fault and its resolution", () => {
+  it("loses no notification, opens no second incident, and causes at most one duplicate, which is marked", async () => {
     const random = seeded(20_261_221);
     const runs: KilledMessages[] = [];
-    for (let run = 0; run < 200; run += 1) runs.push(await killDuringMessages(random));
+    // Slow receivers put more kills inside a request.
+    for (let run = 0; run < 48; run += 1) runs.push(await killDuringMessages(random, 0.7));
     for (const run of runs)
-      for (const isEnd of [false, true]) {
-        const shown = run.chat.filter((message) => message.isEnd === isEnd);
+      for (const isResolved of [false, true]) {
+        const shown = run.notifications.filter((each) => each.isResolved === isResolved);
         expect(shown.length, JSON.stringify(run)).toBeGreaterThanOrEqual(1);
         expect(shown.length, JSON.stringify(run)).toBeLessThanOrEqual(2);
-        if (shown.length === 2) expect(shown[1]?.isMarked, JSON.stringify(run)).toBe(true);
+        if (shown.length === 2) expect(shown[1]?.isMarkedDuplicate, JSON.stringify(run)).toBe(true);
       }
     expect(runs.map(({ incidents, isClosed }) => `${incidents} ${isClosed}`)).toEqual(
       runs.map(() => "1 true"),
     );
-    // Else the test would show nothing.
-    expect(runs.filter(({ wasSending }) => wasSending).length).toBeGreaterThan(3);
-    expect(runs.filter(({ chat }) => chat.length > 2).length).toBeGreaterThan(1);
+    // Otherwise the test would prove nothing.
+    expect(runs.filter(({ wasSending }) => wasSending).length).toBeGreaterThan(8);
+    expect(runs.filter(({ notifications }) => notifications.length > 2).length).toBeGreaterThan(1);
   });
 });

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Cluster, freePort, startCluster } from "@ringrift/e2e/cluster";
-import { tellOfFlapping } from "@ringrift/e2e/flapping-check";
+import { flappingNotifications } from "@ringrift/e2e/flapping-check";
 import { type KilledMessages, killDuringMessages } from "@ringrift/e2e/message-kills";
 import { startCommand, waitFor } from "@ringrift/e2e/program";
 import { type Sink, startSink } from "@ringrift/e2e/sink";
@@ -167,8 +167,8 @@ async function leaderKilled(): Promise<Figure[]> {
   const runs: KilledMessages[] = [];
   for (let run = 0; run < kills; run += 1) runs.push(await killDuringMessages(Math.random));
   const count = (of: (run: KilledMessages) => number): number => runs.reduce((sum, run) => sum + of(run), 0);
-  const shown = ({ chat }: KilledMessages, isEnd: boolean): number =>
-    chat.filter((message) => message.isEnd === isEnd).length;
+  const shown = ({ notifications }: KilledMessages, isResolved: boolean): number =>
+    notifications.filter((each) => each.isResolved === isResolved).length;
   const lost = count(
     (run) => Number(shown(run, false) === 0) + Number(shown(run, true) === 0 || !run.isClosed),
   );
@@ -188,7 +188,7 @@ async function leaderKilled(): Promise<Figure[]> {
 }
 
 async function flapping(): Promise<Figure> {
-  const { length } = await tellOfFlapping(flappingRuns);
+  const { length } = await flappingNotifications(flappingRuns);
   const note = `${flappingRuns} runs, alternating 3 failures and 3 passes; threshold rules send 40`;
   return { name: "flapping_messages", unit: "messages", value: length, note };
 }
