@@ -1,114 +1,150 @@
-import { describe, expect, it } from "vitest";
-import { habits, type Stop, signs } from "../harness/quiet/job-habits.ts";
-import { playBack, WatchedJob, witnessed } from "../harness/quiet/jobs.ts";
+import { beforeAll, describe, expect, it } from "vitest";
+import { habits, type JobHabits, type Stop, signs } from "../harness/quiet/job-habits.ts";
+import { type JobScript, playBack, WatchedJob, witnessed } from "../harness/quiet/jobs.ts";
 
 const { computes, generates, sleeps, spins } = signs;
 const hang: Stop = { seconds: 7200, does: sleeps, others: spins };
 
-function trained(seconds = 300): WatchedJob {
-  const job = new WatchedJob({ step: 1, stops: [] });
-  job.run(seconds);
-  return job;
+type Case = readonly [name: string, script: JobScript<void>];
+
+/** Declares one test per case. The cases run together, before the first test. */
+function describeJobs(title: string, cases: readonly Case[]): void {
+  describe(title, () => {
+    let failures: unknown[] = [];
+    beforeAll(async () => {
+      failures = await WatchedJob.runAll<unknown>(
+        cases.map(([, script]) => ({
+          ...script,
+          run: (job) =>
+            script.run(job).then(
+              () => undefined,
+              (error) => error,
+            ),
+        })),
+      );
+    });
+    for (const [index, [name]] of cases.entries())
+      it(name, () => {
+        if (failures[index] !== undefined) throw failures[index];
+      });
+  });
 }
 
-it.each(Object.entries(habits))("a training with %s raises no alarm", (_, habit) => {
-  expect(new WatchedJob(habit).run(3 * 3600)).toEqual([]);
-});
+/** A job without pauses of its own, which first trains for this time. */
+function trained(run: JobScript<void>["run"], seconds: number = 300): JobScript<void> {
+  return { habits: { step: 1, stops: [] }, run: (job) => job.run(seconds).then(() => run(job)) };
+}
 
-describe.each(Object.entries(witnessed))("where %s", (_, row) => {
-  it("people are told so, a hang within 75 s, whenever nvidia-smi was last asked", () => {
-    for (const seconds of [300, 310, 320, 325])
-      expect(playBack(row, seconds)).toSatisfy((told) => Number(told) <= 75);
+async function expectPromptAlert(job: WatchedJob, stop: Stop = hang): Promise<void> {
+  expect((await job.stop(stop))?.afterSeconds).toBeLessThanOrEqual(75);
+}
+
+function afterStop(stop: Stop, trainsSeconds: number): JobScript<void> {
+  return trained(async (job) => {
+    await job.stop(stop);
+    await job.run(trainsSeconds);
+    await expectPromptAlert(job);
   });
-});
+}
 
-describe("at the longest nvidia-smi interval", () => {
-  const pollSeconds = 120;
+/** At least 1 hour, and long enough for 3 of each of the job's pauses. */
+function cyclesSeconds({ step, start, stops }: JobHabits): number {
+  const steps = 3 * Math.max(0, ...stops.map(({ every }) => every));
+  const pauses = stops.reduce((sum, { every, seconds }) => sum + (steps / every) * seconds * 1.2, 0);
+  return Math.max(3600, (start?.seconds ?? 0) + steps * step + pauses);
+}
 
-  it.each(Object.entries(habits))("a training with %s raises no alert", (_, habit) => {
-    expect(new WatchedJob({ ...habit, pollSeconds }).run(3600)).toEqual([]);
-  });
+for (const [interval, settings, maxHours, trainedSeconds] of [
+  ["the default", {}, 3, [300, 310, 320, 325]],
+  ["the longest", { pollSeconds: 120 }, 1, [300, 365]],
+] as const) {
+  describeJobs(
+    `at ${interval} nvidia-smi interval, no alert fires for a job with`,
+    Object.entries(habits).map(([name, each]) => [
+      name,
+      {
+        habits: { ...each, ...settings },
+        run: async (job) => expect(await job.run(Math.min(maxHours * 3600, cyclesSeconds(each)))).toEqual([]),
+      },
+    ]),
+  );
 
-  it.each(Object.entries(witnessed))("the verdict is as prompt when %s", (_, row) => {
-    for (const seconds of [300, 365])
-      expect(playBack({ ...row, habits: { ...row.habits, pollSeconds } }, seconds)).toSatisfy(
-        (delay) => Number(delay) <= 75,
+  describeJobs(
+    `at ${interval} nvidia-smi interval, the verdict is correct, and a hang alerts within 75 s, if`,
+    Object.entries(witnessed).flatMap(([name, row]) =>
+      trainedSeconds.map((seconds): Case => {
+        const script = playBack({ ...row, habits: { ...row.habits, ...settings } }, seconds);
+        const run = async (job: WatchedJob): Promise<void> =>
+          expect(await script.run(job)).toSatisfy((delay) => Number(delay) <= 75);
+        return [`${name} after ${seconds} s`, { ...script, run }];
+      }),
+    ),
+  );
+}
+
+describeJobs("a hang alerts", [
+  ["before the GPUs have shown their usual power", trained(expectPromptAlert, 30)],
+  [
+    "although waiting GPUs draw much power, once 1 minute of steps has shown the usual power",
+    trained((job) => expectPromptAlert(job, { seconds: 600, does: { ...spins, watts: 250 } }), 90),
+  ],
+  ["as promptly after a 10-minute evaluation", afterStop({ seconds: 600, does: generates }, 900)],
+  ["as promptly right after an evaluation", afterStop({ seconds: 600, does: generates }, 20)],
+  [
+    "as promptly after one rank on another node computed metrics",
+    afterStop({ seconds: 600, does: computes, others: spins }, 900),
+  ],
+  ["as promptly after a hang that cleared", afterStop({ ...hang, seconds: 100 }, 900)],
+  ["as promptly after a busy pause of less than 1 minute", afterStop({ seconds: 55, does: computes }, 900)],
+  [
+    "within 5 minutes before the training loop, with its rank",
+    {
+      habits: { step: 1, stops: [], start: hang },
+      run: async (job) =>
+        expect(await job.run(300)).toEqual(["critical: job 4711 is stuck: rank 3 on gpu-1 has an idle GPU"]),
+    },
+  ],
+  ...(["done", "evaluation"] as const).map(
+    (phase): Case => [
+      `within 5 minutes in the phase ${phase}`,
+      trained(async (job) =>
+        expect((await job.stop({ seconds: 300, phase, does: spins }))?.alert).toMatch(/^critical/),
+      ),
+    ],
+  ),
+]);
+
+describeJobs("an earlier pause", [
+  [
+    "without activity allows one 3 times as long, hours later",
+    trained(async (job) => {
+      await job.stop({ ...hang, seconds: 50 });
+      await job.run(7200);
+      expect((await job.stop(hang))?.afterSeconds).toSatisfy(
+        (seconds: number) => seconds > 130 && seconds < 165,
       );
-  });
-});
-
-describe("a hang", () => {
-  it("is told where the GPUs have not trained long enough to show their usual power", () => {
-    expect(trained(30).stop(hang)?.afterSeconds).toBeLessThanOrEqual(75);
-  });
-
-  it("is told where GPUs that wait need much power, once a minute of steps has shown the usual one", () => {
-    expect(
-      trained(90).stop({ seconds: 600, does: { ...spins, watts: 250 } })?.afterSeconds,
-    ).toBeLessThanOrEqual(75);
-  });
-
-  it.each([
-    ["an evaluation of 10 min", { seconds: 600, does: generates }],
-    ["metrics of one rank on another node", { seconds: 600, does: computes, others: spins }],
-    ["a hang that went away", { ...hang, seconds: 100 }],
-  ])("is told as soon as ever after %s", (_, stop) => {
-    const job = trained();
-    job.stop(stop);
-    job.run(900);
-    expect(job.stop(hang)?.afterSeconds).toBeLessThanOrEqual(75);
-  });
-
-  it("is told as soon where the evaluation was just before it", () => {
-    const job = trained();
-    job.stop({ seconds: 600, does: generates });
-    job.run(20);
-    expect(job.stop(hang)?.afterSeconds).toBeLessThanOrEqual(75);
-  });
-
-  it("outside of the loop is told within 5 minutes, with its rank", () => {
-    const job = new WatchedJob({ step: 1, stops: [], start: hang });
-    expect(job.run(300)).toEqual(["critical: job 4711 is stuck: rank 3 on gpu-1 has an idle GPU"]);
-    expect(trained().stop({ seconds: 300, phase: "done", does: spins })?.alert).toMatch(/^critical/);
-  });
-
-  it("in a marked evaluation is told within 5 minutes", () => {
-    expect(trained().stop({ seconds: 300, phase: "evaluation", does: spins })?.alert).toMatch(/^critical/);
-  });
-});
-
-describe("what a run once did", () => {
-  it("without any work, it may do for 3 times as long, hours later", () => {
-    const job = trained();
-    job.stop({ ...hang, seconds: 50 });
-    job.run(7200);
-    expect(job.stop(hang)?.afterSeconds).toSatisfy((seconds: number) => seconds > 130 && seconds < 165);
-  });
-
-  it("in a marked checkpoint, it may do again although that was told", () => {
-    const job = trained();
-    const upload: Stop = { seconds: 400, phase: "checkpoint", does: sleeps };
-    expect(job.stop(upload)).not.toBeNull();
-    job.run(900);
-    expect(job.stop(upload)).toBeNull();
-  });
-
-  it("with work for less than a minute gives a hang no more time", () => {
-    const job = trained();
-    job.stop({ seconds: 55, does: computes });
-    job.run(900);
-    expect(job.stop(hang)?.afterSeconds).toBeLessThanOrEqual(75);
-  });
-
-  it("with work is a warning after 30 minutes, and then only after 3 times as long", () => {
-    const job = trained();
-    const metrics = { seconds: 3000, does: computes, others: spins };
-    expect(job.stop(metrics)).toEqual({
-      alert: "warning: job 4711 is busy without progress: rank 3 on gpu-1 is computing on the CPU",
-      afterSeconds: expect.closeTo(1820, -2),
-    });
-    expect(job.says).toMatch(/^May be stuck: busy, no step completed for 30 min/);
-    expect(job.run(7200)).toEqual([]);
-    expect(job.stop({ ...metrics, seconds: 10_000 })?.afterSeconds).toBeCloseTo(9000, -3);
-  });
-});
+    }),
+  ],
+  [
+    "in a marked checkpoint allows another one, although it raised an alert",
+    trained(async (job) => {
+      const upload: Stop = { seconds: 400, phase: "checkpoint", does: sleeps };
+      expect(await job.stop(upload)).not.toBeNull();
+      await job.run(900);
+      expect(await job.stop(upload)).toBeNull();
+    }),
+  ],
+  [
+    "with activity raises a warning after 30 minutes, and the next only after 3 times its length",
+    trained(async (job) => {
+      const metrics = { seconds: 3000, does: computes, others: spins };
+      expect(await job.stop(metrics)).toEqual({
+        alert: "warning: job 4711 is busy without progress: rank 3 on gpu-1 is computing on the CPU",
+        afterSeconds: expect.closeTo(1820, -2),
+      });
+      expect(job.says).toMatch(/^May be stuck: busy, no step completed for 30 min/);
+      expect(await job.run(7200)).toEqual([]);
+      expect((await job.stop({ ...metrics, seconds: 10_000 }))?.afterSeconds).toBeCloseTo(9000, -3);
+    }),
+  ],
+]);

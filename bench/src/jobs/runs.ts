@@ -18,10 +18,15 @@ export async function run(): Promise<Figure[]> {
   const wrong = all.filter(({ rank, hung }) => rank !== hung && rank !== null).length;
   const note = `${all.length} hangs: each of ${ranks} ranks in ${hangs.length} ways`;
   console.error("  1 simulated day of training jobs");
-  const alarms = Object.values(habits).flatMap((habit, index) =>
-    new WatchedJob(habit, index + 1).run(86_400),
+  const alarms = await WatchedJob.runAll(
+    Object.values(habits).map((each, index) => ({
+      habits: each,
+      seed: index + 1,
+      run: (job) => job.run(86_400),
+    })),
   );
-  const wrongRows = Object.entries(witnessed).filter(([, row]) => !(Number(playBack(row, 300)) <= 75));
+  const delays = await WatchedJob.runAll(Object.values(witnessed).map((row) => playBack(row, 300)));
+  const wrongRows = delays.filter((delay) => !(Number(delay) <= 75));
   const rows = Object.keys(witnessed).length;
   return [
     { name: "stuck_run_told_seconds", unit: "s", value: median(seconds), runs: seconds },
@@ -31,7 +36,7 @@ export async function run(): Promise<Figure[]> {
     {
       name: "false_alarms_in_24_hours",
       unit: "",
-      value: alarms.length,
+      value: alarms.flat().length,
       note: `of ${Object.keys(habits).length} jobs`,
     },
   ];

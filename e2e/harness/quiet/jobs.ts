@@ -1,7 +1,5 @@
-import { EventLog, MemoryStore } from "@ringrift/history";
-import { createOverview, type Overview } from "@ringrift/overview";
-import { HealthThresholds } from "@ringrift/protocol";
-import { quietMember, quietMesh } from "../cluster/quiet-mesh.ts";
+import { now, ScriptedLeader } from "@ringrift/health-server/test-kit";
+import { quietMember } from "../cluster/quiet-mesh.ts";
 import { type JobHabits, type Stop, signs } from "./job-habits.ts";
 import { seededRandom } from "./seeded-random.ts";
 import { lookSeconds, startSeconds, VirtualJob } from "./virtual-job.ts";
@@ -16,71 +14,131 @@ interface Told {
   readonly afterSeconds: number;
 }
 
-/** A training in virtual time, with the cores of its agents and a leader. */
+/** A training job with the cores of its agents. Its texts name it job 4711 on gpu-0 and gpu-1, whatever its real names. */
 export class WatchedJob {
-  #now = startSeconds;
-  #looks = 0;
+  readonly #id: string;
+  readonly #leader: ScriptedLeader;
   readonly #job: VirtualJob;
-  readonly #leader = createLeader(() => this.#now);
-  readonly #told = new Set<string>();
+  readonly #seenAlerts = new Set<string>();
+  #looks = 0;
+  #waiting: (() => void) | undefined;
 
-  constructor(habits: JobHabits, seed = 1) {
-    this.#job = new VirtualJob(habits, seededRandom(seed), this.#now);
+  private constructor(id: string, leader: ScriptedLeader, { habits, seed = 1 }: JobScript<unknown>) {
+    this.#id = id;
+    this.#leader = leader;
+    this.#job = new VirtualJob(id, habits, seededRandom(seed), now());
+  }
+
+  /**
+   * Runs the scripts side by side in virtual time, each with a job on its own nodes. They share one production server,
+   * because its ticks cost more than the jobs. The server reports at most 50 job faults at once.
+   */
+  static async runAll<Result>(scripts: readonly JobScript<Result>[]): Promise<Result[]> {
+    const leader = new ScriptedLeader();
+    const runs = scripts.map((script, index) => ({
+      script,
+      job: new WatchedJob(`${4711 + index}`, leader, script),
+    }));
+    const jobs = runs.map(({ job }) => job);
+    const members = jobs.flatMap((job) => [0, 1].map((node) => quietMember(job.#nodeId(node), "agent")));
+    try {
+      // The nodes of a finished job stop reporting.
+      const env = { RINGRIFT_REPORT_STALE: "86400" };
+      await leader.start({ rules: "", env, schedulerAdapters: [], agents: () => members, mesh: {} });
+      leader.elect();
+      const results = Promise.all(runs.map(({ script, job }) => script.run(job)));
+      // A failure is thrown below.
+      results.catch(() => undefined);
+      for (let active = jobs; active.length > 0; active = jobs.filter((job) => job.#waiting)) {
+        for (const job of active) job.#looks += 1;
+        // The agents do not sample at the same moment.
+        for (const node of [0, 1] as const)
+          await leader.step(lookSeconds / 2, () => {
+            for (const job of active) job.#sample(node);
+          });
+        for (const job of active) job.#resume();
+        // Each script runs until its next sample, or its end.
+        await new Promise((resolve) => process.nextTick(resolve));
+        for (const job of active) if (job.#waiting === undefined) job.#end();
+      }
+      return await results;
+    } finally {
+      await leader.stop();
+    }
   }
 
   /** The headline of `ringrift job`, and the line below it. */
   get says(): string {
-    const { title = "", more = [] } = this.#leader.job("4711")?.headline ?? {};
-    return [title, ...more.filter((text) => !text.startsWith("loss"))].join("; ");
+    const { title = "", more = [] } = this.#leader.overview.job(this.#id)?.headline ?? {};
+    return this.#normalize([title, ...more.filter((text) => !text.startsWith("loss"))].join("; "));
   }
 
-  /** @returns The alerts of this time. */
-  run(seconds: number): readonly string[] {
+  /** @returns The alerts that fired in this time. */
+  async run(seconds: number): Promise<readonly string[]> {
     const alerts: string[] = [];
-    for (const end = this.#now + seconds; this.#now < end; ) alerts.push(...this.#look());
+    for (const end = now() + seconds; now() < end; ) alerts.push(...(await this.#nextSample()));
     return alerts;
   }
 
-  /** Lets the job stop after its next step, and watches until the first alert or the end of the stop. */
-  stop(stop: Stop): Told | null {
+  /** Stops the job after its next step, and runs until the first alert or the end of the stop. */
+  async stop(stop: Stop): Promise<Told | null> {
     this.#job.plan(stop);
-    while (this.#job.stoppedAt === null) this.#look();
+    while (this.#job.stoppedAt === null) await this.#nextSample();
     const since = this.#job.stoppedAt;
-    while (this.#now + lookSeconds < since + stop.seconds) {
-      const [alert] = this.#look();
-      if (alert !== undefined) return { alert, afterSeconds: this.#now - since };
+    while (now() + lookSeconds < since + stop.seconds) {
+      const [alert] = await this.#nextSample();
+      if (alert !== undefined) return { alert, afterSeconds: now() - since };
     }
     return null;
   }
 
-  /** The agents do not look at the same moment. */
-  #look(): readonly string[] {
-    this.#looks += 1;
-    for (const node of this.#job.nodes) {
-      this.#now += lookSeconds / this.#job.nodes.length;
-      const runs = this.#job.runsOn(node, this.#now);
-      const goesOn = runs.some(({ ranks }) =>
-        ranks.some(({ progress }) => this.#now - (progress?.stepAt ?? 0) <= lookSeconds),
-      );
-      if (goesOn || this.#looks % calmLooks === 1)
-        this.#leader.applyReport(`gpu-${node}`, {
-          full: this.#looks === 1,
-          seq: this.#looks,
-          sentAt: this.#now,
-          version: "1",
-          startedAt: startSeconds,
-          checks: [],
-          state: "healthy",
-          runs,
-        });
-      this.#leader.tick();
-    }
-    const fresh = (this.#leader.alerts() ?? []).filter(
-      ({ id, state, subject }) => state === "firing" && subject.startsWith("job:") && !this.#told.has(id),
+  /** Waits until each agent has sampled the job. @returns The alerts that fired meanwhile. */
+  async #nextSample(): Promise<readonly string[]> {
+    await new Promise<void>((resolve) => {
+      this.#waiting = resolve;
+    });
+    const fresh = (this.#leader.overview.alerts() ?? []).filter(
+      ({ id, state, subject }) =>
+        state === "firing" && subject === `job:slurm:${this.#id}` && !this.#seenAlerts.has(id),
     );
-    for (const { id } of fresh) this.#told.add(id);
-    return fresh.map(({ severity, summary }) => `${severity}: ${summary}`);
+    for (const { id } of fresh) this.#seenAlerts.add(id);
+    return fresh.map(({ severity, summary }) => this.#normalize(`${severity}: ${summary}`));
   }
+
+  #resume(): void {
+    this.#waiting?.();
+    this.#waiting = undefined;
+  }
+
+  #end(): void {
+    for (const node of this.#job.nodes)
+      this.#leader.report(this.#nodeId(node), { startedAt: startSeconds, runs: [] });
+  }
+
+  #sample(node: 0 | 1): void {
+    if (!this.#job.nodes.includes(node)) return;
+    const runs = this.#job.runsOn(node, now());
+    const hasProgressed = runs.some(({ ranks }) =>
+      ranks.some(({ progress }) => now() - (progress?.stepAt ?? 0) <= lookSeconds),
+    );
+    if (hasProgressed || this.#looks % calmLooks === 1)
+      this.#leader.report(this.#nodeId(node), { startedAt: startSeconds, runs });
+  }
+
+  #nodeId(node: number): string {
+    return `${this.#id}-gpu-${node}`;
+  }
+
+  #normalize(text: string): string {
+    return text.replaceAll(`${this.#id}-`, "").replaceAll(`job ${this.#id}`, "job 4711");
+  }
+}
+
+export interface JobScript<Result> {
+  readonly habits: JobHabits;
+  readonly seed?: number;
+  /** It may await only the job's methods. */
+  run(job: WatchedJob): Promise<Result>;
 }
 
 /** What a rank may be doing for 10 minutes, and what people must be told then. */
@@ -151,35 +209,20 @@ export const witnessed: Readonly<Record<string, Witnessed>> = {
   },
 };
 
-/** Trains for some time, then stops as the row says. @returns The seconds until its alert, or what is wrong. */
-export function playBack({ stop, says, alert, habits }: Witnessed, trainedSeconds: number): number | string {
-  const job = new WatchedJob({ step: 1, stops: [], ...habits });
-  const before = job.run(trainedSeconds);
-  if (before.length > 0 || !job.says.startsWith("Step ")) return `while it trains: ${job.says}`;
-  const told = job.stop({ ...stop, seconds: 600 });
-  return told?.alert === alert && says.test(job.says)
-    ? (told?.afterSeconds ?? 0)
-    : `${told?.alert}: ${job.says}`;
-}
-
-function createLeader(now: () => number): Overview {
-  const members = [
-    quietMember("server-1", "server"),
-    ...[0, 1].map((node) => quietMember(`gpu-${node}`, "agent")),
-  ];
-  return createOverview({
-    identity: {
-      id: "server-1",
-      role: "server",
-      version: "1",
-      startedAtSeconds: now() - 3600,
-      clusterId: "c",
-      elector: "standalone",
+/** Trains for some time, then stops as the row says. It returns the seconds until its alert, or what is wrong. */
+export function playBack(
+  { stop, says, alert, habits }: Witnessed,
+  trainedSeconds: number,
+): JobScript<number | string> {
+  return {
+    habits: { step: 1, stops: [], ...habits },
+    run: async (job) => {
+      const before = await job.run(trainedSeconds);
+      if (before.length > 0 || !job.says.startsWith("Step ")) return `while it trains: ${job.says}`;
+      const told = await job.stop({ ...stop, seconds: 600 });
+      return told?.alert === alert && says.test(job.says)
+        ? (told?.afterSeconds ?? 0)
+        : `${told?.alert}: ${job.says}`;
     },
-    mesh: () => quietMesh({ leaderId: "server-1", isLeader: true, members }),
-    expectedNodes: 2,
-    thresholds: HealthThresholds,
-    eventLog: new EventLog({ emitter: "server-1", start: 1, store: new MemoryStore(), wallSeconds: now }),
-    nowSeconds: now,
-  });
+  };
 }

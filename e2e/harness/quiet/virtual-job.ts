@@ -23,6 +23,7 @@ const lateSteps = 200;
 /** A training in virtual time, as the agents of its nodes see it. The last rank is the one that does things alone. */
 export class VirtualJob {
   readonly nodes: readonly (0 | 1)[];
+  readonly #owner: RankReading["owner"];
   readonly #habits: JobHabits;
   readonly #random: () => number;
   readonly #world: number;
@@ -37,7 +38,8 @@ export class VirtualJob {
   #next: Stop | null = null;
   #long = { step: 0, seconds: 0 };
 
-  constructor(habits: JobHabits, random: () => number, now: number) {
+  constructor(id: string, habits: JobHabits, random: () => number, now: number) {
+    this.#owner = { ...readingOf(0).owner, id };
     this.#habits = habits;
     this.#random = random;
     this.#world = habits.ranks ?? 4;
@@ -123,8 +125,9 @@ export class VirtualJob {
     });
     const usage = { seconds: lookSeconds, own: used(cpu, bytes), helpers: used(helpers), job: used(job) };
     return readingOf(rank, {
+      owner: this.#owner,
       world: this.#world,
-      meeting: "gpu-0:29500",
+      meeting: `${this.#owner.id}-gpu-0:29500`,
       startedAt: startSeconds,
       isInteractive: this.#habits.isNotebook === true,
       status: this.#habits.isSilent ? null : this.#statusOf(rank),
