@@ -503,9 +503,6 @@ importers:
 
   e2e:
     devDependencies:
-      '@ringrift/api':
-        specifier: workspace:*
-        version: link:../packages/api
       '@ringrift/cli':
         specifier: workspace:*
         version: link:../apps/cli
@@ -515,9 +512,6 @@ importers:
       '@ringrift/daemon-supervisor':
         specifier: workspace:*
         version: link:../packages/daemon-supervisor
-      '@ringrift/dashboard':
-        specifier: workspace:*
-        version: link:../apps/dashboard
       '@ringrift/decisions':
         specifier: workspace:*
         version: link:../packages/decisions

@@ -1,104 +1,60 @@
-import { addLiveRoute, addReadingRoutes } from "@ringrift/api/internal";
-import { readPage } from "@ringrift/dashboard";
-import { createEndpoints, createLoopWatchdog, type Listening, listen } from "@ringrift/endpoints";
-import { EventLog, LastHour, MemoryStore } from "@ringrift/history";
-import type { MeshStatus } from "@ringrift/mesh";
-import { createOverview, type Overview } from "@ringrift/overview";
-import { HealthCheckResult, HealthThresholds, type NodeReport, type OpenFault } from "@ringrift/protocol";
-import { quietMember, quietMesh } from "../cluster/quiet-mesh.ts";
-import { gpuRun } from "../hosts/gpu-run.ts";
+import { type EndpointsApp, listen } from "@ringrift/endpoints";
+import {
+  type MeshAgent,
+  SimulatedDisk,
+  SimulatedMesh,
+  type SimulatedServer,
+  startSimulatedServer,
+} from "@ringrift/health-server/test-kit";
+import type { Overview } from "@ringrift/overview";
+import type { NodeReport, OpenFault } from "@ringrift/protocol";
+import { waitFor } from "../cluster/program.ts";
 
+const serverId = "coord-1";
 const gpusOfEach = 8;
 const nodesPerJob = 16;
-/** So often each node reports. */
 const reportSeconds = 10;
 
-/** The page and the stream of a server that knows thousands of nodes, without their connections. */
+/** A production server in real time, with thousands of simulated nodes that need no connections. */
 export interface LargeFleet {
   readonly url: string;
   readonly overview: Overview;
   /** One node reports now. */
   report(index: number): void;
-  /** Gives one node a fault, which stays. */
+  /** Gives one node a permanent fault. */
   fail(index: number, fault: OpenFault): void;
   close(): Promise<void>;
 }
 
 export async function startLargeFleet(nodes: number, nodesPerRack = 40): Promise<LargeFleet> {
-  const nowSeconds = (): number => Date.now() / 1000;
-  const ids = Array.from({ length: nodes }, (_, index) => `gpu-${index + 1}`);
-  const eventLog = new EventLog({
-    emitter: "coord-1",
-    start: 1,
-    store: new MemoryStore(),
-    wallSeconds: nowSeconds,
-  });
-  await eventLog.open();
-  const mesh = leadingMesh(ids);
-  const overview = createOverview({
-    identity: {
-      id: "coord-1",
-      role: "server",
-      version: "test",
-      startedAtSeconds: nowSeconds() - 3600,
-      clusterId: "large",
-      elector: "mesh",
-    },
-    mesh: () => mesh,
-    expectedNodes: 0,
-    thresholds: HealthThresholds,
-    eventLog,
-    nowSeconds,
-  });
-  const app = createEndpoints({
-    health: () => new HealthCheckResult({ status: "healthy" }),
-    gates: () => [],
-    metrics: async () => ({ contentType: "text/plain", blocks: [] }),
-    status: () => overview.status(),
-    beat: createLoopWatchdog(() => performance.now(), 5000),
-    onError: (error) => console.error(error),
-  });
-  const page = readPage([]);
-  app.get("/", (context) =>
-    context.html(page.html, 200, { "content-security-policy": page.contentSecurityPolicy }),
-  );
-  app.get("/v1/history", (context) => context.json({ from: 0, to: 0, stepSeconds: 60, series: [] }));
-  const lastHour = new LastHour();
-  app.get("/v1/nodes/:id/hour", ({ req, json }) =>
-    json({
-      schema: "ringrift.node-hour/1",
-      ...lastHour.of(req.param("id"), nowSeconds(), Number(req.query("since") ?? 0)),
+  const faults = new Map<number, readonly OpenFault[]>();
+  let seq = 0;
+  const agents = Array.from(
+    { length: nodes },
+    (_, index): MeshAgent => ({
+      id: `gpu-${index + 1}`,
+      report: () => ({
+        ...reportOf(index, ++seq, faults.get(index) ?? []),
+        labels: { rack: `r${Math.floor(index / nodesPerRack) + 1}` },
+      }),
+      respond: () => Promise.reject(new Error("This agent only reports.")),
     }),
   );
-  app.get("/v1/alerts", (context) => context.json({ alerts: overview.alerts() ?? [] }));
-  addReadingRoutes(app, overview);
-  addLiveRoute(app, overview);
-  const listening: Listening = await listen({ app, host: "127.0.0.1", port: 0 });
-  let seq = 0;
-  const faults = new Map<number, readonly OpenFault[]>();
+  const mesh = new SimulatedMesh([serverId], 0);
+  for (const agent of agents) mesh.connectAgent(agent);
+  const server = await startLeader(mesh);
+  const listening = await listen({ app: appOf(server), host: "127.0.0.1", port: 0 });
   const report = (index: number): void => {
-    seq += 1;
-    const next = {
-      ...reportOf(index, seq, faults.get(index) ?? []),
-      labels: { rack: `r${Math.floor(index / nodesPerRack) + 1}` },
-    };
-    overview.applyReport(ids[index] ?? "", next);
-    lastHour.take(
-      ids[index] ?? "",
-      { ...next, checks: [gpuRun(next.gpus ?? [], next.sentAt)] },
-      nowSeconds(),
-    );
+    const agent = agents[index];
+    if (agent !== undefined) mesh.report(agent);
   };
-  for (const index of ids.keys()) report(index);
-  overview.tick();
   let next = 0;
   const timer = setInterval(() => {
     for (let count = 0; count < nodes / reportSeconds; count += 1) report(next++ % nodes);
-    overview.tick();
   }, 1000);
   return {
     url: `http://127.0.0.1:${listening.port}/`,
-    overview,
+    overview: server.overview,
     report,
     fail: (index, fault) => {
       faults.set(index, [fault]);
@@ -107,8 +63,48 @@ export async function startLargeFleet(nodes: number, nodesPerRack = 40): Promise
     close: async () => {
       clearInterval(timer);
       await listening.close();
+      await server.stop();
     },
   };
+}
+
+/** Returns when the server has evaluated a report of every agent. */
+async function startLeader(mesh: SimulatedMesh): Promise<SimulatedServer> {
+  const endpoint = mesh.endpoint(serverId);
+  let status = endpoint.status();
+  const server = await startSimulatedServer({
+    id: serverId,
+    mesh: {
+      ...endpoint,
+      // The members never change, and listing them at every call would distort the benchmarks.
+      status: () => status,
+      statusOfServers: () => status,
+      // The dashboard would fail over to the simulated address.
+      servers: () => [],
+    },
+    disk: new SimulatedDisk(),
+    rules: "",
+    env: { RINGRIFT_CLUSTER_ID: "large" },
+    uptimeSeconds: 3600,
+    schedulerAdapters: [],
+    onError: (error) => console.error(error),
+  });
+  await waitFor("the agents to connect", async () => endpoint.status().members.length > 1 || null);
+  mesh.elect(serverId);
+  status = endpoint.status();
+  server.overview.tick();
+  return server;
+}
+
+/** Forwards the dashboard's reads. The simulated disk never responds to a query of the metric history. */
+function appOf(server: SimulatedServer): EndpointsApp {
+  const fetch = async ({ url }: Request): Promise<Response> => {
+    const { pathname, search } = new URL(url);
+    return pathname === "/v1/history"
+      ? Response.json({ from: 0, to: 0, stepSeconds: 60, series: [] })
+      : await server.request("GET", pathname + search);
+  };
+  return { fetch } as EndpointsApp;
 }
 
 function reportOf(index: number, seq: number, faults: readonly OpenFault[]): NodeReport {
@@ -152,13 +148,4 @@ function reportOf(index: number, seq: number, faults: readonly OpenFault[]): Nod
       powerWatts: 80 + busy * 600,
     })),
   };
-}
-
-function leadingMesh(ids: readonly string[]): MeshStatus {
-  return quietMesh({
-    leaderId: "coord-1",
-    isLeader: true,
-    quorum: { configured: true, held: true, have: 1, need: 1, voters: [{ id: "coord-1", reachable: true }] },
-    members: ids.map((id) => quietMember(id, "agent")),
-  });
 }
