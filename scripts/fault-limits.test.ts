@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { reportedSeconds } from "../apps/node-agent/src/own-delay.ts";
 import { minLostNodes } from "../packages/alerts/src/capacity-limit.ts";
 import { minNodes, minShare } from "../packages/alerts/src/failure-domains.ts";
-import { leastAgents, togetherSeconds } from "../packages/alerts/src/stopped-together.ts";
+import { minAgents, togetherSeconds } from "../packages/alerts/src/stopped-together.ts";
 import { leaderStaleSeconds } from "../packages/cluster-state/src/state/latest-view.ts";
 import { crashLoopRestarts, productiveSeconds } from "../packages/jobs/src/restarts.ts";
 import { gpusAloneSeconds } from "../packages/jobs/src/runs/motion-by-gpus.ts";
@@ -20,7 +20,7 @@ import {
   noFullReportSeconds,
   notBackSeconds,
 } from "../packages/node-state/src/node-health.ts";
-import { leastEqual, newerRatio } from "../packages/node-state/src/peers/compare-hosts.ts";
+import { minEqualPeers, newerRatio } from "../packages/node-state/src/peers/compare-hosts.ts";
 import { patienceSeconds } from "../packages/node-state/src/peers/peer-comparison.ts";
 import { bootSeconds } from "../packages/probe-kit/src/boot-grace.ts";
 import { recurrence } from "../packages/probe-kit/src/counter-history.ts";
@@ -153,13 +153,13 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
   kernel_crashed: [crashDays * day],
   agent_slow: [reportedSeconds],
   agent_stopped: [lastReportSeconds],
-  nodes_down_together: [leastAgents, togetherSeconds, sharedWindowSeconds, minShare],
+  nodes_down_together: [minAgents, togetherSeconds, sharedWindowSeconds, minShare],
   shared_fault: [minNodes, minShare, sharedWindowSeconds],
   node_out_of_service: [conditionSeconds.stranded],
   nodes_out_of_service: [defaultCapacityRules.criticalShare, minLostNodes],
   validation_failed: [conditionSeconds.exposed],
   node_not_back: [notBackSeconds],
-  node_differs: [leastEqual],
+  node_differs: [minEqualPeers],
   node_outdated: [newerRatio, patienceSeconds.node_outdated, patienceSeconds.node_outdated],
   leader_silent: [leaderStaleSeconds],
   full_report_missing: [noFullReportSeconds],

@@ -3,7 +3,7 @@ import { createServer, request } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { DrainAnswer } from "@ringrift/protocol/internal";
+import type { DrainResponse } from "@ringrift/protocol/internal";
 import type { DrainList } from "@ringrift/protocol/test-kit";
 import { findSchedulers } from "@ringrift/recovery";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -77,11 +77,11 @@ async function order(id: string, what: "drain" | "undrain", body: object = {}): 
 }
 
 /** Orders it with a yes to all questions. */
-async function ordered(id: string, what: "drain" | "undrain", reason = "new fans"): Promise<DrainAnswer> {
+async function ordered(id: string, what: "drain" | "undrain", reason = "new fans"): Promise<DrainResponse> {
   const answer = await order(id, what, what === "drain" ? { reason, by: "anna", confirmed: true } : {});
   const text = await answer.text();
   expect(answer.status, text).toBe(200);
-  return JSON.parse(text) as DrainAnswer;
+  return JSON.parse(text) as DrainResponse;
 }
 
 async function access(): Promise<DrainList["schedulers"]> {

@@ -202,8 +202,8 @@ export async function composeServer(
     mesh.sendReport({ ...full, storage: handover.report() });
   });
   addEvaluationTask(tasks, cluster);
-  // Each evaluation is followed by the decisions about its alerts, which the next one reports.
-  const decisions = tasks.every("automation_steps", tickMs, () => {
+  // It runs only after each evaluation, and the next evaluation reports its decisions.
+  const decisions = tasks.every("automation_steps", Number.POSITIVE_INFINITY, () => {
     if (!leader.term?.mayAct()) return;
     requeues.publishRestarts();
     recovery.decide();

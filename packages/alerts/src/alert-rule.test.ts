@@ -1,11 +1,11 @@
-import { changedFault, type FaultChange } from "@ringrift/rules/internal";
+import { type FaultOverride, withOverrides } from "@ringrift/rules/internal";
 import { expect, it } from "vitest";
 import { fault } from "./alerts.test.kit.ts";
 
 it("a severity override applies that severity's delay, unless the fault kind has its own", () => {
-  const changed = (change: FaultChange, alertAfterSeconds: number) => {
+  const changed = (change: FaultOverride, alertAfterSeconds: number) => {
     const faults = new Map([["port_down", change]]);
-    return changedFault({ faults }, fault("port_down", { severity: "warning", alertAfterSeconds }));
+    return withOverrides({ faults }, fault("port_down", { severity: "warning", alertAfterSeconds }));
   };
   expect(changed({ severity: "critical" }, 60)).toMatchObject({
     severity: "critical",

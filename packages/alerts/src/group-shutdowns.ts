@@ -7,7 +7,7 @@ import { outageEvidence } from "./outage-text.ts";
 import {
   type GroupOutage,
   isReturning,
-  leastAgents,
+  minAgents,
   shutdownPrefix,
   togetherSeconds,
 } from "./stopped-together.ts";
@@ -89,7 +89,7 @@ function stillAbsent(
 }
 
 function isSeveral(count: number, total: number): boolean {
-  return count >= leastAgents || (count >= 2 && count >= total / 2);
+  return count >= minAgents || (count >= 2 && count >= total / 2);
 }
 
 function isOverdue(nodes: readonly AbsentNode[], total: number): boolean {

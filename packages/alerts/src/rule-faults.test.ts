@@ -142,9 +142,9 @@ describe("a rule on events", () => {
 
   it("raises a fault while the window contains enough events", () => {
     const { orchestrator, at, faults } = withRules(gpuErrors);
-    orchestrator.rules.takeEvents([...errorsAt(0, 100), { name: "NODE_UP", node: "gpu-1", time: start }]);
+    orchestrator.rules.replayEvents([...errorsAt(0, 100), { name: "NODE_UP", node: "gpu-1", time: start }]);
     expect(faults()).toEqual([]);
-    orchestrator.rules.takeEvents([
+    orchestrator.rules.replayEvents([
       ...errorsAt(200),
       { name: "GPU_ERROR", node: "cpu-1", time: start + 200 },
     ]);
@@ -155,7 +155,7 @@ describe("a rule on events", () => {
     at(3601);
     expect(faults()).toEqual([]);
     // One that happened earlier, and comes late.
-    orchestrator.rules.takeEvents(errorsAt(3500, 50));
+    orchestrator.rules.replayEvents(errorsAt(3500, 50));
     at(3700);
     expect(faults()).toHaveLength(1);
     at(3750);
@@ -163,13 +163,13 @@ describe("a rule on events", () => {
   });
 
   it("requests the past events of each rule, and none without event rules", () => {
-    expect(withRules(hotGpu).orchestrator.rules.wantedEvents).toBeNull();
-    expect(withRules(gpuErrors).orchestrator.rules.wantedEvents).toEqual({
+    expect(withRules(hotGpu).orchestrator.rules.requiredEvents).toBeNull();
+    expect(withRules(gpuErrors).orchestrator.rules.requiredEvents).toEqual({
       names: ["GPU_ERROR"],
       withinSeconds: 3600,
     });
     const { rules } = withRules(`${gpuErrors}  downs: NODE_DOWN 2 times within 2h\n`).orchestrator;
-    expect(rules.wantedEvents).toEqual({ names: ["GPU_ERROR", "NODE_DOWN"], withinSeconds: 7200 });
+    expect(rules.requiredEvents).toEqual({ names: ["GPU_ERROR", "NODE_DOWN"], withinSeconds: 7200 });
     expect(["custom:errors", "custom:downs", "gpu_lost"].map((kind) => rules.isKnown(kind))).toEqual([
       false,
       false,
@@ -179,7 +179,7 @@ describe("a rule on events", () => {
 
   it("keeps the count of a node that the mesh does not list for a while", () => {
     const { orchestrator, members, at, faults } = withRules(gpuErrors);
-    orchestrator.rules.takeEvents(errorsAt(0, 1, 2));
+    orchestrator.rules.replayEvents(errorsAt(0, 1, 2));
     members(3, member("alive", "cpu-1"));
     at(4);
     expect(faults()).toMatchObject([{ kind: "custom:errors" }]);
@@ -189,13 +189,13 @@ describe("a rule on events", () => {
     const { orchestrator, at, rules } = withRules(gpuErrors);
     const alerts = timeline();
     const step = (): void => alerts.run(1, () => orchestrator.getNodes(), { rules: orchestrator.rules });
-    orchestrator.rules.takeEvents(errorsAt(0, 1, 2));
+    orchestrator.rules.replayEvents(errorsAt(0, 1, 2));
     at(3);
     step();
     rules(gpuErrors);
     step();
     expect(alerts.told).toEqual(["ALERT_FIRING custom:errors"]);
-    orchestrator.rules.takeEvents([]);
+    orchestrator.rules.replayEvents([]);
     step();
     expect(alerts.told).toEqual(["ALERT_FIRING custom:errors", "ALERT_RESOLVED custom:errors"]);
   });

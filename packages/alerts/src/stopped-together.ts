@@ -7,7 +7,7 @@ import { outageEvidence, outageSummary } from "./outage-text.ts";
 import { type AlertNode, visibilityOfNode } from "./visibility.ts";
 
 /** Smaller groups get one alert per node. Servers do not count, because a rolling restart is not an outage. */
-export const leastAgents = 3;
+export const minAgents = 3;
 /** Nodes stopped together if their last heartbeats are within this window. */
 export const togetherSeconds = 60;
 /** The subject prefix of a group whose nodes shut down cleanly. */
@@ -96,7 +96,7 @@ function isNeighborOf(
     labels.flatMap((label) => [...Map.groupBy(group, ({ id }) => domains.of(id, label))]),
   );
   const follows = ({ downSeconds }: StoppedNode, peers: readonly StoppedNode[] = []): boolean =>
-    peers.length >= leastAgents &&
+    peers.length >= minAgents &&
     peers.some(
       (peer) => peer.downSeconds >= downSeconds && peer.downSeconds - downSeconds <= sharedWindowSeconds,
     );
@@ -179,7 +179,7 @@ function isGroupOutage({ kind, subject }: Alert): boolean {
 }
 
 function isTooSmall(nodes: readonly StoppedNode[]): boolean {
-  return nodes.filter(({ isAgent }) => isAgent).length < leastAgents;
+  return nodes.filter(({ isAgent }) => isAgent).length < minAgents;
 }
 
 function idsOf(nodes: readonly StoppedNode[]): readonly string[] {

@@ -1,6 +1,6 @@
 // core: pure
-import type { ClusterHealthSummary, NodeHealth, NodeState } from "@ringrift/protocol";
-import { nodeStates, type StatusNode } from "@ringrift/protocol/internal";
+import type { ClusterHealthSummary, GpuStatus, NodeHealth, NodeState } from "@ringrift/protocol";
+import { cachedByIdentity, nodeStates, type StatusNode } from "@ringrift/protocol/internal";
 
 export const underutilized = { gpu: 0.2, cpu: 0.3 } as const;
 export const overloaded = { gpu: 0.95, cpu: 0.9, memory: 0.9 } as const;
@@ -27,10 +27,14 @@ export function isSchedulable(node: NodeHealth, drained: ReadonlySet<string>): b
  */
 export function gpuCounts({ gpus, expectedGpus }: NodeHealth): StatusNode["gpus"] {
   if (gpus === null) return null;
-  const isUnknown = gpus.length > 0 && gpus.every(({ state }) => state === "unknown");
-  const healthy = isUnknown ? null : gpus.filter(({ state }) => state === "healthy").length;
-  return { total: Math.max(gpus.length, expectedGpus ?? 0), healthy };
+  return { total: Math.max(gpus.length, expectedGpus ?? 0), healthy: healthyCount(gpus) };
 }
+
+/** Each evaluation counts them several times, and a node reports them twice per minute. */
+const healthyCount = cachedByIdentity((gpus: readonly GpuStatus[]): number | null => {
+  const isUnknown = gpus.length > 0 && gpus.every(({ state }) => state === "unknown");
+  return isUnknown ? null : gpus.filter(({ state }) => state === "healthy").length;
+});
 
 /** GPU below 20 % or CPU below 30 %; what is not known is not idle. */
 export function isUnderutilized({ resources }: NodeHealth): boolean {

@@ -43,9 +43,10 @@ export class JobSnapshot {
     this.sources = sources;
   }
 
-  /** All jobs whose ranks are known, with their keys. */
-  all(): Generator<[key: string, job: RunningJob]> {
-    const reported = new ReportedJobs(this.sources.nodes.all(), this.sources.now);
+  /** The jobs whose ranks are known, with their keys. @param ids Only the jobs with these IDs. */
+  all(ids?: readonly string[]): Generator<[key: string, job: RunningJob]> {
+    const { nodes, now } = this.sources;
+    const reported = new ReportedJobs(ids ? nodes.ofJobs(ids) : nodes.all(), now, ids && new Set(ids));
     return this.#entries(reported, reported.keys());
   }
 
@@ -140,7 +141,7 @@ export class JobSnapshot {
     const { now, aheadSeconds } = this.sources;
     const placements = new JobPlacements(nodes, now, now + aheadSeconds, ids);
     return {
-      jobs: this.#rows(placements, new ReportedJobs(nodes, now)),
+      jobs: this.#rows(placements, new ReportedJobs(nodes, now, ids)),
       unknownNodes: placements.unknownNodes,
     };
   }

@@ -5,6 +5,7 @@ import { jobOfSubject, type Resolution } from "@ringrift/protocol/internal";
 import type { EndedAttempt } from "./core/attempt.ts";
 import { type JobProblem, jobResolution } from "./core/job-resolution.ts";
 import { hasLeftCrashLoop } from "./core/job-row.ts";
+import { planSampleRound, type SampleRound } from "./core/sample-round.ts";
 import { stepAttempts, untracked } from "./core/step-attempts.ts";
 import { HangEvents } from "./hang-events.ts";
 import type { JobHistorySources } from "./history/job-history.ts";
@@ -41,6 +42,7 @@ export class JobTracker {
   #crashLoops: ReadonlyMap<string, StoredJob> = new Map();
   #updating: Promise<void> | undefined;
   #updateAt = 0;
+  #round: SampleRound = { keys: new Set(), batches: [] };
 
   constructor(options: TrackerOptions) {
     this.#options = options;
@@ -98,13 +100,18 @@ export class JobTracker {
 
   /** Extends the charts and speed histories when they are due. */
   sample(): void {
-    const { isServer, orchestrator, nowSeconds } = this.#options;
+    const { isServer, orchestrator, nodes, nowSeconds } = this.#options;
     const now = nowSeconds();
-    if (!this.curves.isDue(now)) return;
-    const jobs = new Map(this.snapshot().all());
-    this.curves.record(jobs, now);
+    if (this.#round.batches.length === 0 && this.curves.isDue(now))
+      this.#round = planSampleRound(nodes.all());
+    const { keys, batches } = this.#round;
+    const ids = batches.shift();
+    if (ids === undefined) return;
+    const jobs = new Map(this.snapshot().all(ids));
+    this.curves.record(jobs, now, keys);
     // An agent cannot compare its ranks with those of other nodes.
-    if (isServer) this.speeds.record(jobs, (node) => orchestrator.getNodeHealth(node)?.faults ?? [], now);
+    if (isServer)
+      this.speeds.record(jobs, (node) => orchestrator.getNodeHealth(node)?.faults ?? [], now, keys);
   }
 
   /** Call it on a server after each evaluation. Only the leader records hangs and lost jobs. */

@@ -24,7 +24,7 @@ export {
   type RecordedHang,
   readHang,
 } from "./hangs.ts";
-export { hitJobs, interruptedJobs, mostHitJobs } from "./interrupted-jobs.ts";
+export { hitJobs, interruptedJobs, maxHitJobs } from "./interrupted-jobs.ts";
 export { JobCurves } from "./job-curves.ts";
 export { causingFault, coincidingFault, isUnallocated, jobProblem } from "./job-faults.ts";
 export { type IndexedJob, JobLocations } from "./job-locations.ts";

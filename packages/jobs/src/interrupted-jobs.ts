@@ -6,7 +6,7 @@ import { isKnown } from "./live-parts.ts";
 /** A check can find a fault this long after the job that it ended. */
 const faultLagSeconds = 90;
 
-export const mostHitJobs = 8;
+export const maxHitJobs = 8;
 
 /**
  * The jobs whose ranks exited when an open fault of the node began, and those that ran when it stopped
@@ -17,7 +17,7 @@ export function hitJobs(node: NodeHealth): readonly string[] {
   const texts = interruptedJobs(node).map(
     ({ job, isLost, ranks }) => `${jobText(job)} ${isLost ? "was running on it" : lostRanksText(ranks)}`,
   );
-  return [...new Set(texts)].slice(0, mostHitJobs);
+  return [...new Set(texts)].slice(0, maxHitJobs);
 }
 
 /** An old saved record has no count. */

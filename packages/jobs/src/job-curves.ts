@@ -1,6 +1,7 @@
 // core: pure
 
 import type { JobPoint } from "@ringrift/protocol/internal";
+import type { JobKeys } from "./job-key.ts";
 import type { RunningJob } from "./running-jobs.ts";
 
 const everySeconds = 15;
@@ -29,9 +30,10 @@ export class JobCurves {
     return now - this.#at >= everySeconds;
   }
 
-  record(jobs: ReadonlyMap<string, RunningJob>, now: number): void {
-    this.#at = now;
-    for (const key of this.#curves.keys()) if (!jobs.has(key)) this.#curves.delete(key);
+  /** @param running The keys of all running jobs, if `jobs` are only some of them. */
+  record(jobs: ReadonlyMap<string, RunningJob>, now: number, running: JobKeys = jobs): void {
+    if (this.isDue(now)) this.#at = now;
+    for (const key of this.#curves.keys()) if (!running.has(key)) this.#curves.delete(key);
     for (const [key, { judged }] of jobs) {
       const { step, log } = judged;
       if (step === null && log === undefined) continue;

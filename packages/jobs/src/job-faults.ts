@@ -1,6 +1,6 @@
 // core: pure
 
-import { heldUpText, rateText, slowdownText } from "@ringrift/presentation/internal";
+import { rateText, slowdownText, stalledRankText } from "@ringrift/presentation/internal";
 import { createFault, type Fault, type FaultKind, type OpenFault } from "@ringrift/protocol";
 import { advise, jobText, jobUser, stopsWork } from "@ringrift/protocol/internal";
 import { reachingFaults } from "./reaching-faults.ts";
@@ -100,7 +100,7 @@ function faultOf(job: RunningJob): Fault | null {
   const name = jobText(owner);
   // A notification can be read long after it was sent, so it has only the next step.
   const { text, command } = runningJobPlan(job).find(({ isNext }) => isNext) ?? {};
-  const who = heldUpBy === null ? "no stalled rank identified" : heldUpText(heldUpBy);
+  const who = heldUpBy === null ? "no stalled rank identified" : stalledRankText(heldUpBy);
   const isPlaced = nodes.length === 1 && (heldUpBy ?? judged.speed?.cause)?.node === nodes[0];
   const place = isPlaced ? [] : [`the job runs on ${nodesText(nodes)}`];
   const further = [...evidence.filter((each) => each !== who), ...speedEvidence(judged), ...place].join("; ");

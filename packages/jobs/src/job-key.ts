@@ -5,3 +5,5 @@ import type { JobOwner } from "@ringrift/protocol";
 export function jobKey({ kind, id, user }: JobOwner, node: string): string {
   return JSON.stringify(kind === "unknown" ? [kind, user, node] : [kind, id]);
 }
+
+export type JobKeys = Pick<ReadonlySet<string>, "has">;

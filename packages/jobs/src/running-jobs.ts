@@ -59,10 +59,12 @@ export class ReportedJobs implements RunningJobs {
   readonly #ended = new Map<string, Part[]>();
   readonly #now: number;
 
-  constructor(nodes: Iterable<RunNode>, now: number) {
+  /** @param ids Only the jobs with these IDs. */
+  constructor(nodes: Iterable<RunNode>, now: number, ids?: ReadonlySet<string>) {
     const active = [...nodes].filter(({ retired }) => retired === null);
     const requeued = requeuedRuns(active);
     const add = (byJob: Map<string, Part[]>, node: RunNode, run: NodeRun): void => {
+      if (ids?.has(run.id) === false) return;
       const key = jobKey(run, node.id);
       if (byJob.get(key)?.push({ node, run }) === undefined) byJob.set(key, [{ node, run }]);
     };

@@ -92,6 +92,8 @@ export class NodeBoots {
     if (known === undefined || known.boot === boot) {
       // Another server can relay a report after the agent has exited.
       const end = link === "left" ? link : undefined;
+      const isUnchanged = known?.isRestored === false && known.end === end;
+      if (isUnchanged && known.faults.length + record.faults.length === 0) return null;
       this.#set({
         ...known,
         node,

@@ -15,7 +15,7 @@ function cluster() {
   kit.members(0, member("alive"), member("alive", "gpu-2"), member("alive", "gpu-3"));
   for (const id of ["gpu-1", "gpu-2", "gpu-3"]) kit.report(0, "healthy", { provider: `of-${id}` }, id);
   orchestrator.markProviderDown("of-gpu-2", "no power");
-  orchestrator.rules.takeEvents([{ name: "GPU_ERROR", node: "gpu-3", time: start }]);
+  orchestrator.rules.replayEvents([{ name: "GPU_ERROR", node: "gpu-3", time: start }]);
   return kit;
 }
 
@@ -32,7 +32,7 @@ const changes: Readonly<Record<string, (kit: ReturnType<typeof cluster>) => void
   "a provider that is back": ({ orchestrator }) => orchestrator.markProviderUp("of-gpu-2"),
   "other rules": ({ orchestrator }) => orchestrator.setRules(rules("rules: {}\n")),
   "an event that a rule counts": ({ orchestrator }) =>
-    orchestrator.rules.takeEvents([{ name: "GPU_ERROR", node: "gpu-1", time: start }]),
+    orchestrator.rules.replayEvents([{ name: "GPU_ERROR", node: "gpu-1", time: start }]),
 };
 
 it.each(Object.entries(changes))("the list of nodes shows %s at once", (_, change) => {

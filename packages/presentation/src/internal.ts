@@ -55,13 +55,13 @@ export { arrayHeadline, taskGroupState } from "./jobs/job-array.ts";
 export { logSourceText, partialExitText, restartText, slowdownText } from "./jobs/job-details.ts";
 export { endedJobState, type JobStateName, jobFaultText, jobState, trainingTone } from "./jobs/job-state.ts";
 export {
-  heldUpText,
   jobEndText,
   motionText,
   motionTones,
   rankText,
   rateText,
   runText,
+  stalledRankText,
   stepText,
 } from "./jobs/progress-text.ts";
 export { doingText, groupRanks, type RankGroup, rankRow } from "./jobs/rank-groups.ts";
@@ -82,7 +82,7 @@ export {
   repairAnswerText,
 } from "./nodes/automation.ts";
 export { drainCommand, drainTool, schedulerOfJobs } from "./nodes/drain-command.ts";
-export { drainAnswerText, drainsText, runOnText, schedulerNames } from "./nodes/drain-text.ts";
+export { drainResponseText, drainsText, runningJobsText, schedulerNames } from "./nodes/drain-text.ts";
 export { type FabricMatrix, type FabricRow, fabricLegend, fabricMatrix } from "./nodes/fabric-matrix.ts";
 export {
   type FaultSection,

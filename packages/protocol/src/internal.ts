@@ -57,7 +57,7 @@ export {
   daemonLogsSchema,
   type StatusDaemon,
 } from "./api/daemons.ts";
-export { type DrainAnswer, drainAnswerSchema, drainListSchema } from "./api/drains.ts";
+export { type DrainResponse, drainAnswerSchema, drainListSchema } from "./api/drains.ts";
 export { type DrillAnswer, type DrillOrder, drillAnswerSchema, drillOrderSchema } from "./api/drill.ts";
 export type { ElectionStatus } from "./api/election.ts";
 export { type EventList, eventListSchema, listedEventSchema } from "./api/events.ts";

@@ -53,7 +53,7 @@ export interface AlertRule<Condition extends RuleCondition = RuleCondition> {
 }
 
 /** The user's overrides for one fault kind. */
-export interface FaultChange {
+export interface FaultOverride {
   readonly severity?: FaultSeverity | undefined;
   readonly afterSeconds?: number | undefined;
   /** Whether a node with this fault may be drained automatically. */
@@ -66,7 +66,7 @@ export interface FaultChange {
 
 export interface AlertRules {
   /** By kind. */
-  readonly faults: ReadonlyMap<string, FaultChange>;
+  readonly faults: ReadonlyMap<string, FaultOverride>;
   readonly rules: readonly AlertRule[];
   /** Notification receivers, in addition to those in the replicated state. */
   readonly receivers: readonly ReceiverSettings[];
@@ -124,7 +124,7 @@ function delayForSeverity(severity: FaultSeverity, fault: OpenFault): number | u
 }
 
 /** Applies the user's severity and delay overrides. */
-export function changedFault({ faults }: Pick<AlertRules, "faults">, fault: OpenFault): OpenFault {
+export function withOverrides({ faults }: Pick<AlertRules, "faults">, fault: OpenFault): OpenFault {
   const change = faults.get(fault.kind);
   if (change === undefined) return fault;
   const { severity = fault.severity, afterSeconds = delayForSeverity(severity, fault) } = change;

@@ -4,15 +4,15 @@ export {
   type AlertRule,
   type AlertRules,
   type CapacityRules,
-  changedFault,
   defaultCapacityRules,
   type EventCondition,
-  type FaultChange,
+  type FaultOverride,
   matchesScope,
   noRules,
   type ReadingCondition,
   type RecoveryMode,
   recoveryOf,
+  withOverrides,
 } from "./alert-rule.ts";
 export type { NodeEvent } from "./event-faults.ts";
 export { matchesConvertedLabel, matchesLabel } from "./label-pattern.ts";

@@ -1,6 +1,6 @@
 // core: pure
 import type { OpenFault } from "@ringrift/protocol";
-import { type AlertRules, changedFault, isEventRule, isReadingRule, noRules } from "./alert-rule.ts";
+import { type AlertRules, isEventRule, isReadingRule, noRules, withOverrides } from "./alert-rule.ts";
 import { EventFaults, type NodeEvent } from "./event-faults.ts";
 import type { LabeledNode } from "./node-labels.ts";
 import { type EvaluatedReport, ReadingFaults } from "./reading-faults.ts";
@@ -27,7 +27,7 @@ export class RuleFaults {
     return this.#rules;
   }
 
-  /** The caller must then re-evaluate every node, and replay past events with {@link takeEvents}. */
+  /** The caller must then re-evaluate every node, and replay past events with {@link replayEvents}. */
   replaceRules(rules: AlertRules): void {
     this.#onChange();
     this.#rules = rules;
@@ -36,8 +36,8 @@ export class RuleFaults {
     this.#areEventsKnown = this.#events.rules.length === 0;
   }
 
-  /** The event names and the window that {@link takeEvents} needs. Null without event rules. */
-  get wantedEvents(): { readonly names: readonly string[]; readonly withinSeconds: number } | null {
+  /** The event names and the window that {@link replayEvents} needs. Null without event rules. */
+  get requiredEvents(): { readonly names: readonly string[]; readonly withinSeconds: number } | null {
     const conditions = this.#events.rules.map(({ condition }) => condition);
     if (conditions.length === 0) return null;
     const names = [...new Set(conditions.map(({ event }) => event))];
@@ -45,7 +45,7 @@ export class RuleFaults {
   }
 
   /** Counts past events. Alerts of event rules stay open until a call with `isComplete`. */
-  takeEvents(events: readonly NodeEvent[], isComplete: boolean = true): void {
+  replayEvents(events: readonly NodeEvent[], isComplete: boolean = true): void {
     this.#onChange();
     for (const event of events) this.#events.count(event);
     this.#areEventsKnown ||= isComplete;
@@ -63,7 +63,7 @@ export class RuleFaults {
   }
 
   changed(fault: OpenFault): OpenFault {
-    return changedFault(this.#rules, fault);
+    return withOverrides(this.#rules, fault);
   }
 
   /** False while faults of this kind cannot be evaluated yet, so that their alerts do not resolve. */

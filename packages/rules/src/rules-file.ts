@@ -12,7 +12,7 @@ import { readYamlText } from "@ringrift/protocol/internal/yaml";
 import {
   type AlertRule,
   type AlertRules,
-  type FaultChange,
+  type FaultOverride,
   maxRules,
   type RuleCondition,
 } from "./alert-rule.ts";
@@ -90,7 +90,7 @@ export function parseRulesFile(
 }
 
 /** `gpu_slowed: critical`, or `gpu_slowed: { severity: critical, after: 10m }`. */
-function readOverride(yaml: YamlReader, entry: YamlEntry): FaultChange {
+function readOverride(yaml: YamlReader, entry: YamlEntry): FaultOverride {
   const { key } = entry;
   if (fixedKinds.has(key))
     yaml.error(entry, "cannot be overridden because it fires when there is no leader to evaluate rules");
@@ -114,7 +114,7 @@ function readOverride(yaml: YamlReader, entry: YamlEntry): FaultChange {
 function readScope(
   yaml: YamlReader,
   fields: Fields<(typeof overrideKeys)[number]>,
-): Pick<FaultChange, "scope"> {
+): Pick<FaultOverride, "scope"> {
   const { recovery, nodes, label, elsewhere: others, severity, after } = fields;
   const first = nodes ?? label;
   if (first === undefined) {

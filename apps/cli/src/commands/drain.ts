@@ -1,7 +1,7 @@
-import { drainAnswerText, problemText } from "@ringrift/presentation/internal";
+import { drainResponseText, problemText } from "@ringrift/presentation/internal";
 import { exitCodes } from "@ringrift/program/internal";
 import {
-  type DrainAnswer,
+  type DrainResponse,
   drainAnswerSchema,
   isManagedDrain,
   type SilenceList,
@@ -74,7 +74,7 @@ function readSilence(text: string): number {
 async function drainNodes(line: CommandLine, words: readonly string[], options: Options): Promise<void> {
   const { reason = plannedReason, by, label, silence } = options;
   const post = confirmingOnce(schedulerRequests(line, "drain"), "Drain", options.yes);
-  const drained: DrainAnswer[] = [];
+  const drained: DrainResponse[] = [];
   let isSilenceDue = silence !== undefined;
   const after = async (): Promise<object> => {
     if (!isSilenceDue || drained.length === 0) return {};
@@ -96,7 +96,7 @@ async function drainNodes(line: CommandLine, words: readonly string[], options: 
         );
         if (answer.drain !== null) drained.push(answer);
         if (answer.drain === null || isManagedDrain(answer.drain)) process.exitCode = exitCodes.failed;
-        return { json: answer, screen: `${answer.node}  ${drainAnswerText(answer, "drain", dateTime)}` };
+        return { json: answer, screen: `${answer.node}  ${drainResponseText(answer, "drain", dateTime)}` };
       },
     );
   } finally {

@@ -1,4 +1,4 @@
-import { drainAnswerText, loadUndrainWarnings } from "@ringrift/presentation/internal";
+import { drainResponseText, loadUndrainWarnings } from "@ringrift/presentation/internal";
 import { exitCodes } from "@ringrift/program/internal";
 import { alertListSchema, drainAnswerSchema, errorText, nodeListSchema } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
@@ -35,7 +35,7 @@ ${examples("ringrift undrain gpu-7", "ringrift undrain --label rack=r2")}`,
       await forEachNode(line, words, { schema: "ringrift.drain-answers/1", label, before }, async (node) => {
         const answer = drainAnswerSchema.parse(await post(node, {}));
         if (answer.drain !== null) process.exitCode = exitCodes.failed;
-        return { json: answer, screen: `${answer.node}  ${drainAnswerText(answer, "undrain", dateTime)}` };
+        return { json: answer, screen: `${answer.node}  ${drainResponseText(answer, "undrain", dateTime)}` };
       });
     });
 }

@@ -1,11 +1,11 @@
 import {
   figureText,
-  heldUpText,
   jobFaultText,
   jobState,
   partialExitText,
   restartText,
   slowdownText,
+  stalledRankText,
 } from "@ringrift/presentation/internal";
 import type { JobList, JobRow } from "@ringrift/protocol";
 import { type JobNode, jobText, jobUser } from "@ringrift/protocol/internal";
@@ -103,7 +103,7 @@ function startText({ startedAt }: JobRow, timestamp: number): string {
 function whyText(job: JobRow): string {
   const { nodes, progress } = job;
   const held = progress?.heldUpBy ?? null;
-  const rank = held === null ? (progress?.work ?? "") : heldUpText(held);
+  const rank = held === null ? (progress?.work ?? "") : stalledRankText(held);
   return [restartText(job), partialExitText(job), rank, slowdownText(progress), job.why ?? faultsText(nodes)]
     .filter((text) => text !== "")
     .join("; ");

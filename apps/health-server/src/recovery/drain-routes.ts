@@ -2,7 +2,7 @@ import { operatorSchema, reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, type Refusals, routeAdder } from "@ringrift/endpoints";
 import { operatorName } from "@ringrift/endpoints/internal";
 import { type NodeHealth, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
-import { type DrainAnswer, drainAnswerSchema, drainListSchema } from "@ringrift/protocol/internal";
+import { type DrainResponse, drainAnswerSchema, drainListSchema } from "@ringrift/protocol/internal";
 import { finishedRebootAt } from "@ringrift/recovery/internal";
 import type { NodeRef, SchedulerReader } from "@ringrift/scheduler/internal";
 import { z } from "zod";
@@ -57,7 +57,7 @@ export function addDrainRoutes(app: EndpointsApp, parts: ManualParts, hooks: Dra
       503: "No scheduler is available on this server. Try another server.",
     },
   } as const;
-  const responseOf = async (found: NodeRef, node: string, changed: boolean): Promise<DrainAnswer> => {
+  const responseOf = async (found: NodeRef, node: string, changed: boolean): Promise<DrainResponse> => {
     const now = changed ? await found.in.look(found.name) : found;
     const drain = now?.drain ?? now?.down ?? null;
     if (changed) onChange();

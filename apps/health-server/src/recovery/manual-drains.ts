@@ -1,6 +1,6 @@
 import { problemText, schedulerNames } from "@ringrift/presentation/internal";
 import { RingRiftError } from "@ringrift/protocol";
-import { type DrainAnswer, shellWord } from "@ringrift/protocol/internal";
+import { type DrainResponse, shellWord } from "@ringrift/protocol/internal";
 import { hasLastingDrain, isRebootPending, keepOwn } from "@ringrift/recovery/internal";
 import {
   type DrainOrder,
@@ -13,7 +13,7 @@ import {
 import { assertAgent, propose } from "../decisions/proposals.ts";
 import { type ManualParts, manualRepairOf, nodeToChange } from "./manual-repairs.ts";
 
-type Result = Pick<DrainAnswer, "changed" | "drain" | "canceledRepair" | "warnings">;
+type Result = Pick<DrainResponse, "changed" | "drain" | "canceledRepair" | "warnings">;
 
 interface DrainRequest {
   readonly by: string;

@@ -3,7 +3,7 @@ import type { ClusterState } from "@ringrift/cluster-state/internal";
 import type { Mesh } from "@ringrift/mesh";
 import { isDrainSilence, silencedNodes } from "@ringrift/presentation/internal";
 import { type NodeHealth, RingRiftError, type Silence } from "@ringrift/protocol";
-import type { DrainAnswer } from "@ringrift/protocol/internal";
+import type { DrainResponse } from "@ringrift/protocol/internal";
 import { labelsOf } from "@ringrift/rules/internal";
 import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { releaseProposals } from "../alerts/drain-silences.ts";
@@ -23,7 +23,7 @@ interface PlannedWorkParts {
   >;
 }
 
-export type SilenceOutcome = Pick<DrainAnswer, "unsilenced" | "silence">;
+export type SilenceOutcome = Pick<DrainResponse, "unsilenced" | "silence">;
 
 /** Undraining a rack can exceed the limit of 10 changes per second. */
 const retryMs = 200;

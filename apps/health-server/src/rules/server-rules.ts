@@ -60,7 +60,7 @@ export class ServerRules {
 
   async #countPast(load: number): Promise<void> {
     const { events, orchestrator, clock } = this.#options;
-    const wanted = orchestrator.rules.wantedEvents;
+    const wanted = orchestrator.rules.requiredEvents;
     if (wanted === null) return;
     await events.opened;
     const seq = events.lastSeq;
@@ -83,7 +83,7 @@ export class ServerRules {
     if (clock.nowSeconds() < this.#awaitsHistoryUntil && events.coverage.incomplete(clock.wallSeconds()))
       return;
     this.#awaitsHistoryUntil = null;
-    orchestrator.rules.takeEvents([]);
+    orchestrator.rules.replayEvents([]);
   }
 
   #countNew(): void {
@@ -97,7 +97,7 @@ export class ServerRules {
   #count(events: readonly RecordedEvent[]): void {
     const { orchestrator, clock } = this.#options;
     const aheadSeconds = clock.wallSeconds() - clock.nowSeconds();
-    orchestrator.rules.takeEvents(
+    orchestrator.rules.replayEvents(
       events.flatMap(({ name, data: { nodeId }, time }): NodeEvent[] =>
         typeof nodeId === "string" ? [{ name, node: nodeId, time: time - aheadSeconds }] : [],
       ),

@@ -1,7 +1,7 @@
 // core: pure
 
 import { byRoleAndId, isAvailable, schedulerOf } from "@ringrift/cluster-monitor/internal";
-import { hitJobs, mostHitJobs } from "@ringrift/jobs/internal";
+import { hitJobs, maxHitJobs } from "@ringrift/jobs/internal";
 import { inertText } from "@ringrift/notify/internal";
 import {
   type ClusterState,
@@ -62,7 +62,7 @@ export function adviseOn(
   const affected = nodes.filter((node) => ids.has(node.id)).sort(byRoleAndId);
   const causes = gate.reasons.map((reason) => pauseReasonText(reason, null)).join(", ");
   const pause = blocksTraining(gate) ? [`Training is paused: ${causes}.`] : [];
-  const jobs = [...new Set(affected.flatMap(hitJobs))].slice(0, mostHitJobs);
+  const jobs = [...new Set(affected.flatMap(hitJobs))].slice(0, maxHitJobs);
   const names = affected.map((node) => node.id);
   const byId = new Map(affected.map((node) => [node.id, node]));
   // A drain reason that several nodes share must hold for all of them.

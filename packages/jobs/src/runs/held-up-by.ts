@@ -1,6 +1,6 @@
 // core: pure
 
-import { heldUpText } from "@ringrift/presentation/internal";
+import { stalledRankText } from "@ringrift/presentation/internal";
 import type { JobProgress } from "@ringrift/protocol";
 import { oddStacks, oddStackText } from "./compare-stacks.ts";
 import { isLost, isSeveralRuns, type JobRun, type PlacedRank, phaseOf, stillSince } from "./placed-rank.ts";
@@ -128,7 +128,7 @@ export function heldBy(ranks: readonly PlacedRank[], why: Sign["why"]): HeldUpBy
 }
 
 function textOf(held: HeldUpBy): string {
-  return `${heldUpText(held)}${held.more === 0 ? "" : ` (and ${held.more} more)`}`;
+  return `${stalledRankText(held)}${held.more === 0 ? "" : ` (and ${held.more} more)`}`;
 }
 
 /** People see full load, and take it for work. */

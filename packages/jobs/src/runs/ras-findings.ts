@@ -1,5 +1,5 @@
 // core: pure
-import { heldUpText } from "@ringrift/presentation/internal";
+import { stalledRankText } from "@ringrift/presentation/internal";
 import type { RasFinding } from "@ringrift/protocol/internal";
 import { heldBy, type StandingOut } from "./held-up-by.ts";
 import { type JobRun, type PlacedRas, stepsToStart } from "./placed-rank.ts";
@@ -66,7 +66,7 @@ export function describeRas({ ranks, ras = [] }: JobRun, { state, suspect }: Ras
   });
   // Nodes can have equal PIDs, and also equal addresses.
   const held = heldBy(matches.length === 1 ? matches : [], () => texts[state]);
-  const who = held === null ? `an unidentified process ${texts[state]}` : heldUpText(held);
+  const who = held === null ? `an unidentified process ${texts[state]}` : stalledRankText(held);
   // An error can be a peer's fault. Receives are not counted, so of several ranks that are behind, some may be waiting.
   const isCause = state === "unresponsive" || (state === "behind" && more === 0);
   return {

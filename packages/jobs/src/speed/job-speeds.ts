@@ -1,6 +1,8 @@
 // core: pure
+
 import type { OpenFault } from "@ringrift/protocol";
 import type { JobSlowdown } from "@ringrift/protocol/internal";
+import type { JobKeys } from "../job-key.ts";
 import type { RunningJob } from "../running-jobs.ts";
 import { leadingLog } from "../runs/logged-progress.ts";
 import { type JobRun, type PlacedRank, stepsToStart } from "../runs/placed-rank.ts";
@@ -29,8 +31,13 @@ export class JobSpeeds {
   }
 
   /** Call it about as often as agents report. */
-  record(jobs: Jobs, faultsOf: (node: string) => readonly OpenFault[], now: number): void {
-    this.#expire(jobs, now);
+  record(
+    jobs: Jobs,
+    faultsOf: (node: string) => readonly OpenFault[],
+    now: number,
+    running: JobKeys = jobs,
+  ): void {
+    this.#expire(running, now);
     for (const [job, { run, owner }] of jobs) {
       const ranks = aliveRanks(run);
       const sample = owner.kind === "unknown" ? null : sampleOf(run, ranks, now);
@@ -119,7 +126,7 @@ export class JobSpeeds {
       );
   }
 
-  #expire(jobs: Jobs, now: number): void {
+  #expire(jobs: JobKeys, now: number): void {
     for (const job of [...this.#histories.keys(), ...this.#slowdowns.keys()])
       if (jobs.has(job) || !this.#seenAt.has(job)) this.#seenAt.set(job, now);
     for (const [job, at] of this.#seenAt)

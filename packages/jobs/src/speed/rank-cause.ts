@@ -1,5 +1,5 @@
 // core: pure
-import { heldUpText } from "@ringrift/presentation/internal";
+import { stalledRankText } from "@ringrift/presentation/internal";
 import type { SlowdownCause } from "@ringrift/protocol/internal";
 import type { PlacedRank } from "../runs/placed-rank.ts";
 import { median, type Signal } from "./speed-windows.ts";
@@ -145,7 +145,7 @@ function describe({ ranks }: SlowRanks, kind: Kind, delays: readonly Delay[]): S
     kind,
     node,
     rank: isSingle ? worst.rank.rank : null,
-    text: isSingle ? heldUpText({ ...worst.rank, why: one }) : `${group} ${several}`,
+    text: isSingle ? stalledRankText({ ...worst.rank, why: one }) : `${group} ${several}`,
     evidence: `${measure}: ${figure(worst.current)}, usually ${figure(worst.usual)}${reason ? ` (throttle reason: ${reason})` : ""}`,
     ranks:
       areAll || delays.length > maxListedRanks

@@ -16,7 +16,7 @@ export interface Differences {
 }
 
 /** Fewer hosts do not establish a baseline. */
-export const leastEqual = 3;
+export const minEqualPeers = 3;
 /** Hardware that more than this share of the hosts has is a second variant of the model. */
 const variantRatio = 0.1;
 export const newerRatio = 0.95;
@@ -48,7 +48,7 @@ export function compareHosts(hosts: Iterable<Host>): ReadonlyMap<string, Differe
     }
   };
   for (const peers of Map.groupBy(hosts, ([, { model }]) => model).values()) {
-    if (peers.length <= leastEqual) continue;
+    if (peers.length <= minEqualPeers) continue;
     for (const [name, values] of valuesOf(peers, "hardware"))
       for (const [outliers, sentence] of hardwareOutliers(values)) add("hardware", name, outliers, sentence);
     for (const [name, values] of valuesOf(peers, "versions"))
@@ -59,11 +59,11 @@ export function compareHosts(hosts: Iterable<Host>): ReadonlyMap<string, Differe
 
 function* hardwareOutliers(values: readonly ValueGroup[]): Iterable<[ValueGroup, string]> {
   const usual = mostCommon(values);
-  if (usual.hosts.length < leastEqual) return;
+  if (usual.hosts.length < minEqualPeers) return;
   const all = hostsIn(values);
   for (const value of values) {
     const { length } = value.hosts;
-    const isVariant = length >= leastEqual && length > all * variantRatio;
+    const isVariant = length >= minEqualPeers && length > all * variantRatio;
     if (length < usual.hosts.length && !isVariant)
       yield [value, `has ${value.text}; ${usual.hosts.length} peers have ${usual.text}`];
   }
@@ -75,7 +75,7 @@ function* oldVersions(name: string, values: readonly ValueGroup[]): Iterable<[Va
   let newer = others + 1;
   for (const [index, value] of values.entries()) {
     newer -= value.hosts.length;
-    if (newer < leastEqual || newer < others * newerRatio) return;
+    if (newer < minEqualPeers || newer < others * newerRatio) return;
     const usual = mostCommon(values.slice(index + 1));
     yield [value, `has ${name} ${value.text}; ${usual.hosts.length} peers have ${usual.text}`];
   }

@@ -3,7 +3,7 @@ import type { JobRow, PastJob } from "@ringrift/protocol";
 import type { RequeueRecord, StateTone } from "@ringrift/protocol/internal";
 import { endedJobState, jobState } from "./job-state.ts";
 import { type LostTime, lostByEnded, lostByRunning, unknownLoss } from "./lost-time.ts";
-import { heldUpText } from "./progress-text.ts";
+import { stalledRankText } from "./progress-text.ts";
 import { isRequeued } from "./requeue-status.ts";
 
 /** How many ended attempts the CLI and the dashboard request, so that both number them alike. */
@@ -99,7 +99,7 @@ function runningAttempt(job: JobRow, now: number): UnnumberedAttempt {
     nodes: nodes.map(({ node }) => node),
     step: progress?.step ?? null,
     checkpoint: progress?.checkpoint ?? null,
-    cause: isStuck && progress.heldUpBy ? heldUpText(progress.heldUpBy) : "",
+    cause: isStuck && progress.heldUpBy ? stalledRankText(progress.heldUpBy) : "",
     verdict: null,
     decision: null,
     lost: isStuck ? lostByRunning(progress, startedAt, now) : null,

@@ -26,7 +26,7 @@ function rankInPodText(rank: Pick<RankPlace, "rank" | "pid" | "pod">): string {
 }
 
 /** "rank 37 on gpu-05 is blocked in the data loader". A missing rank has no node. */
-export function heldUpText(
+export function stalledRankText(
   held: Pick<RankPlace, "rank" | "pid" | "pod" | "node"> & { readonly why: string },
 ): string {
   // Pod names are long, and a narrow screen truncates the end.

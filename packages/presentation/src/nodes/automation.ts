@@ -7,7 +7,7 @@ import type {
   SafetyLimits,
 } from "@ringrift/protocol/internal";
 import { durationText, shellWord } from "@ringrift/protocol/internal";
-import { runOnText } from "./drain-text.ts";
+import { runningJobsText } from "./drain-text.ts";
 
 /** The display names of the three automations. Settings and JSON keep `recovery` and `requeue`. */
 export const automationNames = {
@@ -76,7 +76,7 @@ export function repairAnswerText({ node, changed, drain, warnings = [] }: Repair
       ...warnings,
     ].join("\n");
   const start = changed ? "Repair started." : "A repair is already in progress; no changes made.";
-  const jobs = drain.jobs ? ` ${runOnText(drain)} The reboot waits until the node is empty.` : "";
+  const jobs = drain.jobs ? ` ${runningJobsText(drain)} The reboot waits until the node is empty.` : "";
   const end = drain.manualRepair.keepsDrain
     ? `The earlier drain${drain.by && ` by ${drain.by}`}${drain.reason && ` (${drain.reason})`} stays in place afterward.`
     : "The node returns to service if it passes validation and needs no inspection.";

@@ -1,6 +1,6 @@
 import type { Drain } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { drainAnswerText, drainsText, drainText, runOnText } from "./drain-text.ts";
+import { drainResponseText, drainsText, drainText, runningJobsText } from "./drain-text.ts";
 
 const drain: Drain = {
   node: "gpu-7",
@@ -25,13 +25,13 @@ it("a drain names the operator, the time, the reason and the running jobs", () =
 });
 
 it("jobs are counted where there are too many to name", () => {
-  expect(runOnText({ jobs: 12, jobIds: ["1", "2"] })).toBe("12 jobs are still running.");
-  expect(runOnText({ jobs: 0, jobIds: [] })).toBe("No jobs are running on it.");
+  expect(runningJobsText({ jobs: 12, jobIds: ["1", "2"] })).toBe("12 jobs are still running.");
+  expect(runningJobsText({ jobs: 0, jobIds: [] })).toBe("No jobs are running on it.");
 });
 
 it("a drain response states whether it took effect", () => {
   const said = (changed: boolean, now: Drain | null, order: "drain" | "undrain"): string =>
-    drainAnswerText({ changed, drain: now }, order, time);
+    drainResponseText({ changed, drain: now }, order, time);
   expect(said(true, drain, "drain")).toMatch(/^Drained by anna in Slurm/);
   expect(said(false, drain, "drain")).toMatch(/^Already drained; no changes made\. Drained/);
   expect(said(true, null, "drain")).toMatch(/still schedulable/);

@@ -1,7 +1,7 @@
 // core: pure
 
 import type { Drain, Scheduler } from "@ringrift/protocol";
-import { type DrainAnswer, isManagedDrain, manualRepairMark, shellWord } from "@ringrift/protocol/internal";
+import { type DrainResponse, isManagedDrain, manualRepairMark, shellWord } from "@ringrift/protocol/internal";
 
 const notTakenOver = "The drain was not taken over, so automation can still reboot or undrain the node.";
 
@@ -23,7 +23,7 @@ export function drainText(drain: Drain, timeText: TimeText): string {
   const when = since === null ? "" : ` at ${timeText(since)}`;
   const why = alert !== null || reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
   const purpose = isForRepair ? " for a manual repair" : drain.repairBoot ? " for an automatic repair" : "";
-  return `Drained${who} in ${schedulerNames[scheduler]}${when}${purpose}${why}. ${runOnText(drain)}`;
+  return `Drained${who} in ${schedulerNames[scheduler]}${when}${purpose}${why}. ${runningJobsText(drain)}`;
 }
 
 /** A drain reason without the marker by which the servers recognize a manual repair. */
@@ -41,8 +41,8 @@ function downText({ scheduler, reason, since }: Drain, state: string, timeText: 
 }
 
 /** The result of a drain or undrain request. */
-export function drainAnswerText(
-  response: Omit<DrainAnswer, "schema" | "node">,
+export function drainResponseText(
+  response: Omit<DrainResponse, "schema" | "node">,
   order: "drain" | "undrain",
   timeText: TimeText,
 ): string {
@@ -74,11 +74,11 @@ export function drainsText(nodes: readonly string[], drains: readonly Drain[], t
     (sum, drain) => (sum === null || drain.jobs === null ? null : sum + drain.jobs),
     0,
   );
-  return `${own.length} of them ${own.length === 1 ? "is" : "are"} drained. ${runOnText({ jobs, jobIds: [] }, own.length === 1 ? "it" : "them")}`;
+  return `${own.length} of them ${own.length === 1 ? "is" : "are"} drained. ${runningJobsText({ jobs, jobIds: [] }, own.length === 1 ? "it" : "them")}`;
 }
 
 /** "Jobs 88121 and 88122 are still running." @param it The pronoun for the node or nodes. */
-export function runOnText(
+export function runningJobsText(
   { jobs, jobIds }: Pick<Drain, "jobs" | "jobIds">,
   it: "it" | "them" = "it",
 ): string {

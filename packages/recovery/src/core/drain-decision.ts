@@ -23,6 +23,7 @@ export function stopText({ id }: RecoveryNode): string {
 
 /** The part of `nextStep` for a node that is not drained. */
 export function drainDecision(node: RecoveryNode, facts: DecisionFacts): Decision {
+  if (node.link === "alive" && node.faults.length === 0) return {};
   const { shared, limits, lacksScheduler } = facts;
   const mayAct = (fault: Pick<OpenFault, "kind">): boolean => facts.mayAct(fault, node.id);
   if (node.link !== "alive")

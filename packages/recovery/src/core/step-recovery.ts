@@ -39,7 +39,7 @@ export function stepRecovery(
   const context = { ...facts, memory, limits, shared, wellSince };
   const decisions = facts.nodes.map((node) => nextStep(node, drains.get(node.id), context));
   const all = <Key extends keyof Decision>(key: Key): NonNullable<Decision[Key]>[] =>
-    decisions.flatMap((decision) => decision[key] ?? []);
+    decisions.map((decision) => decision[key]).filter((value) => value != null);
   const repairs = mergeRepairs(memory.repairs, all("repair"));
   const known = new Map(memory.undrained.map((each) => [`${each.node} ${each.why}`, each]));
   const advice = all("advice");

@@ -1,6 +1,6 @@
 // core: pure
 
-import { runOnText, validationText } from "@ringrift/presentation/internal";
+import { runningJobsText, validationText } from "@ringrift/presentation/internal";
 import type { Drain } from "@ringrift/protocol";
 import {
   blocksUndrain,
@@ -65,7 +65,7 @@ export interface StepVerdict extends Pick<RepairStep, "state" | "detail"> {
 export const stepRules: Readonly<Record<RepairStepName, (facts: StepFacts) => StepVerdict>> = {
   drain: ({ drain }) => ({ state: "done", detail: drain.reason }),
   wait: ({ drain }) =>
-    drain.jobs === 0 ? { state: "done", detail: "" } : { state: "running", detail: runOnText(drain) },
+    drain.jobs === 0 ? { state: "done", detail: "" } : { state: "running", detail: runningJobsText(drain) },
   evidence: judgeEvidence,
   reboot: (facts) => {
     const verdict = judgeReboot(facts);

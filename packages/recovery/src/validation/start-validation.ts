@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { runOnText, schedulerNames } from "@ringrift/presentation/internal";
+import { runningJobsText, schedulerNames } from "@ringrift/presentation/internal";
 import { type Drain, type Fault, type FaultKind, RingRiftError } from "@ringrift/protocol";
 import {
   asRepairDrain,
@@ -48,7 +48,7 @@ export async function findEmptyNode(links: MaintenanceLinks, node: string): Prom
       nextStep: `Drain it first: ringrift drain ${shellWord(node)} --reason validation`,
     });
   if (found.drain.jobs !== 0)
-    throw new RingRiftError(`Node ${node} must be empty. ${runOnText(found.drain)}`, {
+    throw new RingRiftError(`Node ${node} must be empty. ${runningJobsText(found.drain)}`, {
       code: "NODE_NOT_EMPTY",
       nextStep:
         found.drain.jobs === null

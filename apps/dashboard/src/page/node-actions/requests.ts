@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
-import { drainAnswerText, startFabricRun } from "@ringrift/presentation/internal";
+import { drainResponseText, startFabricRun } from "@ringrift/presentation/internal";
 import type { Drain } from "@ringrift/protocol";
-import { type DrainAnswer, isManagedDrain, type SilenceList } from "@ringrift/protocol/internal";
+import { type DrainResponse, isManagedDrain, type SilenceList } from "@ringrift/protocol/internal";
 import { change, Refusal } from "../ask.ts";
 import { counted, timeText } from "../words.ts";
 
@@ -91,9 +91,9 @@ async function postAction(
   { action, by, reason, confirmed }: NodeRequest,
   node: string,
   others: readonly string[],
-): Promise<DrainAnswer> {
+): Promise<DrainResponse> {
   const body = action === "undrain" ? {} : { by, reason, confirmed, others };
-  const answer = await post<DrainAnswer>(`v1/nodes/${encodeURIComponent(node)}/${action}`, body);
+  const answer = await post<DrainResponse>(`v1/nodes/${encodeURIComponent(node)}/${action}`, body);
   recentDrains.value = new Map(recentDrains.value).set(node, answer.drain);
   // Later changes by others must not stay hidden.
   setTimeout(
@@ -103,10 +103,10 @@ async function postAction(
   return answer;
 }
 
-function resultOf(action: SingleAction, answer: DrainAnswer, name: string): Partial<Results> {
+function resultOf(action: SingleAction, answer: DrainResponse, name: string): Partial<Results> {
   if (action === "repair")
     return { done: [name + (answer.changed ? "Repair started." : "A repair is already in progress.")] };
-  const texts = [name + drainAnswerText(answer, action, timeText)];
+  const texts = [name + drainResponseText(answer, action, timeText)];
   const isDone =
     action === "undrain" ? answer.drain === null : answer.drain !== null && !isManagedDrain(answer.drain);
   return isDone ? { done: texts } : { problems: texts };

@@ -1,13 +1,13 @@
 import {
   endedJobState,
   figureText,
-  heldUpText,
   jobFaultText,
   jobState,
   partialExitText,
   restartText,
   signs,
   slowdownText,
+  stalledRankText,
 } from "@ringrift/presentation/internal";
 import type { JobList, JobOwner, JobRow, PastJob, PastJobList } from "@ringrift/protocol";
 import { jobText, jobUser } from "@ringrift/protocol/internal";
@@ -132,7 +132,7 @@ function whyStill(job: JobRow): string | undefined {
       restartText(job),
       job.why,
       partialExitText(job),
-      heldUpBy ? heldUpText(heldUpBy) : work,
+      heldUpBy ? stalledRankText(heldUpBy) : work,
       slowdownText(job.progress),
     ]
       .filter(Boolean)
