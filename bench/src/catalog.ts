@@ -156,9 +156,14 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       load: () => import("./server/reads.ts"),
     },
     "reads-release": {
-      measures: "CPU usage, memory and the main read routes with 2,048 mixed nodes, vs. the last release",
+      measures: "CPU time and memory of the main read routes with 2,048 mixed nodes, vs. the last release",
       minutes: 5,
-      load: async () => ({ run: (await import("./server/reads.ts")).runCosts }),
+      load: async () => ({ run: (await import("./server/reads.ts")).runMainReads }),
+    },
+    "mixed-fleet-release": {
+      measures: "steady CPU usage with 2,048 mixed nodes, vs. the last release",
+      minutes: 5,
+      load: async () => ({ run: (await import("./server/reads.ts")).runSteady }),
     },
     "read-flood": {
       measures: "stalls, elections and lost agents while one client reads back to back, vs. the last release",

@@ -12,9 +12,11 @@ type Fleet = LoadedCluster & { readonly server: Member };
 type Measure = (fleet: Fleet) => Promise<Figure[]>;
 
 const [smallNodes, largeNodes] = [200, 2_048];
-const [steadySeconds, floodSeconds] = [45, 30];
+const [steadySeconds, floodSeconds] = [60, 30];
 const longMs = 30;
-const repeats = { short: 21, long: 5 } as const;
+const repeats = { short: 15, long: 5 } as const;
+/** A slow request is repeated only until it has used this much. */
+const budgetMs = 1500;
 /** The server reads deferred reports within this time. */
 const settleMs = 230;
 
@@ -28,18 +30,23 @@ export async function run(): Promise<Figure[]> {
   return compared(await withFleet(todaysPrograms, largeNodes, 1, measure), small, `${smallNodes}`, "nodes");
 }
 
-export function runCosts(): Promise<Figure[]> {
+export function runMainReads(): Promise<Figure[]> {
   return besideRelease(1, async (fleet) => {
     const meter = startMeter(fleet.server.program.pid);
-    await scrapeFor(fleet.loaded, steadySeconds);
-    const { cores, peakRssBytes } = meter();
-    const reads = await timeReads(fleet, mainReads);
+    const { peakRssBytes } = meter();
     return [
-      { name: "steady CPU usage", unit: "cores", value: cores },
+      ...(await timeReads(fleet, mainReads)),
       { name: "peak memory before the reads", unit: "MB", value: peakRssBytes / 1e6 },
       { name: "peak memory after the reads", unit: "times", value: meter().peakRssBytes / peakRssBytes },
-      ...reads,
     ];
+  });
+}
+
+export function runSteady(): Promise<Figure[]> {
+  return besideRelease(1, async ({ server, loaded }) => {
+    const meter = startMeter(server.program.pid);
+    await scrapeFor(loaded, steadySeconds);
+    return [{ name: "steady CPU usage", unit: "cores", value: meter().cores }];
   });
 }
 
@@ -121,6 +128,9 @@ async function withFleet(
   let fleet: LoadedCluster | undefined;
   try {
     fleet = await startLoad(plan, cluster);
+    console.error(
+      `  ${nodes} nodes are connected to ${programs === todaysPrograms ? "this version" : releasedVersion}`,
+    );
     return await measure({ ...fleet, server: fleet.loaded[0] as Member });
   } finally {
     await fleet?.load.kill("SIGKILL");
@@ -137,13 +147,18 @@ async function timeReads({ server, load }: Fleet, paths: readonly string[]): Pro
       cpuMs(server.program.pid, async () => {
         status = await read(server.url, path);
       });
-    const isLong = Math.min(await time(), await time()) > longMs;
+    const first = await time();
+    const isLong = first > budgetMs / 3 || Math.min(first, await time()) > longMs;
     const runs: number[] = [];
-    while (runs.length < (isLong ? repeats.long : repeats.short)) {
+    while (
+      runs.length < (isLong ? repeats.long : repeats.short) &&
+      runs.reduce((a, b) => a + b, 0) < budgetMs
+    ) {
       // The server caches metrics until its next evaluation.
       await sleep(path.startsWith("/metrics") ? 2200 : isLong ? settleMs + (runs.at(-1) ?? 0) : 20);
       runs.push(isLong ? await whileSuspended(load, time) : await time());
     }
+    console.error(`  ${path}: ${median(runs).toFixed(1)} ms`);
     figures.push({
       name: status === 200 ? path : `${path} (${status})`,
       unit: "ms",

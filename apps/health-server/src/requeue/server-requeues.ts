@@ -87,7 +87,7 @@ export class ServerRequeues {
         ),
       hasRecovered: async (name) => {
         const id = await inventory.idOf(this.#slurm().scheduler, name);
-        const node = cluster.orchestrator.getNodeHealth(id);
+        const node = id === undefined ? null : cluster.orchestrator.getNodeHealth(id);
         return node !== null && isFitForJobs(node);
       },
       isDiagnosisSaved: (candidate) => this.#isDiagnosisSaved(candidate),
