@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { type Member, startCluster } from "@ringrift/e2e/cluster";
-import { startProgram, todaysPrograms } from "@ringrift/e2e/program";
+import { startProgram, todaysPrograms, waitFor } from "@ringrift/e2e/program";
 import { releasedVersion, unpackRelease } from "@ringrift/e2e/released";
-import { type Figure, median } from "../figure.ts";
+import type { Figure } from "../figure.ts";
 import { sleep } from "../timed.ts";
 import { get, type LoadedCluster, scrapeFor, startLoad, startMeter } from "./fleet-cost.ts";
 import { allReads, mainReads, read, readCommands } from "./read-routes.ts";
@@ -53,21 +53,30 @@ export function runSteady(): Promise<Figure[]> {
 /** One client sends all reads back to back to a leader, which needs its follower for a quorum. */
 export function runFlood(): Promise<Figure[]> {
   return besideRelease(2, async ({ server: { url, program }, load }) => {
-    const count = async (name: string): Promise<number> =>
-      JSON.parse(await get(`${url}/v1/events?name=${name}`)).events.length;
+    const count = (name: string): Promise<number> =>
+      waitFor(name, () =>
+        get(`${url}/v1/events?name=${name}`).then(
+          (text) => JSON.parse(text).events.length,
+          () => null,
+        ),
+      );
     const [paths, elections] = [await allReads(url), await count("LEADER_ELECTED,LEADER_LOST")];
-    let [isDone, stallMs, requests] = [false, 0, 0];
+    let [isDone, stallMs, requests, failures] = [false, 0, 0, 0];
+    const fail = (): void => {
+      failures += 1;
+    };
     const probe = async (): Promise<void> => {
       for (; !isDone; await sleep(20))
-        stallMs = Math.max(stallMs, await cpuMs(program.pid, () => get(`${url}/health`)));
+        stallMs = Math.max(stallMs, await cpuMs(program.pid, () => get(`${url}/health`).catch(fail)));
     };
     const flood = async (): Promise<void> => {
-      for (; !isDone; requests += 1) await read(url, paths[requests % paths.length] ?? "");
+      for (; !isDone; requests += 1) await read(url, paths[requests % paths.length] ?? "").catch(fail);
     };
     await Promise.all([probe(), flood(), sleep(floodSeconds * 1000).then(() => (isDone = true))]);
     await sleep(5000);
     return [
       { name: "longest stall", unit: "ms", value: stallMs },
+      { name: "failed requests", unit: "requests", value: failures },
       { name: "reads", unit: "requests", value: requests },
       {
         name: "leader changes",
@@ -138,35 +147,34 @@ async function withFleet(
   }
 }
 
-/** The CPU time of the server's main thread for each request. */
-async function timeReads({ server, load }: Fleet, paths: readonly string[]): Promise<Figure[]> {
+async function timeReads(fleet: Fleet, paths: readonly string[]): Promise<Figure[]> {
   const figures: Figure[] = [];
-  for (const path of paths) {
-    let status = 0;
-    const time = (): Promise<number> =>
-      cpuMs(server.program.pid, async () => {
-        status = await read(server.url, path);
-      });
-    const first = await time();
-    const isLong = first > budgetMs / 3 || Math.min(first, await time()) > longMs;
-    const runs: number[] = [];
-    while (
-      runs.length < (isLong ? repeats.long : repeats.short) &&
-      runs.reduce((a, b) => a + b, 0) < budgetMs
-    ) {
-      // The server caches metrics until its next evaluation.
-      await sleep(path.startsWith("/metrics") ? 2200 : isLong ? settleMs + (runs.at(-1) ?? 0) : 20);
-      runs.push(isLong ? await whileSuspended(load, time) : await time());
-    }
-    console.error(`  ${path}: ${median(runs).toFixed(1)} ms`);
-    figures.push({
-      name: status === 200 ? path : `${path} (${status})`,
-      unit: "ms",
-      value: median(runs),
-      runs,
-    });
-  }
+  for (const path of paths) figures.push(await timeRead(fleet, path));
   return figures;
+}
+
+/** The lowest CPU time of the server's main thread. Other runs include an evaluation or a garbage collection. */
+async function timeRead({ server, load }: Fleet, path: string): Promise<Figure> {
+  let status = 0;
+  const time = (): Promise<number> =>
+    cpuMs(server.program.pid, async () => {
+      status = await read(server.url, path);
+    });
+  const first = await time();
+  const isLong = first > budgetMs / 3 || Math.min(first, await time()) > longMs;
+  // The server caches metrics until its next evaluation.
+  const pauseMs = path.startsWith("/metrics") ? 2200 : isLong ? 2 * settleMs : 20;
+  const runs: number[] = [];
+  while (
+    runs.length < (isLong ? repeats.long : repeats.short) &&
+    runs.reduce((a, b) => a + b, 0) < budgetMs
+  ) {
+    await sleep(pauseMs);
+    runs.push(isLong ? await whileSuspended(load, time) : await time());
+  }
+  const value = Math.min(...runs);
+  console.error(`  ${path}: ${value.toFixed(1)} ms`);
+  return { name: status === 200 ? path : `${path} (${status})`, unit: "ms", value, runs };
 }
 
 /** Otherwise the reports that the server reads between the turns of a long response would count. */

@@ -47,6 +47,7 @@ export class ReadingsExporter {
     const texts = new Map<string, NodeText>();
     const byName = new Map<string, string[]>();
     let total = 0;
+    const droppedBefore = this.#dropped;
     for (const each of nodes) {
       const { node, valueCount = 0 } = each;
       if (valueCount <= this.#maxSeriesPerNode && total + valueCount > this.#maxSeries) {
@@ -70,7 +71,8 @@ export class ReadingsExporter {
       }
       yield "";
     }
-    this.#texts = texts;
+    // The lines of a page that exceeds a limit are not worth their memory.
+    this.#texts = this.#dropped > droppedBefore ? new Map() : texts;
     const what = { labels: { what: "series" }, value: this.#dropped };
     return [
       ...[...byName].map(([name, lines]) => this.#family(name, lines)),
