@@ -1,21 +1,15 @@
 // core: pure
 import { RingRiftError } from "@ringrift/protocol";
+import type { ProposalOf } from "./proposal-schema.ts";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
 /** The maximum number of nodes with a pending baseline update. */
 const maxAccepts = 64;
 
-/** Orders a node to set its current hardware as its baseline. `accepted` completes the order. */
-export interface AcceptProposal {
-  readonly type: "accept" | "accepted";
-  readonly node: string;
-  readonly order: string;
-}
-
 /** @throws RingRiftError `TOO_MANY_ACCEPTS` */
 export function applyAccept(
   decisions: StoredDecisions,
-  { type, node, order }: AcceptProposal,
+  { type, node, order }: ProposalOf<"accept" | "accepted">,
 ): StoredDecisions {
   const { [node]: open, ...others } = decisions.accepts ?? {};
   // A newer order for the same node stays pending.

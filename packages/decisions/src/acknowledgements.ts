@@ -1,22 +1,10 @@
 // core: pure
 import { type Acknowledgement, type Alert, RingRiftError } from "@ringrift/protocol";
 import { z } from "zod";
+import { maxAcknowledged, type ProposalOf } from "./proposal-schema.ts";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
-export const maxAcknowledged = 300;
-
-export type AcknowledgeProposal =
-  | {
-      readonly type: "acknowledge";
-      /** Alert IDs. */
-      readonly alerts: readonly string[];
-      /** @internal Further alerts, by the ID of their incident. They count as acknowledged only while they belong to it. */
-      readonly members?: Readonly<Record<string, readonly string[]>> | undefined;
-      readonly by: string;
-      readonly reason: string;
-      readonly at: number;
-    }
-  | { readonly type: "unacknowledge"; readonly alerts: readonly string[] };
+export type AcknowledgeProposal = ProposalOf<"acknowledge" | "unacknowledge">;
 
 export interface StoredAcknowledgement extends Acknowledgement {
   /** @internal It applies only while this alert explains the acknowledged one, or its parent. */
@@ -80,8 +68,8 @@ export function withoutAcknowledgements(
   ids: ReadonlySet<string>,
 ): StoredDecisions {
   const acks = (decisions.acks ?? []).flatMap((item) => {
-    const record = readRecord(item);
-    if (record === null) return [item];
+    const record = recordSchema.safeParse(item).data;
+    if (record === undefined) return [item];
     const [by, reason, at, text, ...rest] = record;
     const remaining = text.split(" ").filter((id) => !ids.has(id));
     return remaining.length === 0 ? [] : [[by, reason, at, remaining.join(" "), ...rest]];
@@ -95,8 +83,8 @@ export function readAcknowledgements({
 }: StoredDecisions): ReadonlyMap<string, StoredAcknowledgement> {
   const known = new Map<string, StoredAcknowledgement>();
   for (const item of acks) {
-    const record = readRecord(item);
-    if (record === null) continue;
+    const record = recordSchema.safeParse(item).data;
+    if (record === undefined) continue;
     const [by, reason, at, ids, incident] = record;
     for (const id of ids.split(" "))
       known.set(id, { by, reason, at, ...(typeof incident === "string" && { incident }) });
@@ -114,8 +102,4 @@ export function acknowledgementOf(
   if (stored === undefined) return null;
   const { incident = explainedBy, ...acknowledgement } = stored;
   return incident === explainedBy || incident === parentOf(explainedBy) ? acknowledgement : null;
-}
-
-function readRecord(item: unknown): z.infer<typeof recordSchema> | null {
-  return recordSchema.safeParse(item).data ?? null;
 }

@@ -1,22 +1,11 @@
 // core: pure
 import { RingRiftError } from "@ringrift/protocol";
-import type { AutomationPause, ManualRepair } from "@ringrift/protocol/internal";
+import type { AutomationPause } from "@ringrift/protocol/internal";
+import type { ProposalOf } from "./proposal-schema.ts";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
 /** At 6 reboots per hour, these take most of a day. */
 const maxManualRepairs = 100;
-
-export type PauseProposal = ({ readonly type: "pause" } & AutomationPause) | { readonly type: "resume" };
-
-export type RepairProposal =
-  | {
-      readonly type: "repair";
-      readonly node: string;
-      readonly repair: ManualRepair;
-      /** The ID of the node's previous request. Any other request wins, so that a retry cannot reboot the node twice. */
-      readonly replaces?: string | undefined;
-    }
-  | { readonly type: "end_repair"; readonly node: string; readonly id: string };
 
 /** A Unix timestamp, or infinity for a pause that does not expire. */
 export function pauseEnd({ until }: AutomationPause): number {
@@ -33,7 +22,10 @@ export function withoutExpiredPause<Decisions extends { readonly pause?: Automat
 }
 
 /** A second pause replaces the first only if it expires later, so that no operator shortens another's pause. */
-export function applyPause(decisions: StoredDecisions, proposal: PauseProposal): StoredDecisions {
+export function applyPause(
+  decisions: StoredDecisions,
+  proposal: ProposalOf<"pause" | "resume">,
+): StoredDecisions {
   const { pause, ...resumed } = decisions;
   if (proposal.type === "resume") return pause === undefined ? decisions : resumed;
   const { type: _, ...proposed } = proposal;
@@ -43,7 +35,10 @@ export function applyPause(decisions: StoredDecisions, proposal: PauseProposal):
 }
 
 /** @throws RingRiftError `TOO_MANY_REPAIRS` */
-export function applyRepair(decisions: StoredDecisions, proposal: RepairProposal): StoredDecisions {
+export function applyRepair(
+  decisions: StoredDecisions,
+  proposal: ProposalOf<"repair" | "end_repair">,
+): StoredDecisions {
   const repairs = new Map(Object.entries(decisions.repairs ?? {}));
   const current = repairs.get(proposal.node)?.id;
   if (proposal.type === "end_repair") {

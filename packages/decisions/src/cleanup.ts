@@ -2,18 +2,10 @@
 import type { Alert } from "@ringrift/protocol";
 import { withoutAcknowledgements } from "./acknowledgements.ts";
 import { pauseEnd, withoutExpiredPause } from "./automation.ts";
+import type { ProposalOf } from "./proposal-schema.ts";
 import { withoutSilences } from "./silences.ts";
 import type { StoredDecisions } from "./stored-decisions.ts";
 import { type OperatorDecisions, readDecisions } from "./value.ts";
-
-/** Removes expired silences, an expired pause, and the acknowledgements of alerts that no longer exist. */
-export interface CleanupProposal {
-  readonly type: "tidy";
-  /** IDs of the alerts that no longer exist. */
-  readonly alerts: readonly string[];
-  /** A Unix timestamp. */
-  readonly at: number;
-}
 
 /**
  * The leader's proposal to remove obsolete decisions, or null if there are none.
@@ -24,7 +16,7 @@ export function cleanupProposal(
   decisions: OperatorDecisions | string,
   alerts: readonly Pick<Alert, "id">[],
   nowSeconds: number,
-): CleanupProposal | null {
+): ProposalOf<"tidy"> | null {
   const { acknowledged, silences, pause } = readDecisions(decisions);
   const listed = new Set(alerts.map(({ id }) => id));
   const obsolete = [...acknowledged.keys()].filter((id) => !listed.has(id));
@@ -33,7 +25,10 @@ export function cleanupProposal(
   return obsolete.length === 0 && !hasExpired ? null : { type: "tidy", alerts: obsolete, at: nowSeconds };
 }
 
-export function applyCleanup(decisions: StoredDecisions, { alerts, at }: CleanupProposal): StoredDecisions {
+export function applyCleanup(
+  decisions: StoredDecisions,
+  { alerts, at }: ProposalOf<"tidy">,
+): StoredDecisions {
   const current = withoutSilences(withoutExpiredPause(decisions, at), ({ until }) => until <= at);
   return alerts.length === 0 ? current : withoutAcknowledgements(current, new Set(alerts));
 }

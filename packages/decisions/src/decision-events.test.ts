@@ -1,7 +1,8 @@
 import { checkEventData } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { decisionEvents } from "./decision-events.ts";
-import { applyProposal, type Proposal, proposalText } from "./proposal.ts";
+import { applyProposal, proposalText } from "./proposal.ts";
+import type { Proposal } from "./proposal-schema.ts";
 
 const alerts = [
   { id: "aaaaaaaaaa", node: "gpu-1", summary: "GPU 5 fell off the bus" },

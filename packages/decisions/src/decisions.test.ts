@@ -1,9 +1,10 @@
 import { RingRiftError } from "@ringrift/protocol";
 import { maxAgreedLength } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
-import { maxAcknowledged } from "./acknowledgements.ts";
 import { cleanupProposal } from "./cleanup.ts";
-import { applyProposal, type Proposal, proposalText } from "./proposal.ts";
+import { applyProposal, proposalText } from "./proposal.ts";
+import type { Proposal } from "./proposal-schema.ts";
+import { maxAcknowledged } from "./proposal-schema.ts";
 import { maxSilences } from "./silences.ts";
 import { acknowledgements, readDecisions } from "./value.ts";
 

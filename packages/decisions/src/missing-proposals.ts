@@ -1,6 +1,7 @@
 // core: pure
 
-import { type Proposal, proposalText } from "./proposal.ts";
+import { proposalText } from "./proposal.ts";
+import type { Proposal } from "./proposal-schema.ts";
 import { missingRevocations } from "./revocations.ts";
 import { type OperatorDecisions, readDecisions } from "./value.ts";
 

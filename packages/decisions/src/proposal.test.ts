@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { applyProposal, type Proposal, proposalText } from "./proposal.ts";
+import { applyProposal, proposalText } from "./proposal.ts";
+import type { Proposal } from "./proposal-schema.ts";
 import { maxRetired } from "./retirements.ts";
 import { readDecisions } from "./value.ts";
 

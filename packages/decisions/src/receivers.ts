@@ -3,14 +3,11 @@
 import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import { type ReceiverSettings, RingRiftError } from "@ringrift/protocol";
 import { receiverSettingsSchema } from "@ringrift/protocol/internal";
+import type { ProposalOf } from "./proposal-schema.ts";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
 /** Each receiver takes up to 600 characters of the replicated state. */
 const maxReceivers = 20;
-
-export type ReceiverProposal =
-  | { readonly type: "add_receiver" | "set_receiver"; readonly receiver: ReceiverSettings }
-  | { readonly type: "remove_receiver"; readonly name: string };
 
 /** Skips receivers that only a newer version can parse. */
 export function readReceivers({ receivers = [] }: StoredDecisions): readonly ReceiverSettings[] {
@@ -37,7 +34,10 @@ export function assertAddable(receiver: ReceiverSettings, known: readonly Receiv
 }
 
 /** @throws RingRiftError `TOO_MANY_RECEIVERS`, and those of `assertAddable` */
-export function applyReceiver(decisions: StoredDecisions, proposal: ReceiverProposal): StoredDecisions {
+export function applyReceiver(
+  decisions: StoredDecisions,
+  proposal: ProposalOf<"add_receiver" | "set_receiver" | "remove_receiver">,
+): StoredDecisions {
   const known = decisions.receivers ?? [];
   const name = proposal.type === "remove_receiver" ? proposal.name : proposal.receiver.name;
   const others = known.filter((item) => nameOf(item) !== name);

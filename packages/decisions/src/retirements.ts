@@ -1,5 +1,6 @@
 // core: pure
 import { RingRiftError } from "@ringrift/protocol";
+import type { ProposalOf } from "./proposal-schema.ts";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
 export const maxRetired = 256;
@@ -11,12 +12,11 @@ export interface Retirement {
   readonly at: number;
 }
 
-export type RetireProposal =
-  | { readonly type: "retire"; readonly node: string; readonly reason: string; readonly at: number }
-  | { readonly type: "unretire"; readonly node: string };
-
 /** @throws RingRiftError `ALREADY_RETIRED`, `TOO_MANY_RETIRED` */
-export function applyRetirement(decisions: StoredDecisions, proposal: RetireProposal): StoredDecisions {
+export function applyRetirement(
+  decisions: StoredDecisions,
+  proposal: ProposalOf<"retire" | "unretire">,
+): StoredDecisions {
   const { node } = proposal;
   const { [node]: found, ...others } = decisions.retired;
   const before = Object.hasOwn(decisions.retired, node) ? found : undefined;

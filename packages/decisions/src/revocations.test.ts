@@ -1,7 +1,8 @@
 import { maxAgreedLength } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { missingProposals } from "./missing-proposals.ts";
-import { applyProposal, type Proposal, proposalText } from "./proposal.ts";
+import { applyProposal, proposalText } from "./proposal.ts";
+import type { Proposal } from "./proposal-schema.ts";
 import { readDecisions } from "./value.ts";
 
 const now = 1_800_000_000;

@@ -23,7 +23,7 @@ export const revocationProposals = [
   z.strictObject({ type: z.literal("readmit"), ...fields }),
   z.strictObject({ type: z.literal("unrevoke"), node }),
 ] as const;
-export type RevocationProposal = Shape<(typeof revocationProposals)[number]>;
+type RevocationProposal = Shape<(typeof revocationProposals)[number]>;
 
 /** A node has at most two entries: a blocking one, and the previous one for `unrevoke` to restore. */
 interface Entry extends Revocation {

@@ -3,13 +3,11 @@
 import { silencedNodes } from "@ringrift/presentation/internal";
 import { RingRiftError, type Silence } from "@ringrift/protocol";
 import { z } from "zod";
+import type { ProposalOf } from "./proposal-schema.ts";
 import type { StoredDecisions } from "./stored-decisions.ts";
 
 export const maxSilences = 100;
 const maxSilenceSeconds: number = 30 * 86_400;
-
-export type SilenceProposal =
-  ({ readonly type: "silence" } & Silence) | { readonly type: "end_silence"; readonly id: string };
 
 /**
  * The fields of {@link Silence} in order, with an empty string for a missing one. The format is compact because 100
@@ -44,7 +42,10 @@ function validateSilence({ node = "", kind = "", label = "", at, until }: Omit<S
 }
 
 /** @throws RingRiftError `SILENCE_FITS_ALL`, `SILENCE_TOO_LONG`, `TOO_MANY_SILENCES` */
-export function applySilence(decisions: StoredDecisions, proposal: SilenceProposal): StoredDecisions {
+export function applySilence(
+  decisions: StoredDecisions,
+  proposal: ProposalOf<"silence" | "end_silence">,
+): StoredDecisions {
   const { id } = proposal;
   const others = withoutSilences(decisions, (silence) => silence.id === id);
   if (proposal.type === "end_silence") return others;

@@ -1,6 +1,7 @@
 import { maxAgreedLength } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
-import { applyProposal, type Proposal, proposalText } from "./proposal.ts";
+import { applyProposal, proposalText } from "./proposal.ts";
+import type { Proposal } from "./proposal-schema.ts";
 import { readDecisions } from "./value.ts";
 
 const at = 1_800_000_000.123;

@@ -22,7 +22,7 @@ export const tokenProposalSchemas = [
   z.strictObject({ type: z.literal("create_token"), name, role, hash, createdAt, expiresAt }),
   z.strictObject({ type: z.literal("revoke_token"), name }),
 ] as const;
-export type TokenProposal = z.output<(typeof tokenProposalSchemas)[number]>;
+type TokenProposal = z.output<(typeof tokenProposalSchemas)[number]>;
 
 /** A row that this version cannot parse grants no access. */
 export function readTokens({ tokens = [] }: StoredDecisions): readonly StoredToken[] {
