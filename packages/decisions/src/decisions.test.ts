@@ -3,10 +3,9 @@ import { maxAgreedLength } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { cleanupProposal } from "./cleanup.ts";
 import { applyProposal, proposalText } from "./proposal.ts";
-import type { Proposal } from "./proposal-schema.ts";
-import { maxAcknowledged } from "./proposal-schema.ts";
+import { maxAcknowledged, type Proposal } from "./proposal-schema.ts";
 import { maxSilences } from "./silences.ts";
-import { acknowledgements, readDecisions } from "./value.ts";
+import { readDecisions } from "./value.ts";
 
 const now = 1_800_000_000;
 const ids = Array.from({ length: maxAcknowledged + 1 }, (_, index) => index.toString(16).padStart(10, "0"));
@@ -43,6 +42,7 @@ const codeOf = (act: () => unknown): string | null => {
   }
 };
 
+const acknowledgements = (value: string) => readDecisions(value).acknowledged;
 const silences = (value: string) => readDecisions(value).silences;
 
 describe("an acknowledgement", () => {

@@ -9,4 +9,4 @@ export { applyProposal, proposalText } from "./proposal.ts";
 export { operatorSchema, type Proposal, reasonSchema } from "./proposal-schema.ts";
 export { assertAddable } from "./receivers.ts";
 export type { Retirement } from "./retirements.ts";
-export { acknowledgements, type OperatorDecisions, readDecisions, receivers } from "./value.ts";
+export { type OperatorDecisions, readDecisions } from "./value.ts";

@@ -49,7 +49,3 @@ export function readDecisions(value: OperatorDecisions | string): OperatorDecisi
     receivers: readReceivers(stored),
   };
 }
-
-export const acknowledgements = (value: string): OperatorDecisions["acknowledged"] =>
-  readDecisions(value).acknowledged;
-export const receivers = (value: string): OperatorDecisions["receivers"] => readDecisions(value).receivers;

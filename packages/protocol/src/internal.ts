@@ -82,8 +82,7 @@ export {
   jobDetailSchema,
 } from "./api/job-detail.ts";
 export { type JobRequeueAnswer, jobRequeueAnswerSchema, type RequeueCoverage } from "./api/job-requeue.ts";
-export type { RankPlace } from "./api/jobs.ts";
-export { type JobMotion, type JobNode, jobListSchema } from "./api/jobs.ts";
+export { type JobMotion, type JobNode, jobListSchema, type RankPlace } from "./api/jobs.ts";
 export {
   type LiveGpu,
   type LiveHandling,
@@ -207,7 +206,7 @@ export { catalogEntry, faultsByPart } from "./faults/fault-catalog.ts";
 export { byUrgency, faultSeverities, worstSeverity } from "./faults/fault-severity.ts";
 export { operatorStep, ownerStep } from "./faults/job-step.ts";
 export { isCausedByLostGpu, isSameFault, joinGpuFaults } from "./faults/joined-faults.ts";
-export { namedAction, withNodeName, withPlaceholders } from "./faults/named-action.ts";
+export { withNodeName, withPlaceholders } from "./faults/named-action.ts";
 export { isNvlinkXid } from "./faults/nvlink-xid.ts";
 export { type CatalogedReading, meaningOf, readingCatalog } from "./faults/reading-catalog.ts";
 export { adviceOf, remedyOf } from "./faults/remedy.ts";

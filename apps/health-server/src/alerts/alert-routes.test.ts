@@ -1,10 +1,4 @@
-import {
-  acknowledgements,
-  applyProposal,
-  type Proposal,
-  proposalText,
-  readDecisions,
-} from "@ringrift/decisions/internal";
+import { applyProposal, type Proposal, proposalText, readDecisions } from "@ringrift/decisions/internal";
 import { type Listening, listen } from "@ringrift/endpoints";
 import { type AlertRow, RingRiftError } from "@ringrift/protocol";
 import { alertListSchema, silenceListSchema } from "@ringrift/protocol/internal";
@@ -82,7 +76,10 @@ async function call(method: string, path: string, body?: object, headers: Record
   const app = createApp({ token });
   const parts = {
     alerts: () =>
-      open?.map((row) => ({ ...row, acknowledged: acknowledgements(decisions).get(row.id) ?? null })) ?? null,
+      open?.map((row) => ({
+        ...row,
+        acknowledged: readDecisions(decisions).acknowledged.get(row.id) ?? null,
+      })) ?? null,
     resolvedAlerts: async () => ({ rows: past, truncated: false }),
     decisions: () => readDecisions(decisions),
     nodes: () => nodes,
@@ -143,7 +140,7 @@ describe("acknowledging alerts", () => {
     expect(done).toMatchObject({ status: 200, json: { alerts } });
     const undone = await call("POST", `alerts/${ids.slow}/unack`);
     expect(undone).toMatchObject({ json: { alerts: [{ id: ids.slow, acknowledged: null }] } });
-    expect([...acknowledgements(decisions).keys()]).toEqual([ids.lost]);
+    expect([...readDecisions(decisions).acknowledged.keys()]).toEqual([ids.lost]);
   });
 
   it("acknowledges none if one of them is no longer open", async () => {

@@ -1,4 +1,4 @@
-import { applyProposal, proposalText, receivers } from "@ringrift/decisions/internal";
+import { applyProposal, proposalText, readDecisions } from "@ringrift/decisions/internal";
 import { AlertMessages, completeReceiver } from "@ringrift/notify";
 import { RingRiftError } from "@ringrift/protocol";
 import type { ReceiverList } from "@ringrift/protocol/internal";
@@ -21,7 +21,7 @@ function setUp(isLeaderOld = false) {
       notifiedAlerts: () => [],
       leaderView: () => null,
     }),
-    receivers: () => [ofFile, ...receivers(agreed)],
+    receivers: () => [ofFile, ...readDecisions(agreed).receivers],
     pageUrl: null,
     nowSeconds: () => 1,
     wallSeconds: () => 1,

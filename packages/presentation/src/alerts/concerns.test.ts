@@ -1,6 +1,5 @@
-import type { AlertRow } from "@ringrift/protocol";
-import { createFault, type OpenFault } from "@ringrift/protocol";
-import { advise, namedAction, remedyOf } from "@ringrift/protocol/internal";
+import { type AlertRow, createFault, type OpenFault } from "@ringrift/protocol";
+import { advise, remedyOf, withNodeName } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { causeOf, joinIncidents, listConcerns, worstFaultText } from "./concerns.ts";
 
@@ -150,7 +149,7 @@ describe("the same fault on several nodes", () => {
     const remedy = [advise.resetGpu("Reset BUS_ID on NODE."), advise.validate()];
     const reported = (id: string, gpuIndex: number) => {
       const own = createFault("gpu_needs_reset", `gpu:0000:0${gpuIndex}:00.0`, "reset", { remedy, gpuIndex });
-      return node(id, { ...own, action: namedAction(own.action, id, own.subject), ageSeconds: 60 });
+      return node(id, { ...withNodeName(own, id), ageSeconds: 60 });
     };
     const [common, ...others] = causesOf([reported("gpu-1", 1), reported("node", 2)]).map((one) => one.fault);
     expect(others).toEqual([]);
