@@ -13,7 +13,7 @@ import {
   withDelivered,
 } from "./plan/due-message.ts";
 import { withIncident } from "./plan/incident-names.ts";
-import { type DueMessage, type FailedTry, type SenderState, SendSchedule } from "./plan/send-schedule.ts";
+import { type DueMessage, type FailedTry, SendSchedule } from "./plan/send-schedule.ts";
 import type { Receiver, ReceiverType } from "./receiver.ts";
 
 /** Notifications that this server sends, and where it writes down whom it told. */
@@ -49,7 +49,7 @@ export class MessageSender {
   readonly #receiver: Receiver;
   readonly #nowMs: () => number;
   readonly #onTry: (error: string | null) => void;
-  readonly #schedule: SendSchedule;
+  readonly schedule: SendSchedule;
 
   constructor(
     type: ReceiverType,
@@ -61,26 +61,13 @@ export class MessageSender {
     this.#type = type;
     this.#receiver = receiver;
     this.#nowMs = nowMs;
-    this.#schedule = new SendSchedule(type.gapMs);
-  }
-
-  get isSending(): boolean {
-    return this.#schedule.isSending;
-  }
-
-  get state(): SenderState {
-    return this.#schedule.state;
+    this.schedule = new SendSchedule(type.gapMs);
   }
 
   /** Sends the next message that is due, if its time has come. */
   run(outboxes: readonly Outbox[], rules: ReceiverRules): void {
-    const next = this.#schedule.next(this.#due(outboxes, rules), this.#nowMs());
+    const next = this.schedule.next(this.#due(outboxes, rules), this.#nowMs());
     if (next !== null) void this.#send(next, rules);
-  }
-
-  /** Of a server that begins to send: another one may have sent in the meantime. */
-  forget(): void {
-    this.#schedule.forget();
   }
 
   /** How many messages wait. */
@@ -122,12 +109,12 @@ export class MessageSender {
     const { outbox, notification, reason } = due;
     const { id } = notification;
     const wasBegun = isBegun(notification, name, reason);
-    const isRepeat = outbox.earlierSenders > 0 || (this.#schedule.mayHaveArrived(due) ?? wasBegun);
+    const isRepeat = outbox.earlierSenders > 0 || (this.schedule.mayHaveArrived(due) ?? wasBegun);
     const begun = wasBegun
       ? notification
       : withBegun(withIncident(notification, outbox.notifications()), name, reason, targetTag);
     if (!wasBegun) outbox.change(id, () => begun);
-    if (!(await outbox.isShared())) return this.#schedule.givenUp(due);
+    if (!(await outbox.isShared())) return this.schedule.givenUp(due);
     // While an answer is awaited, another server may have gone on with this notification.
     const noteDelivered = (): void =>
       outbox.change(id, (current) =>
@@ -141,11 +128,11 @@ export class MessageSender {
         receiver: name,
       });
       const answer = await this.#receiver.tell(message, AbortSignal.timeout(limitMs));
-      this.#schedule.taken(due, answer, this.#nowMs());
+      this.schedule.taken(due, answer, this.#nowMs());
       this.#onTry(null);
       noteDelivered();
     } catch (error) {
-      this.#schedule.failed(due, failedTry(error, isRepeat), this.#nowMs());
+      this.schedule.failed(due, failedTry(error, isRepeat), this.#nowMs());
       this.#onTry(errorText(error));
       // People have it twice by now, or their mail server loses it each time.
       if (isRepeat && error instanceof NotifyError && error.code === "UNANSWERED") noteDelivered();

@@ -6,7 +6,7 @@ import { MessageSender, type Outbox } from "./message-sender.ts";
 import { describeFailure } from "./notify-error.ts";
 import { type OwnerOutbox, OwnerSender } from "./owners/owner-sender.ts";
 import type { ReceiverRules } from "./plan/due-message.ts";
-import type { SenderState } from "./plan/send-schedule.ts";
+import type { LastResponse, SenderState } from "./plan/send-schedule.ts";
 import { isQuiet, readQuietHours } from "./quiet-hours.ts";
 import type { AlertList, ReceiverType } from "./receiver.ts";
 import { receiverType } from "./receivers/index.ts";
@@ -80,7 +80,9 @@ export class Notifier {
   }
 
   get isSending(): boolean {
-    return this.#working.some(({ messageSender, ownerSender }) => (messageSender ?? ownerSender)?.isSending);
+    return this.#working.some(
+      ({ messageSender, ownerSender }) => (messageSender ?? ownerSender)?.schedule.isSending,
+    );
   }
 
   /** Begins to send what is due. Call it after each change and once a second. */
@@ -89,7 +91,7 @@ export class Notifier {
     const isSender = alertList !== null;
     if (isSender !== this.#isSender)
       for (const { messageSender, listSender } of this.#working) {
-        if (isSender) messageSender?.forget();
+        if (isSender) messageSender?.schedule.forget();
         listSender?.renew();
       }
     this.#isSender = isSender;
@@ -124,18 +126,12 @@ export class Notifier {
 
   /** How messages to each receiver go. */
   states(): readonly ReceiverState[] {
-    return this.#working.map((item) => {
-      const { settings, listSender } = item;
-      const { works, answer, advice } = stateOf(item);
-      return {
-        settings,
-        isStandby: this.#isStandby(item),
-        getsList: listSender !== null,
-        works,
-        answer,
-        advice,
-      };
-    });
+    return this.#working.map((item) => ({
+      ...stateOf(item),
+      settings: item.settings,
+      isStandby: this.#isStandby(item),
+      getsList: item.listSender !== null,
+    }));
   }
 
   /** Receivers that have taken nothing for so long although something waits for them. */
@@ -199,10 +195,22 @@ export class Notifier {
   }
 
   #rulesOf(item: Working, wallSeconds: number): ReceiverRules {
+    const { name, type, severity, waitForAutomation, remindSeconds, quiet, timeZone } = item.settings;
+    const hours = quiet === null ? null : readQuietHours(quiet);
     const alertmanagers = (this.#isStandby(item) ? this.#working : [])
       .filter(({ type, listSender }) => type.type === "alertmanager" && !listSender?.isDown)
       .map(({ settings }) => settings.name);
-    return { ...rulesOf(item, wallSeconds), alertmanagers };
+    return {
+      name,
+      severity,
+      pages: type === "pagerduty",
+      waitsForAutomation: waitForAutomation,
+      targetTag: item.targetTag,
+      alertmanagers,
+      remindSeconds,
+      isQuiet: hours !== null && isQuiet(hours, wallSeconds, timeZone),
+      timeZone,
+    };
   }
 
   /** An Alertmanager routes alerts itself, so other receivers would duplicate its notifications. */
@@ -212,7 +220,7 @@ export class Notifier {
   }
 }
 
-export interface ReceiverState extends Pick<SenderState, "works" | "answer" | "advice"> {
+export interface ReceiverState extends SenderState {
   readonly settings: ReceiverSettings;
   /** @internal It gets only what no Alertmanager accepts. */
   readonly isStandby: boolean;
@@ -220,18 +228,14 @@ export interface ReceiverState extends Pick<SenderState, "works" | "answer" | "a
   readonly getsList: boolean;
 }
 
-interface FailingReceiver {
+interface FailingReceiver extends LastResponse {
   readonly name: string;
-  /** What it answered last. */
-  readonly answer: string;
-  /** How to fix the failure, if known. */
-  readonly advice?: string | undefined;
   readonly seconds: number;
   readonly isForOwners: boolean;
 }
 
 function stateOf({ messageSender, listSender, ownerSender }: Working): SenderState {
-  return (messageSender ?? listSender ?? ownerSender)?.state ?? unused;
+  return (listSender ?? (messageSender ?? ownerSender)?.schedule)?.state ?? unused;
 }
 
 function listFor({ name, waitForAutomation }: ReceiverSettings, list: AlertList): AlertList {
@@ -239,19 +243,4 @@ function listFor({ name, waitForAutomation }: ReceiverSettings, list: AlertList)
   return withheld === undefined
     ? list
     : { ...list, alerts: list.alerts.filter(({ id }) => !withheld.has(id)) };
-}
-
-function rulesOf({ settings, targetTag }: Working, wallSeconds: number): ReceiverRules {
-  const { name, severity, remindSeconds, quiet, timeZone } = settings;
-  const hours = quiet === null ? null : readQuietHours(quiet);
-  return {
-    name,
-    severity,
-    pages: settings.type === "pagerduty",
-    waitsForAutomation: settings.waitForAutomation,
-    targetTag,
-    remindSeconds,
-    isQuiet: hours !== null && isQuiet(hours, wallSeconds, timeZone),
-    timeZone,
-  };
 }

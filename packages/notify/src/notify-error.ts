@@ -1,5 +1,7 @@
+import type { ErrorFacts } from "@ringrift/protocol";
 import { RingRiftError } from "@ringrift/protocol";
 import { errorText } from "@ringrift/protocol/internal";
+import type { LastResponse } from "./plan/send-schedule.ts";
 
 /**
  * A message that was not taken.
@@ -17,22 +19,13 @@ export class NotifyError extends RingRiftError {
 
   constructor(
     message: string,
-    facts: {
-      readonly code: NotifyError["code"];
-      readonly retryAfterSeconds?: number;
-      readonly nextStep?: string;
-      readonly cause?: unknown;
-    },
+    facts: ErrorFacts & Pick<NotifyError, "code"> & { readonly retryAfterSeconds?: number },
   ) {
     super(message, facts);
     this.retryAfterSeconds = facts.retryAfterSeconds ?? null;
   }
 }
 
-/** The error text of a failed delivery, and how to fix it if that is known. */
-export function describeFailure(error: unknown): {
-  readonly answer: string;
-  readonly advice: string | undefined;
-} {
+export function describeFailure(error: unknown): LastResponse {
   return { answer: errorText(error), advice: error instanceof NotifyError ? error.nextStep : undefined };
 }

@@ -12,7 +12,7 @@ const ofMessage: ReadonlySet<number> = new Set([400, 413, 422]);
 export interface Question {
   readonly method?: "GET" | "POST";
   readonly body?: unknown;
-  readonly contentType?: string;
+  readonly contentType?: string | undefined;
 }
 
 /**

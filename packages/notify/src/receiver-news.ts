@@ -1,15 +1,8 @@
 // core: pure
 import type { Notification, ReceiverRow, ReceiverSettings, ReceiverTest } from "@ringrift/protocol";
+import type { LastResponse, SenderState } from "./plan/send-schedule.ts";
 
 const listSeconds = 60;
-
-/** Whether a receiver took what was sent last, and its answer. Null where nothing was sent. */
-interface Outcome {
-  readonly works: boolean | null;
-  readonly answer: string;
-  /** How to fix the failure, if known. */
-  readonly advice?: string | undefined;
-}
 
 /** What this server has heard of a receiver since it got its target. Times are those of a clock that never jumps. */
 interface News {
@@ -19,7 +12,7 @@ interface News {
   /** When it last took a message, or a test from this server. */
   takenAt: number | null;
   /** The last test from this server, where it failed and nothing was taken since. */
-  failed: { readonly at: number; readonly answer: string; readonly advice: string | undefined } | null;
+  failed: (LastResponse & { readonly at: number }) | null;
 }
 
 /** How messages to each receiver go, on the server that sends them and on the others. */
@@ -60,7 +53,7 @@ export class ReceiverNews {
   /** @param ofSender What the server that sends the messages found. */
   stateOf(
     { name, getsList }: { readonly name: string; readonly getsList: boolean },
-    ofSender: Outcome,
+    ofSender: Omit<SenderState, "failingSince">,
     now: number,
     wallSeconds: number,
   ): Pick<ReceiverRow, "state" | "answer" | "advice" | "lastMessageAt"> {

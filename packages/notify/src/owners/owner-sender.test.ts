@@ -65,7 +65,7 @@ it("delivers to each valid user, and discards the others' notifications after an
         },
         null,
       );
-      while (sender.isSending) await sleep(2);
+      while (sender.schedule.isSending) await sleep(2);
     }
     return state.queues.flatMap(({ user, outgoing }) => (outgoing ? user : []));
   }
@@ -74,7 +74,7 @@ it("delivers to each valid user, and discards the others' notifications after an
   expect(smtp.commands.filter((command) => command.startsWith("RCPT"))).toEqual(
     ["gone", "alice", "bob"].map((user) => `RCPT TO:<${user}@example.org>`),
   );
-  expect([sender.state.works, warnings]).toEqual([false, []]);
+  expect([sender.schedule.state.works, warnings]).toEqual([false, []]);
   now += 3600;
   expect(await sendAll()).toEqual([]);
   expect([smtp.mails.length, warnings.length]).toEqual([2, invalid.length]);

@@ -2,7 +2,7 @@ import type { OwnerQueue, OwnerState } from "@ringrift/protocol/internal";
 import type { MessageContext } from "../message.ts";
 import { failedTry, type Outbox, timeoutMs } from "../message-sender.ts";
 import { NotifyError } from "../notify-error.ts";
-import { type DueMessage, type SenderState, SendSchedule } from "../plan/send-schedule.ts";
+import { type DueMessage, SendSchedule } from "../plan/send-schedule.ts";
 import type { Receiver, ReceiverType } from "../receiver.ts";
 import { ownerMessage } from "./owner-message.ts";
 
@@ -29,21 +29,13 @@ export class OwnerSender {
   readonly #type: ReceiverType;
   readonly #receiver: Receiver;
   readonly #nowMs: () => number;
-  readonly #schedule: SendSchedule;
+  readonly schedule: SendSchedule;
 
   constructor(type: ReceiverType, receiver: Receiver, nowMs: () => number) {
     this.#type = type;
     this.#receiver = receiver;
     this.#nowMs = nowMs;
-    this.#schedule = new SendSchedule(type.gapMs);
-  }
-
-  get isSending(): boolean {
-    return this.#schedule.isSending;
-  }
-
-  get state(): SenderState {
-    return this.#schedule.state;
+    this.schedule = new SendSchedule(type.gapMs);
   }
 
   run(outbox: OwnerOutbox, timeZone: string | null): void {
@@ -52,27 +44,27 @@ export class OwnerSender {
         ? []
         : [{ key: `${outgoing.at} ${user}`, cause: user, severity: "warning", outgoing }],
     );
-    const next = this.#schedule.next(due, this.#nowMs());
+    const next = this.schedule.next(due, this.#nowMs());
     if (next !== null) void this.#send(next, outbox, timeZone);
   }
 
   async #send(due: Due, outbox: OwnerOutbox, timeZone: string | null): Promise<void> {
     const { cause: user, outgoing } = due;
     const { context } = outbox;
-    const isRepeat = this.#schedule.mayHaveArrived(due) ?? outgoing.wasAttempted;
+    const isRepeat = this.schedule.mayHaveArrived(due) ?? outgoing.wasAttempted;
     if (!outgoing.wasAttempted) replace(outbox, due, { ...outgoing, wasAttempted: true });
-    if (!(await outbox.isShared())) return this.#schedule.givenUp(due);
+    if (!(await outbox.isShared())) return this.schedule.givenUp(due);
     try {
       const message = ownerMessage(user, outgoing, { ...context, timeZone, isRepeat });
       const response = await this.#receiver.tell(
         message,
         AbortSignal.timeout(timeoutMs(this.#type, isRepeat)),
       );
-      this.#schedule.taken(due, response, this.#nowMs());
+      this.schedule.taken(due, response, this.#nowMs());
       replace(outbox, due, null, { deliveredAt: context.wallSeconds });
     } catch (error) {
       const failure = failedTry(error, isRepeat);
-      this.#schedule.failed(due, failure, this.#nowMs());
+      this.schedule.failed(due, failure, this.#nowMs());
       const isRejected = failure.fault === "message" && context.wallSeconds - outgoing.at > rejectionSeconds;
       if (isRejected) outbox.warn(`Discarded a notification for user ${user}: ${failure.answer}`);
       const wasSentTwice = isRepeat && error instanceof NotifyError && error.code === "UNANSWERED";

@@ -6,7 +6,7 @@ import { isDrill, isSharedFault } from "@ringrift/protocol/internal";
 import { adviceFields } from "./advice-fields.ts";
 import { isHang } from "./hang-groups.ts";
 import { withReplacedIncident } from "./incident-names.ts";
-import { rankOf } from "./notification-log.ts";
+import { newNotification, rankOf } from "./notification-log.ts";
 import { groupOfIncident } from "./shared-faults.ts";
 
 /** A group accepts related alerts for this long after the last one joined. */
@@ -98,20 +98,7 @@ function isAlike(a: Fault, b: Fault): boolean {
 }
 
 export function openGroup(alert: Alert, id: string): Group {
-  const notification: Notification = {
-    ...textOf(alert),
-    id,
-    node: alert.node,
-    since: alert.since,
-    ageSeconds: 0,
-    grownAt: 0,
-    nodes: 0,
-    names: [],
-    lastedSeconds: 0,
-    isOver: false,
-    deliveries: [],
-    members: [],
-  };
+  const notification = { ...newNotification(textOf(alert), id, alert.node, alert.since), members: [] };
   return { notification, alerts: [] };
 }
 

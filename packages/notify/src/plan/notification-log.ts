@@ -42,6 +42,11 @@ export function isUndelivered(member: GroupMember, receiver: string): boolean {
   return isActive(member) && !wasSent(member, receiver) && !member.inhibitedFor?.includes(receiver);
 }
 
+export function newNotification(fault: Fault, id: string, node: string | null, since: number): Notification {
+  const counts = { ageSeconds: 0, grownAt: 0, nodes: 0, names: [], lastedSeconds: 0 };
+  return { ...fault, id, node, since, ...counts, isOver: false, deliveries: [] };
+}
+
 export function newMember(alert: Fault & Pick<Alert, "id" | "node" | "observed">): GroupMember {
   const { id, node, kind, subject, severity, parts, user } = alert;
   const summary = clip(alert.summary, maxMemberTextLength);

@@ -2,6 +2,7 @@
 
 import { createFault, type Fault, type Notification } from "@ringrift/protocol";
 import { advise } from "@ringrift/protocol/internal";
+import { newNotification } from "./notification-log.ts";
 
 /** Without a leader for this long, each server tells people itself. */
 const leaderlessSeconds = 60;
@@ -57,20 +58,9 @@ function faultOf({ summary, action, evidence }: OutageFacts): Fault {
 function newOutage(missingSeconds: number, facts: OutageFacts): Notification {
   const { epoch, summary, endsEpoch, wallSeconds } = facts;
   const since = Math.max(0, Math.round(wallSeconds - missingSeconds));
-  return {
-    ...faultOf(facts),
-    // A leader keeps its epoch across an etcd outage, so the epoch cannot tell two of them apart.
-    id: `noleader-${summary === undefined || endsEpoch ? epoch.slice(-epochDigits) : since}`,
-    node: null,
-    since,
-    ageSeconds: 0,
-    grownAt: 0,
-    nodes: 0,
-    names: [],
-    lastedSeconds: missingSeconds,
-    isOver: false,
-    deliveries: [],
-  };
+  // A leader keeps its epoch across an etcd outage, so the epoch cannot tell two of them apart.
+  const id = `noleader-${summary === undefined || endsEpoch ? epoch.slice(-epochDigits) : since}`;
+  return { ...newNotification(faultOf(facts), id, null, since), lastedSeconds: missingSeconds };
 }
 
 function older(notification: Notification, elapsedSeconds: number): Notification {

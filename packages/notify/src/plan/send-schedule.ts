@@ -10,26 +10,26 @@ export interface DueMessage {
   readonly severity: FaultSeverity;
 }
 
-/** Why a message was not taken. */
-export interface FailedTry {
-  /** `message`: the receiver refuses this one and may take others. `receiver`: it takes none now. Else it may be either. */
-  readonly fault: "message" | "receiver" | "unknown";
-  readonly mayHaveArrived: boolean;
-  /** The receiver asks for no message before this time has passed. */
-  readonly retryAfterSeconds: number | null;
+export interface LastResponse {
   /** What was answered, or why there was no answer. */
   readonly answer: string;
   /** How to fix the failure, if known. */
   readonly advice?: string | undefined;
 }
 
+/** Why a message was not taken. */
+export interface FailedTry extends LastResponse {
+  /** `message`: the receiver refuses this one and may take others. `receiver`: it takes none now. Else it may be either. */
+  readonly fault: "message" | "receiver" | "unknown";
+  readonly mayHaveArrived: boolean;
+  /** The receiver asks for no message before this time has passed. */
+  readonly retryAfterSeconds: number | null;
+}
+
 /** How messages to one receiver went. */
-export interface SenderState {
+export interface SenderState extends LastResponse {
+  /** Null where nothing was sent. */
   readonly works: boolean | null;
-  /** What was answered last, or why there was no answer. */
-  readonly answer: string;
-  /** How to fix the failure, if known. */
-  readonly advice?: string | undefined;
   /** For how long something has not arrived; null while all does. */
   readonly failingSince: number | null;
 }

@@ -73,24 +73,16 @@ async function* whenRead(text: Readable, done: () => void): AsyncGenerator<unkno
 /** nodemailer gives the same error for a connection that ends before a mail was sent and after it. */
 function untaken(cause: unknown, isSent: boolean): NotifyError {
   const { code, responseCode } = cause as SmtpError;
-  const nextStep = smtpAdvice(cause as SmtpError);
   const why = errorText(cause);
-  if (responseCode !== undefined) {
-    // A lasting refusal of the text, such as "554 looks like spam", and not of the sender or the people.
-    const isOfMessage = code === "EMESSAGE" && responseCode >= 500;
-    return new NotifyError(`SMTP delivery failed: ${why}`, {
-      code: isOfMessage ? "MESSAGE_REFUSED" : "REFUSED",
-      nextStep,
-      cause,
-    });
+  if (responseCode === undefined && isSent) {
+    const message = `Delivery is unconfirmed: the SMTP server received the email but did not respond. ${why}`;
+    return new NotifyError(message, { code: "UNANSWERED", cause });
   }
-  return isSent
-    ? new NotifyError(
-        `Delivery is unconfirmed: the SMTP server received the email but did not respond. ${why}`,
-        {
-          code: "UNANSWERED",
-          cause,
-        },
-      )
-    : new NotifyError(`SMTP delivery failed: ${why}`, { code: "NOT_REACHED", nextStep, cause });
+  // A lasting refusal of the text, such as "554 looks like spam", and not of the sender or the people.
+  const refusal = code === "EMESSAGE" && (responseCode ?? 0) >= 500 ? "MESSAGE_REFUSED" : "REFUSED";
+  return new NotifyError(`SMTP delivery failed: ${why}`, {
+    code: responseCode === undefined ? "NOT_REACHED" : refusal,
+    nextStep: smtpAdvice(cause as SmtpError),
+    cause,
+  });
 }

@@ -43,10 +43,8 @@ export const pagerduty: ReceiverType = {
       tell: async (message, signal) => {
         const result = await post(url.href, { body: eventOf(message, key) }, signal);
         // Only now, so that one incident is always open.
-        for (const older of message.reason === "new" ? [] : message.olderKeys) {
-          const body = { routing_key: key, event_action: "resolve", dedup_key: hashed(older) };
-          await post(url.href, { body }, signal);
-        }
+        for (const older of message.reason === "new" ? [] : message.olderKeys)
+          await post(url.href, { body: resolveEvent(older, key) }, signal);
         return result;
       },
     };
@@ -55,36 +53,32 @@ export const pagerduty: ReceiverType = {
 
 function eventOf(message: Message, key: string): object {
   const { reason, severity, title, lines, command, links, source } = message;
-  const isOver = reason === "over";
+  if (reason === "over") return resolveEvent(source.key, key);
   return {
     routing_key: key,
-    event_action: isOver ? "resolve" : "trigger",
+    event_action: "trigger",
     dedup_key: hashed(source.key),
-    ...(isOver
-      ? {}
-      : {
-          payload: {
-            summary: title.slice(0, longestSummary),
-            source: source.node ?? source.cluster,
-            severity,
-            timestamp: new Date(source.since * 1000).toISOString(),
-            component: source.subject,
-            group: source.cluster,
-            class: source.kind,
-            custom_details: {
-              text: plainBody({
-                ...message,
-                lines: reason === "test" ? [...lines, closeIt] : lines,
-                links: [],
-              }),
-              ...(command === null ? {} : { next_command: command }),
-            },
-          },
-          links: links.map(({ text, url }) => ({ href: url, text })),
-          client: "RingRift Health",
-          ...(links[0] === undefined ? {} : { client_url: links[0].url }),
-        }),
+    payload: {
+      summary: title.slice(0, longestSummary),
+      source: source.node ?? source.cluster,
+      severity,
+      timestamp: new Date(source.since * 1000).toISOString(),
+      component: source.subject,
+      group: source.cluster,
+      class: source.kind,
+      custom_details: {
+        text: plainBody({ ...message, lines: reason === "test" ? [...lines, closeIt] : lines, links: [] }),
+        ...(command === null ? {} : { next_command: command }),
+      },
+    },
+    links: links.map(({ text, url }) => ({ href: url, text })),
+    client: "RingRift Health",
+    ...(links[0] === undefined ? {} : { client_url: links[0].url }),
   };
+}
+
+function resolveEvent(incident: string, key: string): object {
+  return { routing_key: key, event_action: "resolve", dedup_key: hashed(incident) };
 }
 
 function hashed(key: string): string {

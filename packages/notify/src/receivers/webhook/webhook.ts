@@ -3,10 +3,7 @@ import { mistakeInUrl, post } from "../../post.ts";
 import type { ReceiverForm, ReceiverType } from "../../receiver.ts";
 
 /** A service that takes each message as one request. Only the form of its body differs. */
-export interface WebhookForm {
-  readonly type: string;
-  readonly target: string;
-  readonly example: string;
+export interface WebhookForm extends Pick<ReceiverType, "type" | "target" | "example"> {
   readonly form: ReceiverForm;
   readonly contentType?: string;
   readonly gapMs?: number;
@@ -19,23 +16,15 @@ export interface WebhookForm {
 const fourHours = 4 * 3600;
 
 export function webhook(form: WebhookForm): ReceiverType {
-  const { type, target, example, contentType, gapMs = 0, body, address = (url) => url } = form;
+  const { contentType, gapMs = 0, body, address = (url) => url, mistakeIn, ...description } = form;
   return {
-    type,
-    target,
-    example,
-    form: form.form,
+    ...description,
     gapMs,
     remindSeconds: fourHours,
     removesDoubles: false,
-    mistakeIn: (given) => mistakeInUrl(given) ?? form.mistakeIn?.(new URL(given)) ?? null,
+    mistakeIn: (given) => mistakeInUrl(given) ?? mistakeIn?.(new URL(given)) ?? null,
     open: (url) => ({
-      tell: (message, signal) =>
-        post(
-          address(url),
-          { body: body(message, url), ...(contentType === undefined ? {} : { contentType }) },
-          signal,
-        ),
+      tell: (message, signal) => post(address(url), { body: body(message, url), contentType }, signal),
     }),
   };
 }
