@@ -1,10 +1,9 @@
 // core: pure
+
+import type { NodeHealth } from "@ringrift/protocol";
 import { naturalOrder } from "@ringrift/protocol/internal";
 
-interface Named {
-  readonly role: "server" | "agent";
-  readonly id: string;
-}
+type Named = Pick<NodeHealth, "role" | "id">;
 
 /** Servers first; "gpu-10" after "gpu-9". */
 export function byRoleAndId(a: Named, b: Named): number {

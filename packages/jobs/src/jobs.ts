@@ -156,20 +156,12 @@ function worstForJobs(faults: readonly OpenFault[]): OpenFault | undefined {
   );
 }
 
-interface ProcessTotals {
-  readonly command: string | undefined;
-  readonly usedGpus: number;
-  readonly memoryBytes: number | null;
-}
-
 /** A job's processes rarely change, and reading those of all jobs is slow. */
-const totalsOf = cachedByIdentity(
-  (processes: NodeJob["processes"]): ProcessTotals => ({
-    command: processes[0]?.command,
-    usedGpus: new Set(processes.map(({ gpu }) => gpu)).size,
-    memoryBytes: sum(processes.map(({ memoryBytes }) => memoryBytes)),
-  }),
-);
+const totalsOf = cachedByIdentity((processes: NodeJob["processes"]) => ({
+  command: processes[0]?.command,
+  usedGpus: new Set(processes.map(({ gpu }) => gpu)).size,
+  memoryBytes: sum(processes.map(({ memoryBytes }) => memoryBytes)),
+}));
 
 function runningPart(node: NodeHealth, job: NodeJob & { readonly command?: string }): Part {
   const { id, gpus } = node;

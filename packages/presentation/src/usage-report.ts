@@ -1,5 +1,5 @@
 // core: pure
-import type { UsageClass } from "@ringrift/protocol/internal";
+import type { LostWork, UsageClass } from "@ringrift/protocol/internal";
 
 const usageLabels: Readonly<Record<UsageClass, string>> = {
   unknown: "Unknown",
@@ -49,14 +49,8 @@ export function costText(cost: number): string {
   return cost >= 0.005 && cost < 100 ? cost.toFixed(2) : amountText(cost);
 }
 
-interface Lost {
-  readonly gpuHours: number | null;
-  readonly failedJobs: number;
-  readonly withoutCheckpoint: number;
-}
-
 /** Lost work in GPU-hours or, with a price, its cost. Jobs without checkpoint marks lost an unknown amount. */
-export function lostWorkText(lost: Lost, price?: number): string {
+export function lostWorkText(lost: LostWork, price?: number): string {
   const { gpuHours, failedJobs, withoutCheckpoint } = lost;
   if (failedJobs === 0) return "-";
   if (gpuHours === null || (withoutCheckpoint > 0 && gpuHours < 0.005)) return "unknown";
@@ -65,7 +59,7 @@ export function lostWorkText(lost: Lost, price?: number): string {
 }
 
 /** One job's lost work as a sentence; null if it never failed. */
-export function jobLostWorkText(lost: Lost, price: number | null): string | null {
+export function jobLostWorkText(lost: LostWork, price: number | null): string | null {
   if (lost.failedJobs === 0) return null;
   const title = `Lost work in ${lost.failedJobs} ${lost.failedJobs === 1 ? "failure" : "failures"}`;
   if (!lost.gpuHours && lost.withoutCheckpoint > 0) return `${title}: unknown without checkpoint marks.`;

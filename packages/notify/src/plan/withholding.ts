@@ -8,6 +8,7 @@ import {
   type Repair,
   shellWord,
 } from "@ringrift/protocol/internal";
+import type { MessageContext } from "../message.ts";
 import { isWithheld, maxDeliveries, wasSent } from "./notification-log.ts";
 
 /** By name, the deadline in seconds of each receiver that waits for automation. */
@@ -82,11 +83,7 @@ function withoutCorrection({ promisedTo = [], ...member }: GroupMember): GroupMe
   return { ...member, sent, promisedTo: uncorrected, isPromised: true };
 }
 
-interface Advice {
-  readonly effects: readonly string[];
-  readonly action?: string;
-  readonly command: string | null;
-}
+type Advice = Pick<MessageContext, "effects" | "action" | "command">;
 
 /** Adds why a receiver with this deadline gets the alerts. After the deadline, waiting is no longer the next step. */
 export function withEscalation(

@@ -6,11 +6,8 @@ import type { JobStateName } from "./job-state.ts";
 
 type TaskGroup = Pick<JobArray["groups"][number], "outcome" | "state" | "tasks">;
 
-interface ArrayCounts {
-  readonly id: string;
-  readonly tasks: number;
+interface ArrayCounts extends Pick<JobArray, "id" | "tasks" | "truncated"> {
   readonly groups: readonly TaskGroup[];
-  readonly truncated: boolean;
 }
 
 /** Only the group that combines the rare causes of failure has no state. */

@@ -19,15 +19,10 @@ export interface ActivityVerdict {
   readonly errorRate: number | null;
 }
 
-type ActivityThresholds = Pick<
-  ThresholdValues,
-  "ERROR_RATE_CRITICAL" | "ERROR_RATE_WARNING" | "ERROR_MINIMUM_SAMPLES" | "INACTIVITY_SECONDS"
->;
-
 /** The health of something by its error rate and its idle time. Exactly at a limit nothing happens yet. */
 export function judgeActivity(
   { failed, total, quietSeconds }: Activity,
-  thresholds: ActivityThresholds,
+  thresholds: ThresholdValues,
 ): ActivityVerdict {
   const { ERROR_RATE_CRITICAL, ERROR_RATE_WARNING, ERROR_MINIMUM_SAMPLES, INACTIVITY_SECONDS } = thresholds;
   const errorRate = total < ERROR_MINIMUM_SAMPLES ? null : failed / total;

@@ -33,12 +33,7 @@ export class HealthCheckResult implements HealthCheckResultData {
   /** Seconds since 1970. */
   readonly timestamp: number;
 
-  constructor(fields: {
-    status: HealthStatus;
-    message?: string;
-    details?: Readonly<Record<string, unknown>>;
-    timestamp?: number;
-  }) {
+  constructor(fields: Pick<HealthCheckResultData, "status"> & Partial<HealthCheckResultData>) {
     this.status = fields.status;
     this.message = fields.message ?? "";
     this.details = fields.details ?? {};

@@ -14,11 +14,7 @@ export class SchedulerError extends RingRiftError {
 
   constructor(
     message: string,
-    facts: ErrorFacts & {
-      readonly retryAfterSeconds?: number;
-      readonly isForbidden?: boolean;
-      readonly httpStatus?: number;
-    },
+    facts: ErrorFacts & Partial<Pick<SchedulerError, "retryAfterSeconds" | "isForbidden" | "httpStatus">>,
   ) {
     super(message, facts);
     this.retryAfterSeconds = facts.retryAfterSeconds;

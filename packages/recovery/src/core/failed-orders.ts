@@ -1,4 +1,5 @@
 // core: pure
+import type { SchedulerError } from "@ringrift/protocol/internal";
 
 /** What follows for a node from its last order, which failed. */
 export interface HeldOrder {
@@ -32,17 +33,7 @@ const toldFrom = 4;
 /** A missing right takes a person. All else is tried again within seconds, or when the job scheduler has asked for it. */
 export function nextFailure(
   before: FailedOrder | undefined,
-  {
-    code,
-    message,
-    retryAfterSeconds,
-    isForbidden: isRefused,
-  }: {
-    readonly code?: string;
-    readonly isForbidden: boolean;
-    readonly message: string;
-    readonly retryAfterSeconds: number | undefined;
-  },
+  { code, message, retryAfterSeconds, isForbidden: isRefused }: SchedulerError,
   now: number,
 ): FailedOrder {
   const count = (before?.count ?? 0) + 1;

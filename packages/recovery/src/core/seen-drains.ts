@@ -1,7 +1,7 @@
 // core: pure
 
 import { briefAdvice, nodeStateOf, planAdvice } from "@ringrift/presentation/internal";
-import type { Drain, EventOccurrence, RecoveryMemory } from "@ringrift/protocol";
+import type { Drain, EventDataByName, EventOccurrence, RecoveryMemory } from "@ringrift/protocol";
 import { asksForDrain, clip, maxTextLength, type PastRecovery } from "@ringrift/protocol/internal";
 import { endsWithUndrain, isInspectionHold, isWell, type RecoveryNode } from "./node-signs.ts";
 import { keepOwn } from "./own-drain.ts";
@@ -146,11 +146,7 @@ function undrained(
   return { name: "RECOVERY_FINISHED", data: { ...data, alertId: alert, durationSeconds } };
 }
 
-function dataOf({ node, scheduler, by, reason, alert }: Drain): {
-  readonly nodeId: string;
-  readonly scheduler: Drain["scheduler"];
-  readonly reason: string;
-} {
+function dataOf({ node, scheduler, by, reason, alert }: Drain): EventDataByName["NODE_DRAINED"] {
   const who = alert !== null || by === "" ? "" : by;
   return { nodeId: node, scheduler, reason: [who, reason].filter((text) => text !== "").join(": ") };
 }

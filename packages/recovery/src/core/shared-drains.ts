@@ -1,16 +1,11 @@
 // core: pure
-import type { Drain, OpenFault, RecoveryMemory } from "@ringrift/protocol";
+import type { Drain, RecoveryMemory } from "@ringrift/protocol";
 import type { PastRecovery } from "@ringrift/protocol/internal";
-import { isProven, mayHaveCleared, type RecoveryNode } from "./node-signs.ts";
+import type { DecisionFacts } from "./decision.ts";
+import { isProven, mayHaveCleared } from "./node-signs.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
-import type { SharedFaults } from "./shared-faults.ts";
 
-interface SharedDrainFacts {
-  readonly nodes: readonly RecoveryNode[];
-  readonly shared: SharedFaults;
-  mayAct(fault: OpenFault, node: string): boolean;
-  mayRepair?(fault: OpenFault, node: string): boolean;
-}
+type SharedDrainFacts = Pick<DecisionFacts, "nodes" | "shared" | "mayAct" | "mayRepair">;
 
 /**
  * The first nodes of a shared incident can be drained before it is recognized. Such a drain starts no repair and does

@@ -2,6 +2,7 @@
 
 import { type CheckReport, HealthThresholds, type NodeHealth, type OpenFault } from "@ringrift/protocol";
 import { asksForDrain, isDrill, stopsWork } from "@ringrift/protocol/internal";
+import type { Condition } from "@ringrift/scheduler/internal";
 import { isProven, type RecoveryNode } from "../core/node-signs.ts";
 import type { RecoveryLimits } from "../core/recovery-limits.ts";
 
@@ -11,13 +12,8 @@ export interface MonitoredNode
   readonly checks: readonly Pick<CheckReport, "check" | "state">[];
 }
 
-/** A node condition without its timestamps. */
-export interface Verdict {
-  /** `True`, `False` or `Unknown`. */
-  readonly status: string;
-  readonly reason: string;
-  readonly message: string;
-}
+/** A node condition without its timestamps. Its status is `True`, `False` or `Unknown`. */
+export type Verdict = Pick<Condition, "status" | "reason" | "message">;
 
 export interface VerdictPolicy {
   /** False while agents may still be connecting to this server. */
