@@ -3,6 +3,7 @@
 import { jobKey, type RunningJob } from "@ringrift/jobs";
 import type { GpuStatus, JobOwner, NodeHealth, ResourceList } from "@ringrift/protocol";
 import {
+  counted,
   durationText,
   jobText,
   type ResourceAmount,
@@ -142,7 +143,7 @@ function sum(a: ResourceAmount, b: ResourceAmount): ResourceAmount {
 /** None of its GPUs is used, or only by jobs that let them rest; without GPUs, its processor idles. */
 function whyIdle({ node, gpus }: Use, { running, nowSeconds }: ResourceFacts): string | null {
   if (gpus.usable > 0 && gpus.idle === gpus.usable)
-    return `${gpus.usable === 1 ? "GPU" : gpuCount(gpus.usable)} unused`;
+    return `${gpus.usable === 1 ? "GPU" : counted(gpus.usable, "GPU")} unused`;
   const cpu = node.resources?.cpuUtilizationRatio ?? null;
   if (gpus.total === 0) {
     const isIdle = node.gpus !== null && cpu !== null && cpu < underutilized.cpu;
@@ -155,11 +156,7 @@ function whyIdle({ node, gpus }: Use, { running, nowSeconds }: ResourceFacts): s
   const since = Math.max(...jobs.map((job) => judgedOf(job)?.since ?? nowSeconds));
   const held = new Set(jobs.flatMap(({ processes }) => processes.map(({ gpu }) => gpu))).size;
   const who = jobs.length === 1 ? jobText(first) : `${jobText(first)} and ${jobs.length - 1} more`;
-  return `${gpuCount(held)} held by ${who}, idle for ${durationText(nowSeconds - since)}`;
-}
-
-function gpuCount(count: number): string {
-  return `${count} ${count === 1 ? "GPU" : "GPUs"}`;
+  return `${counted(held, "GPU")} held by ${who}, idle for ${durationText(nowSeconds - since)}`;
 }
 
 /** A busy GPU is what it is for; a processor or a memory without room slows down all that is on the node. */

@@ -3,6 +3,7 @@ import type { CheckReport, Reading } from "@ringrift/protocol";
 import {
   columnsOf,
   encodeTimes,
+  isSameLabels,
   minColumnReadings,
   type ReadingColumns,
   SeriesPool,
@@ -96,17 +97,6 @@ function kept<Value>(pool: Map<string, Value>, key: string, value: Value): Value
   if (pool.size >= maxShared) pool.clear();
   pool.set(key, value);
   return value;
-}
-
-function isSameLabels(before: Labels, next: Labels): boolean {
-  if (before === next) return true;
-  let extraKeys = 0;
-  for (const key in next) {
-    if (before[key] !== next[key]) return false;
-    extraKeys += 1;
-  }
-  for (const _key in before) extraKeys -= 1;
-  return extraKeys === 0;
 }
 
 function sameItems(

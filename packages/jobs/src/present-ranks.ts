@@ -1,5 +1,5 @@
 // core: pure
-import type { PlacedRank } from "./runs/placed-rank.ts";
+import { isAlive, type PlacedRank } from "./runs/placed-rank.ts";
 
 /** A pod may fail at its start while the others still fetch their image. */
 const startSeconds = 600;
@@ -16,10 +16,10 @@ export function presentRanks(
   mayBeOld: (rank: PlacedRank) => boolean,
   world: number | null = null,
 ): readonly PlacedRank[] {
-  const isInQuestion = (rank: PlacedRank): boolean => !isRunning(rank) && mayBeOld(rank);
+  const isInQuestion = (rank: PlacedRank): boolean => !isAlive(rank) && mayBeOld(rank);
   if (!ranks.some(isInQuestion)) return ranks;
   const byNumber = Map.groupBy(ranks, ({ rank }) => rank);
-  const running = ranks.filter(isRunning);
+  const running = ranks.filter(isAlive);
   const firstStart = running.reduce((first, { startedAt = 0 }) => Math.min(first, startedAt), Infinity);
   const isOld = ({ rank, startedAt = 0, progress, processAt }: PlacedRank): boolean => {
     if (rank !== null && world !== null && rank >= world) return true;
@@ -30,8 +30,4 @@ export function presentRanks(
     return isReplaced || (running.length > 0 && firstStart > (lastStep ?? processAt + startSeconds));
   };
   return ranks.filter((rank) => !isInQuestion(rank) || !isOld(rank));
-}
-
-function isRunning({ process, isHeard }: PlacedRank): boolean {
-  return process !== "ended" && isHeard;
 }

@@ -16,7 +16,7 @@ import { type JobRequeue, jobRequeue } from "./runs/job-requeue.ts";
 import { type JudgedRun, judgeRun } from "./runs/judge-run.ts";
 import { isComputing } from "./runs/motion-by-gpus.ts";
 import { isProgressing } from "./runs/motion-by-steps.ts";
-import type { JobRun, PlacedRank } from "./runs/placed-rank.ts";
+import { isAlive, type JobRun, type PlacedRank } from "./runs/placed-rank.ts";
 import { valuesOf } from "./runs/values-of.ts";
 
 /** An agent reports each run at least 4 times per minute. */
@@ -134,7 +134,7 @@ function joined(parts: readonly Part[], ended: readonly Part[], now: number): Ru
     noLogReason: noLogReasons.find((reason) => present.some(({ run }) => run.noLogReason === reason)),
     ras: valuesOf(parts, ({ node, run }) => run.ras && { node: node.id, ...run.ras }),
     logs: valuesOf(present, ({ run: { log }, ranks }) => {
-      const writer = log && ranks.find(({ process, isHeard }) => process !== "ended" && isHeard);
+      const writer = log && ranks.find(isAlive);
       return writer && { node: writer.node, ...log };
     }),
   };

@@ -1,6 +1,6 @@
 // core: pure
 import type { StatusCluster } from "@ringrift/protocol";
-import { durationText, type ElectionStatus } from "@ringrift/protocol/internal";
+import { counted, durationText, type ElectionStatus } from "@ringrift/protocol/internal";
 
 interface Obstacle {
   readonly summary: string;
@@ -92,7 +92,7 @@ function describeBuiltin({ quorum, waiting }: ElectionFacts): BackendStatus {
       action: askServer,
     };
   const summary = `built-in election, quorum ${have} of ${voters.length}`;
-  const detail = `The built-in election has ${have} of ${serversText(voters.length)} voting and requires ${need}.`;
+  const detail = `The built-in election has ${have} of ${counted(voters.length, "server")} voting and requires ${need}.`;
   if (!held)
     return {
       ...stalled,
@@ -158,7 +158,7 @@ function describeEtcd({ quorum, etcd: known }: ElectionFacts): BackendStatus {
     summary: `${base.summary}${without === 0 ? "" : ` (${without} without etcd)`}, can lose ${bound}${spare}`,
     tolerance:
       spare > 0
-        ? `Any server that reaches etcd can lead, so the cluster can lose ${bound}${serversText(spare)}.`
+        ? `Any server that reaches etcd can lead, so the cluster can lose ${bound}${counted(spare, "server")}.`
         : "Only 1 server can lead. High availability with etcd requires 2.",
   };
 }
@@ -168,9 +168,5 @@ function connectedCount({ voters }: ElectionFacts["quorum"]): number {
 }
 
 function connectedText(quorum: ElectionFacts["quorum"]): string {
-  return `${connectedCount(quorum)} of ${serversText(quorum.voters.length)} connected`;
-}
-
-function serversText(count: number): string {
-  return `${count} ${count === 1 ? "server" : "servers"}`;
+  return `${connectedCount(quorum)} of ${counted(quorum.voters.length, "server")} connected`;
 }

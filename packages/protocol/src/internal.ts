@@ -298,7 +298,7 @@ export {
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
 export { maxReadingsPerCheck, maxReasonLength, signalStates, worstSignal } from "./messages/check-report.ts";
-export { type CheckSeries, SeriesPool } from "./messages/check-series.ts";
+export { type CheckSeries, isSameLabels, SeriesPool } from "./messages/check-series.ts";
 export {
   type CloudEvent,
   checkEventData,

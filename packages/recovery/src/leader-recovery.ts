@@ -4,7 +4,6 @@ import type {
   Drain,
   EventOccurrence,
   NodeHealth,
-  OpenFault,
   RecoveryMemory,
   Scheduler,
   ViewNode,
@@ -16,12 +15,12 @@ import {
   isManagedDrain,
   SchedulerError,
 } from "@ringrift/protocol/internal";
-import type { WorkScheduler } from "@ringrift/scheduler/internal";
 import {
   markedReason,
   readReason,
   SchedulerInventory,
   type SchedulerReader,
+  type WorkScheduler,
 } from "@ringrift/scheduler/internal";
 import { type AutomationState, automationHold } from "./core/automation-hold.ts";
 import type { RecoveryFacts, RecoveryOrder, RepairFacts } from "./core/decision.ts";
@@ -277,11 +276,11 @@ export class LeaderRecovery {
         alerts: () => cluster.alerts() ?? [],
         ...holdOrders(this.#failed, nowSeconds()),
         scheduler: schedulers[0]?.scheduler ?? schedulerOf(nodes),
-        mayAct: (fault, node) => this.#mayAct(fault, node),
+        mayAct: (fault, node) => this.#options.mayDrain(fault.kind, node),
         lacksScheduler: schedulers.length === 0,
         repair: this.#repairs,
         mayRepair: (fault, node) =>
-          this.#mayAct(fault, node) && this.#options.mayRepair?.(fault.kind, node) === true,
+          this.#options.mayDrain(fault.kind, node) && this.#options.mayRepair?.(fault.kind, node) === true,
         isPaused: this.#options.automation?.() === "paused",
       },
       limits,
@@ -306,10 +305,6 @@ export class LeaderRecovery {
     return events.filter((event) => event.name !== "NODE_EMPTY" || !this.#emptied.has(event.data.nodeId));
   }
 
-  #mayAct({ kind }: Pick<OpenFault, "kind">, node: string | undefined): boolean {
-    return this.#options.mayDrain(kind, node);
-  }
-
   /** Most of the time no node is drained or should be. Then thousands of nodes are not looked at. */
   #hasNothingToDo(): boolean {
     const { cluster } = this.#options;
@@ -322,7 +317,8 @@ export class LeaderRecovery {
     if (this.#options.inventory.schedulers.length === 0 && (isKnown || drains.length > 0)) return false;
     return !(cluster.leaderView()?.nodes ?? []).some(({ id, faults }) =>
       faults.some(
-        (fault) => (fault.severity === "critical" && asksForDrain(fault)) || this.#mayAct(fault, id),
+        (fault) =>
+          (fault.severity === "critical" && asksForDrain(fault)) || this.#options.mayDrain(fault.kind, id),
       ),
     );
   }

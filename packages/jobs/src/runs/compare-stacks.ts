@@ -1,5 +1,5 @@
 // core: pure
-import { isGpuBusy, type JobRun, type PlacedRank, phaseOf } from "./placed-rank.ts";
+import { isGpuBusy, isPaused, type JobRun, type PlacedRank } from "./placed-rank.ts";
 import { unseenRanks } from "./unseen-ranks.ts";
 
 /** Work within this time means that a rank is busy, not hung. */
@@ -70,8 +70,7 @@ function mayBeWaiting(rank: PlacedRank): boolean {
 
 function isExcused(rank: PlacedRank, now: number): boolean {
   const isWorking = rank.work !== undefined && now - rank.work.at <= recentWorkSeconds;
-  const isPaused = phaseOf(rank) === "checkpoint" || phaseOf(rank) === "evaluation";
-  return isWorking || isPaused || rank.stack?.state === "saving";
+  return isWorking || isPaused(rank) || rank.stack?.state === "saving";
 }
 
 function groupsOf(ranks: readonly PlacedRank[]): readonly (readonly PlacedRank[])[] {

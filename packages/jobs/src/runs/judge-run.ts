@@ -6,7 +6,15 @@ import { type StandingOut, whoHasOddStack, whoHoldsUp, whoWorks } from "./held-u
 import { leadingLog, loggedLoss, loggedProgress, motionWithLog } from "./logged-progress.ts";
 import { motionByGpus } from "./motion-by-gpus.ts";
 import { motionBySteps } from "./motion-by-steps.ts";
-import { isJob, type JobRun, type PlacedRank, phaseOf, stepsToStart, stillSince } from "./placed-rank.ts";
+import {
+  isAlive,
+  isJob,
+  type JobRun,
+  type PlacedRank,
+  phaseOf,
+  stepsToStart,
+  stillSince,
+} from "./placed-rank.ts";
 import { describeRas, rasFinding } from "./ras-findings.ts";
 import { isAtWorkNow, type Motion, workOf, workText } from "./run-work.ts";
 import { hasPeers } from "./unseen-ranks.ts";
@@ -27,7 +35,7 @@ export interface JudgedRun extends JobProgress {
 
 /** Whether a job moves, and which rank holds it up. */
 export function judgeRun(run: JobRun, now: number): JudgedRun {
-  const alive = run.ranks.filter(({ process, isHeard }) => process !== "ended" && isHeard);
+  const alive = run.ranks.filter(isAlive);
   const log = leadingLog(run, now);
   const found = motionWithLog(motionOf(run, alive, now), log, now);
   const { motion, since = null, work } = found;

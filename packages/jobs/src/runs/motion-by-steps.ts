@@ -5,6 +5,7 @@ import { type RankProgress, type RankStops, rankPatience } from "@ringrift/proto
 import {
   isJob,
   isLost,
+  isPaused,
   isSeveralRuns,
   type JobRun,
   type PlacedRank,
@@ -190,10 +191,6 @@ function shared(ranks: readonly PlacedRank[], of: (rank: PlacedRank) => number |
 
 function longest(ranks: readonly PlacedRank[], of: (progress: RankProgress) => number | null): number {
   return Math.max(0, ...ranks.map(({ progress }) => (progress && of(progress)) ?? 0));
-}
-
-function isPaused(rank: PlacedRank): boolean {
-  return phaseOf(rank) === "checkpoint" || phaseOf(rank) === "evaluation";
 }
 
 function isInLoop(rank: PlacedRank): boolean {

@@ -43,6 +43,10 @@ export interface JobRun {
   readonly ras?: readonly PlacedRas[];
 }
 
+export function isAlive({ process, isHeard }: PlacedRank): boolean {
+  return process !== "ended" && isHeard;
+}
+
 /** Whether the rank has ended although its work was not done. */
 export function isLost({ process, progress, end }: NodeRank): boolean {
   return end !== undefined || (process === "ended" && progress?.phase !== "done");
@@ -51,6 +55,10 @@ export function isLost({ process, progress, end }: NodeRank): boolean {
 /** Undefined for a rank that says nothing of itself. */
 export function phaseOf({ progress, isStarting }: NodeRank): RankPhase | undefined {
   return isStarting === true ? "starting" : progress?.phase;
+}
+
+export function isPaused(rank: PlacedRank): boolean {
+  return phaseOf(rank) === "checkpoint" || phaseOf(rank) === "evaluation";
 }
 
 export function isGpuBusy({ load }: PlacedRank): boolean {

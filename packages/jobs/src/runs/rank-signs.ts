@@ -1,7 +1,15 @@
 // core: pure
 import { endOrder, type RankPhase } from "@ringrift/protocol/internal";
 import { oddStackText } from "./compare-stacks.ts";
-import { isGpuBusy, isLost, type PlacedRank, phaseOf, stepsToStart, stillSince } from "./placed-rank.ts";
+import {
+  isAlive,
+  isGpuBusy,
+  isLost,
+  type PlacedRank,
+  phaseOf,
+  stepsToStart,
+  stillSince,
+} from "./placed-rank.ts";
 import { batchGap, isInCollective } from "./waiting-ranks.ts";
 
 /** Shorter waits for a disk are ordinary. */
@@ -36,7 +44,7 @@ export function signsOf(
   byStack: readonly PlacedRank[],
   now: number,
 ): readonly Sign[] {
-  const running = ranks.filter(({ process, isHeard }) => process !== "ended" && isHeard);
+  const running = ranks.filter(isAlive);
   const telling = running.filter(phaseOf);
   const done = ranks.filter((rank) => phaseOf(rank) === "done" && rank.isHeard && !rank.opensLoader);
   const least = Math.min(...running.flatMap(({ progress }) => progress?.step ?? []));

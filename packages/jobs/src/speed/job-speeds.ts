@@ -5,7 +5,7 @@ import type { JobSlowdown } from "@ringrift/protocol/internal";
 import type { JobKeys } from "../job-key.ts";
 import type { RunningJob } from "../running-jobs.ts";
 import { leadingLog } from "../runs/logged-progress.ts";
-import { type JobRun, type PlacedRank, stepsToStart } from "../runs/placed-rank.ts";
+import { isAlive, type JobRun, type PlacedRank, stepsToStart } from "../runs/placed-rank.ts";
 import { SpeedHistory } from "./speed-history.ts";
 import type { StepSample } from "./speed-windows.ts";
 
@@ -39,7 +39,7 @@ export class JobSpeeds {
   ): void {
     this.#expire(running, now);
     for (const [job, { run, owner }] of jobs) {
-      const ranks = aliveRanks(run);
+      const ranks = run.ranks.filter(isAlive);
       const sample = owner.kind === "unknown" ? null : sampleOf(run, ranks, now);
       const history = sample && this.#historyOf(job, run, now);
       const window = sample && history?.windows.add(sample, ranks, this.#windowSeconds);
@@ -135,10 +135,6 @@ export class JobSpeeds {
   }
 }
 
-function aliveRanks({ ranks }: JobRun): readonly PlacedRank[] {
-  return ranks.filter(({ process, isHeard }) => process !== "ended" && isHeard);
-}
-
 function hasRestarted(run: JobRun, since: number): boolean {
   const running = run.ranks.filter(({ process }) => process !== "ended");
   const reporting = running.filter(({ progress }) => progress !== null);
@@ -149,7 +145,9 @@ function hasRestarted(run: JobRun, since: number): boolean {
 
 /** False for independent runs under one job ID. */
 function hasOneSpeed(run: JobRun): boolean {
-  const numbers = aliveRanks(run).flatMap(({ rank, progress }) => (progress === null ? [] : [rank]));
+  const numbers = run.ranks
+    .filter(isAlive)
+    .flatMap(({ rank, progress }) => (progress === null ? [] : [rank]));
   return numbers.length <= 1 || (run.isOneRun && new Set(numbers).size === numbers.length);
 }
 

@@ -2,6 +2,7 @@
 import type { AlertRow, Drain, Fault, JobOwner, RecoveryMemory, Scheduler } from "@ringrift/protocol";
 import {
   asRepairDrain,
+  cachedByIdentity,
   isGroupAlert,
   isSameFault,
   type Repair,
@@ -82,14 +83,15 @@ export function incidentOf(fault: Fault, node: string, cluster: ClusterState): F
 
 type OfNode = { readonly node: string | null };
 /** One response can plan for thousands of alerts. */
-const indexes = new WeakMap<readonly OfNode[], ReadonlyMap<string | null, readonly OfNode[]>>();
+const byNode = cachedByIdentity(
+  (list: readonly OfNode[]): ReadonlyMap<string | null, readonly OfNode[]> =>
+    Map.groupBy(list, ({ node }) => node),
+);
 
 function entriesOf<Entry extends OfNode>(
   list: readonly Entry[] | undefined,
   id: string | null,
 ): readonly Entry[] {
   if (list === undefined) return [];
-  const index = indexes.get(list) ?? Map.groupBy(list, ({ node }) => node);
-  indexes.set(list, index);
-  return (index.get(id) ?? []) as readonly Entry[];
+  return (byNode(list).get(id) ?? []) as readonly Entry[];
 }

@@ -1,5 +1,6 @@
 // core: pure
 import type { AlertRow } from "@ringrift/protocol";
+import { counted } from "@ringrift/protocol/internal";
 
 /** True for a firing alert whose fault is present, and that is not acknowledged, silenced or inhibited. */
 export function needsAttention(alert: AlertRow): boolean {
@@ -31,6 +32,7 @@ export function alertCountText(alerts: readonly AlertRow[]): {
   const others = Map.groupBy(open, statusOf);
   const count = (of: AlertStatus): number => others.get(of)?.length ?? 0;
   const needed = count("needed");
+  const pending = alerts.filter(({ state }) => state === "pending").length;
   const none = open.length === 0 ? "No open alerts" : "No alerts need attention";
   const sentences = (["acknowledged", "silenced", "recovering"] as const)
     .filter((of) => count(of) > 0)
@@ -41,13 +43,8 @@ export function alertCountText(alerts: readonly AlertRow[]): {
   return {
     title: needed === 0 ? none : `${needed} ${needed === 1 ? "alert needs" : "alerts need"} attention`,
     text: sentences.join(" "),
-    pending: pendingText(alerts.filter(({ state }) => state === "pending").length),
+    pending: pending === 0 ? "" : counted(pending, "pending alert"),
   };
-}
-
-function pendingText(count: number): string {
-  if (count === 1) return "1 pending alert";
-  return count === 0 ? "" : `${count} pending alerts`;
 }
 
 type AlertStatus = "needed" | "acknowledged" | "silenced" | "recovering";

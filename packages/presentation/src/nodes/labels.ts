@@ -1,10 +1,8 @@
 // core: pure
 import type { NodeHealth } from "@ringrift/protocol";
+import { schedulerNames } from "./drain-text.ts";
 
-const sourceNames: ReadonlyMap<string, string> = new Map([
-  ["slurm", "Slurm"],
-  ["kubernetes", "Kubernetes"],
-]);
+const sourceNames: ReadonlyMap<string, string> = new Map(Object.entries(schedulerNames));
 
 /** Such as `rack=r3 (Slurm)`. Sources are shown only if the node has a discovered label. */
 export function labelTexts(

@@ -84,8 +84,7 @@ function unrelatedDrains(ids: readonly string[], drains: readonly Drain[]): Read
   const own = drains.filter(({ node }) => batch.has(node));
   // Slurm appends the progress of a reboot.
   const keyOf = ({ reason }: Drain): string => reason.replace(/ : .*/s, "");
-  const counts = new Map<string, number>();
-  for (const key of own.map(keyOf)) counts.set(key, (counts.get(key) ?? 0) + 1);
-  const minority = own.filter((drain) => (counts.get(keyOf(drain)) ?? 0) <= own.length / 2);
+  const byKey = Map.groupBy(own, keyOf);
+  const minority = own.filter((drain) => (byKey.get(keyOf(drain))?.length ?? 0) <= own.length / 2);
   return new Map(minority.map(({ node, reason }) => [node, reason]));
 }

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { actorSchema } from "./access.ts";
+import { answer } from "./answer.ts";
 
 /** Each category has its own retention limit, so that one cannot displace another. */
 export const auditCategories = ["change", "session", "node", "refusal"] as const;
@@ -29,13 +30,10 @@ export const auditEntrySchema = auditRecordSchema
   .meta({ id: "AuditEntry" });
 export interface AuditEntry extends Shape<typeof auditEntrySchema> {}
 
-export const auditListSchema = z
-  .object({
-    schema: z.literal("ringrift.audit/1"),
-    entries: z.array(auditEntrySchema).describe("Newest first."),
-    total: z.int().describe("Number of matching entries, including those beyond `limit`."),
-    warnings: z.array(z.string()).describe("Reasons why entries may be missing."),
-    timestamp: z.number(),
-  })
-  .meta({ id: "AuditList" });
+export const auditListSchema = answer("AuditList", "ringrift.audit/1", {
+  entries: z.array(auditEntrySchema).describe("Newest first."),
+  total: z.int().describe("Number of matching entries, including those beyond `limit`."),
+  warnings: z.array(z.string()).describe("Reasons why entries may be missing."),
+  timestamp: z.number(),
+});
 export interface AuditList extends Shape<typeof auditListSchema> {}

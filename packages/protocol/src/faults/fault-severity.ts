@@ -6,11 +6,7 @@ export type FaultSeverity = (typeof faultSeverities)[number];
 
 /** The worst severity among the faults; null for none. */
 export function worstSeverity(faults: readonly { readonly severity: FaultSeverity }[]): FaultSeverity | null {
-  return faults.reduce<FaultSeverity | null>(
-    (worst, { severity }) =>
-      worst === null || faultSeverities.indexOf(severity) > faultSeverities.indexOf(worst) ? severity : worst,
-    null,
-  );
+  return faultSeverities.findLast((worst) => faults.some(({ severity }) => severity === worst)) ?? null;
 }
 
 interface Urgency {

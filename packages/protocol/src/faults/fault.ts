@@ -2,7 +2,6 @@ import { z } from "zod";
 import type { HealthStatus } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
 import { parseUserAction } from "./action-text.ts";
-import type { CatalogedFault } from "./cataloged-fault.ts";
 import { catalogEntry, type FaultKind, faultCatalog } from "./fault-catalog.ts";
 import { type FaultSeverity, faultSeverities, worstSeverity } from "./fault-severity.ts";
 import { derivedAdvice, type Remedy, remedyStepTypes } from "./remedy-step.ts";
@@ -178,8 +177,7 @@ export function clip(text: string, limit: number): string {
 
 /** True for a fault with which a node takes no work as soon as the fault counts. */
 export function stopsWork({ kind }: Pick<Fault, "kind">): boolean {
-  const known: { readonly stopsWork?: boolean } | undefined = faultCatalog[kind as FaultKind];
-  return known?.stopsWork === true;
+  return catalogEntry(kind)?.stopsWork === true;
 }
 
 /** Seconds until a fault is an alert, unless its kind has its own. `info` never is one. */
@@ -195,8 +193,7 @@ export function alertDelaySeconds({
   alertAfterSeconds: own,
 }: Pick<Fault, "kind" | "severity" | "alertAfterSeconds">): number | null {
   if (severity === "info") return null;
-  const known: Partial<CatalogedFault> | undefined = faultCatalog[kind as FaultKind];
-  return own ?? known?.alertAfterSeconds ?? alertAfterSeconds[severity];
+  return own ?? catalogEntry(kind)?.alertAfterSeconds ?? alertAfterSeconds[severity];
 }
 
 const statusOfSeverity = { info: "healthy", warning: "degraded", critical: "unhealthy" } as const;

@@ -74,11 +74,7 @@ const needs = {
 } as const;
 
 function urgencyText(kind: string, fault: CatalogedFault): string {
-  const delay = alertDelaySeconds({
-    kind,
-    severity: fault.severity,
-    alertAfterSeconds: fault.alertAfterSeconds,
-  });
+  const delay = alertDelaySeconds({ ...fault, kind });
   return [
     needs[fault.severity],
     ...looksText(fault),

@@ -72,11 +72,9 @@ export class HealthCheckResult implements HealthCheckResultData {
   }
 }
 
-const severity: Readonly<Record<HealthStatus, number>> = { healthy: 0, degraded: 1, unhealthy: 2 };
-
 /** The worse of two statuses. */
 export function worseStatus(a: HealthStatus, b: HealthStatus): HealthStatus {
-  return severity[a] >= severity[b] ? a : b;
+  return healthStatuses.indexOf(a) >= healthStatuses.indexOf(b) ? a : b;
 }
 
 export const healthLevels = ["HEALTHY", "DEGRADED", "UNHEALTHY", "CRITICAL", "UNKNOWN"] as const;

@@ -20,7 +20,7 @@ interface AddressDefaults {
 /** Parses `[name=]host[:port][/path]`, an IPv6 address, or an HTTP or WebSocket URL; null if invalid. */
 export function readServerAddress(text: string, defaults: AddressDefaults = {}): ServerAddress | null {
   const [, name = "", address = ""] = /^([a-z\d][\w.-]{0,99}=)?([^\s,]+)$/i.exec(text.trim()) ?? [];
-  const url = address.includes("://") ? parseUrl(address) : completeUrl(address, defaults);
+  const url = address.includes("://") ? URL.parse(address) : completeUrl(address, defaults);
   if (url === null || !/^(http|ws)s?:$/.test(url.protocol)) return null;
   const isPlain = url.username + url.password + url.search + url.hash === "";
   const root = new URL("/", url).href.slice(0, -1);
@@ -44,11 +44,7 @@ function completeUrl(address: string, { isSecure = false, port = 8790 }: Address
   const [, host, ownPort = port, path = ""] =
     /^(\[[^\]]+\]|\w[\w.-]*)(?::([1-9]\d*))?(\/(?!\/).*)?$/.exec(bracketed) ?? [];
   if (host === undefined) return null;
-  const url = parseUrl(`${isSecure ? "https" : "http"}://${host}:${ownPort}${path}`);
+  const url = URL.parse(`${isSecure ? "https" : "http"}://${host}:${ownPort}${path}`);
   // The URL standard turns `8790`, `10.0.1` and `010.0.0.1` into IPv4 addresses that nobody meant.
   return host.startsWith("[") || url?.hostname === host.toLowerCase() ? url : null;
-}
-
-function parseUrl(text: string): URL | null {
-  return URL.canParse(text) ? new URL(text) : null;
 }

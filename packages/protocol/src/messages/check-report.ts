@@ -44,19 +44,9 @@ export const checkReportSchema = z
   });
 export interface CheckReport extends Shape<typeof checkReportSchema> {}
 
-const rank: Readonly<Record<SignalState, number>> = {
-  not_applicable: 0,
-  healthy: 1,
-  unknown: 2,
-  degraded: 3,
-  unhealthy: 4,
-};
+const worstFirst = ["unhealthy", "degraded", "unknown", "healthy", "not_applicable"] as const;
 
 /** The worst of several signals; of none at all: `unknown`, since nothing was seen. */
 export function worstSignal(states: readonly SignalState[]): SignalState {
-  let worst: SignalState | null = null;
-  for (const state of states) {
-    if (worst === null || rank[state] > rank[worst]) worst = state;
-  }
-  return worst ?? "unknown";
+  return worstFirst.find((state) => states.includes(state)) ?? "unknown";
 }

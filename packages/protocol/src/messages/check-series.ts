@@ -70,7 +70,8 @@ function splitSeries(readings: readonly Reading[]): Omit<CheckSeries, "labelSets
   return { layout: { series, labelSlots }, labelValues: [...values.keys()] };
 }
 
-function indexIn<Item>(indexes: Map<Item, number>, item: Item): number {
+/** Numbers the items in the order in which they are first seen. */
+export function indexIn<Item>(indexes: Map<Item, number>, item: Item): number {
   const index = indexes.get(item) ?? indexes.size;
   indexes.set(item, index);
   return index;
@@ -96,4 +97,15 @@ function hasLabels(labels: Labels, slots: LabelSlots, values: readonly string[])
   }
   for (const _name in labels) extraNames += 1;
   return extraNames === 0;
+}
+
+export function isSameLabels(before: Labels, next: Labels): boolean {
+  if (before === next) return true;
+  let extraKeys = 0;
+  for (const key in next) {
+    if (before[key] !== next[key]) return false;
+    extraKeys += 1;
+  }
+  for (const _key in before) extraKeys -= 1;
+  return extraKeys === 0;
 }

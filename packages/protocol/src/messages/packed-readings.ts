@@ -7,6 +7,7 @@ import {
   type Reading,
   readingSchema,
 } from "./check-report.ts";
+import { indexIn } from "./check-series.ts";
 import { maxChecksPerReport, type NodeReport, nodeReportSchema } from "./node-report.ts";
 
 const { name, labels, source, observedAt, absence } = readingSchema.shape;
@@ -88,28 +89,30 @@ export function unpackReport({ report, readings }: PackedReport): NodeReport {
 }
 
 function packReadings({ readings }: CheckReport): PackedReadings {
-  const [names, sources, times] = [new Places<string>(), new Places<string>(), new Places<number>()];
-  const ofLabels = new Places<string>();
+  const names = new Map<string, number>();
+  const sources = new Map<string, number>();
+  const times = new Map<number, number>();
+  const ofLabels = new Map<string, number>();
   const sets: Reading["labels"][] = [];
   // Many readings share one object.
   const known = new Map<Reading["labels"], number>();
   const placeOfLabels = ({ labels }: Reading): number => {
-    const place = known.get(labels) ?? ofLabels.of(JSON.stringify(labels));
+    const place = known.get(labels) ?? indexIn(ofLabels, JSON.stringify(labels));
     known.set(labels, place);
     sets[place] ??= labels;
     return place;
   };
   const places = {
-    name: readings.map((reading) => names.of(reading.name)),
+    name: readings.map((reading) => indexIn(names, reading.name)),
     label: readings.map(placeOfLabels),
-    source: readings.map((reading) => sources.of(reading.source)),
-    time: readings.map((reading) => times.of(reading.observedAt)),
+    source: readings.map((reading) => indexIn(sources, reading.source)),
+    time: readings.map((reading) => indexIn(times, reading.observedAt)),
   };
   return {
-    names: names.all,
+    names: [...names.keys()],
     labels: sets,
-    sources: sources.all,
-    times: times.all,
+    sources: [...sources.keys()],
+    times: [...times.keys()],
     ...places,
     value: readings.map((reading) => reading.value ?? reading.absence ?? "unknown"),
   };
@@ -129,20 +132,4 @@ function unpackReadings(packed: PackedReadings): Reading[] {
     else readings.push({ name, labels, source, observedAt, value: null, absence: value });
   });
   return readings;
-}
-
-/** Values, each once, in the order in which they came. */
-class Places<Value extends string | number> {
-  readonly #places = new Map<Value, number>();
-
-  get all(): Value[] {
-    return [...this.#places.keys()];
-  }
-
-  of(value: Value): number {
-    const known = this.#places.get(value);
-    if (known !== undefined) return known;
-    this.#places.set(value, this.#places.size);
-    return this.#places.size - 1;
-  }
 }

@@ -1,4 +1,6 @@
 // core: pure
+
+import { cachedByIdentity } from "../cached-by-identity.ts";
 import type { CheckReport, Reading } from "./check-report.ts";
 import { type CheckSeries, labelsOf } from "./check-series.ts";
 import { type ReadingTimes, timeDecoder } from "./reading-times.ts";
@@ -97,17 +99,10 @@ export function readingsNamed(check: CheckReport, names: NameFilter): readonly R
   const columns = columnsOf(check);
   return columns === undefined
     ? check.readings.filter(({ name }) => names.has(name))
-    : toReadings(columns, selectionOf(columns.series.layout.series, names));
+    : toReadings(columns, selectionOf(names)(columns.series.layout.series));
 }
 
 /** A GPU check has hundreds of readings, and a reader wants the same few from every node. */
-const selections = new WeakMap<NameFilter, WeakMap<SeriesList, readonly number[]>>();
-
-function selectionOf(list: SeriesList, names: NameFilter): readonly number[] {
-  const byList = selections.get(names) ?? new WeakMap<SeriesList, readonly number[]>();
-  const known = byList.get(list);
-  if (known !== undefined) return known;
-  const indexes = list.flatMap(({ name }, index) => (names.has(name) ? index : []));
-  selections.set(names, byList.set(list, indexes));
-  return indexes;
-}
+const selectionOf = cachedByIdentity((names: NameFilter) =>
+  cachedByIdentity((list: SeriesList) => list.flatMap(({ name }, index) => (names.has(name) ? index : []))),
+);

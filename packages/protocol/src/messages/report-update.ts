@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { type CheckReport, checkReportSchema, maxReadingsPerCheck, type Reading } from "./check-report.ts";
+import { isSameLabels } from "./check-series.ts";
 import { maxChecksPerReport, type NodeReport, nodeReportSchema } from "./node-report.ts";
 import { valuesSchema } from "./packed-readings.ts";
 import { encodeTimes } from "./reading-times.ts";
@@ -57,12 +58,7 @@ function hasSameSeries(before: readonly Reading[], after: readonly Reading[]): b
     before.length === after.length &&
     after.every(({ name, source, labels }, index) => {
       const other = before[index];
-      return other?.name === name && other.source === source && hasSameLabels(other.labels, labels);
+      return other?.name === name && other.source === source && isSameLabels(other.labels, labels);
     })
   );
-}
-
-function hasSameLabels(before: Reading["labels"], after: Reading["labels"]): boolean {
-  const keys = Object.keys(after);
-  return keys.length === Object.keys(before).length && keys.every((key) => before[key] === after[key]);
 }
