@@ -1,5 +1,4 @@
-import type { ErrorFacts } from "@ringrift/protocol";
-import { RingRiftError } from "@ringrift/protocol";
+import { type ErrorFacts, RingRiftError } from "@ringrift/protocol";
 import { errorText } from "@ringrift/protocol/internal";
 import type { LastResponse } from "./plan/send-schedule.ts";
 
@@ -28,4 +27,9 @@ export class NotifyError extends RingRiftError {
 
 export function describeFailure(error: unknown): LastResponse {
   return { answer: errorText(error), advice: error instanceof NotifyError ? error.nextStep : undefined };
+}
+
+/** What is wrong in the settings of a receiver. */
+export function mistake(message: string, nextStep: string): RingRiftError {
+  return new RingRiftError(message, { code: "BAD_RECEIVER", nextStep });
 }

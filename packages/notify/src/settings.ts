@@ -2,7 +2,7 @@ import { isOwnerReceiver } from "@ringrift/presentation/internal";
 import type { NewReceiver, ReceiverKind, ReceiverSettings } from "@ringrift/protocol";
 import { nearestName, receiverSettingsSchema } from "@ringrift/protocol/internal";
 import { exampleLines } from "./example-message.ts";
-import { mistake } from "./mistake.ts";
+import { mistake } from "./notify-error.ts";
 import { readQuietHours } from "./quiet-hours.ts";
 import type { FormValues } from "./receiver.ts";
 import { receiverType, receiverTypes } from "./receivers/index.ts";

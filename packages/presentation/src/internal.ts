@@ -50,11 +50,11 @@ export {
   maxTimelineAttempts,
   type TimelineAttempt,
 } from "./jobs/attempt-timeline.ts";
-export { hangText } from "./jobs/hang-text.ts";
 export { arrayHeadline, taskGroupState } from "./jobs/job-array.ts";
 export { logSourceText, partialExitText, restartText, slowdownText } from "./jobs/job-details.ts";
 export { endedJobState, type JobStateName, jobFaultText, jobState, trainingTone } from "./jobs/job-state.ts";
 export {
+  hangText,
   jobEndText,
   motionText,
   motionTones,

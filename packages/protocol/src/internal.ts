@@ -207,7 +207,6 @@ export { byUrgency, faultSeverities, worstSeverity } from "./faults/fault-severi
 export { operatorStep, ownerStep } from "./faults/job-step.ts";
 export { isCausedByLostGpu, isSameFault, joinGpuFaults } from "./faults/joined-faults.ts";
 export { withNodeName, withPlaceholders } from "./faults/named-action.ts";
-export { isNvlinkXid } from "./faults/nvlink-xid.ts";
 export { type CatalogedReading, meaningOf, readingCatalog } from "./faults/reading-catalog.ts";
 export { adviceOf, remedyOf } from "./faults/remedy.ts";
 export {
@@ -236,7 +235,7 @@ export {
   sharedWindowSeconds,
 } from "./faults/shared-fault.ts";
 export { shownFault } from "./faults/shown-fault.ts";
-export { gpuIndexOf, xidDescription, xidOf } from "./faults/summary-facts.ts";
+export { gpuIndexOf, isNvlinkXid, xidDescription, xidOf } from "./faults/summary-facts.ts";
 export { durationText } from "./format/duration-text.ts";
 export { capitalized, counted } from "./format/grammar.ts";
 export { naturalOrder } from "./format/natural-order.ts";

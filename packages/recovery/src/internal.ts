@@ -1,6 +1,5 @@
 // For RingRift packages only. These names can change in any version.
 
-export type { AutomationVerdict } from "./core/alert-automation.ts";
 export type { AutomationState } from "./core/automation-hold.ts";
 export { suspension } from "./core/brakes.ts";
 export { hasLastingDrain, keepOwn } from "./core/own-drain.ts";
@@ -14,7 +13,7 @@ export { describeCoverage } from "./requeue/coverage.ts";
 export { type Candidate, clusterObstacle, failureAgeSeconds } from "./requeue/decide-requeue.ts";
 export type { ObservedAttempt, RequeueFacts } from "./requeue/eligibility.ts";
 export { stalledFaults } from "./requeue/intent-steps.ts";
-export { jobAutomation } from "./requeue/job-automation.ts";
+export { type AutomationVerdict, jobAutomation } from "./requeue/job-automation.ts";
 export { LeaderRequeues } from "./requeue/leader-requeues.ts";
 export { OpenRequeues } from "./requeue/open-requeues.ts";
 export type { RequeueLinks } from "./requeue/requeue-links.ts";

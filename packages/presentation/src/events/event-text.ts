@@ -2,8 +2,7 @@
 
 import type { EventOccurrence } from "@ringrift/protocol";
 import { decodeResolution, durationText, jobText, manualRepairMark } from "@ringrift/protocol/internal";
-import { hangText } from "../jobs/hang-text.ts";
-import { jobEndText } from "../jobs/progress-text.ts";
+import { hangText, jobEndText } from "../jobs/progress-text.ts";
 import { schedulerNames, withoutRepairMark } from "../nodes/drain-text.ts";
 import { repairStepLabels, validationText } from "../nodes/maintenance-text.ts";
 import { pauseReasonText } from "../pause-reason.ts";

@@ -1,7 +1,13 @@
 // core: pure
 
 import type { EventDataByName, JobOwner, JobProgress, NodeRun } from "@ringrift/protocol";
-import { durationText, type JobMotion, type RankPlace, type StateTone } from "@ringrift/protocol/internal";
+import {
+  durationText,
+  type JobHang,
+  type JobMotion,
+  type RankPlace,
+  type StateTone,
+} from "@ringrift/protocol/internal";
 import { figureText } from "../figure-text.ts";
 
 export const motionTones: Readonly<Record<JobMotion, StateTone>> = {
@@ -113,4 +119,10 @@ export function jobEndText(
   const place = first === null ? "" : `${rankText(first)}${node === null ? "" : ` on ${node}`}`;
   const cause = first === null || first.how === "" ? "" : `${place} exited first: ${first.how}`;
   return [cause, reason].filter((text) => text !== "").join("; ");
+}
+
+/** "rank 1 on gpu-07 is blocked in the data loader". */
+export function hangText({ stalled, nodeId }: JobHang): string {
+  if (stalled === null) return "no stalled rank identified";
+  return stalledRankText({ ...stalled, node: stalled.state === "missing" ? "" : nodeId });
 }

@@ -1,16 +1,17 @@
 // core: pure
 import type { Alert } from "@ringrift/protocol";
-import { firingSeconds, type RequeueIntent, type RequeuePolicy } from "@ringrift/protocol/internal";
 import {
-  type AutomationVerdict,
-  handling,
-  notHandling,
-  overdueSeconds,
-  planned,
-} from "../core/alert-automation.ts";
+  type AlertAutomation,
+  firingSeconds,
+  type RequeueIntent,
+  type RequeuePolicy,
+} from "@ringrift/protocol/internal";
 import { notice } from "./decide-requeue.ts";
 import { intentRecord } from "./intent-steps.ts";
 import type { WatchedJob } from "./watched-jobs.ts";
+
+/** `unchanged`: the facts are briefly incomplete, so the last result still holds. Undefined: no policy applies. */
+export type AutomationVerdict = AlertAutomation | "unchanged" | undefined;
 
 export interface JobAutomationFacts {
   readonly mode: RequeuePolicy["mode"];
@@ -26,10 +27,16 @@ export interface JobAutomationFacts {
   readonly wallSeconds: number;
 }
 
+/** Automation that has not decided after this time has declined. Receivers are notified within 90 s. */
+const overdueSeconds = 70;
 /** A page waits this long for a decided restart, whether a slow Slurm or a leader change delays it. */
 const maxDelaySeconds = 180;
 /** These are retried. */
 const briefObstacles: readonly string[] = ["unsaved", "slow_scheduler"];
+const handling = (text: string): AlertAutomation => ({ isHandling: true, text });
+const notHandling = (text: string): AlertAutomation => ({ isHandling: false, text });
+const planned = (text: string): AlertAutomation => ({ isHandling: true, isPlanned: true, text });
+
 const paused = notHandling(notice("waiting", { reason: "paused" }).text);
 const overdue = notHandling("The automatic job restart is overdue. Check whether Slurm is responding.");
 

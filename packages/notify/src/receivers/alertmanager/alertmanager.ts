@@ -3,8 +3,7 @@ import { inertText, withInertTexts } from "../../inert-text.ts";
 import type { Message } from "../../message.ts";
 import { NotifyError } from "../../notify-error.ts";
 import { mistakeInUrl, post } from "../../post.ts";
-import type { AlertList, ListedAlert, ReceiverType } from "../../receiver.ts";
-import { oneField } from "../../receiver-form.ts";
+import { type AlertList, type ListedAlert, oneField, type ReceiverType } from "../../receiver.ts";
 
 /** Alertmanager takes an alert for resolved when it has not heard of it for this long. */
 const keptSeconds = 240;

@@ -1,5 +1,5 @@
 // core: pure
-import { mistake } from "../../mistake.ts";
+import { mistake } from "../../notify-error.ts";
 import type { FormValues, ReceiverForm } from "../../receiver.ts";
 import { readEmailTarget } from "./email-target.ts";
 

@@ -1,6 +1,5 @@
 import { mistakeInUrl, post } from "../../post.ts";
-import type { ReceiverType } from "../../receiver.ts";
-import { oneField } from "../../receiver-form.ts";
+import { oneField, type ReceiverType } from "../../receiver.ts";
 
 /** Such services count the calls: healthchecks.io leaves some out from the sixth in a minute on, and may refuse the caller. */
 const keepGapMs = 60_000;

@@ -2,8 +2,7 @@ import { createHash } from "node:crypto";
 import type { Message } from "../../message.ts";
 import { plainBody } from "../../message-look.ts";
 import { mistakeInUrl, post } from "../../post.ts";
-import type { ReceiverType } from "../../receiver.ts";
-import { oneField } from "../../receiver-form.ts";
+import { oneField, type ReceiverType } from "../../receiver.ts";
 
 const defaultHost = "events.pagerduty.com";
 const longestSummary = 1024;

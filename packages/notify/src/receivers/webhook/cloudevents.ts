@@ -1,6 +1,5 @@
 import type { Message } from "../../message.ts";
-import type { ReceiverType } from "../../receiver.ts";
-import { oneField } from "../../receiver-form.ts";
+import { oneField, type ReceiverType } from "../../receiver.ts";
 import { webhook } from "./webhook.ts";
 
 /** A program of your own gets every message as CloudEvents 1.0 JSON. */

@@ -1,7 +1,6 @@
 import type { Message } from "../../message.ts";
 import { plainBody, toneOf } from "../../message-look.ts";
-import type { ReceiverType } from "../../receiver.ts";
-import { oneField } from "../../receiver-form.ts";
+import { oneField, type ReceiverType } from "../../receiver.ts";
 import { webhook } from "./webhook.ts";
 
 const looks = {
