@@ -1,11 +1,11 @@
 import { RingRiftError } from "@ringrift/protocol";
 import { maxAgreedLength } from "@ringrift/protocol/internal";
 import { describe, expect, it } from "vitest";
-import { maxAcknowledged } from "./acknowledgements.ts";
 import { cleanupProposal } from "./cleanup.ts";
-import { applyProposal, type Proposal, proposalText } from "./proposal.ts";
+import { applyProposal, proposalText } from "./proposal.ts";
+import { maxAcknowledged, type Proposal } from "./proposal-schema.ts";
 import { maxSilences } from "./silences.ts";
-import { acknowledgements, readDecisions } from "./value.ts";
+import { readDecisions } from "./value.ts";
 
 const now = 1_800_000_000;
 const ids = Array.from({ length: maxAcknowledged + 1 }, (_, index) => index.toString(16).padStart(10, "0"));
@@ -42,6 +42,7 @@ const codeOf = (act: () => unknown): string | null => {
   }
 };
 
+const acknowledgements = (value: string) => readDecisions(value).acknowledged;
 const silences = (value: string) => readDecisions(value).silences;
 
 describe("an acknowledgement", () => {

@@ -82,8 +82,7 @@ export {
   jobDetailSchema,
 } from "./api/job-detail.ts";
 export { type JobRequeueAnswer, jobRequeueAnswerSchema, type RequeueCoverage } from "./api/job-requeue.ts";
-export type { RankPlace } from "./api/jobs.ts";
-export { type JobMotion, type JobNode, jobListSchema } from "./api/jobs.ts";
+export { type JobMotion, type JobNode, jobListSchema, type RankPlace } from "./api/jobs.ts";
 export {
   type LiveGpu,
   type LiveHandling,
@@ -207,8 +206,7 @@ export { catalogEntry, faultsByPart } from "./faults/fault-catalog.ts";
 export { byUrgency, faultSeverities, worstSeverity } from "./faults/fault-severity.ts";
 export { operatorStep, ownerStep } from "./faults/job-step.ts";
 export { isCausedByLostGpu, isSameFault, joinGpuFaults } from "./faults/joined-faults.ts";
-export { namedAction, withNodeName, withPlaceholders } from "./faults/named-action.ts";
-export { isNvlinkXid } from "./faults/nvlink-xid.ts";
+export { withNodeName, withPlaceholders } from "./faults/named-action.ts";
 export { type CatalogedReading, meaningOf, readingCatalog } from "./faults/reading-catalog.ts";
 export { adviceOf, remedyOf } from "./faults/remedy.ts";
 export {
@@ -237,7 +235,7 @@ export {
   sharedWindowSeconds,
 } from "./faults/shared-fault.ts";
 export { shownFault } from "./faults/shown-fault.ts";
-export { gpuIndexOf, xidDescription, xidOf } from "./faults/summary-facts.ts";
+export { gpuIndexOf, isNvlinkXid, xidDescription, xidOf } from "./faults/summary-facts.ts";
 export { durationText } from "./format/duration-text.ts";
 export { capitalized, counted } from "./format/grammar.ts";
 export { naturalOrder } from "./format/natural-order.ts";
@@ -299,7 +297,7 @@ export {
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
 export { maxReadingsPerCheck, maxReasonLength, signalStates, worstSignal } from "./messages/check-report.ts";
-export { type CheckSeries, SeriesPool } from "./messages/check-series.ts";
+export { type CheckSeries, isSameLabels, SeriesPool } from "./messages/check-series.ts";
 export {
   type CloudEvent,
   checkEventData,

@@ -33,12 +33,7 @@ export class HealthCheckResult implements HealthCheckResultData {
   /** Seconds since 1970. */
   readonly timestamp: number;
 
-  constructor(fields: {
-    status: HealthStatus;
-    message?: string;
-    details?: Readonly<Record<string, unknown>>;
-    timestamp?: number;
-  }) {
+  constructor(fields: Pick<HealthCheckResultData, "status"> & Partial<HealthCheckResultData>) {
     this.status = fields.status;
     this.message = fields.message ?? "";
     this.details = fields.details ?? {};
@@ -77,11 +72,9 @@ export class HealthCheckResult implements HealthCheckResultData {
   }
 }
 
-const severity: Readonly<Record<HealthStatus, number>> = { healthy: 0, degraded: 1, unhealthy: 2 };
-
 /** The worse of two statuses. */
 export function worseStatus(a: HealthStatus, b: HealthStatus): HealthStatus {
-  return severity[a] >= severity[b] ? a : b;
+  return healthStatuses.indexOf(a) >= healthStatuses.indexOf(b) ? a : b;
 }
 
 export const healthLevels = ["HEALTHY", "DEGRADED", "UNHEALTHY", "CRITICAL", "UNKNOWN"] as const;
