@@ -1,6 +1,8 @@
 import type { Registry } from "prom-client";
 import type { MetricFamily, MetricSample, MetricType } from "./metric-family.ts";
 
+const knownTypes: readonly MetricType[] = ["counter", "gauge", "histogram", "summary"];
+
 /** The families of a prom-client registry, for our writer: its own cannot serve both formats. */
 export async function familiesFromRegistry(
   registry: Pick<Registry, "getMetricsAsJSON">,
@@ -8,7 +10,7 @@ export async function familiesFromRegistry(
   const metrics = await registry.getMetricsAsJSON();
   return metrics.map((metric) => ({
     name: metric.name,
-    type: typeOf(String(metric.type)),
+    type: knownTypes.find((type) => type === String(metric.type)) ?? "unknown",
     help: metric.help,
     samples: metric.values.map((value) => sampleOf(metric.name, value)),
   }));
@@ -30,16 +32,4 @@ function sampleOf(family: string, { value, labels, metricName }: RegistryValue):
 function labelValue(value: string | number | undefined): string {
   if (value === Infinity) return "+Inf";
   return value === undefined ? "" : String(value);
-}
-
-function typeOf(type: string): MetricType {
-  switch (type) {
-    case "counter":
-    case "gauge":
-    case "histogram":
-    case "summary":
-      return type;
-    default:
-      return "unknown";
-  }
 }

@@ -54,3 +54,23 @@ export function singleValue(
 ): MetricFamily {
   return { name, type, help, samples: [{ labels: {}, value }] };
 }
+
+/** The series of a family, or the value of its only series. An unknown value (null) has no series. */
+type Series = readonly MetricSample[] | number | null;
+
+export function gauge(name: string, help: string, series: Series): MetricFamily {
+  return { name, type: "gauge", help, samples: typeof series === "object" ? (series ?? []) : sample(series) };
+}
+
+export function counter(name: string, help: string, series: Series): MetricFamily {
+  return { ...gauge(name, help, series), type: "counter" };
+}
+
+/** One sample, or none if the value is unknown. */
+export function sample(value: number | null, labels: MetricSample["labels"] = {}): MetricSample[] {
+  return value === null ? [] : [{ labels, value }];
+}
+
+export function perLabelValue(label: string, values: Readonly<Record<string, number>>): MetricSample[] {
+  return Object.entries(values).map(([labelValue, value]) => ({ labels: { [label]: labelValue }, value }));
+}

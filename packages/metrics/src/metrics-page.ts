@@ -47,7 +47,9 @@ export class MetricsPage {
     const known = this.#pages.get(key);
     if (known !== undefined) return known;
     this.#unfinished.add(key);
-    const page = this.#write(format, withReadings).finally(() => this.#unfinished.delete(key));
+    const page = encodeBlocks(this.#parts(format, withReadings))
+      .then((blocks) => ({ contentType: contentTypeOf(format), blocks }))
+      .finally(() => this.#unfinished.delete(key));
     this.#pages.set(key, page);
     return page;
   }
@@ -55,13 +57,6 @@ export class MetricsPage {
   /** A page that is being written stays until the next call: who waits for it shall not wait for another one. */
   clear(): void {
     for (const key of this.#pages.keys()) if (!this.#unfinished.has(key)) this.#pages.delete(key);
-  }
-
-  async #write(format: ExpositionFormat, withReadings: boolean): Promise<WrittenPage> {
-    return {
-      contentType: contentTypeOf(format),
-      blocks: await encodeBlocks(this.#parts(format, withReadings)),
-    };
   }
 
   *#parts(format: ExpositionFormat, withReadings: boolean): Generator<string, void> {

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { type MetricFamily, singleValue } from "./metric-family.ts";
+import { counter, gauge, type MetricFamily } from "./metric-family.ts";
 
 const resolutionMs = 100;
 const lagWindowMs = 30_000;
@@ -62,8 +62,7 @@ class LoopMonitor implements LagMeter {
  * synchronous and take well under a millisecond. Call `stop` at the end.
  */
 export class ProcessMetrics {
-  readonly #program: string;
-  readonly #version: string;
+  readonly #build: Readonly<Record<"program" | "version", string>>;
   #startTimeSeconds = 0;
   readonly #lag: LagMeter;
   #windowStartedMs = performance.now();
@@ -74,8 +73,7 @@ export class ProcessMetrics {
    * @param lag Measures the event loop; by default a timer of its own, which wakes the process ten times a second.
    */
   constructor(program: string, version: string, lag: LagMeter = new LoopMonitor()) {
-    this.#program = program;
-    this.#version = version;
+    this.#build = { program, version };
     this.#lag = lag;
   }
 
@@ -87,49 +85,28 @@ export class ProcessMetrics {
   }
 
   families(): MetricFamily[] {
-    const cpu = process.cpuUsage();
-    const families = [
-      singleValue(
+    const { user, system } = process.cpuUsage();
+    return [
+      counter(
         "process_cpu_seconds_total",
-        "counter",
         "User and system CPU time of this process.",
-        (cpu.user + cpu.system) / 1e6,
+        (user + system) / 1e6,
       ),
-      singleValue(
-        "process_resident_memory_bytes",
-        "gauge",
-        "Resident memory of this process.",
-        process.memoryUsage.rss(),
-      ),
-      singleValue(
-        "process_start_time_seconds",
-        "gauge",
-        "Process start time since the Unix epoch.",
-        this.#startTime(),
-      ),
+      gauge("process_resident_memory_bytes", "Resident memory of this process.", process.memoryUsage.rss()),
+      gauge("process_start_time_seconds", "Process start time since the Unix epoch.", this.#startTime()),
       info("nodejs_version_info", "Node.js version information.", { version: process.version }),
-      info("ringrift_build_info", "Build information for this process.", {
-        program: this.#program,
-        version: this.#version,
-      }),
+      info("ringrift_build_info", "Build information for this process.", this.#build),
+      gauge("process_open_fds", "Open file descriptors of this process.", countOpenFds()),
+      gauge(
+        "ringrift_event_loop_lag_seconds",
+        "Maximum event loop delay over the last minute or since the previous scrape, whichever is longer.",
+        this.#eventLoopLagSeconds(),
+      ),
     ];
-    const openFds = countOpenFds();
-    if (openFds !== null) {
-      families.push(
-        singleValue("process_open_fds", "gauge", "Open file descriptors of this process.", openFds),
-      );
-    }
-    const lagSeconds = this.eventLoopLagSeconds();
-    if (lagSeconds !== null) {
-      const help =
-        "Maximum event loop delay over the last minute or since the previous scrape, whichever is longer.";
-      families.push(singleValue("ringrift_event_loop_lag_seconds", "gauge", help, lagSeconds));
-    }
-    return families;
   }
 
   /** The longest delay of the event loop in the last half to whole minute, in seconds; null before the first sample. */
-  eventLoopLagSeconds(): number | null {
+  #eventLoopLagSeconds(): number | null {
     const currentMs = this.#lag.longestMs();
     const lastMs = this.#lastWindowMaxMs;
     const nowMs = performance.now();

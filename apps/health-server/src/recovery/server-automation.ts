@@ -1,3 +1,4 @@
+import { gauge } from "@ringrift/metrics/internal";
 import { type ClusterState, listPolicies, shownRepairs } from "@ringrift/cluster-state/internal";
 import { operatorSchema, pauseEnd, readDecisions, reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
@@ -79,18 +80,8 @@ export class ServerAutomation {
   families(): MetricFamily[] {
     const { pause } = this.#parts.cluster.operatorDecisions();
     return [
-      {
-        name: "ringrift_automation_paused",
-        type: "gauge",
-        help: "1 while an operator has paused automation.",
-        samples: [{ labels: {}, value: Number(pause !== undefined) }],
-      },
-      {
-        name: "ringrift_automation_pause_end_timestamp_seconds",
-        type: "gauge",
-        help: "When the automation pause expires. Absent unless it has a duration.",
-        samples: pause?.until === undefined ? [] : [{ labels: {}, value: pause.until }],
-      },
+      gauge("ringrift_automation_paused", "1 while an operator has paused automation.", pause ? 1 : 0),
+      gauge("ringrift_automation_pause_end_timestamp_seconds", "When the automation pause expires. Absent unless it has a duration.", pause?.until ?? null),
     ];
   }
 

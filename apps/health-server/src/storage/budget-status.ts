@@ -1,5 +1,7 @@
 // core: pure
+
 import type { MetricFamily } from "@ringrift/metrics";
+import { gauge, perLabelValue } from "@ringrift/metrics/internal";
 import type { CheckReport } from "@ringrift/protocol";
 import { bytesText } from "@ringrift/rules/internal";
 import type { Detail } from "./budget-plan.ts";
@@ -72,27 +74,22 @@ export function budgetCheck(status: BudgetStatus): CheckReport {
 }
 
 export function budgetFamilies(status: BudgetStatus | null): MetricFamily[] {
+  const dropped = [...(status?.dropped ?? [])];
   return [
-    {
-      name: "ringrift_storage_budget_bytes",
-      type: "gauge",
-      help: "Disk budget of this server for history, usage and the audit log.",
-      samples: status === null ? [] : [{ labels: {}, value: status.budgetBytes }],
-    },
-    {
-      name: "ringrift_storage_used_bytes",
-      type: "gauge",
-      help: "Size of the files that count toward the disk budget.",
-      samples: Object.entries(status?.stored ?? {}).map(([data, value]) => ({ labels: { data }, value })),
-    },
-    {
-      name: "ringrift_storage_dropped_until_timestamp_seconds",
-      type: "gauge",
-      help: "Time up to which detail was dropped to stay within the disk budget. Absent if none was.",
-      samples: [...(status?.dropped ?? [])].map(([detail, value]) => ({
-        labels: { detail: details[detail].label },
-        value,
-      })),
-    },
+    gauge(
+      "ringrift_storage_budget_bytes",
+      "Disk budget of this server for history, usage and the audit log.",
+      status?.budgetBytes ?? null,
+    ),
+    gauge(
+      "ringrift_storage_used_bytes",
+      "Size of the files that count toward the disk budget.",
+      perLabelValue("data", status?.stored ?? {}),
+    ),
+    gauge(
+      "ringrift_storage_dropped_until_timestamp_seconds",
+      "Time up to which detail was dropped to stay within the disk budget. Absent if none was.",
+      dropped.map(([detail, value]) => ({ labels: { detail: details[detail].label }, value })),
+    ),
   ];
 }

@@ -1,8 +1,12 @@
 // core: pure
+
 import type { MetricFamily } from "@ringrift/metrics";
+import { counter, gauge } from "@ringrift/metrics/internal";
 import type { TaskStats } from "./task-runner.ts";
 
 export function taskFamilies(tasks: readonly TaskStats[]): MetricFamily[] {
+  const perTask = (field: "failures" | "runningSeconds") =>
+    tasks.map((task) => ({ labels: { task: task.name }, value: task[field] }));
   return [
     {
       name: "ringrift_task_duration_seconds",
@@ -13,17 +17,11 @@ export function taskFamilies(tasks: readonly TaskStats[]): MetricFamily[] {
         { labels: { task: name }, suffix: "_count", value: runs },
       ]),
     },
-    {
-      name: "ringrift_task_failures_total",
-      type: "counter",
-      help: "Failures of a periodic server task.",
-      samples: tasks.map(({ name, failures }) => ({ labels: { task: name }, value: failures })),
-    },
-    {
-      name: "ringrift_task_running_seconds",
-      type: "gauge",
-      help: "Age of the current run of a periodic server task, or 0 if the task is idle.",
-      samples: tasks.map(({ name, runningSeconds }) => ({ labels: { task: name }, value: runningSeconds })),
-    },
+    counter("ringrift_task_failures_total", "Failures of a periodic server task.", perTask("failures")),
+    gauge(
+      "ringrift_task_running_seconds",
+      "Age of the current run of a periodic server task, or 0 if the task is idle.",
+      perTask("runningSeconds"),
+    ),
   ];
 }

@@ -4,6 +4,7 @@ import type { RunningJob } from "@ringrift/jobs";
 import { isUnallocated } from "@ringrift/jobs/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { type MetricFamily, type MetricSample, stateSet } from "@ringrift/metrics";
+import { counter, gauge, perLabelValue, sample } from "@ringrift/metrics/internal";
 import { inventoryValues } from "@ringrift/presentation/internal";
 import type { HealthCheckResult, NodeHealth, StatusDocument } from "@ringrift/protocol";
 import {
@@ -15,7 +16,6 @@ import {
   type StatusDaemon,
 } from "@ringrift/protocol/internal";
 import { meshFamilies } from "../status/mesh-view.ts";
-import { counter, gauge, one } from "./samples.ts";
 
 /** Converts a status document to metric families. Unknown values have no sample. */
 export function* statusFamilies(
@@ -31,13 +31,11 @@ export function* statusFamilies(
   const { cluster } = status;
   const inUse = nodes.filter((node) => node.retired === null);
   const [generation = 0, term = 0] = cluster.epoch.split(".").map(Number);
-  yield gauge("ringrift_health_score", "Cluster health score, 0 to 100.", one(status.score));
+  yield gauge("ringrift_health_score", "Cluster health score, 0 to 100.", status.score);
   yield gauge(
     "ringrift_health_component_score",
     "Health score by component, 0 to 100.",
-    Object.entries(status.components).flatMap(([component, { score }]) =>
-      score === null ? [] : [{ labels: { component }, value: score }],
-    ),
+    Object.entries(status.components).flatMap(([component, { score }]) => sample(score, { component })),
   );
   yield gauge(
     "ringrift_health_level",
@@ -77,10 +75,10 @@ export function* statusFamilies(
   yield gauge(
     "ringrift_quorum_held",
     "1 if a majority of the configured servers follow the same leader. With etcd, 1 if etcd is usable.",
-    one(cluster.quorum.held ? 1 : 0),
+    cluster.quorum.held ? 1 : 0,
   );
-  yield gauge("ringrift_epoch", "Current leader term as seen by this node.", one(term));
-  yield gauge("ringrift_epoch_generation", "Generation of the election backend.", one(generation));
+  yield gauge("ringrift_epoch", "Current leader term as seen by this node.", term);
+  yield gauge("ringrift_epoch_generation", "Generation of the election backend.", generation);
   yield gauge(
     "ringrift_peers",
     "Number of nodes by connection state.",
@@ -123,12 +121,11 @@ export function* statusFamilies(
     "Resident memory of the daemon and its descendants, in bytes.",
     eachDaemon(status, ({ memoryBytes }) => memoryBytes),
   );
-  yield {
-    name: "ringrift_daemon_restarts_total",
-    type: "counter",
-    help: "Total daemon restarts.",
-    samples: eachDaemon(status, ({ restarts }) => restarts),
-  };
+  yield counter(
+    "ringrift_daemon_restarts_total",
+    "Total daemon restarts.",
+    eachDaemon(status, ({ restarts }) => restarts),
+  );
   yield gauge(
     "ringrift_alerts",
     "Firing alerts by severity, excluding inhibited, acknowledged and silenced alerts.",
@@ -137,7 +134,7 @@ export function* statusFamilies(
   yield gauge(
     "ringrift_pipeline_paused",
     "1 while the pipeline should pause.",
-    one(status.pipeline.state === "paused" ? 1 : 0),
+    status.pipeline.state === "paused" ? 1 : 0,
   );
   // A job with an unknown owner has no unique name.
   yield* jobFamilies(
@@ -150,16 +147,13 @@ export function* statusFamilies(
   yield gauge(
     "ringrift_node_report_age_seconds",
     "Seconds since the node's last report. Absent for retired nodes.",
-    inUse.flatMap((node) =>
-      node.reportAgeSeconds === null ? [] : [{ labels: { node: node.id }, value: node.reportAgeSeconds }],
-    ),
+    inUse.flatMap((node) => sample(node.reportAgeSeconds, { node: node.id })),
   );
   yield* meshFamilies(mesh, credentials);
   yield counter(
     "ringrift_dropped_total",
     "Items dropped because a limit was reached, by kind.",
-    "what",
-    dropped,
+    perLabelValue("what", dropped),
   );
 }
 
@@ -167,9 +161,7 @@ const maxJobs = 500;
 
 function* jobFamilies(jobs: readonly RunningJob[], now: number): Generator<MetricFamily, void> {
   const each = (value: (job: RunningJob["judged"]) => number | null): MetricSample[] =>
-    jobs.flatMap(({ owner: { kind, id }, judged }) =>
-      one(value(judged)).map((sample) => ({ ...sample, labels: { kind, id } })),
-    );
+    jobs.flatMap(({ owner: { kind, id }, judged }) => sample(value(judged), { kind, id }));
   yield gauge(
     "ringrift_job_step",
     "Latest step of the job's slowest rank, or the last one in its log.",
@@ -239,6 +231,6 @@ function knownDaemons({ daemons }: StatusDocument): readonly StatusDaemon[] {
 /** One sample per daemon whose value is known. */
 function eachDaemon(status: StatusDocument, value: (daemon: StatusDaemon) => number | null): MetricSample[] {
   return knownDaemons(status).flatMap((daemon) =>
-    one(value(daemon)).map((sample) => ({ ...sample, labels: { node: daemon.node, daemon: daemon.name } })),
+    sample(value(daemon), { node: daemon.node, daemon: daemon.name }),
   );
 }

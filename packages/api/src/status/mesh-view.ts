@@ -1,9 +1,10 @@
 // core: pure
+
 import type { MemberView, MeshStatus } from "@ringrift/mesh";
-import { type MetricFamily, type MetricSample, singleValue, stateSet } from "@ringrift/metrics";
+import { type MetricFamily, type MetricSample, stateSet } from "@ringrift/metrics";
+import { counter, gauge, perLabelValue } from "@ringrift/metrics/internal";
 import type { HealthCheckResult, StatusMember } from "@ringrift/protocol";
 import { healthStatuses, maxMeshEntries, type StatusMesh } from "@ringrift/protocol/internal";
-import { counter, gauge, one, perLabelValue } from "../metrics/samples.ts";
 
 /** The mesh section of the status document. */
 export function meshView(mesh: MeshStatus, credentials: HealthCheckResult | null): StatusMesh {
@@ -37,6 +38,9 @@ export function statusMember({ address: _, ...member }: MemberView): StatusMembe
 export function meshFamilies(mesh: MeshStatus, credentials: HealthCheckResult | null): MetricFamily[] {
   const { availability, changes } = mesh.leadership;
   const { keyExpiresAt, certificateExpiresAt } = mesh.proof;
+  const accusers = mesh.members.flatMap(({ link, unreachableFrom }) =>
+    link === "alive" ? [] : unreachableFrom,
+  );
   const perServer = (value: (link: MeshStatus["links"][number]) => number): MetricSample[] =>
     serverLinks(mesh).map((link) => ({
       labels: { peer: link.peer, direction: link.direction },
@@ -46,47 +50,45 @@ export function meshFamilies(mesh: MeshStatus, credentials: HealthCheckResult | 
     gauge(
       "ringrift_leader_lease_age_seconds",
       "Seconds since a quorum last confirmed the leader. Exported only by the leader.",
-      one(mesh.leaseAgeMs === null ? null : mesh.leaseAgeMs / 1000),
+      mesh.leaseAgeMs === null ? null : mesh.leaseAgeMs / 1000,
     ),
     gauge(
       "ringrift_leadership_availability_ratio",
       "Fraction of the last hour (or of the uptime, if shorter) with a known leader, 0 to 1.",
-      one(availability),
+      availability,
     ),
-    singleValue(
-      "ringrift_leader_changes_total",
-      "counter",
-      "Total leader or term changes seen by this node.",
-      changes,
-    ),
+    counter("ringrift_leader_changes_total", "Total leader or term changes seen by this node.", changes),
     gauge(
       "ringrift_quorum_voters",
       "Number of reachable voters. With etcd, 1 if etcd is usable.",
-      one(mesh.quorum.have),
+      mesh.quorum.have,
     ),
-    gauge("ringrift_quorum_voters_needed", "Number of voters required for quorum.", one(mesh.quorum.need)),
+    gauge("ringrift_quorum_voters_needed", "Number of voters required for quorum.", mesh.quorum.need),
     gauge(
       "ringrift_mesh_mass_failure_suspects",
       "Suspect agents that are not declared down because of a mass failure; 0 otherwise.",
-      one(mesh.massFailure?.suspects ?? 0),
+      mesh.massFailure?.suspects ?? 0,
     ),
     gauge(
       "ringrift_mesh_accusations",
       "Nodes that are suspect or down, by the server that cannot reach them.",
-      perLabelValue(
-        "accuser",
-        tally(mesh.members.flatMap(({ link, unreachableFrom }) => (link === "alive" ? [] : unreachableFrom))),
-      ),
+      countBy("accuser", accusers),
     ),
     gauge(
       "ringrift_mesh_links",
       "Open connections by peer role.",
-      perLabelValue("role", tally(mesh.links.map(({ role }) => role))),
+      countBy(
+        "role",
+        mesh.links.map(({ role }) => role),
+      ),
     ),
     gauge(
       "ringrift_mesh_key_links",
       "Open connections by signing key. Node keys are counted under the cluster key they derive from.",
-      perLabelValue("kid", tally(mesh.links.flatMap(({ kid }) => kid?.split("/")[0] ?? []))),
+      countBy(
+        "kid",
+        mesh.links.flatMap(({ kid }) => kid?.split("/")[0] ?? []),
+      ),
     ),
     gauge(
       "ringrift_mesh_link_age_seconds",
@@ -106,19 +108,23 @@ export function meshFamilies(mesh: MeshStatus, credentials: HealthCheckResult | 
     gauge(
       "ringrift_mesh_key_expiry_timestamp_seconds",
       "Expiry time of the current signing key.",
-      one(keyExpiresAt),
+      keyExpiresAt,
     ),
     gauge(
       "ringrift_mesh_certificate_expiry_timestamp_seconds",
       "Expiry time of this node's certificate.",
-      one(certificateExpiresAt),
+      certificateExpiresAt,
     ),
     gauge(
       "ringrift_mesh_credentials_status",
       "Certificate and keyring expiry status, 1 for the current status. Absent without credentials.",
       credentials === null ? [] : stateSet(healthStatuses, credentials.status, {}, "status"),
     ),
-    counter("ringrift_mesh_refused_total", "Total rejected peers by reason.", "reason", mesh.refused),
+    counter(
+      "ringrift_mesh_refused_total",
+      "Total rejected peers by reason.",
+      perLabelValue("reason", mesh.refused),
+    ),
   ];
 }
 
@@ -126,8 +132,7 @@ function serverLinks(mesh: MeshStatus): MeshStatus["links"] {
   return mesh.links.filter(({ role }) => role === "server");
 }
 
-function tally(values: readonly string[]): Readonly<Record<string, number>> {
-  const counts = new Map<string, number>();
-  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
-  return Object.fromEntries(counts);
+function countBy(label: string, values: readonly string[]): MetricSample[] {
+  const groups = [...Map.groupBy(values, (value) => value)];
+  return groups.map(([value, { length }]) => ({ labels: { [label]: value }, value: length }));
 }
