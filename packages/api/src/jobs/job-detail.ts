@@ -18,7 +18,6 @@ export interface JobDetailParts extends HeadlineFacts {
   readonly loaderShares?: readonly (number | null)[];
 }
 
-/** The response for one job. */
 export function composeJobDetail(parts: JobDetailParts): JobDetail {
   const { row, job, nodes, alerts, nowSeconds, wallSeconds } = parts;
   const aheadSeconds = wallSeconds - nowSeconds;

@@ -27,13 +27,12 @@ export interface HeadlineFacts {
 
 /** The headline, and for an uninstrumented job the state of its GPUs and nodes. */
 export function jobHeadline(facts: HeadlineFacts): Pick<JobDetail, "headline" | "withoutSteps"> {
-  const { row, job, nodes, nowSeconds, wallSeconds } = facts;
+  const { row, job, nodes, wallSeconds } = facts;
   const ranks = job?.run.ranks ?? [];
   if (row.endedAt !== null || (ranks.length > 0 && ranks.every(({ process }) => process === "ended")))
     return { headline: endHeadline(row) };
-  const aheadSeconds = wallSeconds - nowSeconds;
   const progress = row.progress;
-  const byMotion = job && isKnown(progress) ? motionHeadline(progress, job, aheadSeconds, wallSeconds) : null;
+  const byMotion = job && isKnown(progress) ? motionHeadline(progress, job, facts) : null;
   const hasSteps = ranks.some((rank) => rank.progress !== null);
   // The job has imported ringrift.py.
   const isStarting = ranks.some((rank) => rank.isStarting);
@@ -93,8 +92,7 @@ function endHeadline(row: JobRow): JobDetail["headline"] {
 function motionHeadline(
   progress: JobProgress,
   job: RunningJob,
-  aheadSeconds: number,
-  wallSeconds: number,
+  { nowSeconds, wallSeconds }: HeadlineFacts,
 ): JobDetail["headline"] {
   const { motion, work, speed, log } = progress;
   const slowdown = slowdownText(progress, wallSeconds);
@@ -111,7 +109,7 @@ function motionHeadline(
       ...[isTraining ? "" : slowdown, speed?.cause?.evidence ?? "", step.filter(Boolean).join(", ")].filter(
         Boolean,
       ),
-      ...lossText(progress, wallSeconds, wallSeconds - aheadSeconds - (job.judged.invalidLossSince ?? 0)),
+      ...lossText(progress, wallSeconds, nowSeconds - (job.judged.invalidLossSince ?? 0)),
       ...savedText(progress, wallSeconds),
       ...reportingText(job),
       ...detectedRanksText(progress),

@@ -1,11 +1,5 @@
 import type { ClusterStore } from "@ringrift/cluster-state/internal";
-import {
-  findJobArray,
-  findPastJobs,
-  type PastJobQuery,
-  scanPastJobs,
-  withCauses,
-} from "@ringrift/job-tracker/internal";
+import { findJobArray, findPastJobs, type PastJobQuery, withCauses } from "@ringrift/job-tracker/internal";
 import { jobKey } from "@ringrift/jobs";
 import type { JobDetail, JobList, JobRow, ListedEvent, PastJobList } from "@ringrift/protocol";
 import { jobUser } from "@ringrift/protocol/internal";
@@ -19,11 +13,6 @@ export interface JobResponses {
   job(name: string): JobDetail | null;
   /** The attempts that ended in the last 30 days. */
   pastJobs(query?: PastJobQuery): Promise<PastJobList>;
-  /** For RingRift's servers only; it can change in any version. Returns whether it has visited every attempt. */
-  scanPastJobs(
-    period: Readonly<Record<"since" | "until", number>>,
-    visit: (job: PastJobList["jobs"][number]) => void,
-  ): Promise<boolean>;
   /** For RingRift's routes only. Adds the `cause` of each failed job. */
   withCauses(events: readonly ListedEvent[]): Promise<readonly ListedEvent[]>;
 }
@@ -69,7 +58,6 @@ export function createJobResponses(store: ClusterStore): JobResponses {
       const jobs = await withPlannedAdvice(store, records, query);
       return { schema: "ringrift.past-jobs/1", jobs, ...found, ...(array && { array }), timestamp };
     },
-    scanPastJobs: (period, visit) => scanPastJobs(tracker.history, period, tracker.snapshot().isOpen, visit),
     withCauses: (events) => withCauses(tracker.history, events),
   };
 }

@@ -46,15 +46,11 @@ export function impactOf(
   // The card lists these separately.
   const interrupted = new Set(nodes.flatMap(interruptedJobs).map(({ job }) => `${job.kind}:${job.id}`));
   const hit = affected.filter((job) => stoppedAt(job) !== null || !interrupted.has(`${job.kind}:${job.id}`));
+  const unusable = nodes.filter(
+    (node) => fault.severity === "critical" && (isSchedulerFault(fault) || !isAvailable(node)),
+  );
   return {
-    gpus: nodes.reduce(
-      (total, node) =>
-        total +
-        ((isAvailable(node) && !isSchedulerFault(fault)) || fault.severity !== "critical"
-          ? 0
-          : (gpuCounts(node)?.total ?? 0)),
-      0,
-    ),
+    gpus: unusable.reduce((total, node) => total + (gpuCounts(node)?.total ?? 0), 0),
     jobs: hit
       .sort((a, b) => Number(stoppedAt(b) !== null) - Number(stoppedAt(a) !== null))
       .slice(0, maxJobs)

@@ -33,7 +33,7 @@ function updates(feed: LiveFeed, id?: string): Record<string, LiveNodes & LiveSu
 
 it("sends a new client everything, then only changes", () => {
   const feed = new LiveFeed("1");
-  feed.updateSummary(summary("one"));
+  feed.update("summary", summary("one"));
   const calm = busy("b", 0.1);
   Array.from(feed.updateNodes([busy("a", 0.5), calm]));
   expect(updates(feed)).toMatchObject({
@@ -84,9 +84,9 @@ it("sends an update when any field on the map changes, and the summary only when
     const isShown = !("jobs" in change);
     expect([change, feed.since(id) !== ""]).toEqual([change, isShown]);
   }
-  feed.updateSummary(summary("one"));
+  feed.update("summary", summary("one"));
   const { id } = feed;
-  feed.updateSummary(summary("one"));
+  feed.update("summary", summary("one"));
   expect(feed.since(id)).toBe("");
 });
 
@@ -95,8 +95,8 @@ it("sends a slow client everything since its last event, once", () => {
   Array.from(feed.updateNodes([busy("a", 0), busy("b", 0)]));
   const { id } = feed;
   Array.from(feed.updateNodes([busy("a", 0.1), busy("b", 0)]));
-  feed.updateSummary(summary("one"));
-  feed.updateSummary(summary("two"));
+  feed.update("summary", summary("one"));
+  feed.update("summary", summary("two"));
   Array.from(feed.updateNodes([busy("a", 0.2), busy("b", 0.3)]));
   const got = updates(feed, id);
   expect(got.summary?.headline.title).toBe("two");

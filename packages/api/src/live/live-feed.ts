@@ -35,15 +35,7 @@ export class LiveFeed {
     return `${this.#runId}.${this.#seq}`;
   }
 
-  updateSummary(summary: LiveSummary): void {
-    this.#update("summary", summary);
-  }
-
-  updateHome(home: LiveHome): void {
-    this.#update("home", home);
-  }
-
-  #update(event: string, value: object): void {
+  update(...[event, value]: ["summary", LiveSummary] | ["home", LiveHome]): void {
     const text = JSON.stringify(value);
     if (text === this.#snapshots.get(event)?.text) return;
     this.#seq += 1;

@@ -1,5 +1,5 @@
 import { schedulerOf } from "@ringrift/cluster-monitor/internal";
-import { type ClusterState, electionOf, shownRepairs } from "@ringrift/cluster-state/internal";
+import { type ClusterState, shownRepairs } from "@ringrift/cluster-state/internal";
 import type {
   JobRow,
   LiveAlerts,
@@ -63,9 +63,7 @@ export function createLiveResponses({
         ...composeSituation(store, mesh),
         identity: options.identity,
         automation: store.isServer ? automation() : undefined,
-        leaderId: mesh.leaderId,
-        quorum: mesh.quorum,
-        election: electionOf(mesh),
+        mesh,
         pipeline: statusPipeline(store.gate(), [], options.thresholds),
         node,
         scheduler,

@@ -56,7 +56,7 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
     const rows: JobRow[] = [];
     await forEachInTurns(overview.jobTracker.snapshot().list(overview.fleet()).jobs, (row) => rows.push(row));
     jobs = rows;
-    feed.updateHome(overview.home(rows).home);
+    feed.update("home", overview.home(rows).home);
   });
   const refresh = async (isForced?: boolean): Promise<void> => {
     await refreshNodes(isForced);
@@ -64,7 +64,7 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
   };
   const updateSummary = (): void => {
     const summary = overview.live(scheduler, jobs);
-    feed.updateSummary({ ...summary, needs: withSharedLabels(summary.needs, nodes) });
+    feed.update("summary", { ...summary, needs: withSharedLabels(summary.needs, nodes) });
   };
   let isSummaryScheduled = false;
   overview.onDecision(() => {

@@ -1,41 +1,31 @@
 // core: pure
 
-import type { Identity } from "@ringrift/cluster-state/internal";
+import { electionOf, type Identity } from "@ringrift/cluster-state/internal";
+import type { MeshStatus } from "@ringrift/mesh";
 import { isQuorumAtRisk, joinIncidents, listConcerns } from "@ringrift/presentation/internal";
-import type {
-  LeaderView,
-  LiveSummary,
-  NodeHealth,
-  OpenFault,
-  StatusCluster,
-  ViewNode,
-} from "@ringrift/protocol";
-import type { ElectionStatus, FirstRun, StatusHeadline, StatusPipeline } from "@ringrift/protocol/internal";
+import type { LiveSummary, NodeHealth, ViewNode } from "@ringrift/protocol";
+import type { StatusPipeline } from "@ringrift/protocol/internal";
+import type { Situation } from "../status/situation.ts";
 import { type AlertCardInputs, alertCardOf } from "./alert-card.ts";
 
 /** A longer list is not useful to an operator; the alerts page has the rest. */
 const maxCards = 100;
 
-export interface LiveParts extends Omit<AlertCardInputs, "drains" | "isAlone"> {
+interface LiveParts extends Situation, Omit<AlertCardInputs, "drains" | "isAlone"> {
   readonly identity: Identity;
-  readonly headline: StatusHeadline;
-  readonly view: LeaderView;
-  readonly ownFaults: readonly OpenFault[];
-  readonly firstRun: FirstRun | undefined;
-  readonly leaderId: string | null;
-  readonly quorum: StatusCluster["quorum"];
+  readonly mesh: MeshStatus;
   readonly automation?: LiveSummary["automation"];
-  readonly election: ElectionStatus;
   readonly pipeline: Pick<StatusPipeline, "state" | "known" | "text" | "unasked">;
 }
 
 /** The summary on the dashboard's home page, composed from the leader's view. */
 export function composeLiveSummary(parts: LiveParts): LiveSummary {
-  const { identity, headline, view, ownFaults, alerts, wallSeconds } = parts;
+  const { identity, mesh, headline, view, ownFaults, alerts, wallSeconds } = parts;
   const faults = [...ownFaults, ...view.faults].filter(({ severity }) => severity !== "info");
   const concerns = listConcerns({ nodes: view.nodes.map((node) => withLink(node, parts)), faults }, alerts);
   const rows = joinIncidents(concerns, wallSeconds);
-  const { held, have, need, voters } = parts.quorum;
+  const election = electionOf(mesh);
+  const { held, have, need, voters } = mesh.quorum;
   const { state, known, text, unasked } = parts.pipeline;
   const { drains = [], schedulable, remedies, repairs } = view.recovery ?? {};
   const down = drains.flatMap(({ node, state }) => (state === undefined ? [] : node));
@@ -47,10 +37,10 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
     headline: { severity: headline.tone ?? headline.severity, title: headline.title },
     counts: view.counts,
     training: { state, known, text: unasked ? "" : text },
-    leaderId: parts.leaderId,
+    leaderId: mesh.leaderId,
     quorum: { held, have, need, of: voters.length },
-    election: parts.election.summary,
-    isQuorumAtRisk: isQuorumAtRisk(parts.election, parts.quorum),
+    election: election.summary,
+    isQuorumAtRisk: isQuorumAtRisk(election, mesh.quorum),
     needs: rows.slice(0, maxCards).map((row) => alertCardOf(row, cardParts)),
     drained: drains.map(({ node }) => node),
     ...(down.length === 0 ? {} : { down }),

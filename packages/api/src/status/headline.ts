@@ -50,10 +50,8 @@ export function composeHeadline(facts: HeadlineFacts): StatusHeadline {
   const all = listConcerns({ nodes: view.nodes, faults }, alerts);
   const entries = all.filter(({ handled }) => handled === null);
   const pause = blocksTraining(view.gate) ? ["training is paused"] : [];
-  const { true: refused = [], false: others = [] } = Object.groupBy(
-    entries,
-    (entry) => `${isRejection(entry)}` as const,
-  );
+  const refused = entries.filter(isRejection);
+  const others = entries.filter((entry) => !isRejection(entry));
   // The rejection already explains why there is no data from these nodes.
   const areAllRefused =
     refused.length > 0 && others.length === 0 && view.counts.unknown === view.counts.total;
@@ -148,12 +146,12 @@ function refusedTitle(refused: readonly Concern[]): readonly string[] {
   const [summary, { length }] = first;
   return [
     length === 1 ? summary : `${summary} (${length} agents)`,
-    ...counted(refused.length - length, "more rejected", "more rejected"),
+    ...counted(refused.length - length, "more rejected"),
   ];
 }
 
 /** "2 warnings"; empty for none. */
-function counted(count: number, one: string, several: string): readonly string[] {
+function counted(count: number, one: string, several: string = one): readonly string[] {
   return count === 0 ? [] : [`${count} ${count === 1 ? one : several}`];
 }
 
@@ -189,15 +187,13 @@ function handledTexts(concerns: readonly Concern[]): string[] {
   const automated = concerns.filter(
     ({ alert, handled, isNew }) => !isNew && !handled && alert && isAutomated(alert),
   );
-  const byOperators = (["acknowledged", "silenced"] as const).flatMap((word) => {
-    const count = concerns.filter(({ handled }) => handled !== null && handlingOf(handled) === word).length;
-    return count === 0 ? [] : [`${count} ${word}`];
-  });
-  return [...counted(automated.length, "handled by automation", "handled by automation"), ...byOperators];
-}
-
-function handlingOf({ acknowledged }: AlertRow): "acknowledged" | "silenced" {
-  return acknowledged === null ? "silenced" : "acknowledged";
+  const handled = concerns.flatMap((concern) => concern.handled ?? []);
+  const silenced = handled.filter(({ acknowledged }) => acknowledged === null).length;
+  return [
+    ...counted(automated.length, "handled by automation"),
+    ...counted(handled.length - silenced, "acknowledged"),
+    ...counted(silenced, "silenced"),
+  ];
 }
 
 function isRecovering({ fault }: Concern): boolean {

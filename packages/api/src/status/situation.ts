@@ -4,26 +4,28 @@ import {
   type ClusterStore,
   electionOf,
   evaluateCluster,
-  mismatchedVoters,
   ownFaults,
   ownMismatch,
   unsavedVotes,
   withoutOwn,
 } from "@ringrift/cluster-state/internal";
 import type { MeshStatus } from "@ringrift/mesh";
-import type { ClusterScore } from "@ringrift/protocol";
-import type { ScoreComponent } from "@ringrift/protocol/internal";
+import type { AlertRow, ClusterScore, LeaderView, OpenFault } from "@ringrift/protocol";
+import type { FirstRun, ScoreComponent, StatusHeadline } from "@ringrift/protocol/internal";
 import { AlertedFaults } from "../alerted-faults.ts";
 import { composeFirstRun } from "../first-run/first-run.ts";
 import { receiversOf } from "../live/alert-impact.ts";
 import { composeHeadline, waitingHeadline } from "./headline.ts";
-import { refusedNote } from "./refused-note.ts";
-import type { StatusParts } from "./status.ts";
 
-type Situation = Pick<
-  StatusParts,
-  "headline" | "view" | "ownFaults" | "alerts" | "firstRun" | "differing" | "refusedNote"
->;
+/** The cluster's current condition, which the status and the dashboard share. */
+export interface Situation {
+  readonly headline: StatusHeadline;
+  readonly view: LeaderView;
+  /** Faults in this process's own connection to the cluster. */
+  readonly ownFaults: readonly OpenFault[];
+  readonly alerts: readonly AlertRow[];
+  readonly firstRun: FirstRun | undefined;
+}
 
 const unknown: ScoreComponent = { score: null, weight: 0, known: false, detail: "no quorum" };
 const unknownScore: ClusterScore = {
@@ -56,7 +58,6 @@ function isolationReason(store: ClusterStore, mesh: MeshStatus): string | null {
   return isStarting ? "is starting and has not synchronized yet" : null;
 }
 
-/** The cluster's current condition, which the status and the dashboard share. */
 export function composeSituation(store: ClusterStore, mesh: MeshStatus): Situation {
   const { options, isServer, latestView, operators, orchestrator, nowSeconds, wallSeconds } = store;
   const { identity } = options;
@@ -98,13 +99,5 @@ export function composeSituation(store: ClusterStore, mesh: MeshStatus): Situati
           hasReceivers: receiversOf(options) !== "none",
         })
       : undefined;
-  return {
-    headline,
-    view,
-    ownFaults: own,
-    alerts,
-    firstRun,
-    differing: mismatchedVoters(mesh),
-    refusedNote: refusedNote(mesh, store),
-  };
+  return { headline, view, ownFaults: own, alerts, firstRun };
 }

@@ -1,5 +1,5 @@
-import { byRoleAndId } from "@ringrift/cluster-monitor/internal";
-import type { ClusterState } from "@ringrift/cluster-state/internal";
+import { byRoleAndId, schedulerOf } from "@ringrift/cluster-monitor/internal";
+import { type ClusterState, mismatchedVoters } from "@ringrift/cluster-state/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { judgeCredentials } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
@@ -11,12 +11,21 @@ import {
   type StatusDocument,
   type StatusMember,
 } from "@ringrift/protocol";
-import type { RevokedNode } from "@ringrift/protocol/internal";
+import { type RevokedNode, statusSchemaName } from "@ringrift/protocol/internal";
 import { withAlertedFaults } from "../alerted-faults.ts";
 import { statusFamilies } from "../metrics/families.ts";
 import { statusMember } from "./mesh-view.ts";
+import { refusedNote } from "./refused-note.ts";
 import { composeSituation, diskProblems } from "./situation.ts";
-import { composeStatus, nodesInUse, statusCluster, statusDaemons, statusPipeline } from "./status.ts";
+import {
+  missingServerReasons,
+  nodesInUse,
+  round,
+  statusCluster,
+  statusDaemons,
+  statusNode,
+  statusPipeline,
+} from "./status.ts";
 
 export interface StatusResponses {
   status(): StatusDocument;
@@ -40,7 +49,7 @@ export function createStatusResponses({
   const { identity, thresholds } = options;
   const credentials = ({ proof }: MeshStatus): HealthCheckResult | null =>
     judgeCredentials(proof, thresholds, wallSeconds());
-  const inUse = (matches: Parameters<typeof store.nodesReporting>[0]): readonly NodeHealth[] =>
+  const reporting = (matches: Parameters<typeof store.nodesReporting>[0]): readonly NodeHealth[] =>
     nodesInUse(store.nodesReporting(matches), identity.id);
 
   function cluster(all: MeshStatus): StatusCluster {
@@ -51,29 +60,50 @@ export function createStatusResponses({
     return statusCluster(identity, { ...mesh, warnings: [...ofDisks, ...mesh.warnings] }, credentials(mesh));
   }
 
-  function status(mesh: MeshStatus, nodes: readonly NodeHealth[]): StatusDocument {
-    const situation = composeSituation(store, mesh);
-    return composeStatus({
-      ...situation,
-      identity,
+  function status(mesh: MeshStatus, reported: readonly NodeHealth[]): StatusDocument {
+    const { headline, view, ownFaults, alerts, firstRun } = composeSituation(store, mesh);
+    const nodes = withAlertedFaults(reported, alerts, wallSeconds());
+    const inUse = nodesInUse(nodes, identity.id);
+    const clusterStatus = cluster(mesh);
+    const refused = refusedNote(mesh, store);
+    return {
+      schema: statusSchemaName,
+      node: {
+        id: identity.id,
+        role: identity.role,
+        version: identity.version,
+        uptimeSeconds: round(nowSeconds() - identity.startedAtSeconds),
+      },
+      headline,
+      ...view.score,
+      reasons: [...missingServerReasons(clusterStatus, mismatchedVoters(mesh)), ...view.score.reasons],
+      faults: [...ownFaults, ...view.faults],
+      counts: view.counts,
+      cluster: clusterStatus,
+      nodes: nodes.map(statusNode),
+      daemons: statusDaemons(inUse),
+      pipeline: statusPipeline(store.gate(), inUse, thresholds),
+      alerts,
+      drains: [...(view.recovery?.drains ?? [])],
+      repairs: view.recovery?.repairs?.filter(({ state }) => state === "running"),
       automation: isServer ? automation() : undefined,
-      cluster: cluster(mesh),
-      nodes: withAlertedFaults(nodes, situation.alerts, wallSeconds()),
-      gate: store.gate(),
-      thresholds,
-      nowSeconds: nowSeconds(),
-      wallSeconds: wallSeconds(),
-    });
+      remedies: view.recovery?.remedies,
+      scheduler: schedulerOf(nodes),
+      schedulable: view.recovery?.schedulable,
+      ...(firstRun && { firstRun }),
+      ...(refused && { refusedNote: refused }),
+      timestamp: wallSeconds(),
+    };
   }
 
   return {
     status: () => status(options.mesh(), store.nodes()),
     cluster: () => cluster(options.mesh()),
-    daemons: () => statusDaemons(inUse(({ daemons }) => daemons.length > 0)),
+    daemons: () => statusDaemons(reporting(({ daemons }) => daemons.length > 0)),
     pipeline: () =>
       statusPipeline(
         store.gate(),
-        inUse(({ stages }) => stages.length > 0),
+        reporting(({ stages }) => stages.length > 0),
         thresholds,
       ),
     members: () =>

@@ -2,7 +2,7 @@ import { member, meshStatus } from "@ringrift/cluster-state/test-kit";
 import { type GpuError, HealthThresholds, type StageReport } from "@ringrift/protocol";
 import { node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
-import { nodesInUse, statusCluster, statusNodes, statusPipeline } from "./status.ts";
+import { nodesInUse, statusCluster, statusNode, statusPipeline } from "./status.ts";
 
 const identity = {
   id: "server-1",
@@ -18,7 +18,7 @@ it("rounds a node's ages to 3 decimals, and reports null if it was never seen", 
     node({ lastSeenSeconds: 1.23456, reportAgeSeconds: 20.0004 }),
     node({ lastSeenSeconds: null, reportAgeSeconds: null }),
   ];
-  expect(statusNodes(nodes)).toMatchObject([
+  expect(nodes.map(statusNode)).toMatchObject([
     { lastSeenSeconds: 1.235, reportAgeSeconds: 20 },
     { lastSeenSeconds: null, reportAgeSeconds: null },
   ]);
@@ -26,7 +26,7 @@ it("rounds a node's ages to 3 decimals, and reports null if it was never seen", 
 
 it("shows a node's last 8 GPU errors", () => {
   const gpuErrors = Array.from({ length: 10 }, (_, index) => ({ id: `boot/${index}` }) as GpuError);
-  const shown = statusNodes([node({ gpuErrors })])[0]?.gpuErrors.map(({ id }) => id);
+  const shown = statusNode(node({ gpuErrors })).gpuErrors.map(({ id }) => id);
   expect(shown).toEqual(gpuErrors.slice(2).map(({ id }) => id));
 });
 

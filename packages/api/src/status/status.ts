@@ -1,6 +1,6 @@
 // core: pure
 
-import { gpuCounts, schedulerOf } from "@ringrift/cluster-monitor/internal";
+import { gpuCounts } from "@ringrift/cluster-monitor/internal";
 import type { CurrentGate, Identity } from "@ringrift/cluster-state/internal";
 import { electionOf } from "@ringrift/cluster-state/internal";
 import { hitJobs } from "@ringrift/jobs/internal";
@@ -8,83 +8,18 @@ import type { MeshStatus } from "@ringrift/mesh";
 import { gateText } from "@ringrift/pipeline/internal";
 import { unmonitoredSources } from "@ringrift/presentation/internal";
 import type {
-  AlertRow,
   HealthCheckResult,
-  LeaderView,
   NodeHealth,
-  OpenFault,
   StageReport,
   StatusCluster,
   StatusDocument,
   ThresholdValues,
 } from "@ringrift/protocol";
-import {
-  type FirstRun,
-  type StatusHeadline,
-  type StatusNode,
-  type StatusPipeline,
-  type StatusStage,
-  statusSchemaName,
-} from "@ringrift/protocol/internal";
+import type { StatusNode, StatusPipeline, StatusStage } from "@ringrift/protocol/internal";
 import { meshView } from "./mesh-view.ts";
 
-/** The inputs of a status document. */
-export interface StatusParts {
-  readonly identity: Identity;
-  readonly headline: StatusHeadline;
-  readonly view: LeaderView;
-  /** Faults in this process's own connection to the cluster. */
-  readonly ownFaults: readonly OpenFault[];
-  readonly alerts: readonly AlertRow[];
-  readonly firstRun: FirstRun | undefined;
-  readonly refusedNote?: StatusDocument["refusedNote"];
-  readonly automation?: StatusDocument["automation"];
-  readonly cluster: StatusCluster;
-  /** Voters that are running but are not counted because of a mismatch. */
-  readonly differing?: readonly string[];
-  readonly nodes: readonly NodeHealth[];
-  readonly gate: CurrentGate;
-  readonly thresholds: ThresholdValues;
-  readonly nowSeconds: number;
-  readonly wallSeconds: number;
-}
-
-/** Composes the `/status` response. Pure: all of its inputs are known before the request. */
-export function composeStatus(parts: StatusParts): StatusDocument {
-  const { identity, view, ownFaults, cluster, nowSeconds } = parts;
-  const inUse = nodesInUse(parts.nodes, identity.id);
-  return {
-    schema: statusSchemaName,
-    node: {
-      id: identity.id,
-      role: identity.role,
-      version: identity.version,
-      uptimeSeconds: round(nowSeconds - identity.startedAtSeconds),
-    },
-    headline: parts.headline,
-    ...view.score,
-    reasons: [...missingServerReasons(cluster, parts.differing ?? []), ...view.score.reasons],
-    faults: [...ownFaults, ...view.faults],
-    counts: view.counts,
-    cluster,
-    nodes: statusNodes(parts.nodes),
-    daemons: statusDaemons(inUse),
-    pipeline: statusPipeline(parts.gate, inUse, parts.thresholds),
-    alerts: parts.alerts,
-    drains: [...(parts.view.recovery?.drains ?? [])],
-    repairs: parts.view.recovery?.repairs?.filter(({ state }) => state === "running"),
-    automation: parts.automation,
-    remedies: parts.view.recovery?.remedies,
-    scheduler: schedulerOf(parts.nodes),
-    schedulable: parts.view.recovery?.schedulable,
-    ...(parts.firstRun === undefined ? {} : { firstRun: parts.firstRun }),
-    ...(parts.refusedNote === undefined ? {} : { refusedNote: parts.refusedNote }),
-    timestamp: parts.wallSeconds,
-  };
-}
-
 /** Reports missing servers, because a reduced quorum would otherwise look like a full one. */
-function missingServerReasons(cluster: StatusCluster, differing: readonly string[]): string[] {
+export function missingServerReasons(cluster: StatusCluster, differing: readonly string[]): string[] {
   const { held, voters } = cluster.quorum;
   const missing = voters.filter(({ reachable }) => !reachable).map(({ id }) => id);
   // The score's reasons already report a lost quorum.
@@ -117,11 +52,6 @@ export function statusCluster(
     ageSeconds: mesh.statusAgeSeconds,
     mesh: meshView(mesh, credentials),
   };
-}
-
-/** Preserves the order of the nodes. */
-export function statusNodes(nodes: readonly NodeHealth[]): StatusDocument["nodes"] {
-  return nodes.map(statusNode);
 }
 
 /** Excludes retired nodes, except this one: a retired node still shows its own daemons and stages. */
@@ -198,6 +128,6 @@ export function statusNode(node: NodeHealth): StatusNode {
   };
 }
 
-function round(seconds: number): number {
+export function round(seconds: number): number {
   return Math.round(seconds * 1000) / 1000;
 }
