@@ -134,12 +134,10 @@ export async function composeServer(
     publishRetired: (retired) => mesh.publishRetired(retired),
     saved,
     receivers: notifications.receivers,
-    standbys: notifications.standbys,
     hasAlertmanager: notifications.hasAlertmanager,
     ownHost: () => hostSetup(config, serverEntries(mesh.servers()), process.env),
     deadlines: notifications.deadlines,
-    targetTags: notifications.targetTags,
-    criticalOnly: notifications.criticalOnly,
+    receiverFacts: notifications.receiverFacts,
   });
   const leader = new Leadership({ nodeId, mesh, cluster, tasks, nowSeconds });
   cluster.addFaultSource(() => notifications.faults());

@@ -9,7 +9,7 @@ import { type ClusterReader, createClusterReader } from "./state/cluster-reader.
 import { ClusterStore } from "./state/cluster-store.ts";
 import { queryWindowSeconds } from "./state/gate-queries.ts";
 import type { CurrentGate } from "./state/latest-view.ts";
-import { savedOverview, urgentPart } from "./state/saved-overview.ts";
+import { urgentPart, viewToSave } from "./state/saved-overview.ts";
 import type { SavedOverview } from "./state/saved-overview-schema.ts";
 
 /** A server's state of the cluster, or an agent's state of its host. Followers adopt the leader's evaluation. */
@@ -56,8 +56,8 @@ export function createClusterState(options: OverviewOptions): ClusterState {
     store,
     jobTracker: jobs,
     nodeTable: agents,
-    ...createClusterReader(options, store),
-    ...createEvaluation(options, store),
+    ...createClusterReader(store),
+    ...createEvaluation(store),
     ...createNotificationSource(store),
     addFaultSource: (source) => void store.faultSources.push(source),
     hungJobs: () => (store.events.role.isLeader ? jobs.hung : []),
@@ -68,7 +68,9 @@ export function createClusterState(options: OverviewOptions): ClusterState {
     },
     wasGateQueried: () => nowSeconds() - gateQueriedAt <= queryWindowSeconds,
     toSave: () => ({
-      ...savedOverview(orchestrator.knownNodes(), latestView.last),
+      version: 1,
+      nodes: orchestrator.knownNodes(),
+      decided: latestView.last && viewToSave(latestView.last),
       nodeListRevision: agents.revision(),
       boots: orchestrator.boots.save(),
     }),

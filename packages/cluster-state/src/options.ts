@@ -3,6 +3,7 @@ import type { EventLog } from "@ringrift/history";
 import type { JobIndex } from "@ringrift/history/internal";
 import type { StoredJob } from "@ringrift/job-tracker/internal";
 import type { MeshStatus } from "@ringrift/mesh";
+import type { NotificationFacts } from "@ringrift/notify";
 import type { LeaderView, ThresholdValues } from "@ringrift/protocol";
 import type { JobErrorDetail } from "@ringrift/protocol/internal";
 import type { SavedOverview } from "./state/saved-overview-schema.ts";
@@ -55,18 +56,14 @@ export interface OverviewOptions {
   readonly saved?: SavedOverview | null;
   /** The names of the notification receivers. */
   readonly receivers?: () => readonly string[];
-  /** @internal The names of the receivers that get only what no Alertmanager accepts. */
-  readonly standbys?: () => readonly string[];
   /** Whether notifications are sent through Alertmanager. */
   readonly hasAlertmanager?: () => boolean;
   /** This server's host. By default, it is assumed to be unreachable for others. */
   readonly ownHost?: () => OwnHost;
   /** @internal By name, how long each receiver waits for automation. */
   readonly deadlines?: () => ReadonlyMap<string, number>;
-  /** @internal By name, the tag of each receiver's target. */
-  readonly targetTags?: () => ReadonlyMap<string, string>;
-  /** @internal The names of the receivers that get no warnings. */
-  readonly criticalOnly?: () => readonly string[];
+  /** @internal */
+  readonly receiverFacts?: () => Pick<NotificationFacts, "standbys" | "targetTags" | "criticalOnly">;
   /** @internal The result of probing the host of an agent that is down. */
   readonly isHostReachable?: (node: string) => boolean | undefined;
 }

@@ -31,7 +31,6 @@ export class ServerNotifications {
 
   /** The names of the notification receivers. */
   readonly receivers = (): readonly string[] => this.#notifier?.receivers() ?? [];
-  readonly standbys = (): readonly string[] => this.#notifier?.standbys() ?? [];
   /** By name, how long each receiver waits for automation. */
   readonly deadlines = (): ReadonlyMap<string, number> =>
     new Map(
@@ -39,10 +38,11 @@ export class ServerNotifications {
         deadlineSeconds ? [[name, deadlineSeconds]] : [],
       ),
     );
-  readonly targetTags = (): ReadonlyMap<string, string> =>
-    new Map(this.#settings().map((each) => [each.name, targetTag(each)]));
-  readonly criticalOnly = (): readonly string[] =>
-    this.#settings().flatMap(({ name, severity }) => (severity === "critical" ? name : []));
+  readonly receiverFacts = () => ({
+    standbys: this.#notifier?.standbys() ?? [],
+    targetTags: new Map(this.#settings().map((each) => [each.name, targetTag(each)])),
+    criticalOnly: this.#settings().flatMap(({ name, severity }) => (severity === "critical" ? name : [])),
+  });
   readonly hasAlertmanager = (): boolean => this.#settings().some(({ type }) => type === "alertmanager");
   readonly hasOwnerReceiver = (): boolean => this.#settings().some(isOwnerReceiver);
   /** Delivery failures. */

@@ -7,7 +7,6 @@ import { restartOf } from "@ringrift/presentation/internal";
 import type { Alert, EventOccurrence, LeaderView, NodeReport, RecoveryMemory } from "@ringrift/protocol";
 import type { OwnerState } from "@ringrift/protocol/internal";
 import { labelsOf, type RecoveryMode, recoveryOf } from "@ringrift/rules/internal";
-import type { OverviewOptions } from "../options.ts";
 import type { ClusterFacts, ClusterStore } from "../state/cluster-store.ts";
 import type { LeaderState } from "../state/leader-state.ts";
 import { isServerExcluded, listedNames } from "../state/listed-servers.ts";
@@ -47,11 +46,11 @@ export interface Evaluation {
 }
 
 /** Evaluates the cluster about once per second, and soon after each relevant change. */
-export function createEvaluation(options: OverviewOptions, store: ClusterStore): Evaluation {
+export function createEvaluation(store: ClusterStore): Evaluation {
+  const { options, isServer, events, orchestrator, latestView, leaderState, jobs, wallSeconds } = store;
   const { identity, nowSeconds } = options;
-  const { isServer, events, orchestrator, latestView, leaderState, jobs, wallSeconds } = store;
   const { topology } = orchestrator;
-  const updates = createStateUpdates(options, store);
+  const updates = createStateUpdates(store);
   const meshEvents = new MeshEvents(identity.elector === "etcd");
   const listeners: (() => void)[] = [];
   const policyOf = (kind: string, node: string): RecoveryMode =>
@@ -145,10 +144,8 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
       },
       isRepairCompleted: (node: string) => leaderState.repairOf(node)?.state === "completed",
       repairOf: (node: string) => leaderState.repairOf(node),
-      standbys: options.standbys?.(),
+      ...options.receiverFacts?.(),
       deadlines: options.deadlines?.(),
-      targetTags: options.targetTags?.(),
-      criticalOnly: options.criticalOnly?.(),
       withContext: (alerts: readonly Alert[], before: readonly Alert[]) => {
         if (alerts.length === 0) return alerts;
         recurrences.keepOnly(alerts);
@@ -193,7 +190,7 @@ export function createEvaluation(options: OverviewOptions, store: ClusterStore):
   }
 
   function publish(view: LeaderView, at = nowSeconds()): void {
-    latestView.adoptOwn(view, at);
+    latestView.last = { view, at };
     options.publishView?.(view);
   }
 

@@ -1,18 +1,14 @@
 // core: pure
-import type { MemberView, MeshStatus } from "@ringrift/mesh";
 
-/**
- * The mesh status without retired members, whose failures are not faults.
- *
- * @param isRefused True for a rejected agent. It is running, so it is not part of a mass failure.
- */
-export function meshWithout(
-  mesh: MeshStatus,
-  isRetired: (id: string) => boolean,
-  isRefused: (id: string) => boolean = () => false,
-): MeshStatus {
+import type { MemberView, MeshStatus } from "@ringrift/mesh";
+import type { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
+
+/** The mesh status without retired members, whose failures are not faults. */
+export function activeMesh(mesh: MeshStatus, orchestrator: HealthCheckOrchestrator): MeshStatus {
+  const isRetired = (id: string): boolean => orchestrator.retirement(id) !== null;
   const mayFail = mesh.massFailure !== null;
-  const excluded = mesh.members.filter(({ id }) => isRetired(id) || (mayFail && isRefused(id)));
+  // A rejected agent is running, so it is not part of a mass failure.
+  const excluded = mesh.members.filter(({ id }) => isRetired(id) || (mayFail && orchestrator.isRefused(id)));
   if (excluded.length === 0) return mesh;
   return {
     ...mesh,

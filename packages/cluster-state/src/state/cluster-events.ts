@@ -20,11 +20,11 @@ export class ClusterEvents {
   /** Cached, because each mesh status lists every member and 1,000 events may arrive at once. */
   role: Pick<MeshStatus, "epoch" | "isLeader"> = { epoch: "", isLeader: false };
   readonly #options: OverviewOptions;
-  readonly #pending: PendingEvents;
+  readonly pending: PendingEvents;
 
   constructor(options: OverviewOptions) {
     this.#options = options;
-    this.#pending = new PendingEvents(options.identity.id);
+    this.pending = new PendingEvents(options.identity.id);
     this.setRole(options.mesh());
   }
 
@@ -37,7 +37,7 @@ export class ClusterEvents {
     if (identity.role === "agent") return;
     const isLeader = !this.isWaking() && this.role.isLeader;
     const isPending = !isLeader || ofOperators.has(event.name);
-    if (isPending) this.#pending.add(event, wallSeconds());
+    if (isPending) this.pending.add(event, wallSeconds());
     if (isLeader) this.recordPending();
     if (!isPending) eventLog.record(event, wallSeconds(), this.role.epoch);
   }
@@ -45,19 +45,14 @@ export class ClusterEvents {
   /** True while this server is resynchronizing after a suspension. A leader has already recorded what it observes then. */
   isWaking(): boolean {
     if (!this.#options.isWaking?.()) return false;
-    this.#pending.forgetLeader();
+    this.pending.forgetLeader();
     return true;
   }
 
   /** Records the pending events, unless another server has recorded them. */
   recordPending(): void {
     const { eventLog } = this.#options;
-    for (const { occurrence, time } of this.#pending.take(eventLog.newest))
+    for (const { occurrence, time } of this.pending.take(eventLog.newest))
       eventLog.record(occurrence, time, this.role.epoch);
-  }
-
-  /** A view from the leader implies that it has recorded the pending events. */
-  onLeaderView(wallSeconds: number): void {
-    this.#pending.onLeaderView(wallSeconds);
   }
 }

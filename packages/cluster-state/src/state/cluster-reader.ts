@@ -38,10 +38,8 @@ export interface ClusterReader {
   unconfirmedDecisions(): OperatorDecisions | null;
 }
 
-export function createClusterReader(
-  { eventLog, saved }: OverviewOptions,
-  store: ClusterStore,
-): ClusterReader {
+export function createClusterReader(store: ClusterStore): ClusterReader {
+  const { eventLog, saved } = store.options;
   const { orchestrator, latestView, leaderState, operators, wallSeconds } = store;
   const operatorDecisions = (): OperatorDecisions => withoutExpiredPause(operators.decisions, wallSeconds());
   /** Alerts that an earlier run saved may be outdated, unless this server leads and continues from them. */

@@ -16,7 +16,7 @@ import type {
   ThresholdValues,
 } from "@ringrift/protocol";
 import type { OverviewOptions } from "../options.ts";
-import { meshWithout } from "./active-mesh.ts";
+import { activeMesh } from "./active-mesh.ts";
 import { AgentTable } from "./agent-table.ts";
 import { ClusterEvents } from "./cluster-events.ts";
 import { fillFromView, viewAt } from "./dated-view.ts";
@@ -144,12 +144,7 @@ export class ClusterStore {
 
   /** The mesh without the retired members. */
   activeMesh(mesh: MeshStatus = this.options.mesh()): MeshStatus {
-    const { orchestrator } = this;
-    return meshWithout(
-      mesh,
-      (id) => orchestrator.retirement(id) !== null,
-      (id) => orchestrator.isRefused(id),
-    );
+    return activeMesh(mesh, this.orchestrator);
   }
 
   /** The nodes that this process covers, in any order. */
@@ -165,14 +160,8 @@ export class ClusterStore {
 
   /** The nodes whose last report matches, in the order of the index. */
   nodesReporting(matches: (facts: NodeFacts) => boolean): readonly NodeHealth[] {
-    return this.nodes(
-      this.index().sorted(
-        this.orchestrator
-          .reports()
-          .filter(matches)
-          .map(({ id }) => id),
-      ),
-    );
+    const reports = this.orchestrator.reports().filter(matches);
+    return this.nodes(this.index().sorted(reports.map(({ id }) => id)));
   }
 
   node(id: string): NodeHealth | null {

@@ -46,11 +46,6 @@ export class LatestView {
     return this.#gate.evaluate({ rawScore, triggers: pauseTriggers }, now);
   }
 
-  /** Stores the view that this server composed as the leader. */
-  adoptOwn(view: LeaderView, now: number): void {
-    this.last = { view, at: now };
-  }
-
   /** The last view with current ages; null if the leader has sent none for 5 s. */
   fresh(now: number): LeaderView | null {
     return this.last !== null && now - this.last.at <= leaderStaleSeconds ? viewAt(this.last, now) : null;

@@ -1,24 +1,17 @@
-import type { KnownNode } from "@ringrift/cluster-monitor";
 import type { LeaderView, RecoveryMemory } from "@ringrift/protocol";
 import { emptyPackedView, unpackView } from "@ringrift/protocol/internal";
 import type { DatedView } from "./dated-view.ts";
 import type { SavedOverview } from "./saved-overview-schema.ts";
 
-export function savedOverview(nodes: readonly KnownNode[], decided: DatedView | null): SavedOverview {
-  return {
-    version: 1,
-    nodes,
-    decided:
-      decided === null
-        ? null
-        : { view: emptyPackedView(decided.view), whole: persistable(decided.view), at: decided.at },
-  };
-}
-
 /** Without what is true only while a leader renews it. */
 export function withoutObservations(recovery: RecoveryMemory): RecoveryMemory {
   const { schedulable, readings, steps, restarts, isCurrent, ...rest } = recovery;
   return rest;
+}
+
+/** The inverse of {@link savedView}. */
+export function viewToSave({ view, at }: DatedView): SavedOverview["decided"] {
+  return { view: emptyPackedView(view), whole: persistable(view), at };
 }
 
 function persistable(view: LeaderView): LeaderView {

@@ -2,7 +2,6 @@ import { decisionEvents } from "@ringrift/decisions/internal";
 import type { AgreedView, MeshEvent, MeshStatus } from "@ringrift/mesh";
 import type { NodeReport } from "@ringrift/protocol";
 import { maskReport, maskView } from "@ringrift/protocol/internal";
-import type { OverviewOptions } from "../options.ts";
 import type { ClusterStore } from "./cluster-store.ts";
 import { type DatedView, offlineNodes, statesOf } from "./dated-view.ts";
 import { isServerExcluded, serverMembership } from "./listed-servers.ts";
@@ -18,9 +17,9 @@ interface StateUpdates {
 }
 
 /** Applies mesh events and the saved state to the store, on the leader and on followers alike. */
-export function createStateUpdates(options: OverviewOptions, store: ClusterStore): StateUpdates {
+export function createStateUpdates(store: ClusterStore): StateUpdates {
+  const { options, orchestrator, latestView, leaderState, operators, events, wallSeconds } = store;
   const { identity, nowSeconds } = options;
-  const { orchestrator, latestView, leaderState, operators, events, wallSeconds } = store;
   const { topology } = orchestrator;
   let isExcluded = false;
   let hasFollowed = false;
@@ -106,7 +105,7 @@ export function createStateUpdates(options: OverviewOptions, store: ClusterStore
         hasFollowed = true;
         applyView({ view: event.view, at: nowSeconds() });
         orchestrator.boots.followLeader(event.view, nowSeconds());
-        events.onLeaderView(wallSeconds());
+        events.pending.onLeaderView(wallSeconds());
         break;
       case "retired":
         orchestrator.setRetired(new Map(event.retired === null ? [] : [[identity.id, event.retired]]), null);
