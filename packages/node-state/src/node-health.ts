@@ -4,6 +4,7 @@ import type { NodeRecord } from "@ringrift/cluster-monitor";
 import type { Retirement } from "@ringrift/decisions/internal";
 import {
   createFault,
+  type FaultKind,
   type HealthStatus,
   type NodeHealth,
   type NodeState,
@@ -150,26 +151,26 @@ function faultsOf(
   { state, why, hasFreshReport, isInMaintenance }: DecidedState,
 ): readonly OpenFault[] {
   const ageSeconds = Math.round(record.lastSeenSeconds ?? 0);
+  const stopped = isAgentStopped(record) ? [nodeFault("agent_stopped", "agent stopped", ageSeconds)] : null;
   const refusals = record.refusal === undefined ? [] : [record.refusal];
   switch (state) {
     case "retired":
       return [];
     case "unknown":
-      return isAgentStopped(record) ? [agentStopped(ageSeconds)] : [...refusals, ...silentFaults(record)];
-    case "provider_down":
+      return stopped ?? [...refusals, ...silentFaults(record)];
+    case "provider_down": {
+      const summary = `provider ${record.provider ?? ""} is down`;
       return [
-        {
-          ...createFault("provider_down", "node", `provider ${record.provider ?? ""} is down`, evidence(why)),
-          ageSeconds: 0,
-        },
+        { ...createFault("provider_down", "node", summary, why ? { evidence: why } : {}), ageSeconds: 0 },
       ];
+    }
     case "offline":
       return record.refusal === undefined
         ? offlineFaults(record, ageSeconds, isInMaintenance)
         : [{ ...record.refusal, ageSeconds }];
     default:
       return [
-        ...(isAgentStopped(record) ? [agentStopped(ageSeconds)] : refusals),
+        ...(stopped ?? refusals),
         ...(hasFreshReport ? [...record.faults, ...incompleteFaults(record)] : []),
       ];
   }
@@ -180,8 +181,8 @@ export function gpusOf({ gpus, expectedGpus }: Pick<NodeRecord, "gpus" | "expect
   return gpus === null ? expectedGpus : Math.max(gpus.length, expectedGpus ?? 0);
 }
 
-function agentStopped(ageSeconds: number): OpenFault {
-  return { ...createFault("agent_stopped", "node", "agent stopped"), ageSeconds };
+function nodeFault(kind: FaultKind, summary: string, ageSeconds: number): OpenFault {
+  return { ...createFault(kind, "node", summary), ageSeconds };
 }
 
 /** A connected agent that sends no reports has a fault. Its first report may take 1 minute. */
@@ -191,8 +192,9 @@ function silentFaults(record: NodeRecord): OpenFault[] {
   const silentSeconds = Math.min(reportAgeSeconds ?? answersSeconds, answersSeconds);
   if (link !== "alive" || role === "server") return [];
   if (silentSeconds <= noReportSeconds) return incompleteFaults(record);
-  const fault = createFault("node_sends_no_reports", "node", "connected, but not sending reports");
-  return [{ ...fault, ageSeconds: Math.round(silentSeconds) }];
+  return [
+    nodeFault("node_sends_no_reports", "connected, but not sending reports", Math.round(silentSeconds)),
+  ];
 }
 
 /** For an agent that sends only partial reports. */
@@ -200,8 +202,9 @@ function incompleteFaults(record: NodeRecord): OpenFault[] {
   const { link, pendingChecks, reportsForSeconds, hasFullReport } = record;
   if (link !== "alive" || hasFullReport || reportsForSeconds <= noFullReportSeconds) return [];
   const missing = pendingChecks.length === 0 ? "" : `: no results for ${named(pendingChecks)}`;
-  const fault = createFault("full_report_missing", "node", `full report not received${missing}`);
-  return [{ ...fault, ageSeconds: Math.round(reportsForSeconds) }];
+  return [
+    nodeFault("full_report_missing", `full report not received${missing}`, Math.round(reportsForSeconds)),
+  ];
 }
 
 function offlineFaults(
@@ -209,27 +212,14 @@ function offlineFaults(
   ageSeconds: number,
   isInMaintenance: boolean,
 ): OpenFault[] {
-  if (role === "server") return [{ ...createFault("server_down", "node", "not responding"), ageSeconds }];
-  if (link !== "left")
-    return [
-      {
-        ...withNodeName(createFault("node_down", "node", "not responding"), id),
-        ageSeconds,
-      },
-    ];
+  if (role === "server") return [nodeFault("server_down", "not responding", ageSeconds)];
+  if (link !== "left") return [withNodeName(nodeFault("node_down", "not responding", ageSeconds), id)];
   if (ageSeconds >= notBackSeconds && !isInMaintenance) return [notBackFault(id, ageSeconds)];
-  return [{ ...createFault("node_shut_down", "node", "agent shut down cleanly"), ageSeconds }];
+  return [nodeFault("node_shut_down", "agent shut down cleanly", ageSeconds)];
 }
 
 export function notBackFault(id: string, ageSeconds: number): OpenFault {
-  return {
-    ...withNodeName(createFault("node_not_back", "node", "agent stopped and not restarted"), id),
-    ageSeconds,
-  };
-}
-
-function evidence(text: string): { readonly evidence?: string } {
-  return text === "" ? {} : { evidence: text };
+  return withNodeName(nodeFault("node_not_back", "agent stopped and not restarted", ageSeconds), id);
 }
 
 function reasonsOf(

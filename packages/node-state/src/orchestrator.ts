@@ -100,14 +100,7 @@ export class HealthCheckOrchestrator {
   /** @internal */
   readonly hardware: ReportedHardware = new ReportedHardware();
   readonly #thresholds: ThresholdValues;
-  readonly #sink: OrchestratorOptions["emit"];
-  readonly #isInPod: boolean;
-  readonly #repairOf: OrchestratorOptions["repairOf"];
-  readonly #isInMaintenance: OrchestratorOptions["isInMaintenance"];
-  readonly #heldFaultsOf: NonNullable<OrchestratorOptions["heldFaultsOf"]>;
-  readonly #drainedGpusOf: OrchestratorOptions["drainedGpusOf"];
-  readonly #jobFaultsOf: NonNullable<OrchestratorOptions["jobFaultsOf"]>;
-  readonly #wasRebootOrdered: NonNullable<OrchestratorOptions["wasRebootOrdered"]>;
+  readonly #options: Partial<OrchestratorOptions>;
   readonly #monitor: ClusterMonitor;
   readonly #retired = new RetiredNodes();
   readonly #peers = new PeerComparison();
@@ -124,14 +117,7 @@ export class HealthCheckOrchestrator {
 
   constructor(options: Partial<OrchestratorOptions> = {}) {
     this.#thresholds = options.thresholds ?? HealthThresholds;
-    this.#sink = options.emit ?? (() => {});
-    this.#isInPod = options.isInPod ?? false;
-    this.#repairOf = options.repairOf;
-    this.#isInMaintenance = options.isInMaintenance;
-    this.#heldFaultsOf = options.heldFaultsOf ?? (() => []);
-    this.#drainedGpusOf = options.drainedGpusOf;
-    this.#jobFaultsOf = options.jobFaultsOf ?? (() => []);
-    this.#wasRebootOrdered = options.wasRebootOrdered ?? (() => false);
+    this.#options = options;
     this.#monitor = createClusterMonitor({
       onTopologyChange: () => this.#changed(),
       isHostReachable: options.isHostReachable,
@@ -187,7 +173,9 @@ export class HealthCheckOrchestrator {
     for (const member of members) this.#linkTransition(member);
     if (isSettled) this.#peers.compare((id) => this.#isCompared(id), nowSeconds);
     this.tick(nowSeconds);
-    this.#dropRemovedNodes(members);
+    // The state of nodes that have left the table would accumulate as hosts are replaced.
+    const listed = new Set(members.map((member) => member.id));
+    this.#keepOnly((id) => listed.has(id) || this.#monitor.has(id));
   }
 
   /** The known agents. A retirement alone does not make a node known. */
@@ -246,7 +234,8 @@ export class HealthCheckOrchestrator {
     const record = this.#monitor.node(nodeId, nowSeconds);
     if (!isApplied || record === null) return;
     this.#retired.reported(nodeId);
-    const reboot = this.boots.applyReport(record, nowSeconds, (boot) => this.#wasRebootOrdered(record, boot));
+    const wasOrdered = (boot: string): boolean => this.#options.wasRebootOrdered?.(record, boot) ?? false;
+    const reboot = this.boots.applyReport(record, nowSeconds, wasOrdered);
     if (reboot !== null) this.#emit(reboot);
     const cause = this.boots.applyCause(record);
     if (cause !== null) this.#emit(cause);
@@ -461,8 +450,8 @@ export class HealthCheckOrchestrator {
 
   /** Such a node is degraded and remains available, as with a failed daemon. */
   #hasServerFault(record: NodeRecord): boolean {
-    if (this.#repairOf?.(record.id)?.state === "failed" || this.#heldFaultsOf(record.id).length > 0)
-      return true;
+    const { repairOf, heldFaultsOf } = this.#options;
+    if (repairOf?.(record.id)?.state === "failed" || heldFaultsOf?.(record.id).length) return true;
     return this.#serverFaults(record).some(({ severity }) => severity !== "info");
   }
 
@@ -470,7 +459,7 @@ export class HealthCheckOrchestrator {
   #serverFaults(record: NodeRecord): readonly OpenFault[] {
     const ofRules = this.rules.of(record, this.#nowSeconds);
     const differences = this.#peers.of(record.id, this.#nowSeconds);
-    const ofJobs = this.#jobFaultsOf(record.id).map((fault) => this.rules.changed(fault));
+    const ofJobs = this.#options.jobFaultsOf?.(record.id).map((fault) => this.rules.changed(fault)) ?? [];
     return differences.length + ofJobs.length === 0 ? ofRules : [...ofRules, ...differences, ...ofJobs];
   }
 
@@ -501,15 +490,16 @@ export class HealthCheckOrchestrator {
     const retired = this.#retired.of(record.id);
     const found = this.#serverFaults(record);
     const whole = found.length === 0 ? record : { ...record, faults: [...record.faults, ...found] };
-    const repair = this.#repairOf?.(record.id);
-    const hiddenFaults = this.#heldFaultsOf(record.id);
+    const { repairOf, heldFaultsOf, isInMaintenance, drainedGpusOf, isInPod } = this.#options;
+    const repair = repairOf?.(record.id);
+    const hiddenFaults = heldFaultsOf?.(record.id) ?? [];
     return nodeHealth(whole, {
       state: this.#stateOf(record),
       why: retired?.reason ?? this.#providersDown.get(record.provider ?? "") ?? "",
       retired,
-      isInMaintenance: this.#isInMaintenance?.(record.id) ?? false,
+      isInMaintenance: isInMaintenance?.(record.id) ?? false,
       hiddenFaults,
-      drainedGpus: this.#drainedGpusOf?.(record.id) ?? [],
+      drainedGpus: drainedGpusOf?.(record.id) ?? [],
       withRepair: (faults) =>
         withRepairFault(
           [...faults, ...inspectionFaults(record.id, hiddenFaults)],
@@ -519,7 +509,7 @@ export class HealthCheckOrchestrator {
         ),
       hasFreshReport: isLinked ? this.#isFresh(record) : isAgentStopped(record) && isLastReportValid(record),
       changed: (fault) =>
-        withStallDelay(this.rules.changed(this.#isInPod ? withPodAdvice(fault, record.id) : fault), repair),
+        withStallDelay(this.rules.changed(isInPod ? withPodAdvice(fault, record.id) : fault), repair),
     });
   }
 
@@ -556,12 +546,6 @@ export class HealthCheckOrchestrator {
     this.#emit({ name: failing ? "HEALTH_CHECK_FAILED" : "HEALTH_CHECK_PASSED", data });
   }
 
-  /** Drops the state of nodes that have left the table, which would accumulate as hosts are replaced. */
-  #dropRemovedNodes(members: readonly MemberSighting[]): void {
-    const listed = new Set(members.map((member) => member.id));
-    this.#keepOnly((id) => listed.has(id) || this.#monitor.has(id));
-  }
-
   #keepOnly(isKnown: (id: string) => boolean): void {
     for (const kept of [this.#lastState, this.#lastLink])
       for (const id of kept.keys()) if (!isKnown(id)) kept.delete(id);
@@ -573,12 +557,9 @@ export class HealthCheckOrchestrator {
   }
 
   #emit(occurrence: EventOccurrence): void {
-    if (!this.#isOfRetired(occurrence)) this.#sink(occurrence);
-  }
-
-  /** True for an event of a retired node, which is not emitted. */
-  #isOfRetired({ name, data }: EventOccurrence): boolean {
+    const { name, data } = occurrence;
     const nodeId = "nodeId" in data ? data.nodeId : undefined;
-    return name !== "NODE_RETIRED" && nodeId !== undefined && this.#retired.of(nodeId) !== null;
+    const isOfRetired = name !== "NODE_RETIRED" && nodeId !== undefined && this.#retired.of(nodeId) !== null;
+    if (!isOfRetired) this.#options.emit?.(occurrence);
   }
 }

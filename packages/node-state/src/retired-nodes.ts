@@ -43,19 +43,12 @@ export class RetiredNodes {
     this.#retired = new Map(next);
     for (const id of next.keys()) this.#returned.delete(id);
     for (const id of returned) this.#returned.add(id);
-    const dataOf = (id: string, of: Retirement | undefined) => ({
-      nodeId: id,
-      reason: eventReason(of?.reason ?? ""),
-    });
+    const unretired = emitSince === null ? [...before].filter(([id]) => !next.has(id)) : [];
+    const eventsOf = (name: "NODE_RETIRED" | "NODE_UNRETIRED", nodes: readonly [string, Retirement][]) =>
+      nodes.map(([nodeId, { reason }]) => ({ name, data: { nodeId, reason: eventReason(reason) } }));
     return {
       returned,
-      events: [
-        ...added.map(([id, of]) => ({ name: "NODE_RETIRED" as const, data: dataOf(id, of) })),
-        ...(emitSince === null ? returned : []).map((id) => ({
-          name: "NODE_UNRETIRED" as const,
-          data: dataOf(id, before.get(id)),
-        })),
-      ],
+      events: [...eventsOf("NODE_RETIRED", added), ...eventsOf("NODE_UNRETIRED", unretired)],
     };
   }
 }
