@@ -10,6 +10,7 @@ import type { EndpointsApp } from "./endpoints-app.ts";
 import { jsonBody } from "./json-body.ts";
 import { type Listening, listen } from "./listen.ts";
 import { createLoopWatchdog } from "./loop-watchdog.ts";
+import { problem } from "./problem.ts";
 import type { ReadinessCheck } from "./readiness.ts";
 
 let now = 0;
@@ -215,8 +216,8 @@ describe("changing calls", () => {
   const withChange = (token: string | null): EndpointsApp => {
     const app = build();
     app.post("/change", guard(singleTokenPolicy(token), { role: "admin" }), async (context) => {
-      const body = await jsonBody(context, z.object({ step: z.number() }));
-      return body.ok ? context.json(body.value) : body.response;
+      const body = await jsonBody(context.req.raw, z.object({ step: z.number() }));
+      return "value" in body ? context.json(body.value) : problem(context, body);
     });
     return app;
   };
@@ -272,8 +273,8 @@ describe("changing calls", () => {
   it("may need no body", async () => {
     const app = build();
     app.post("/change", async (context) => {
-      const body = await jsonBody(context, z.object({ step: z.number().default(7) }), "optional");
-      return body.ok ? context.json(body.value) : body.response;
+      const body = await jsonBody(context.req.raw, z.object({ step: z.number().default(7) }));
+      return "value" in body ? context.json(body.value) : problem(context, body);
     });
     const base = await serveOnFreePort(app);
     expect(await (await post(base, "")).json()).toEqual({ step: 7 });

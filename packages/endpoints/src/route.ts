@@ -120,7 +120,6 @@ export function describedRoutes(app: EndpointsApp): readonly DescribedRoute[] {
 export function routeAdder(app: EndpointsApp, part: ApiSection, refusals: Refusals = {}): AddRoute {
   return (call, route) => {
     const { body, readBody, token } = route;
-    const need = body?.safeParse({}).success === true ? "optional" : "needed";
     const isQueued = call.startsWith("GET") && route.role !== "public" && !route.isUrgent;
     const refuse = (error: unknown, context: RequestContext): Response => {
       const found = problemOf(error, refusals);
@@ -133,14 +132,14 @@ export function routeAdder(app: EndpointsApp, part: ApiSection, refusals: Refusa
       let response: Response | undefined;
       try {
         const checked = checkedParameters(context, route);
-        const read = body === undefined ? undefined : await jsonBody(context, body, need, readBody);
-        if (read?.ok === false) return read.response;
+        const read = body && (await jsonBody(context.req.raw, body, readBody));
+        if (read && "status" in read) return problem(context, read);
         input = { ...checked, body: read?.value };
         // Hono's `app.request` has no connection, and its caller decides when it runs.
         if (isQueued && context.env?.outgoing !== undefined) await takeTurn();
         // The check gives what the types of the schemas say.
         result = await route.handle(input as never, context);
-        response = isResponse(result) ? result : await sendJson(context, result);
+        response = result instanceof Response ? result : await sendJson(context, result);
       } catch (error) {
         response = refuse(error, context);
       } finally {
@@ -154,7 +153,10 @@ export function routeAdder(app: EndpointsApp, part: ApiSection, refusals: Refusa
       result: unknown,
       status: number = 500,
     ): void => {
-      const change = route.audit?.(input as never, (isResponse(result) ? undefined : result) as never);
+      const change = route.audit?.(
+        input as never,
+        (result instanceof Response ? undefined : result) as never,
+      );
       const caller = callers.get(context);
       if (change != null) caller?.audit(changeRecord(change, input.body, status, caller.actor));
     };
@@ -196,8 +198,4 @@ function checkedParameters(
 function sendJson(context: RequestContext, body: unknown): Response | Promise<Response> {
   const parts = jsonParts(body);
   return parts === null ? context.json(body) : sendParts(context, parts, "application/json");
-}
-
-function isResponse(answered: unknown): answered is Response {
-  return answered instanceof Response;
 }

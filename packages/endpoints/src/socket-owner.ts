@@ -23,7 +23,7 @@ export function callerIn(
   const [first, second] = [wordsOf(from), wordsOf(to)];
   const prefix = "0000000000000000FFFF0000";
   for (const start of first.length === 8 ? ["", prefix] : [""]) {
-    const ends = `: ${start}${first}:${portText(fromPort)} ${start}${second}:${portText(toPort)} `;
+    const ends = `: ${start}${first}:${hexText(fromPort, 4)} ${start}${second}:${hexText(toPort, 4)} `;
     for (const table of tables) {
       const at = table.indexOf(ends);
       if (at === -1) continue;
@@ -40,10 +40,6 @@ function wordsOf(address: string): string {
   const bytes = ipv4.exec(address)?.slice(1).reverse();
   if (bytes === undefined) return address === "::1" ? "00000000000000000000000001000000" : "?";
   return bytes.map((byte) => hexText(Number(byte), 2)).join("");
-}
-
-function portText(port: number): string {
-  return hexText(port, 4);
 }
 
 function hexText(value: number, length: number): string {

@@ -88,7 +88,7 @@ export class ServerAccess {
     });
     const { mesh, cluster } = this.#parts;
     const { wallSeconds } = this.#context.clock;
-    addSignIn(app, null, help);
+    addSignIn(app, this.policy, help);
     addTokenRoutes(app, { mesh, cluster, wallSeconds });
     addAuditRoute(app, { audit: this.audit, mesh, wallSeconds });
   }

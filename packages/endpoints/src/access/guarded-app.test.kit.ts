@@ -49,17 +49,18 @@ export function guardedApp(changes: Partial<AccessPolicy> = {}): GuardedApp {
       expiresAt: expiryMs / 1000,
     }),
   );
+  const access: AccessPolicy = {
+    anonymousReaders: "nobody",
+    apiToken: () => "admin-file",
+    tokens: () => [...fileToken("viewer", "viewer-file"), ...fileToken("admin", "admin-file"), ...tokens],
+    proxy: () => proxy,
+    nodeOf: (token) => (token === "node-secret" ? "gpu-1" : null),
+    isSignedOut: ({ id }) => records.some(({ endedSession }) => endedSession === id),
+    audit: (record) => records.push(record),
+    ...changes,
+  };
   const app = createEndpoints({
-    access: {
-      anonymousReaders: "nobody",
-      apiToken: () => "admin-file",
-      tokens: () => [...fileToken("viewer", "viewer-file"), ...fileToken("admin", "admin-file"), ...tokens],
-      proxy: () => proxy,
-      nodeOf: (token) => (token === "node-secret" ? "gpu-1" : null),
-      isSignedOut: ({ id }) => records.some(({ endedSession }) => endedSession === id),
-      audit: (record) => records.push(record),
-      ...changes,
-    },
+    access,
     health: () => new HealthCheckResult({ status: "healthy" }),
     gates: () => [{ name: "leader", ok: true, reason: "server-1" }],
     metrics: async () => ({ contentType: "text/plain", blocks: [] }),
@@ -67,6 +68,6 @@ export function guardedApp(changes: Partial<AccessPolicy> = {}): GuardedApp {
     beat: createLoopWatchdog(() => 0, 1000),
     onError: () => undefined,
   });
-  addSignIn(app, null);
+  addSignIn(app, access, { title: "Sign in", text: "", commands: [] });
   return { app, tokens, records };
 }

@@ -12,7 +12,7 @@ function server(
   token: string | null,
 ): (path: string, method: string, more?: RequestInit) => Promise<Response> {
   const app = new Hono<{ Bindings: HttpBindings }>();
-  addSignIn(app, token);
+  addSignIn(app, singleTokenPolicy(token), { title: "Sign in", text: "", commands: [] });
   app.post("/change", guard(singleTokenPolicy(token), { role: "admin" }), (context) => context.text("done"));
   return async (path, method, more = {}) =>
     await app.request(`${origin}${path}`, {

@@ -9,16 +9,10 @@ import { routeAdder } from "../route.ts";
 import { actorOf, authenticate, findToken, isExpired, sessionOf } from "./authenticate.ts";
 import { callers, hasRole } from "./authorize.ts";
 import { crossOrigin, invalidToken, missingProxyUser } from "./denials.ts";
-import { type AccessPolicy, policies, singleTokenPolicy } from "./policy.ts";
+import type { AccessPolicy } from "./policy.ts";
 import { createSession, sessionCookie, sessionSeconds } from "./session.ts";
 
 const signInBody = z.strictObject({ token: z.string().min(1).max(10_000) }).meta({ id: "SignIn" });
-
-const shortHelp: NextStep = {
-  title: "Sign in with the API token",
-  text: "The token is in the file specified by `RINGRIFT_API_TOKEN_FILE` on the server.",
-  commands: [],
-};
 
 const unavailable: Problem = {
   status: 404,
@@ -31,11 +25,9 @@ const unavailable: Problem = {
 /**
  * Adds the routes by which a page signs in: it gets a cookie that no script can read.
  *
- * @param token Ignored if the application has an access policy.
  * @param help How people get the token.
  */
-export function addSignIn(app: EndpointsApp, token: string | null, help: NextStep = shortHelp): void {
-  const policy = policies.get(app) ?? singleTokenPolicy(token);
+export function addSignIn(app: EndpointsApp, policy: AccessPolicy, help: NextStep): void {
   app.on(["POST", "DELETE"], "/v1/session", async (context, next) => {
     const denial =
       crossOrigin(context) ?? (context.req.method === "POST" && !hasToken(policy) ? unavailable : null);

@@ -1,6 +1,6 @@
 import type { DaemonManager } from "@ringrift/daemon-supervisor";
 import {
-  type DaemonAct,
+  capitalized,
   daemonActs,
   daemonAnswerSchema,
   daemonLogsSchema,
@@ -25,12 +25,6 @@ export interface DaemonRouteParts {
   readonly token: string | null;
 }
 
-const does: Readonly<Record<DaemonAct, string>> = {
-  start: "Starts a daemon.",
-  stop: "Stops a daemon.",
-  restart: "Restarts a daemon.",
-};
-
 /**
  * Adds the routes that tell of one daemon and act on it. What a daemon writes may be secret, so its
  * log needs the token too.
@@ -51,7 +45,7 @@ export function addDaemonRoutes(app: EndpointsApp, { daemons, token }: DaemonRou
   });
   for (const act of daemonActs)
     addRoute(`POST /v1/daemons/:name/${act}`, {
-      does: does[act],
+      does: `${capitalized(act)}s a daemon.`,
       role: "admin",
       audit: ({ name }) => `Daemon ${name}: ${act}`,
       token,
