@@ -130,7 +130,7 @@ export function createServerApp(
   addRunbookRoutes(app);
   addManualRoutes(app);
   addHttpSdRoute(app, mesh, cluster);
-  const revocations = new NodeRevocations({ mesh, cluster, credentials, wallSeconds });
+  const revocations = new NodeRevocations({ mesh, cluster, credentials });
   mesh.enforceRevocations(() => revocations.all());
   addRevocationRoutes(app, revocations);
   addJoinRoutes(app, {
@@ -150,7 +150,7 @@ export function createServerApp(
   addRasRoute(app, mesh, cluster, responses.job);
   addOperatorDecisions(app, tasks, { mesh, cluster, notifier, rules });
   addRuleTest(app, { store, events, alerts: cluster.alerts, nodes: cluster.fleet }, rules, wallSeconds);
-  addRetireRoutes(app, { mesh, cluster, wallSeconds });
+  addRetireRoutes(app, { mesh, cluster });
   addForgetRoute(app, {
     mesh,
     cluster,

@@ -15,7 +15,7 @@ import { addTokenRoutes } from "./token-routes.ts";
 
 interface AccessParts {
   readonly mesh: ServerMesh;
-  readonly cluster: Pick<ClusterState, "operatorDecisions" | "onMeshEvent">;
+  readonly cluster: Pick<ClusterState, "operatorDecisions" | "onMeshEvent" | "wallSeconds">;
   readonly tasks: TaskRunner;
   readonly dataDir: string;
 }
@@ -27,17 +27,14 @@ export class ServerAccess {
   /** Call `reload` when they change. */
   readonly watchedFiles: WatchedFiles;
   readonly #config: HealthServerConfig;
-  readonly #context: ProgramContext;
   readonly #parts: AccessParts;
   readonly #files: TokenFiles;
   #proxy: TrustedProxy | null;
 
-  constructor(config: HealthServerConfig, context: ProgramContext, parts: AccessParts) {
+  constructor(config: HealthServerConfig, { log, clock }: ProgramContext, parts: AccessParts) {
     const { nodeId, apiTokenFile, viewerTokenFile, proxySecretFile, proxyCertFile } = config;
-    const { log, clock } = context;
     const { mesh, cluster, tasks, dataDir } = parts;
     this.#config = config;
-    this.#context = context;
     this.#parts = parts;
     this.watchedFiles = new WatchedFiles([apiTokenFile, viewerTokenFile, proxySecretFile, proxyCertFile]);
     this.#files = new TokenFiles(config, (text) => log.warn(text));
@@ -87,10 +84,9 @@ export class ServerAccess {
       userId: process.getuid?.() ?? 0,
     });
     const { mesh, cluster } = this.#parts;
-    const { wallSeconds } = this.#context.clock;
     addSignIn(app, this.policy, help);
-    addTokenRoutes(app, { mesh, cluster, wallSeconds });
-    addAuditRoute(app, { audit: this.audit, mesh, wallSeconds });
+    addTokenRoutes(app, { mesh, cluster });
+    addAuditRoute(app, { audit: this.audit, mesh, wallSeconds: cluster.wallSeconds });
   }
 
   reload(): void {

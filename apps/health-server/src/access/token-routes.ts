@@ -1,8 +1,6 @@
 import { randomBytes } from "node:crypto";
-import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { hashToken } from "@ringrift/endpoints/internal";
-import type { ServerMesh } from "@ringrift/mesh/internal";
 import {
   createdTokenSchema,
   roles,
@@ -11,7 +9,7 @@ import {
   tokenNameSchema,
 } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { decisionRefusals, propose, refusedOrUndecided } from "../decisions/proposals.ts";
+import { decisionRefusals, type ProposalParts, propose, refusedOrUndecided } from "../decisions/proposals.ts";
 
 const lifetime = "expected a lifetime from 1 s to 3650 days";
 const tokenBody = z
@@ -27,14 +25,11 @@ const tokenBody = z
   })
   .meta({ id: "TokenBody" });
 
-interface TokenRouteParts {
-  readonly mesh: Pick<ServerMesh, "propose">;
-  readonly cluster: Pick<ClusterState, "onMeshEvent" | "operatorDecisions">;
-  readonly wallSeconds: () => number;
-}
-
-export function addTokenRoutes(app: EndpointsApp, parts: TokenRouteParts): void {
-  const { cluster, wallSeconds } = parts;
+export function addTokenRoutes(
+  app: EndpointsApp,
+  parts: ProposalParts<"operatorDecisions" | "wallSeconds">,
+): void {
+  const { operatorDecisions, wallSeconds } = parts.cluster;
   const addRoute = routeAdder(app, "access", {
     ...decisionRefusals,
     TOKEN_EXISTS: { status: 409, title: "Name in use" },
@@ -43,7 +38,7 @@ export function addTokenRoutes(app: EndpointsApp, parts: TokenRouteParts): void 
   });
   const list = (): TokenList => ({
     schema: "ringrift.tokens/1",
-    tokens: (cluster.operatorDecisions().tokens ?? []).map(({ hash: _, ...token }) => token),
+    tokens: (operatorDecisions().tokens ?? []).map(({ hash: _, ...token }) => token),
     timestamp: wallSeconds(),
   });
   addRoute("GET /v1/tokens", {

@@ -1,8 +1,6 @@
 import { FormerAlerts } from "@ringrift/alerts/internal";
-import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { cleanupProposal, type Proposal } from "@ringrift/decisions/internal";
 import type { EndpointsApp } from "@ringrift/endpoints";
-import type { Mesh } from "@ringrift/mesh";
 import type { AlertMessages } from "@ringrift/notify";
 import type { AlertRules } from "@ringrift/rules/internal";
 import { addAlertRoutes } from "../alerts/alert-routes.ts";
@@ -11,17 +9,15 @@ import { addSilenceRoutes } from "../alerts/silence-routes.ts";
 import { addReceiverRoutes } from "../notifications/receiver-routes.ts";
 import { fileReceivers } from "../notifications/server-notifications.ts";
 import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
-import { propose as replicate } from "./proposals.ts";
+import { type ProposalParts, propose as replicate } from "./proposals.ts";
 
 /** For this long after startup, a server transfers acknowledgements to alerts whose IDs have changed. */
 const transferWindowSeconds = 600;
 
-interface DecisionParts {
-  readonly mesh: Pick<Mesh, "propose">;
-  readonly cluster: Pick<
-    ClusterState,
-    "alerts" | "operatorDecisions" | "orchestrator" | "events" | "wallSeconds" | "leaderView" | "onMeshEvent"
-  >;
+interface DecisionParts
+  extends ProposalParts<
+    "alerts" | "operatorDecisions" | "orchestrator" | "events" | "wallSeconds" | "leaderView"
+  > {
   readonly notifier: AlertMessages;
   readonly rules: () => Pick<AlertRules, "receivers">;
 }
@@ -48,10 +44,9 @@ export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts
 
 /** Removes the decisions about resolved alerts, and those that have expired. @throws RingRiftError */
 export async function removeObsoleteDecisions(
-  mesh: Pick<Mesh, "propose">,
-  cluster: Pick<ClusterState, "isSettled" | "serializedDecisions" | "alerts" | "wallSeconds" | "onMeshEvent">,
+  parts: ProposalParts<"isSettled" | "serializedDecisions" | "alerts" | "wallSeconds">,
 ): Promise<void> {
-  const { isSettled, serializedDecisions, alerts, wallSeconds } = cluster;
+  const { isSettled, serializedDecisions, alerts, wallSeconds } = parts.cluster;
   const proposal = isSettled() ? cleanupProposal(serializedDecisions(), alerts() ?? [], wallSeconds()) : null;
-  if (proposal !== null) await replicate({ mesh, cluster }, proposal);
+  if (proposal !== null) await replicate(parts, proposal);
 }

@@ -27,9 +27,10 @@ export const nodeRefusals = {
   NODE_IS_SERVER: { status: 409, title: "Not an agent" },
 } as const;
 
-interface ProposalParts {
+/** What `propose` needs, and the other members of the cluster state that its caller uses. */
+export interface ProposalParts<Members extends keyof ClusterState = never> {
   readonly mesh: Pick<Mesh, "propose">;
-  readonly cluster: Pick<ClusterState, "onMeshEvent">;
+  readonly cluster: Pick<ClusterState, "onMeshEvent" | Members>;
 }
 
 /** Replicates a decision, and applies it to this server's view immediately. @throws RingRiftError */

@@ -40,7 +40,7 @@ export function addLeaderTasks(leader: Leadership, parts: LeaderParts): void {
   const { mesh, cluster, inventory, departures, owners, recovery, requeues, schedulerMonitor, usage } = parts;
   const tasks: Readonly<Record<string, readonly [intervalSeconds: number, StartWork]>> = {
     stack_sampling: [1, (_, task) => startStackSampling(mesh, cluster, task)],
-    decision_cleanup: [30, retrying(() => removeObsoleteDecisions(mesh, cluster))],
+    decision_cleanup: [30, retrying(() => removeObsoleteDecisions(parts))],
     baseline_requests: [1, retrying(() => closeBaselineRequest({ mesh, cluster }))],
     owner_failures: [10, () => ({ tick: () => cluster.jobTracker.lastUpdate })],
     owner_notifications: [5, () => owners],

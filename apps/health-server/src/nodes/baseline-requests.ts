@@ -1,14 +1,13 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { proposalText } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import type { Mesh } from "@ringrift/mesh";
 import { type AcceptAnswer, acceptAnswerSchema } from "@ringrift/protocol/internal";
 import {
   assertAgent,
   decisionRefusals,
   emptyBody,
+  type ProposalParts,
   propose,
   refusedOrUndecided,
 } from "../decisions/proposals.ts";
@@ -17,10 +16,7 @@ import {
 const confirmTimeoutMs = 5_000;
 const pollMs = 100;
 
-interface BaselineParts {
-  readonly mesh: Pick<Mesh, "propose">;
-  readonly cluster: Pick<ClusterState, "orchestrator" | "operatorDecisions" | "onMeshEvent" | "isSettled">;
-}
+type BaselineParts = ProposalParts<"orchestrator" | "operatorDecisions" | "isSettled">;
 
 /** On the leader, closes one request that its node has confirmed, or whose node was forgotten. */
 export async function closeBaselineRequest({ mesh, cluster }: BaselineParts): Promise<void> {

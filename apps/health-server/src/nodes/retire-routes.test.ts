@@ -42,10 +42,11 @@ async function startServer({
   const app = createApp({ token });
   const cluster = {
     orchestrator,
+    wallSeconds: () => 7,
     onMeshEvent: (event: { type: string; agreed?: AgreedView }) =>
       orchestrator.setRetired(readDecisions(event.agreed?.value ?? "").retired, null),
   };
-  addRetireRoutes(app, { mesh, cluster, wallSeconds: () => 7 });
+  addRetireRoutes(app, { mesh, cluster });
   listening = await listen({ app, host: "127.0.0.1", port: 0 });
   const base = `http://127.0.0.1:${listening.port}/v1/nodes`;
   const post = async (path: string, body?: string, headers: Record<string, string> = {}) => {

@@ -4,7 +4,7 @@ import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
 import { type RetirementAnswer, retirementAnswerSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import {
+import { type ProposalParts,
   assertAgent,
   decisionRefusals,
   emptyBody,
@@ -14,14 +14,8 @@ import {
 
 const retireBody = z.strictObject({ reason: reasonSchema.default("") }).meta({ id: "RetireBody" });
 
-interface RetireParts {
-  readonly mesh: Pick<Mesh, "propose">;
-  readonly cluster: Pick<ClusterState, "orchestrator" | "onMeshEvent">;
-  readonly wallSeconds: () => number;
-}
-
 /** Adds the routes that retire and unretire a node. */
-export function addRetireRoutes(app: EndpointsApp, parts: RetireParts): void {
+export function addRetireRoutes(app: EndpointsApp, parts: ProposalParts<"orchestrator" | "wallSeconds">): void {
   const addRoute = routeAdder(app, "alerts and decisions", decisionRefusals);
   const common = {
     parameters: { id: "Node ID." },
@@ -43,7 +37,7 @@ export function addRetireRoutes(app: EndpointsApp, parts: RetireParts): void {
     audit: ({ id }) => `Retire node ${id}`,
     body: retireBody,
     handle: ({ id: node, body: { reason } }) =>
-      decide({ type: "retire", node, reason, at: parts.wallSeconds() }),
+      decide({ type: "retire", node, reason, at: parts.cluster.wallSeconds() }),
   });
   addRoute("POST /v1/nodes/:id/unretire", {
     ...common,

@@ -1,27 +1,15 @@
 import { silenceOf } from "@ringrift/alerts/internal";
-import type { ClusterState } from "@ringrift/cluster-state/internal";
-import type { Mesh } from "@ringrift/mesh";
 import { isDrainSilence, silencedNodes } from "@ringrift/presentation/internal";
 import { type NodeHealth, RingRiftError, type Silence } from "@ringrift/protocol";
 import type { DrainResponse } from "@ringrift/protocol/internal";
 import { labelsOf } from "@ringrift/rules/internal";
 import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { releaseProposals } from "../alerts/drain-silences.ts";
-import { propose } from "../decisions/proposals.ts";
+import { type ProposalParts, propose } from "../decisions/proposals.ts";
 
-interface PlannedWorkParts {
-  readonly mesh: Pick<Mesh, "propose">;
-  readonly cluster: Pick<
-    ClusterState,
-    | "orchestrator"
-    | "fleet"
-    | "recovery"
-    | "operatorDecisions"
-    | "areDecisionsCurrent"
-    | "onMeshEvent"
-    | "wallSeconds"
-  >;
-}
+type PlannedWorkParts = ProposalParts<
+  "orchestrator" | "fleet" | "recovery" | "operatorDecisions" | "areDecisionsCurrent" | "wallSeconds"
+>;
 
 export type SilenceOutcome = Pick<DrainResponse, "unsilenced" | "silence">;
 

@@ -1,10 +1,9 @@
-import { gauge } from "@ringrift/metrics/internal";
-import { type ClusterState, listPolicies, shownRepairs } from "@ringrift/cluster-state/internal";
+import { listPolicies, shownRepairs } from "@ringrift/cluster-state/internal";
 import { operatorSchema, pauseEnd, readDecisions, reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { operatorName } from "@ringrift/endpoints/internal";
-import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
+import { gauge } from "@ringrift/metrics/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import {
   type AutomationAnswer,
@@ -17,16 +16,20 @@ import type { RecoveryLimits } from "@ringrift/recovery";
 import { suspension } from "@ringrift/recovery/internal";
 import type { AlertRules } from "@ringrift/rules/internal";
 import { z } from "zod";
-import { decisionRefusals, emptyBody, propose, refusedOrUndecided } from "../decisions/proposals.ts";
+import {
+  decisionRefusals,
+  emptyBody,
+  type ProposalParts,
+  propose,
+  refusedOrUndecided,
+} from "../decisions/proposals.ts";
 import type { Leadership } from "../leader/leadership.ts";
 import { reportedLimits } from "./live-limits.ts";
 
-interface AutomationParts {
-  readonly mesh: Pick<ServerMesh, "propose">;
-  readonly cluster: Pick<
-    ClusterState,
-    "automation" | "operatorDecisions" | "onMeshEvent" | "fleet" | "recovery" | "setRecovery" | "wallSeconds"
-  >;
+interface AutomationParts
+  extends ProposalParts<
+    "automation" | "operatorDecisions" | "fleet" | "recovery" | "setRecovery" | "wallSeconds"
+  > {
   readonly rules: () => AlertRules;
   readonly leader: Pick<Leadership, "term">;
   readonly limits: RecoveryLimits;
@@ -81,7 +84,11 @@ export class ServerAutomation {
     const { pause } = this.#parts.cluster.operatorDecisions();
     return [
       gauge("ringrift_automation_paused", "1 while an operator has paused automation.", pause ? 1 : 0),
-      gauge("ringrift_automation_pause_end_timestamp_seconds", "When the automation pause expires. Absent unless it has a duration.", pause?.until ?? null),
+      gauge(
+        "ringrift_automation_pause_end_timestamp_seconds",
+        "When the automation pause expires. Absent unless it has a duration.",
+        pause?.until ?? null,
+      ),
     ];
   }
 

@@ -7,9 +7,8 @@ import { propose } from "../decisions/proposals.ts";
 
 export interface RevocationParts {
   readonly mesh: Pick<ServerMesh, "propose" | "status">;
-  readonly cluster: Pick<ClusterState, "orchestrator" | "onMeshEvent" | "operatorDecisions">;
+  readonly cluster: Pick<ClusterState, "orchestrator" | "onMeshEvent" | "operatorDecisions" | "wallSeconds">;
   readonly credentials: () => Credentials;
-  readonly wallSeconds: () => number;
 }
 
 /** Reads and changes the revocations in the replicated state. The mesh enforces them. */
@@ -26,7 +25,7 @@ export class NodeRevocations {
 
   /** @param force Accept a name that is not in the node list. */
   async revoke(node: string, force: boolean): Promise<void> {
-    const { mesh, cluster, wallSeconds } = this.#parts;
+    const { mesh, cluster } = this.#parts;
     if (!/^[\w.:@[\]-]{1,128}$/.test(node))
       throw new RingRiftError("Invalid node ID: expected 1 to 128 letters, digits or . : @ [ ] _ -", {
         code: "PROPOSAL_INVALID",
@@ -49,7 +48,7 @@ export class NodeRevocations {
     await propose(this.#parts, {
       type: "revoke",
       node,
-      at: Math.floor(wallSeconds()),
+      at: Math.floor(cluster.wallSeconds()),
       sources: this.#sources(),
       credential: this.#credentialOf(node),
       mayPrune: true,

@@ -29,6 +29,7 @@ function setUp(kid?: string, credentials: object = {}) {
   };
   const cluster = {
     onMeshEvent: vi.fn(),
+    wallSeconds: () => 1000,
     operatorDecisions: () => readDecisions(value),
     orchestrator: {
       getNodeHealth: (id: string) => ({ "gpu-1": { role: "agent" }, "server-1": { role: "server" } })[id],
@@ -38,7 +39,6 @@ function setUp(kid?: string, credentials: object = {}) {
     mesh,
     cluster,
     credentials: () => ({ keyring, tls: null, ...credentials }),
-    wallSeconds: () => 1000,
   } as never;
   const [app, revocations] = [createApp({ token: "secret" }), new NodeRevocations(parts)];
   addRevocationRoutes(app, revocations);
