@@ -24,7 +24,6 @@ export interface AlertParts {
   readonly wallSeconds: () => number;
 }
 
-/** Adds the routes that list the alerts and acknowledge them. */
 export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
   const { alerts, resolvedAlerts, wallSeconds } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", {

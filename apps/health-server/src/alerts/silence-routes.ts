@@ -65,7 +65,6 @@ interface SilenceParts {
   readonly wallSeconds: () => number;
 }
 
-/** Adds the routes that list, create and expire silences. */
 export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,

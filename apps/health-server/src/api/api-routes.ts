@@ -1,10 +1,9 @@
+import { memoize } from "@ringrift/cluster-state/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { type AgentRouteParts, addAgentRoutes, describedRoutes } from "@ringrift/endpoints/internal";
 import { Hono } from "hono";
 import { etag } from "hono/etag";
 import { composeDocument } from "./openapi.ts";
-import type { ApiDocument } from "./openapi-document.ts";
-import type { PlainPage } from "./plain-page.ts";
 import { referencePage } from "./reference-page.ts";
 import { sendPage } from "./send-page.ts";
 
@@ -13,13 +12,9 @@ export function addApiRoutes(
   app: EndpointsApp,
   { version, publicUrl }: { readonly version: string; readonly publicUrl: string | null },
 ): void {
-  let document: ApiDocument | undefined;
-  let text: string | undefined;
-  let shown: { readonly url: string; readonly page: PlainPage } | undefined;
-  const description = (): ApiDocument => {
-    document ??= composeDocument([...describedRoutes(app), ...agentRoutes()], version);
-    return document;
-  };
+  const description = memoize(() => composeDocument([...describedRoutes(app), ...agentRoutes()], version));
+  const text = memoize(() => JSON.stringify(description()));
+  const pageAt = memoize((url: string) => referencePage(description(), url));
   app.on("GET", ["/openapi.json", "/docs"], etag());
   const addRoute = routeAdder(app, "status");
   addRoute("GET /docs", {
@@ -28,18 +23,15 @@ export function addApiRoutes(
     answers: { 200: { meaning: "A static HTML page.", texts: ["text/html"] } },
     handle: (_, context) => {
       const url = (publicUrl ?? new URL(context.req.url).origin).replace(/\/$/, "");
-      if (shown?.url !== url) shown = { url, page: referencePage(description(), url) };
-      return sendPage(context, shown.page);
+      return sendPage(context, pageAt(url));
     },
   });
   addRoute("GET /openapi.json", {
     does: "Returns the OpenAPI 3.1 specification.",
     role: "public",
     answers: { 200: { meaning: "An OpenAPI document.", texts: ["application/json"] } },
-    handle: (_, context) => {
-      text ??= JSON.stringify(description());
-      return context.body(text, 200, { "cache-control": "no-cache", "content-type": "application/json" });
-    },
+    handle: (_, context) =>
+      context.body(text(), 200, { "cache-control": "no-cache", "content-type": "application/json" }),
   });
 }
 

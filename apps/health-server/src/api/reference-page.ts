@@ -4,6 +4,8 @@ import type { ApiDocument, ApiOperation, ApiResponse, JsonSchema } from "./opena
 import { escapeHtml, inline, type PlainPage, prose } from "./plain-page.ts";
 import { type SchemaField, schemaFields, typeText } from "./schema-fields.ts";
 
+type Schemas = ApiDocument["components"]["schemas"];
+
 /** The API description as one page for people, without any script. @param url where the reader finds this server */
 export function referencePage(document: ApiDocument, url: string): PlainPage {
   const { info, tags, components } = document;
@@ -56,11 +58,7 @@ function examples(url: string): string {
     .join("");
 }
 
-function operationPart(
-  call: string,
-  operation: ApiOperation,
-  schemas: ApiDocument["components"]["schemas"],
-): string {
+function operationPart(call: string, operation: ApiOperation, schemas: Schemas): string {
   const { operationId: id, summary, parameters, requestBody, responses, security, servers = [] } = operation;
   const marks = [
     ...(security === undefined
@@ -89,10 +87,7 @@ function answerText({ description, content }: ApiResponse): string {
 }
 
 /** Of the first answer that is JSON: where there are several, they have the same shape. */
-function answerFields(
-  responses: ApiOperation["responses"],
-  schemas: ApiDocument["components"]["schemas"],
-): string {
+function answerFields(responses: ApiOperation["responses"], schemas: Schemas): string {
   const schema = Object.values(responses)
     .map(({ content }) => schemaOf(content, schemas))
     .find((found) => found !== undefined);
@@ -101,10 +96,7 @@ function answerFields(
     : `<h4>Response fields</h4>${prose(schema.description ?? "")}${fieldTable(schemaFields(schema))}`;
 }
 
-function schemaOf(
-  content: ApiResponse["content"] | undefined,
-  schemas: ApiDocument["components"]["schemas"],
-): JsonSchema | undefined {
+function schemaOf(content: ApiResponse["content"] | undefined, schemas: Schemas): JsonSchema | undefined {
   return schemas[content?.["application/json"]?.schema?.$ref?.split("/").at(-1) ?? ""];
 }
 
@@ -121,7 +113,7 @@ function fieldTable(fields: readonly SchemaField[]): string {
 }
 
 /** Names of schemas that stand inside others, and the one of errors. */
-function innerNames(schemas: ApiDocument["components"]["schemas"]): string[] {
+function innerNames(schemas: Schemas): string[] {
   const text = JSON.stringify(schemas);
   return Object.keys(schemas)
     .filter((name) => name === "Problem" || text.includes(`/${name}"`))

@@ -143,7 +143,7 @@ export class AuditFile {
   /** Adds the file's entries to the table, and returns them. */
   #merge(text: string): readonly AuditEntry[] {
     const lines = text.split("\n").filter((line) => line !== "");
-    const entries = lines.flatMap((line) => parseLine(line) ?? []);
+    const entries = lines.flatMap((line) => auditEntrySchema.safeParse(parseJson(line)).data ?? []);
     for (const entry of entries) this.table.add(entry);
     this.#lines = lines.length;
     this.#endsCleanly &&= text === "" || text.endsWith("\n");
@@ -169,8 +169,4 @@ function* chunks(entries: readonly AuditEntry[]): Generator<string> {
       .slice(start, start + entriesPerChunk)
       .map((entry) => `${JSON.stringify(entry)}\n`)
       .join("");
-}
-
-function parseLine(line: string): AuditEntry | undefined {
-  return auditEntrySchema.safeParse(parseJson(line)).data;
 }

@@ -138,11 +138,8 @@ export class AuditLog {
   }
 
   problem(): string | null {
-    return (
-      Object.values(this.#files)
-        .map((file) => file.problem())
-        .find((problem) => problem !== null) ?? null
-    );
+    const problems = Object.values(this.#files).map((file) => file.problem());
+    return problems.find((problem) => problem !== null) ?? null;
   }
 
   async flush(): Promise<void> {

@@ -1,3 +1,4 @@
+import { memoize } from "@ringrift/cluster-state/internal";
 import { readPage } from "@ringrift/dashboard";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { mayRead } from "@ringrift/endpoints/internal";
@@ -11,19 +12,15 @@ export function addDashboardRoute(
   mesh: { servers(): readonly { readonly url: string }[] },
 ): void {
   const origins = (): readonly string[] => mesh.servers().map(({ url }) => originOf(url));
-  const render = () => ({ origins: origins().join(), page: readPage(origins(), commandName(process.env)) });
-  let cached: ReturnType<typeof render> | undefined;
-  let withoutServers: ReturnType<typeof readPage> | undefined;
-  const anonymousPage = (): ReturnType<typeof readPage> =>
-    (withoutServers ??= readPage([], commandName(process.env)));
+  const pageFor = memoize((_origins: string) => readPage(origins(), commandName(process.env)));
+  const anonymousPage = memoize(() => readPage([], commandName(process.env)));
   const addRoute = routeAdder(app, "status");
   addRoute("GET /", {
     does: "Serves the dashboard.",
     role: "public",
     answers: { 200: { meaning: "An HTML page that updates in real time.", texts: ["text/html"] } },
     handle: async (_, context) => {
-      if (cached?.origins !== origins().join()) cached = render();
-      const page = (await mayRead(app, context)) ? cached.page : anonymousPage();
+      const page = (await mayRead(app, context)) ? pageFor(origins().join()) : anonymousPage();
       context.header("vary", "Accept-Encoding");
       context.header("etag", page.etag);
       context.header("cache-control", "no-cache");

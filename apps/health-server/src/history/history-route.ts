@@ -15,7 +15,6 @@ export interface HistoryParts {
   readonly wallSeconds: () => number;
 }
 
-/** Adds the routes that serve time series for charts. */
 export function addHistoryRoute(
   app: EndpointsApp,
   { store, lastHour, wallSeconds, budget }: HistoryParts,

@@ -47,15 +47,11 @@ export function startHistory({ storage, mesh, cluster, budget, tasks }: HistoryP
     incomplete: (since = 0) => coverage.incomplete(since) ?? droppedNote(budget.status, ["event"], since),
     recordedSince: () => coverage.recordedSince(),
   };
-  const receive = async ({
-    nodeId,
-    role,
-    message,
-  }: Extract<MeshEvent, { type: "history" }>): Promise<void> => {
+  async function receive({ nodeId, role, message }: Extract<MeshEvent, { type: "history" }>): Promise<void> {
     await events.opened;
     const rest = repair === undefined ? message : repair.receive(nodeId, role, message);
     if (rest !== null) await exchange.receive(nodeId, role, rest);
-  };
+  }
   const lastHour = new LastHour();
   mesh.onEvent((event) => {
     if (event.type === "connected" && event.role === "server") {

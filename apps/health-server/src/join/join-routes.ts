@@ -2,7 +2,6 @@ import { open, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import { problem } from "@ringrift/endpoints/internal";
 import type { Credentials, MeshStatus } from "@ringrift/mesh";
 import { answerJoin } from "@ringrift/mesh/internal";
 import { RingRiftError } from "@ringrift/protocol";
@@ -30,6 +29,8 @@ const refusals = {
   JOIN_TOKEN_ENDED: { status: 403, title: "Token expired" },
   JOIN_NAME_TAKEN: { status: 409, title: "Node name in use" },
   JOIN_WITHOUT_KEYS: { status: 409, title: "Token join unavailable" },
+  TOO_MANY_DOWNLOADS: { status: 503, title: "Too many downloads", retryAfterSeconds: 5 },
+  NOT_FOUND: { status: 404, title: "Download not found" },
 } as const;
 
 /** Each download holds a file descriptor and a buffer. */
@@ -117,21 +118,15 @@ async function sendDownload(
   downloads: { running: number },
 ): Promise<Response> {
   if (downloads.running >= maxDownloads)
-    return problem(context, {
-      status: 503,
-      title: "Too many downloads",
+    throw new RingRiftError(`${maxDownloads} downloads are in progress.`, {
       code: "TOO_MANY_DOWNLOADS",
-      detail: `${maxDownloads} downloads are in progress. Try again later.`,
-      retryAfterSeconds: 5,
+      nextStep: "Try again later.",
     });
   const file = path === null ? null : await open(path).catch(() => null);
   if (file === null)
-    return problem(context, {
-      status: 404,
-      title: "Download not found",
+    throw new RingRiftError("This file is not available.", {
       code: "NOT_FOUND",
-      detail:
-        "This file is not available. Run `sudo ringrift up` on the server to see which files it serves.",
+      nextStep: "Run `sudo ringrift up` on the server to see which files it serves.",
     });
   const headers = {
     "content-type": "application/octet-stream",

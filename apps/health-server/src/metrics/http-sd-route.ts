@@ -25,10 +25,9 @@ export function addHttpSdRoute(
   mesh: Pick<Mesh, "status">,
   cluster: Pick<ClusterState, "orchestrator" | "isSettled">,
 ): void {
-  const refusals = {
+  const addRoute = routeAdder(app, "cluster", {
     MEMBERS_UNKNOWN: { status: 503, title: "Membership not ready", retryAfterSeconds: 10 },
-  } as const;
-  const addRoute = routeAdder(app, "cluster", refusals);
+  });
   addRoute("GET /v1/http_sd", {
     does: "Lists all agents as targets for Prometheus HTTP service discovery (`http_sd_configs`).",
     role: "viewer",

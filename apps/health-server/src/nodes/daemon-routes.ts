@@ -4,6 +4,7 @@ import { logLines } from "@ringrift/endpoints/internal";
 import type { Mesh } from "@ringrift/mesh";
 import { type AgentAnswer, type AgentQuestion, RingRiftError } from "@ringrift/protocol";
 import {
+  capitalized,
   daemonActs,
   daemonAnswerSchema,
   daemonLogsSchema,
@@ -25,26 +26,20 @@ export interface DaemonRouteParts {
 export function addDaemonRoutes(app: EndpointsApp, parts: DaemonRouteParts): void {
   const addRoute = routeAdder(app, "cluster", agentRefusals);
   const id = "Node ID.";
-  const onDaemon = { parameters: { id, name: "Daemon name." } };
+  const parameters = { id, name: "Daemon name." };
   addRoute("GET /v1/nodes/:id/daemons/:name/logs", {
-    ...onDaemon,
     does: "Returns the most recent log lines of a daemon on any node, up to 256 KiB.",
     role: "operator",
-    parameters: { ...onDaemon.parameters, lines: logLines },
+    parameters: { ...parameters, lines: logLines },
     answers: { 200: daemonLogsSchema, ...agentResponses },
     handle: async ({ id, name, lines }, context) =>
       context.json(await sendAgentRequest(parts, id, { type: "daemon_logs", daemon: name, lines })),
   });
   const daemonTimeoutAdvice = "The operation may still complete. Check the daemon's state: ringrift daemons";
-  const descriptions = {
-    start: "Starts a daemon on any node.",
-    stop: "Stops a daemon on any node.",
-    restart: "Restarts a daemon on any node.",
-  };
   for (const act of daemonActs)
     addRoute(`POST /v1/nodes/:id/daemons/:name/${act}`, {
-      ...onDaemon,
-      does: descriptions[act],
+      parameters,
+      does: `${capitalized(act)}s a daemon on any node.`,
       role: "admin",
       audit: ({ id, name }) => `Daemon ${name} on node ${id}: ${act}`,
       answers: {

@@ -1,21 +1,22 @@
-import type { ClusterState } from "@ringrift/cluster-state/internal";
 import { reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import type { Mesh } from "@ringrift/mesh";
 import { type RetirementAnswer, retirementAnswerSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { type ProposalParts,
+import {
   assertAgent,
   decisionRefusals,
   emptyBody,
+  type ProposalParts,
   propose,
   refusedOrUndecided,
 } from "../decisions/proposals.ts";
 
 const retireBody = z.strictObject({ reason: reasonSchema.default("") }).meta({ id: "RetireBody" });
 
-/** Adds the routes that retire and unretire a node. */
-export function addRetireRoutes(app: EndpointsApp, parts: ProposalParts<"orchestrator" | "wallSeconds">): void {
+export function addRetireRoutes(
+  app: EndpointsApp,
+  parts: ProposalParts<"orchestrator" | "wallSeconds">,
+): void {
   const addRoute = routeAdder(app, "alerts and decisions", decisionRefusals);
   const common = {
     parameters: { id: "Node ID." },

@@ -34,7 +34,6 @@ interface ReceiverParts {
   readonly wallSeconds: () => number;
 }
 
-/** Adds the routes that manage and test notification receivers. */
 export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void {
   const { notifier, propose, isInFile } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", {

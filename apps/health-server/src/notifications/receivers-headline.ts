@@ -8,12 +8,9 @@ const and = new Intl.ListFormat("en-GB");
 
 /** For example, "slack is" or "slack and night are". */
 function subjectAndVerb(rows: readonly ReceiverRow[], singular: string, plural: string): string {
-  const names = rows.length > 3 ? `${rows.length} receivers` : and.format(rows.map(titleOf));
+  const titles = rows.map(({ title, name }) => title ?? name);
+  const names = rows.length > 3 ? `${rows.length} receivers` : and.format(titles);
   return `${names} ${rows.length === 1 ? singular : plural}`;
-}
-
-function titleOf({ title, name }: ReceiverRow): string {
-  return title ?? name;
 }
 
 /**

@@ -44,7 +44,6 @@ const drainBody = z
   })
   .meta({ id: "DrainBody" });
 
-/** Adds the routes that list, drain and undrain nodes. */
 export function addDrainRoutes(app: EndpointsApp, parts: ManualParts, hooks: DrainHooks): void {
   const { cluster, inventory, onChange } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", drainRefusals);

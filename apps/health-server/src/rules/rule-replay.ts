@@ -106,19 +106,14 @@ async function findEvents(
     after = found.at(-1)?.seq ?? after;
     isComplete = found.length < eventsPerPage;
   }
-  const times = Map.groupBy(all, ({ data }) => String(data.nodeId));
-  const spans = [...times].map(
-    ([node, ofNode]) =>
-      [
-        node,
-        eventSpans(
-          ofNode.map(({ time }) => time),
-          condition,
-        ).filter((span) => span.from >= from),
-      ] as const,
-  );
+  const spans = new Map<string, readonly Span[]>();
+  for (const [node, own] of Map.groupBy(all, ({ data }) => String(data.nodeId))) {
+    const times = own.map(({ time }) => time);
+    const current = eventSpans(times, condition).filter((span) => span.from >= from);
+    spans.set(node, current);
+  }
   const note = isComplete ? "" : `Only the first ${all.length} matching events were evaluated.`;
-  return { from, alerts: alertsOf(new Map(spans), rule, 0, nodes()), prometheus: null, note };
+  return { from, alerts: alertsOf(spans, rule, 0, nodes()), prometheus: null, note };
 }
 
 async function findReadings(
@@ -131,12 +126,8 @@ async function findReadings(
   const kept = seriesOf(condition);
   if (kept === null) {
     const note = "This metric is not stored in the history.";
-    return {
-      from: time.from,
-      alerts: null,
-      prometheus: prometheusQuery(condition, delay, time.to - time.from),
-      note,
-    };
+    const prometheus = prometheusQuery(condition, delay, time.to - time.from);
+    return { from: time.from, alerts: null, prometheus, note };
   }
   const { comparison, limit } = condition;
   const first = Math.max(time.from, time.to - keptSeconds);

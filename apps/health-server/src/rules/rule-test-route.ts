@@ -17,15 +17,11 @@ export function addRuleTest(
 ): void {
   // The thread that reads the past also writes what happens now.
   let isBusy = false;
-  const refusals = {
+  const addRoute = routeAdder(app, "alerts and decisions", {
     SERVER_BUSY: { status: 503, title: "Temporarily unavailable", retryAfterSeconds: 5 },
     default: { status: 503, title: "History unavailable" },
-  } as const;
-  routeAdder(
-    app,
-    "alerts and decisions",
-    refusals,
-  )("GET /v1/alerts/test", {
+  });
+  addRoute("GET /v1/alerts/test", {
     does: "Evaluates an alert rule against historical data and returns alert counts per node.",
     role: "viewer",
     parameters: {

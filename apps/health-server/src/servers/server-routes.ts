@@ -38,7 +38,6 @@ export interface ServerRouteParts {
   onChange(change: Change): void;
 }
 
-/** Adds the routes that show and change the list of servers. */
 export function addServerRoutes(app: EndpointsApp, { mesh, election, onChange }: ServerRouteParts): void {
   const addRoute = routeAdder(app, "cluster", refusals);
   const response = (): ServersAnswer => {

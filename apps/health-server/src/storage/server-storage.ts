@@ -57,6 +57,8 @@ export function openServerStorage(
     log.error(problem);
     if (during === "load") damaged.push(problem);
   };
+  const stateFile = <Value extends object>(name: string, schema: z.ZodType<Value>, times: string[] = []) =>
+    createStateFile(join(dataDir, name), { schema, times, clock, onProblem });
   const volume = openDataVolume(dataDir);
   const spareBytes = volume.reserveBytes;
   const usage = new UsageStore({
@@ -77,27 +79,12 @@ export function openServerStorage(
     dataDir,
     damaged,
     cluster: createClusterFile(join(dataDir, "cluster.json"), { clock, onProblem }),
-    outage: createStateFile(join(dataDir, "no-leader.json"), {
-      schema: savedOutageSchema,
-      times: [],
-      clock,
-      onProblem,
-    }),
-    scheduledNodes: createStateFile(join(dataDir, "scheduled-nodes.json"), {
-      schema: savedScheduledNodesSchema,
-      times: [],
-      clock,
-      onProblem,
-    }),
+    outage: stateFile("no-leader.json", savedOutageSchema),
+    scheduledNodes: stateFile("scheduled-nodes.json", savedScheduledNodesSchema),
     store,
     usage,
     disk: { volume, history: store.space, usage: usageSpace(usage) },
-    handover: createStateFile(join(dataDir, "handover.json"), {
-      schema: z.object({ id: z.int(), to: z.string(), at: z.number() }),
-      times: ["at"],
-      clock,
-      onProblem,
-    }),
+    handover: stateFile("handover.json", z.object({ id: z.int(), to: z.string(), at: z.number() }), ["at"]),
     jobs: store.jobIndex(jobProjection(version, config.jobErrors)),
     events: new EventLog({
       jobErrors: config.jobErrors,

@@ -29,7 +29,6 @@ const routineNames: readonly EventName[] = [
   "DAEMON_STOPPED",
 ];
 
-/** Adds the route that returns a page of events or streams new ones. */
 export function addEventRoute(app: EndpointsApp, { events, identity, withCauses }: EventSource): void {
   const readers = new StreamReaders(maxEventStreams);
   events.subscribe(() => readers.wake());

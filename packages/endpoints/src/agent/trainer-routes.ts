@@ -35,7 +35,6 @@ export interface TrainerRouteParts {
   readonly clock: { nowSeconds(): number; wallSeconds(): number };
 }
 
-/** Adds the route that takes the reports of local trainers. */
 export function addTrainerRoutes(app: EndpointsApp, parts: TrainerRouteParts): void {
   const { stages, jobOf = async () => null, userName = async () => null } = parts;
   const refused = { status: 400, title: "Report rejected", field: "stage" } as const;
