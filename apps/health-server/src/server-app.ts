@@ -168,11 +168,10 @@ export function createServerApp(
   addBaselineRoute(app, { mesh, cluster });
   recovery.addRoutes(app);
   parts.requeues.addRoutes(app);
-  usage.addRoutes(
-    app,
-    config.gpuHourPrice,
-    async (name, signal) => (await responses.pastJobs({ name, limit: 1, signal })).array,
-  );
+  usage.addRoutes(app, {
+    price: config.gpuHourPrice,
+    findArray: async (name, signal) => (await responses.pastJobs({ name, limit: 1, signal })).array,
+  });
 
   return { app, watchdog: beat, stop: () => processMetrics.stop() };
 }

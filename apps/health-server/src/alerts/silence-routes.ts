@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { silenceOf, silenceProblem } from "@ringrift/alerts/internal";
-import type { OperatorDecisions, Proposal } from "@ringrift/decisions/internal";
+import type { OperatorDecisions } from "@ringrift/decisions/internal";
 import { operatorSchema, reasonSchema } from "@ringrift/decisions/internal";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
 import { maxBodyBytes, operatorName } from "@ringrift/endpoints/internal";
@@ -10,7 +10,7 @@ import { type SilenceList, silenceListSchema } from "@ringrift/protocol/internal
 import { type LabeledNode, labelsOf } from "@ringrift/rules/internal";
 import { z } from "zod";
 import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/proposals.ts";
-import { alertsUnknownYet, refuseUnknownAlerts } from "./alert-routes.ts";
+import { type AlertParts, alertsUnknownYet, refuseUnknownAlerts } from "./alert-routes.ts";
 import { releaseProposals } from "./drain-silences.ts";
 import { asDrainSilence, splitSilence } from "./silence-split.ts";
 
@@ -56,13 +56,10 @@ const silenceBody = z
   )
   .meta({ id: "SilenceBody" });
 
-interface SilenceParts {
-  alerts(): readonly AlertRow[] | null;
+interface SilenceParts extends Pick<AlertParts, "alerts" | "propose" | "wallSeconds"> {
   /** The replicated operator decisions. */
   decisions(): Pick<OperatorDecisions, "silences">;
   nodes(): readonly LabeledNode[];
-  propose(proposal: Proposal): Promise<unknown>;
-  readonly wallSeconds: () => number;
 }
 
 export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {

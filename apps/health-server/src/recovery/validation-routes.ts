@@ -23,9 +23,7 @@ import { z } from "zod";
 import { assertAgent } from "../decisions/proposals.ts";
 import { agentRefusals, agentResponses } from "../nodes/daemon-routes.ts";
 
-export interface ValidationParts {
-  readonly inventory: MaintenanceLinks["inventory"];
-  readonly send: MaintenanceLinks["send"];
+export interface ValidationParts extends Pick<MaintenanceLinks, "inventory" | "send"> {
   readonly cluster: Pick<ClusterState, "orchestrator" | "recovery" | "fleet">;
 }
 

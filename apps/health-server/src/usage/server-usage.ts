@@ -119,22 +119,17 @@ export class ServerUsage {
     return error === undefined ? null : problemText(error);
   }
 
-  addRoutes(
-    app: EndpointsApp,
-    price: UsageRouteParts["price"],
-    findArray: UsageRouteParts["findArray"],
-  ): void {
+  addRoutes(app: EndpointsApp, parts: Pick<UsageRouteParts, "price" | "findArray">): void {
     const { store, cluster, context } = this.#parts;
     addUsageRoutes(app, {
+      ...parts,
       store,
-      price,
       wallSeconds: context.clock.wallSeconds,
       hasNode: (id) => cluster.orchestrator.getNodeHealth(id)?.retired === null,
       currentProfile: (id) => {
         const node = cluster.orchestrator.getNodeHealth(id);
         return node ? profileOf(node) : null;
       },
-      findArray,
       notes: () => this.#notes(),
     });
   }

@@ -1,26 +1,19 @@
-// core: pure
-
-import type { OperatorDecisions } from "@ringrift/decisions/internal";
-import type { Alert, NodeHealth, RecoveryMemory } from "@ringrift/protocol";
+import type { Alert, NodeHealth } from "@ringrift/protocol";
 import { type Automation, clip, type RecoveryPolicy } from "@ringrift/protocol/internal";
 import type { AlertRules } from "@ringrift/rules/internal";
 import { matchesScope } from "@ringrift/rules/internal";
-
-interface AutomationFacts {
-  readonly recovery: RecoveryMemory;
-  readonly decisions: OperatorDecisions;
-  readonly alerts: readonly Alert[];
-  /** This server's, which are shown until the leader reports its own. */
-  readonly rules: AlertRules;
-  readonly fleet: () => readonly NodeHealth[];
-  readonly hasOwnerReceiver: boolean;
-}
+import type { ClusterStore } from "./cluster-store.ts";
 
 /** Which automatic actions are enabled, and what prevents them. */
-export function composeAutomation(facts: AutomationFacts): Automation {
-  const { recovery, decisions, alerts, rules } = facts;
-  const { pause = null } = decisions;
-  const { policies = listPolicies(rules, facts.fleet), requeue = { mode: rules.requeue ?? "off" } } =
+export function composeAutomation(
+  store: ClusterStore,
+  pause: Automation["pause"],
+  alerts: readonly Alert[],
+): Automation {
+  const { recovery, owners } = store.leaderState;
+  const rules = store.orchestrator.rules.current;
+  // This server's rules are shown until the leader reports its own.
+  const { policies = listPolicies(rules, () => store.fleet()), requeue = { mode: rules.requeue ?? "off" } } =
     recovery;
   const warnings = [
     pause === null && recovery.suspension,
@@ -28,7 +21,7 @@ export function composeAutomation(facts: AutomationFacts): Automation {
       !recovery.isKnown &&
       "The leader has no data from a scheduler, so it cannot drain nodes.",
     requeue.mode === "act" &&
-      !facts.hasOwnerReceiver &&
+      owners?.since == null &&
       "No owner receiver is configured, so job owners are not notified of automatic job restarts.",
     ...(requeue.warnings ?? []).map((text) => `${text} See \`ringrift doctor\`.`),
     recovery.policies === undefined &&
@@ -48,7 +41,7 @@ export function composeAutomation(facts: AutomationFacts): Automation {
 /** The enabled actions, with one entry for the fault kinds that share an action and a scope. */
 export function listPolicies(
   { faults }: Pick<AlertRules, "faults">,
-  fleet: AutomationFacts["fleet"],
+  fleet: () => readonly NodeHealth[],
 ): RecoveryPolicy[] {
   const enabled = [...faults].filter(([, { mayDrain }]) => mayDrain);
   const nodes = enabled.some(([, { scope }]) => scope) ? fleet() : [];

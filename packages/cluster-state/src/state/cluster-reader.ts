@@ -4,7 +4,6 @@ import type { EventLog } from "@ringrift/history";
 import type { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
 import type { AlertRow, LeaderView, NodeHealth, RecoveryMemory } from "@ringrift/protocol";
 import type { Automation, OwnerState } from "@ringrift/protocol/internal";
-import type { OverviewOptions } from "../options.ts";
 import { composeAutomation } from "./automation.ts";
 import type { ClusterStore } from "./cluster-store.ts";
 
@@ -58,14 +57,7 @@ export function createClusterReader(store: ClusterStore): ClusterReader {
     alerts: () => (awaitsAlerts() ? null : store.listedAlerts()),
     recovery: () => leaderState.recovery,
     automation: () =>
-      composeAutomation({
-        recovery: leaderState.recovery,
-        decisions: operatorDecisions(),
-        alerts: awaitsAlerts() ? [] : leaderState.alerts,
-        rules: orchestrator.rules.current,
-        fleet: () => store.fleet(),
-        hasOwnerReceiver: leaderState.owners?.since != null,
-      }),
+      composeAutomation(store, operatorDecisions().pause ?? null, awaitsAlerts() ? [] : leaderState.alerts),
     ownerState: () => leaderState.owners,
     leaderView: () => latestView.fresh(store.nowSeconds()),
     operatorDecisions,

@@ -2,7 +2,7 @@ import { alertRows } from "@ringrift/alerts/internal";
 import { summarize } from "@ringrift/cluster-monitor";
 import { JobTracker, jobProjection } from "@ringrift/job-tracker/internal";
 import type { MeshStatus } from "@ringrift/mesh";
-import { HealthCheckOrchestrator, type StoppedNodes } from "@ringrift/node-state/internal";
+import { HealthCheckOrchestrator } from "@ringrift/node-state/internal";
 import type {
   Alert,
   AlertRow,
@@ -10,9 +10,7 @@ import type {
   EventOccurrence,
   NodeFacts,
   NodeHealth,
-  Notification,
   OpenFault,
-  RecoveryMemory,
   ThresholdValues,
 } from "@ringrift/protocol";
 import type { OverviewOptions } from "../options.ts";
@@ -29,21 +27,15 @@ import { ReplicatedDecisions } from "./replicated-decisions.ts";
 import { StartupPeriod } from "./startup-period.ts";
 
 /** The input of one evaluation. */
-export interface ClusterFacts {
+export interface ClusterFacts
+  extends Readonly<Pick<LeaderState, "alerts" | "notifications" | "stopped" | "returned" | "recovery">> {
   readonly nodes: readonly NodeHealth[];
   /** Without the retired members. */
   readonly mesh: MeshStatus;
   /** The configured number of agents, or 0. */
   readonly expectedNodes: number;
-  readonly alerts: readonly Alert[];
-  readonly notifications: readonly Notification[];
   /** The faults of jobs and of the server's own features, such as a receiver that rejects notifications. */
   readonly moreFaults: readonly OpenFault[];
-  /** For how many seconds each stopped node has been unavailable. */
-  readonly stopped: StoppedNodes;
-  /** Nodes that stopped in the last 24 hours and have recovered, with the seconds since they stopped. */
-  readonly returned: StoppedNodes;
-  readonly recovery: RecoveryMemory;
   /** Agents that have just shut down cleanly, and how many of them were available. */
   readonly justLeft: { readonly online: number; readonly total: number };
   /** False while agents may still be connecting for the first time. */

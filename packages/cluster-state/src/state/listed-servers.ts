@@ -1,6 +1,7 @@
 // core: pure
 
 import type { MemberView, MeshStatus } from "@ringrift/mesh";
+import type { ServerListing } from "@ringrift/node-state/internal";
 import { createFault, type OpenFault } from "@ringrift/protocol";
 import { advise } from "@ringrift/protocol/internal";
 import { peerLeaderId, reportingServers } from "./election.ts";
@@ -63,12 +64,9 @@ export function listedNames({ servers = [] }: Servers): ReadonlySet<string> | nu
 }
 
 /** The effect of the server list on the node table. */
-interface ServerMembership {
+interface ServerMembership extends ServerListing {
   /** Excludes removed servers, and always includes this server and those that it can reach. */
   readonly members: readonly MemberView[];
-  readonly isRemoved: (server: string) => boolean;
-  /** Why a server that may be running is not connected to this one; null if there is no known reason. */
-  readonly disconnectionReason: (server: string) => string | null;
 }
 
 export function serverMembership(mesh: MeshStatus, ownId: string): ServerMembership {
