@@ -33,8 +33,8 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     guarantee: 2,
     edits: [
       [
-        "api/src/responses.ts",
-        "view,\n            ownFaults: own,\n            alerts,",
+        "api/src/status/situation.ts",
+        "view,\n          ownFaults: own,\n          alerts,",
         "view: decided, ownFaults: own, alerts: [],",
       ],
     ],

@@ -1,6 +1,6 @@
 // core: pure
 
-import { jobKey, type RunningJob } from "@ringrift/jobs";
+import { jobKey, type RunningJobs } from "@ringrift/jobs";
 import type { GpuStatus, JobOwner, NodeHealth, ResourceList } from "@ringrift/protocol";
 import {
   counted,
@@ -21,7 +21,7 @@ export interface ResourceFacts {
   readonly nodes: readonly NodeHealth[];
   /** Nodes that get no new work from Slurm or Kubernetes. */
   readonly drained: ReadonlySet<string>;
-  readonly running: Pick<ReadonlyMap<string, RunningJob>, "get">;
+  readonly running: RunningJobs;
   readonly nowSeconds: number;
   readonly wallSeconds: number;
 }

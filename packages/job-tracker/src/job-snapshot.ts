@@ -1,4 +1,4 @@
-import { jobKey, type RunningJob } from "@ringrift/jobs";
+import { jobKey, type RunningJob, type RunningJobs } from "@ringrift/jobs";
 import {
   findJob,
   isHung,
@@ -6,7 +6,6 @@ import {
   type JobSpeeds,
   liveParts,
   ReportedJobs,
-  type RunningJobs,
 } from "@ringrift/jobs/internal";
 import type { JobOwner, JobRow, NodeHealth, NodeRun, OpenFault } from "@ringrift/protocol";
 import { type EndedAttempt, isOpen, type JobFacts, type TrackedJob } from "./core/attempt.ts";

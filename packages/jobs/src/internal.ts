@@ -44,7 +44,7 @@ export {
   restartedAttempt,
   withRestarts,
 } from "./restarts.ts";
-export { ReportedJobs, type RunningJobs } from "./running-jobs.ts";
+export { ReportedJobs } from "./running-jobs.ts";
 export { runningJobPlan } from "./runs/job-advice.ts";
 export { requeueSafety } from "./runs/job-requeue.ts";
 export { joinRuns } from "./runs/join-runs.ts";

@@ -64,11 +64,8 @@ export class ReadingsExporter {
       total += count;
       const text = writeNodeText({ node, readings }, this.#texts.get(node));
       if (this.#keepLines) texts.set(node, text);
-      for (const [name, lines] of text.lines) {
-        const list = byName.get(name);
-        if (list === undefined) byName.set(name, [lines]);
-        else list.push(lines);
-      }
+      for (const [name, lines] of text.lines)
+        if (byName.get(name)?.push(lines) === undefined) byName.set(name, [lines]);
       yield "";
     }
     // The lines of a page that exceeds a limit are not worth their memory.
