@@ -2,9 +2,9 @@ import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { jsonParts } from "./json-parts.ts";
 
-it("produces the text of JSON.stringify, from arrays and from iterators", () => {
+it("produces the text of JSON.stringify, from arrays and from iterators", async () => {
   const list = fc.array(fc.jsonValue({ maxDepth: 1 }), { maxLength: 50, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(
       list,
       list,

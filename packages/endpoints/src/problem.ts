@@ -45,7 +45,10 @@ export class QueryError extends RingRiftError {
 export type Refusals = Readonly<Record<string, Omit<Problem, "detail" | "code">>>;
 
 /** Those that routes of every kind may throw. */
-const common: Refusals = { TOO_MANY_STREAMS: { status: 503, title: "Too many streams" } };
+const common: Refusals = {
+  TOO_MANY_STREAMS: { status: 503, title: "Too many streams" },
+  TOO_MANY_READS: { status: 503, title: "Too many requests", retryAfterSeconds: 1 },
+};
 
 /** The problem that an error means to the caller; null for a fault of this program. */
 export function problemOf(error: unknown, refusals: Refusals): Problem | null {

@@ -172,3 +172,19 @@ it("is listed with what describes it", () => {
     { call: "GET /v1/echo/:id", part: "cluster", facts: { does: "Gives back what it takes." } },
   ]);
 });
+
+it("limits the reads that wait for a turn, and serves an urgent one before them", async () => {
+  const addRoute = routeAdder(app, "cluster");
+  for (const name of ["read", "urgent"])
+    addRoute(`GET /${name}`, {
+      does: "Records the order of the requests.",
+      isUrgent: name === "urgent",
+      answers: { 200: z.object({ position: z.number() }) },
+      handle: () => ({ position: seen.push(name) }),
+    });
+  const paths = [...Array(1001).fill("/read"), "/urgent"];
+  const responses = await Promise.all(paths.map((path) => app.request(path, {}, { outgoing: {} })));
+  expect(responses.map(({ status }) => status)).toEqual([...Array(1000).fill(200), 503, 200]);
+  expect(seen[0]).toBe("urgent");
+  expect((await app.request("/read", {}, { outgoing: {} })).status).toBe(200);
+});

@@ -1,5 +1,5 @@
 import { takeTurn } from "@ringrift/metrics/internal";
-import type { Shape } from "@ringrift/protocol";
+import { RingRiftError, type Shape } from "@ringrift/protocol";
 import type { z } from "zod";
 import { changeRecord } from "./access/audit-record.ts";
 import { callers, guard, type Requirement } from "./access/authorize.ts";
@@ -136,7 +136,7 @@ export function routeAdder(app: EndpointsApp, part: ApiSection, refusals: Refusa
         if (read && "status" in read) return problem(context, read);
         input = { ...checked, body: read?.value };
         // Hono's `app.request` has no connection, and its caller decides when it runs.
-        if (isQueued && context.env?.outgoing !== undefined) await takeTurn();
+        if (isQueued && context.env?.outgoing !== undefined) await awaitTurn();
         // The check gives what the types of the schemas say.
         result = await route.handle(input as never, context);
         response = result instanceof Response ? result : await sendJson(context, result);
@@ -193,6 +193,17 @@ function checkedParameters(
       throw new QueryError(name, `${shown}; ${error.issues[0]?.message}.`);
     }),
   );
+}
+
+const maxWaitingReads = 1000;
+let waitingReads = 0;
+
+async function awaitTurn(): Promise<void> {
+  if (waitingReads >= maxWaitingReads)
+    throw new RingRiftError("Too many requests are waiting.", { code: "TOO_MANY_READS" });
+  waitingReads += 1;
+  await takeTurn();
+  waitingReads -= 1;
 }
 
 function sendJson(context: RequestContext, body: unknown): Response | Promise<Response> {
