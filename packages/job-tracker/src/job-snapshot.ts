@@ -37,16 +37,18 @@ export class JobSnapshot {
   readonly sources: SnapshotSources;
   readonly #nodesByJob = new Map<string, readonly NodeHealth[]>();
   readonly #faults = new Map<string, readonly OpenFault[]>();
+  /** Rows are read over several turns, so their facts may be older than the tracked state. */
+  #isReadOnly = false;
 
   constructor(sources: SnapshotSources) {
     this.sources = sources;
   }
 
-  /** The jobs whose ranks are known, with their keys. @param ids Only the jobs with these IDs. */
-  all(ids?: readonly string[]): Generator<[key: string, job: RunningJob]> {
+  /** The jobs with these IDs whose ranks are known, by key. */
+  withIds(ids: readonly string[]): Map<string, RunningJob> {
     const { nodes, now } = this.sources;
-    const reported = new ReportedJobs(ids ? nodes.ofJobs(ids) : nodes.all(), now, ids && new Set(ids));
-    return this.#entries(reported, reported.keys());
+    const reported = new ReportedJobs(nodes.ofJobs(ids), now, new Set(ids));
+    return new Map(this.#entries(reported, reported.keys()));
   }
 
   /** The jobs that have a matching run, by key. */
@@ -78,7 +80,7 @@ export class JobSnapshot {
     const cached = this.sources.cache?.use(jobKey(owner, ""));
     const facts = this.factsOf(owner, cached?.records ?? [], judged);
     const tracked = stepAttempts(cached?.tracked ?? untracked, facts);
-    if (cached !== undefined) cached.tracked = tracked;
+    if (cached !== undefined && !this.#isReadOnly) cached.tracked = tracked;
     return { ...tracked, facts };
   }
 
@@ -139,6 +141,7 @@ export class JobSnapshot {
   ): { readonly jobs: Generator<JobRow>; readonly unknownNodes: readonly string[] } {
     const { now, aheadSeconds } = this.sources;
     const placements = new JobPlacements(nodes, now, now + aheadSeconds, ids);
+    this.#isReadOnly = true;
     return {
       jobs: this.#rows(placements, new ReportedJobs(nodes, now, ids)),
       unknownNodes: placements.unknownNodes,

@@ -23,6 +23,8 @@ const sendIntervalMs = 1000;
 const coalesceMs = 50;
 /** The idle time after a refresh, as a multiple of its duration. */
 const idleFactor = 20;
+/** Under load, most of that duration is spent waiting for turns. */
+const maxIdleMs = 10_000;
 
 /** Runs `work` on demand, one run at a time, and rate-limited according to its cost unless the call is forced. */
 function throttle(work: () => Promise<void>): (isForced?: boolean) => Promise<void> | undefined {
@@ -33,7 +35,7 @@ function throttle(work: () => Promise<void>): (isForced?: boolean) => Promise<vo
     if (isForced || from >= nextRunAt)
       running ??= work().finally(() => {
         const now = performance.now();
-        nextRunAt = now + Math.max(sendIntervalMs * 0.9, (now - from) * idleFactor);
+        nextRunAt = now + Math.min(maxIdleMs, Math.max(sendIntervalMs * 0.9, (now - from) * idleFactor));
         running = undefined;
       });
     return running;
