@@ -28,7 +28,7 @@ const variants: readonly string[] = [
 
 export const readCommands: readonly string[] = [
   ...["status", "check", "nodes", "nodes --label rack=r2", "node gpu-8", "gpus", "resources", "daemons"],
-  ...["jobs", "jobs 100000", "jobs --ended", "alerts", "events", "usage", "leader", "members", "pipeline"],
+  ...["jobs", "job 100000", "jobs --ended", "alerts", "events", "usage", "leader", "members", "pipeline"],
   ...["servers", "automation", "audit", "drain", "silence", "notify", "token"],
 ];
 
