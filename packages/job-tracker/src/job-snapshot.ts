@@ -44,11 +44,11 @@ export class JobSnapshot {
     this.sources = sources;
   }
 
-  /** The jobs with these IDs whose ranks are known, by key. */
-  withIds(ids: readonly string[]): Map<string, RunningJob> {
+  /** The jobs whose ranks are known, with their keys. @param ids Only the jobs with these IDs. */
+  all(ids?: readonly string[]): Generator<[key: string, job: RunningJob]> {
     const { nodes, now } = this.sources;
-    const reported = new ReportedJobs(nodes.ofJobs(ids), now, new Set(ids));
-    return new Map(this.#entries(reported, reported.keys()));
+    const reported = new ReportedJobs(ids ? nodes.ofJobs(ids) : nodes.all(), now, ids && new Set(ids));
+    return this.#entries(reported, reported.keys());
   }
 
   /** The jobs that have a matching run, by key. */

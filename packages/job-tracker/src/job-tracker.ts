@@ -107,7 +107,7 @@ export class JobTracker {
     const { keys, batches } = this.#round;
     const ids = batches.shift();
     if (ids === undefined) return;
-    const jobs = this.snapshot().withIds(ids);
+    const jobs = new Map(this.snapshot().all(ids));
     this.curves.record(jobs, now, keys);
     // An agent cannot compare its ranks with those of other nodes.
     if (isServer)
