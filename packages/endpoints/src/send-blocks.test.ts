@@ -58,3 +58,18 @@ it("sends the whole body in a program that had a server of Hono before it loaded
   const printed = await promisify(execFile)(process.execPath, args, { cwd: import.meta.dirname });
   expect(printed).toMatchObject({ stdout: "20000000\n", stderr: "" });
 });
+
+it("responds to a HEAD request without an error", async () => {
+  const logged = vi.spyOn(console, "error");
+  const app: EndpointsApp = new Hono();
+  app.get("/", (context) => sendBlocks(context, [new Uint8Array(1e6)], {}));
+  const server = await listen({ app, host: "127.0.0.1", port: 0 });
+  onTestFinished(() => server.close());
+
+  const { headers } = await fetch(`http://127.0.0.1:${server.port}`, { method: "HEAD" });
+  // The server completes the first request meanwhile.
+  await (await fetch(`http://127.0.0.1:${server.port}`)).bytes();
+
+  expect(headers.get("content-length")).toBe("1000000");
+  expect(logged).not.toHaveBeenCalled();
+});

@@ -24,8 +24,9 @@ export async function sendBlocks(
   headers: Readonly<Record<string, string>>,
 ): Promise<Response> {
   const { outgoing }: Partial<HttpBindings> = context.env ?? {};
-  // Hono's `app.request` has no connection.
-  if (outgoing === undefined) return context.body(Buffer.concat(blocks), 200, withLength(headers, blocks));
+  // Hono's `app.request` has no connection, and Hono writes the response to HEAD itself.
+  if (outgoing === undefined || context.req.method === "HEAD")
+    return context.body(Buffer.concat(blocks), 200, withLength(headers, blocks));
   await writeBlocks(outgoing, blocks, headers);
   const { RESPONSE_ALREADY_SENT } = await import("@hono/node-server/utils/response");
   // The middleware adds headers to the response, so the shared one is copied.
