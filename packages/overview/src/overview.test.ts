@@ -124,7 +124,7 @@ describe("a leader", () => {
     host.report("a");
     host.at(120);
     expect(host.overview.status().faults).toMatchObject([
-      { summary: "7 expected nodes have never reported", severity: "warning" },
+      { summary: "7 expected nodes are missing or retired", severity: "warning" },
     ]);
     expect(host.overview.status().components.nodeAvailability.score).toBe(12.5);
   });

@@ -161,7 +161,7 @@ describe("the headline", () => {
   });
 
   it("names cluster-wide faults", () => {
-    const summary = "2 expected nodes have never reported";
+    const summary = "2 expected nodes are missing or retired";
     const faults = [{ ...createFault("nodes_never_reported", "cluster", summary), ageSeconds: 0 }];
     const { severity, text } = composeHeadline({ view: view(3, { faults }) });
     expect(severity).toBe("warning");

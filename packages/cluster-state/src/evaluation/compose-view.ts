@@ -147,7 +147,7 @@ function countNodes(nodes: readonly NodeHealth[], drained: ReadonlySet<string>):
 export function clusterFaults(facts: ClusterFacts): OpenFault[] {
   const { mesh } = facts;
   const missing = neverReported(facts);
-  const never = `${missing} expected ${missing === 1 ? "node has" : "nodes have"} never reported`;
+  const never = `${missing} expected ${missing === 1 ? "node is" : "nodes are"} missing or retired`;
   const faults = missing === 0 ? [] : [open(createFault("nodes_never_reported", "cluster", never), 0)];
   if (mesh.massFailure !== null) {
     const { suspects, agents, ageSeconds } = mesh.massFailure;
