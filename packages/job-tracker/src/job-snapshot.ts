@@ -37,7 +37,7 @@ export class JobSnapshot {
   readonly sources: SnapshotSources;
   readonly #nodesByJob = new Map<string, readonly NodeHealth[]>();
   readonly #faults = new Map<string, readonly OpenFault[]>();
-  /** Rows are read over several turns, so their facts may be older than the tracked state. */
+  /** All jobs are read over several turns, so their facts may be older than the tracked state. */
   #isReadOnly = false;
 
   constructor(sources: SnapshotSources) {
@@ -48,6 +48,7 @@ export class JobSnapshot {
   all(ids?: readonly string[]): Generator<[key: string, job: RunningJob]> {
     const { nodes, now } = this.sources;
     const reported = new ReportedJobs(ids ? nodes.ofJobs(ids) : nodes.all(), now, ids && new Set(ids));
+    this.#isReadOnly = ids === undefined;
     return this.#entries(reported, reported.keys());
   }
 
