@@ -96,7 +96,6 @@ describe("a rule on a reading", () => {
     const { hot, orchestrator } = withRules(hotGpu);
     hot(1, { 3: 86 });
     expect(orchestrator.getNodeHealth("gpu-1")?.state).toBe("degraded");
-    expect(orchestrator.getAvailableNodes()).toHaveLength(2);
   });
 
   it("applies only to the selected nodes", () => {

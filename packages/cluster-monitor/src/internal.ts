@@ -7,8 +7,6 @@ export {
   countedAgents,
   gpuCounts,
   isAvailable,
-  isOverloaded,
   isSchedulable,
-  isUnderutilized,
 } from "./resources.ts";
 export { schedulerOf } from "./scheduler.ts";

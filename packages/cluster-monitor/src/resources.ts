@@ -3,7 +3,7 @@ import type { ClusterHealthSummary, GpuStatus, NodeHealth, NodeState } from "@ri
 import { cachedByIdentity, nodeStates, type StatusNode } from "@ringrift/protocol/internal";
 
 export const underutilized = { gpu: 0.2, cpu: 0.3 } as const;
-export const overloaded = { gpu: 0.95, cpu: 0.9, memory: 0.9 } as const;
+export const overloaded = { cpu: 0.9, memory: 0.9 } as const;
 
 /** True when the node may get work: healthy or degraded. */
 export function isAvailable({ state }: Pick<NodeHealth, "state">): boolean {
@@ -35,24 +35,6 @@ const healthyCount = cachedByIdentity((gpus: readonly GpuStatus[]): number | nul
   const isUnknown = gpus.length > 0 && gpus.every(({ state }) => state === "unknown");
   return isUnknown ? null : gpus.filter(({ state }) => state === "healthy").length;
 });
-
-/** GPU below 20 % or CPU below 30 %; what is not known is not idle. */
-export function isUnderutilized({ resources }: NodeHealth): boolean {
-  if (resources === null) return false;
-  const { gpuUtilizationRatio: gpu, cpuUtilizationRatio: cpu } = resources;
-  return (gpu !== null && gpu < underutilized.gpu) || (cpu !== null && cpu < underutilized.cpu);
-}
-
-/** GPU above 95 %, CPU or memory above 90 %: busy, which is not unhealthy. */
-export function isOverloaded({ resources }: NodeHealth): boolean {
-  if (resources === null) return false;
-  const { gpuUtilizationRatio: gpu, cpuUtilizationRatio: cpu, memoryUsedRatio: memory } = resources;
-  return (
-    (gpu !== null && gpu > overloaded.gpu) ||
-    (cpu !== null && cpu > overloaded.cpu) ||
-    (memory !== null && memory > overloaded.memory)
-  );
-}
 
 /**
  * Sums up agents, since servers are no capacity. Retired nodes are listed, but not counted in

@@ -1,3 +1,4 @@
+import { isAvailable } from "@ringrift/cluster-monitor/internal";
 import type { GpuStatus, SignalState } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { member, setUp, start } from "./orchestrator.test.kit.ts";
@@ -15,7 +16,7 @@ describe("the orchestrator", () => {
       reasons: ["no report yet"],
     });
     expect(orchestrator.getNodeHealth("gpu-2")).toBeNull();
-    expect(orchestrator.getAvailableNodes()).toEqual([]);
+    expect(orchestrator.getNodes().filter(isAvailable)).toEqual([]);
   });
 
   it("emits failed and passed health checks on transitions only", () => {
@@ -265,16 +266,13 @@ describe("the orchestrator", () => {
     expect(names()).toEqual(["NODE_RETIRED", "NODE_RETIRED", "NODE_UNRETIRED"]);
   });
 
-  it("calls a busy node overloaded and still healthy, and never takes an unknown use for idle", () => {
+  it("keeps a busy node healthy, and counts a node with unknown resources separately", () => {
     const { orchestrator, report, members } = setUp();
     members(0, member("alive"), member("alive", "gpu-2"));
     const resources = { cpuCores: 8, cpuUtilizationRatio: 1, memoryUsedRatio: 0.5, gpuUtilizationRatio: 1 };
     report(0, "healthy", { resources });
     report(0, "healthy", { resources: null }, "gpu-2");
-    expect(orchestrator.getOverloadedNodes().map((node) => [node.id, node.state])).toEqual([
-      ["gpu-1", "healthy"],
-    ]);
-    expect(orchestrator.getUnderutilizedNodes()).toEqual([]);
+    expect(orchestrator.getNodeHealth("gpu-1")?.state).toBe("healthy");
     const cpuCores = { total: 8, available: 8, unknownNodes: 1 };
     expect(orchestrator.getClusterHealthSummary().cpuCores).toEqual(cpuCores);
   });
@@ -300,7 +298,12 @@ describe("the orchestrator", () => {
       reasons: ["provider vast is down: billing"],
       faults: [{ severity: "critical", evidence: "billing" }],
     });
-    expect(orchestrator.getAvailableNodes().map((node) => node.id)).toEqual(["gpu-2"]);
+    expect(
+      orchestrator
+        .getNodes()
+        .filter(isAvailable)
+        .map((node) => node.id),
+    ).toEqual(["gpu-2"]);
     orchestrator.markProviderUp("vast");
     expect(orchestrator.getNodeHealth("gpu-1")?.state).toBe("healthy");
     expect(names().filter((name) => name === "HEALTH_CHECK_PASSED")).toHaveLength(3);

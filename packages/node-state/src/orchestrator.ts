@@ -8,7 +8,7 @@ import {
   type NodeRecord,
   summarize,
 } from "@ringrift/cluster-monitor";
-import { isAvailable, isOverloaded, isUnderutilized, unseenNode } from "@ringrift/cluster-monitor/internal";
+import { isAvailable, unseenNode } from "@ringrift/cluster-monitor/internal";
 import type { Retirement } from "@ringrift/decisions/internal";
 import { createSchedule, type Schedule, type ScheduleOptions } from "@ringrift/probe-kit";
 import {
@@ -325,16 +325,6 @@ export class HealthCheckOrchestrator {
     return summarize(this.getNodes());
   }
 
-  getAvailableNodes(): readonly NodeHealth[] {
-    return this.#agents().filter(isAvailable);
-  }
-  getUnderutilizedNodes(): readonly NodeHealth[] {
-    return this.getAvailableNodes().filter(isUnderutilized);
-  }
-  getOverloadedNodes(): readonly NodeHealth[] {
-    return this.#agents().filter(isOverloaded);
-  }
-
   /**
    * Replaces the retired nodes, which are not counted and emit no events. An unretired node is unknown
    * until it reports. Differences are emitted as NODE_RETIRED and
@@ -415,10 +405,6 @@ export class HealthCheckOrchestrator {
     for (const id of this.#retired.all.keys())
       if (!this.#monitor.has(id)) nodes.push(this.#healthOf(unseenNode(id)));
     return nodes;
-  }
-
-  #agents(): readonly NodeHealth[] {
-    return this.getNodes().filter((node) => node.role === "agent");
   }
 
   #stateOf(record: NodeRecord): NodeState {
