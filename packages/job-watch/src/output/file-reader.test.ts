@@ -39,7 +39,7 @@ function simulate(...devices: string[]) {
     const parts = Promise.all(
       names.map((device) => readFile({ path: device, device, user: rootUser }, sizeOnly)),
     );
-    await vi.advanceTimersByTimeAsync(5000 * names.length);
+    await vi.advanceTimersByTimeAsync(5000 * Math.min(names.length, 10));
     return await parts;
   }
   return { hung, processes, read };
@@ -72,9 +72,9 @@ it("replaces a process that was killed, and closes an idle one", async () => {
 
 it("replaces a process that is never idle after 100,000 reads, and loses none", async () => {
   const { processes, read } = simulate();
-  const files: string[] = Array(10).fill("disk");
+  const files: string[] = Array(1000).fill("disk");
   let failures = 0;
-  for (let poll = 0; poll < 10_002; poll += 1)
+  for (let poll = 0; poll < 102; poll += 1)
     failures += (await read(...files)).filter((found) => found === null).length;
   expect(failures).toBe(0);
   expect(processes.map(({ state }) => state)).toEqual(["closed", "running"]);
