@@ -181,6 +181,7 @@ describe.concurrent("an operator's change of the list", () => {
     for (const number of [2, 3]) await cluster.stop(number);
     const { mesh } = cluster.node(1);
     await eventually("it has no leader", () => mesh.status().leaderId === null);
+    await eventually("it has no quorum", () => !mesh.status().quorum.held);
     await mesh.changeServers("reset");
     await cluster.settled([1]);
     await knows(agent, [1]);
