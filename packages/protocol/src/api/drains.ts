@@ -41,7 +41,7 @@ export const drainWarningsSchema = z
   .optional()
   .describe("What can still happen to the drained node, such as a reboot that was already requested.");
 
-export const drainAnswerSchema = answer("DrainResponse", "ringrift.drain/1", {
+export const drainAnswerSchema = answer("DrainAnswer", "ringrift.drain/1", {
   node: z.string(),
   changed: z.boolean().describe("False if the node was already in the requested state."),
   drain: drainSchema.nullable().describe("Null if the node is in service."),
