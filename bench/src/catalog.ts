@@ -152,7 +152,7 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
     reads: {
       measures:
         "CPU time of every read route, and time of every read command, with 200 and 2,048 mixed nodes",
-      minutes: 5,
+      minutes: 9,
       load: () => import("./server/reads.ts"),
     },
     "reads-release": {

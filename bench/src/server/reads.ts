@@ -153,7 +153,10 @@ async function timeReads(fleet: Fleet, paths: readonly string[]): Promise<Figure
   return figures;
 }
 
-/** The lowest CPU time of the server's main thread. Other runs include an evaluation or a garbage collection. */
+/**
+ * The lower quartile of the CPU time of the server's main thread. Slower runs include an evaluation or a garbage
+ * collection, and the fastest can miss time that the kernel has not yet accounted for.
+ */
 async function timeRead({ server, load }: Fleet, path: string): Promise<Figure> {
   let status = 0;
   const time = (): Promise<number> =>
@@ -172,7 +175,7 @@ async function timeRead({ server, load }: Fleet, path: string): Promise<Figure> 
     await sleep(pauseMs);
     runs.push(isLong ? await whileSuspended(load, time) : await time());
   }
-  const value = Math.min(...runs);
+  const value = runs.toSorted((a, b) => a - b)[Math.floor(runs.length / 4)] ?? Number.NaN;
   console.error(`  ${path}: ${value.toFixed(1)} ms`);
   return { name: status === 200 ? path : `${path} (${status})`, unit: "ms", value, runs };
 }
